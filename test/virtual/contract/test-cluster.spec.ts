@@ -1,4 +1,4 @@
-/** What simulations rely on. */
+/** These tests cover the properties of `TestCluster` that simulations rely on. */
 import { TestCluster } from '@corral/platform/testing';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { decode, encode } from 'dns-packet';

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { TestProcess } from '../../harness/test-process.js';
 import type { Outcome, SeedOptions } from './run-seed.js';
 
-/** A process is replaced after so many seeds, because Nest keeps a little of every application that it has created. */
+/** A process is replaced after this many seeds, because Nest keeps a little of every application that it has created. */
 const SEEDS_PER_PROCESS_MAX = 125;
 const WORKER = fileURLToPath(new URL('worker.js', import.meta.url));
 

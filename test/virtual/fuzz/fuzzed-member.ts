@@ -12,7 +12,7 @@ import { RecordWriter } from '@corral/wire';
 import { handshakeFrame } from '../../system/chaos/hostile/socket.js';
 
 const FRAME_LENGTH_BYTES = 4;
-/** What one input may make the member answer. */
+/** The most bytes that the member may answer to one input. */
 const ANSWER_BYTES_MAX = 4_000_000;
 
 /** Figures that two members with the same tree agree on. */
@@ -33,7 +33,7 @@ class UnpurgedLog extends MemoryTransactionLog {
   }
 }
 
-/** One connection, made new whenever the last one was closed. */
+/** A member with one client connection, which is opened again whenever it was closed. */
 export class FuzzedMember {
   readonly #log = new UnpurgedLog({ syncsAtOnce: true });
   readonly #member: StandaloneMember;
@@ -60,7 +60,7 @@ export class FuzzedMember {
     return summaryOf(this.#newMember(new MemoryTreeStore()));
   }
 
-  /** Sends one frame. Anything but a violation of the protocol that comes out is a mistake, and thrown on. */
+  /** Sends one frame. Any error other than a violation of the protocol is a bug, and is rethrown. */
   send(frame: Buffer): void {
     if (this.#isClosed) this.#connect();
     this.#turn(frame);

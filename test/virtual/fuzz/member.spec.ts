@@ -13,7 +13,7 @@ const requests = readClientGoldens()
   .filter(({ direction, name }) => direction === '>' && name !== 'connect')
   .map(({ bytes }) => bytes);
 
-/** The member after its ordeal: what it logged must lead another one to the same tree. */
+/** Checks that replaying the member's log gives another member the same tree. */
 function expectReplayable(member: FuzzedMember): void {
   expect(member.summaryAfterReplay()).toEqual(member.summary());
 }
@@ -34,7 +34,7 @@ describe('a member', () => {
         throw new Error(`seed ${seed}, input ${i}: ${frame.toString('hex')}`, { cause: error });
       }
     }
-    // Neither of these may be all there was: then the inputs never got anywhere.
+    // Both outcomes must be frequent. Otherwise the inputs never reached the code under test.
     expect(member.closedCount).toBeGreaterThan(100);
     expect(member.answeredBytes).toBeGreaterThan(100_000);
     expectReplayable(member);

@@ -48,7 +48,7 @@ const MUTATIONS: readonly Mutation[] = [
   },
 ];
 
-/** A damaged copy of the bytes; what follows the first `intact` ones is damaged, up to four times over. */
+/** Returns a copy of the bytes with up to four mutations. The first `intact` bytes stay unchanged. */
 export function mutate(original: Buffer, corpus: readonly Buffer[], prng: Prng, intact = 0): Buffer {
   let bytes = Buffer.from(original.subarray(intact));
   for (let rounds = 1 + prng.below(4); rounds > 0 && bytes.length > 0; rounds -= 1) {

@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals';
 import ts from 'typescript';
 import { filesBelow, readText } from './repository.js';
 
-/** The files that may, each with whose text it reads. */
+/** The files that are exempt, each with the program whose text it reads. */
 const ALLOWED: Readonly<Record<string, string>> = {
   'apps/cli/src/command-line/usage-error.ts': 'commander',
   'apps/cli/src/commands/monitoring/session.ts': "ZooKeeper's four-letter words",

@@ -37,7 +37,7 @@ const planted: readonly (readonly [rule: string, file: string, text: string])[] 
   ['no-unresolved', 'libs/net/src/nowhere.ts', use('@corral/nowhere')],
 ];
 
-/** What the planted files refer to. */
+/** The files that the planted files import. */
 const scenery = {
   'apps/platform/src/inside.ts': 'export {};\n',
   'apps/platform/src/protocols/inside.ts': use('../features/inside.js'),

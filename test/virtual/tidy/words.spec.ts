@@ -5,7 +5,7 @@ interface Ban {
   readonly pattern: RegExp;
   readonly instead: string;
   readonly example: string;
-  /** Only in these files; everywhere when absent. */
+  /** The ban applies only to the files that match. Without this pattern, it applies to all. */
   readonly files?: RegExp;
 }
 

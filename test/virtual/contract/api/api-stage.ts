@@ -27,7 +27,9 @@ const GRANT = {
   sharding: 'shop-',
 };
 
-/** Three members and two platforms. The identities `team` and `colleague` own what is called `shop`. */
+/**
+ * Three members and two platforms. The identities `team` and `colleague` own the namespace `shop`, and the names that begin with `shop-`.
+ */
 export class ApiStage extends VirtualStage {
   readonly #home = mkdtempSync(join(tmpdir(), 'corral-api-'));
   readonly #closers: (() => unknown)[] = [];

@@ -15,7 +15,7 @@ export interface Streams {
   ): Promise<{ setZone(zone: string): Promise<unknown>; leave(): Promise<unknown> }>;
   /** Each entry is `+id`, `~id` or `-id`. */
   watchInstances(service: string): string[];
-  /** It rejects the releases whose `n` is negative, and lists the others' `n`. */
+  /** Subscribes, rejects the releases whose `n` is negative, and lists the `n` of the others. */
   subscribe(application: string, instance: string): Promise<{ applied: unknown[]; leave(): Promise<unknown> }>;
   hold(name: string, id: string): Promise<{ token: number; release(): Promise<unknown> }>;
   /** Each entry is the id of the active. */

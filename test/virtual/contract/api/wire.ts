@@ -30,7 +30,10 @@ export const OPERATIONS = new Map<string, DeclaredOperation>(
   ),
 );
 
-/** A transport names a field by its place in the message. */
+/**
+ * Converts a problem document to an error. The prefixes of field names are removed, because each transport names a field by its place in
+ * the message.
+ */
 function problemOf(document: unknown): ProblemError {
   const { detail, errors, type, ...members } = document as Problem;
   const fields = errors?.map((each) => ({ ...each, field: each.field.replace(/^(query|instance)\./, '') }));
@@ -61,7 +64,7 @@ interface GrpcCall {
   /** A request with other fields than these goes over HTTP. */
   readonly fields?: readonly string[];
   readonly message?: (request: Fields) => object;
-  /** The part of the result that the response has, from the result and from the response. */
+  /** Two functions that extract the part which the result and the gRPC response have in common, one from each. */
   readonly shared?: readonly [(result: Fields) => unknown, (response: Fields) => unknown];
 }
 
@@ -142,7 +145,10 @@ function methodOf(name: string, method: string): MethodDefinition<object, object
   return (loadSync(`corral/${feature}/v1/${feature}.proto`, options)[grpcService!] as ServiceDefinition)[method]!;
 }
 
-/** A method that has the fields of the request and the result. Its response is what of the result its message can hold. */
+/**
+ * Describes a method whose messages have the same fields as the request and the result. Its response is the part of the result that its
+ * message can hold.
+ */
 function plainCall(name: string, method: string): GrpcCall {
   const { requestType, responseDeserialize, responseSerialize } = methodOf(name, method);
   const fields = (requestType.type as { field: { name: string }[] }).field.map((field) => field.name);

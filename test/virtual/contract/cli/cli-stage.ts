@@ -20,18 +20,18 @@ export type Via = (typeof VIAS)[number];
 const KEYS = `1:${Buffer.alloc(32, 7).toString('base64')}`;
 const ROLES = { ada: 'admin', guest: 'reader', visitor: 'viewer' };
 const EVERYTHING = { namespace: '*', services: '*', locks: '*', failover: '*', sharding: '*' };
-/** Writers of the namespace `shop` and of the services with a name from `newName`, by the prefix of their locks. */
+/** The teams that may write the namespace `shop` and the services that `newName` names, each with the prefix of its locks. */
 const TEAMS = { team: 't', 'team-with-restart-lock': 'restart.t', 'team-without-locks': undefined };
 
 export type Token = keyof typeof ROLES | keyof typeof TEAMS;
 
 /** Runs `corral` commands against three members and two platforms with tokens, in virtual time. Only files are real. */
 export class CliStage {
-  /** By the first word of a command. */
+  /** The fake programs, by the first word of their command. */
   readonly programs = new Map<string, FakeProgram>();
-  /** By port: what answers health checks and reload requests. It fails them by throwing. */
+  /** The handlers of health checks and reload requests, by port. A handler fails a request by throwing. */
   readonly listeners = new Map<number, () => void>();
-  /** By URL: the answers to GET requests. */
+  /** The answers to GET requests, by URL. */
   readonly pages = new Map<string, () => string>();
   readonly keys = KeyRing.parse(KEYS);
   cluster!: TestCluster;
@@ -46,7 +46,7 @@ export class CliStage {
     return this.cluster.ensemble;
   }
 
-  /** In the order in which commands try them. */
+  /** The platforms, in the order in which commands try them. */
   get platforms(): readonly TestPlatform[] {
     return this.cluster.platforms;
   }
@@ -72,7 +72,7 @@ export class CliStage {
     return `t${++this.#nameCount}`;
   }
 
-  /** It crashes when the test ends. */
+  /** Creates a host, which is crashed when the test ends. */
   newHost(): TestHost {
     const host = this.cluster.host();
     this.#hosts.push(host);
@@ -168,7 +168,7 @@ export class CliStage {
     }
   }
 
-  /** Without the members, and without the platforms too if the command uses those. */
+  /** Runs `run` while the servers that the command uses are down: either the members or the platforms. */
   async withoutServers(via: Via, run: () => Promise<void>): Promise<void> {
     if (via === 'ensemble') return this.withoutEnsemble(run);
     for (const platform of this.platforms) platform.crash();
@@ -208,7 +208,7 @@ export class CliStage {
     await this.cluster.startPlatform({ environment });
   }
 
-  /** Commands share the standard output of this process, so it counts as that of the newest one that runs. */
+  /** Records output. Commands share the standard output of this process, so it is attributed to the newest command that is running. */
   print(text: string): void {
     this.#commands.findLast(({ exitCode }) => exitCode === undefined)!.stdout += text;
   }

@@ -13,9 +13,9 @@ export class FakeProcess implements StartedProcess {
   readonly output = new OutputTail();
   readonly exited: Promise<ProcessExit>;
   readonly startedAtMs: number;
-  /** What it has received while it ran. */
+  /** The signals that the process has received while it ran. */
   readonly signals: { readonly signal: NodeJS.Signals; readonly atMs: number }[] = [];
-  /** Without a handler, a signal ends it. */
+  /** The signal handlers. A signal without a handler ends the process. */
   readonly handlers: Partial<Record<NodeJS.Signals, () => void>> = {};
   state = { children: [] as readonly number[], isReceptive: true };
   /** The addresses of the callers that have a connection open; `undefined` where the system does not list connections. */

@@ -8,7 +8,7 @@ const INSTANCES = '/v1/registry/services/{service}/instances';
 export function platformClientSuite(stage: CliStage): void {
   let client: PlatformClient;
   let service: string;
-  /** The client takes the first for each attempt, and keeps the last. */
+  /** The client takes the next token from this list for each attempt, and keeps using the last one. */
   let tokens: string[];
 
   beforeEach(() => {

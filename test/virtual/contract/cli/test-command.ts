@@ -17,12 +17,12 @@ export interface CommandSurroundings extends Pick<CommandHost, 'createConnection
 export class TestCommand {
   readonly host: TestHost;
   readonly guardHost: TestHost;
-  /** What it has started and supervises, oldest first. */
+  /** The processes that the command has started and supervises, oldest first. */
   readonly processes: FakeProcess[] = [];
   readonly exited: Promise<number>;
   stdout = '';
   stderr = '';
-  /** Set when it has ended. An error that escapes the command line is in `stderr`, with the code -1. */
+  /** The exit code, once the command has ended. An error that escapes the command line is in `stderr`, with the code -1. */
   exitCode: number | undefined;
   readonly #surroundings: CommandSurroundings;
   readonly #handlers = new Set<(signal: NodeJS.Signals) => boolean>();
@@ -69,7 +69,7 @@ export class TestCommand {
     });
   }
 
-  /** What the operating system does when `corral` is killed. */
+  /** Does what the operating system does when `corral` is killed: the guard loses its connection. */
   onKilled(): void {
     this.#guard?.disconnect();
   }

@@ -1,4 +1,4 @@
-/** Whose word a rollout takes, whom a wait counts, and how a repair gets out. */
+/** These tests show which subscribers decide a rollout, which ones a wait counts, and how a release that repairs an incident gets out. */
 import { awaitRelease, remoteApi } from '@corral/api';
 import { subscribe } from '@corral/live-config';
 import { beforeEach, describe, expect, it } from '@jest/globals';

@@ -1,4 +1,4 @@
-/** What a rollout makes of processes that crash, leave, restart or are cut off, judged by what the other processes run. */
+/** These tests show how a rollout handles processes that crash, leave, restart or are cut off, judged by what the other processes run. */
 import { directApi, remoteApi } from '@corral/api';
 import { silentLogger } from '@corral/primitives';
 import { beforeEach, describe, expect, it } from '@jest/globals';

@@ -12,18 +12,18 @@ export interface Traits {
   readonly profiles?: readonly string[];
   readonly labels?: Readonly<Record<string, string>>;
   readonly registers?: boolean;
-  /** It rejects this value of `limit`. */
+  /** The replica rejects this value of `limit`. */
   readonly rejects?: number;
-  /** It crashes when it gets this value of `limit`. */
+  /** The replica crashes when it gets this value of `limit`. */
   readonly crashesOn?: number;
-  /** The only platform that it uses. Default: both. */
+  /** The only platform that the replica uses. By default it uses both. */
   readonly platform?: 0 | 1;
 }
 
 export interface Replica {
   readonly handle: ConfigSubscriptionHandle;
   readonly host: TestHost;
-  /** Each value of `limit` that it has applied. */
+  /** Each value of `limit` that the replica has applied. */
   readonly seen: unknown[];
 }
 

@@ -1,4 +1,4 @@
-/** Gradual releases whose platform is killed on the way: the next one carries them on. */
+/** These tests kill the platform that controls a gradual release, and expect the next one to continue it. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ConfigSubscription } from '@corral/live-config/internal';
 import type { Answer, Body, HttpApi } from '../support/http-api.js';
@@ -14,7 +14,7 @@ const STAGES = [
   { name: 'all', select: { percent: 100 }, soakMs: 200, gate: 'all-well' },
 ];
 
-/** A subscriber and all the values that it has shown, the repeated ones once. */
+/** A subscriber with all the values that it has shown, without repeats. */
 class Watcher {
   readonly seen: unknown[] = [];
   readonly subscription: ConfigSubscription;
@@ -40,7 +40,7 @@ class Watcher {
 export function describeRollouts(openStage: () => Promise<PlatformStage>): void {
   describe('a gradual release whose platform is killed', () => {
     const gates = new SwitchedGates();
-    /** By the name under which a platform is known to the others. */
+    /** The platforms, by the id under which the others know them. */
     const platforms = new Map<string, StagedPlatform>();
     let file: string;
     let stage: PlatformStage;
@@ -71,7 +71,7 @@ export function describeRollouts(openStage: () => Promise<PlatformStage>): void 
       platforms.set(newcomer ?? '', platform);
     }
 
-    /** The platform that carries releases on now: the claim is of the same session as its membership. */
+    /** Returns the platform that controls rollouts now. Its claim belongs to the same session as its membership. */
     async function carrier(): Promise<string | undefined> {
       const claim = await stage.client.exists(CLAIM);
       for (const id of platforms.keys()) {
@@ -81,7 +81,7 @@ export function describeRollouts(openStage: () => Promise<PlatformStage>): void 
       return undefined;
     }
 
-    /** Kills the platform that carries releases on, and waits for another to do so. */
+    /** Kills the platform that controls rollouts, and waits for another to take over. */
     async function killCarrier(): Promise<void> {
       const victim = await stage.until('another platform carries on', carrier, (id) => id !== undefined);
       await platforms.get(victim ?? '')?.stop('SIGKILL');
@@ -89,7 +89,7 @@ export function describeRollouts(openStage: () => Promise<PlatformStage>): void 
       await stage.until('another carries on', carrier, (id) => id !== undefined);
     }
 
-    /** A platform that lives. */
+    /** Returns a client of a platform that is still running. */
     const api = (): HttpApi => stage.http([...platforms.values()][0]?.url ?? '');
     const publish = (percent: number, more: object = {}): Promise<Answer> =>
       api().send('POST', `${APP}/releases`, {

@@ -11,11 +11,11 @@ interface Registered {
   readonly Check: { Status: string };
 }
 
-/** As much of an agent as a bridge calls. test/ecosystem/consul has the bridge on the real one. */
+/** A fake of the parts of a Consul agent that a bridge calls. test/ecosystem/consul runs the bridge on a real agent. */
 class FakeConsul {
   readonly services = new Map<string, Registered>();
   isDown = false;
-  /** It adds these to every answer. */
+  /** The fake adds these headers to every answer. */
   headers = {};
   #index = 0;
   readonly server = createServer((request, response) => {

@@ -18,9 +18,9 @@ export interface HealthEntry {
 export interface CallerOptions {
   readonly platform?: 0 | 1 | TestPlatform;
   readonly token?: string;
-  /** Its source address. */
+  /** The caller's source address. */
   readonly from?: string;
-  /** It sends these with every request. */
+  /** The caller sends these headers with every request. */
   readonly headers?: Readonly<Record<string, string>>;
 }
 
@@ -58,7 +58,7 @@ export class ConsulCaller {
     return JSON.parse((await this.get(path)).text) as T;
   }
 
-  /** Of the service `shop-web`, by default with the id `web`. Resolves with the status. */
+  /** Registers an instance of the service `shop-web`, by default with the id `web`. Resolves with the status. */
   async register(fields: object = {}): Promise<number> {
     return (await this.put('agent/service/register', { Name: 'shop-web', ID: 'web', Port: 80, ...fields })).status;
   }

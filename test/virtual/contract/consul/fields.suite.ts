@@ -74,7 +74,7 @@ describe("a field of Consul's definitions", () => {
   const storedCheck = async (): Promise<unknown> =>
     (await two.apis[0].get(`/v1/registry/services/shop-web/instances/web@${ADDRESS}`)).body.checks[0];
 
-  /** Registers a check of a server, and returns its status after each of the times. The answer 0 never comes. */
+  /** Registers a check of a server, and returns its status after each of the times. If `answer` returns 0, the server never responds. */
   async function statuses(check: object, answer: (request: IncomingMessage) => number, ...timesMs: number[]) {
     const server = createServer((request, response) => {
       const status = answer(request);

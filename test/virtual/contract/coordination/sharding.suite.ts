@@ -10,7 +10,7 @@ import { ShardJournal } from './shard-journal.js';
 const GROUP = '/v1/sharding/indexer';
 const SHARDS = 12;
 
-/** What workers and operators may rely on. The first platform does not survive it. */
+/** Declares the tests of what workers and operators may rely on. They end the first platform. */
 export function describeShardingApi(openStage: () => Promise<PlatformStage>): void {
   describe('sharding through platforms', () => {
     // All workers run in this process, so a counter orders what happens in the same millisecond too.

@@ -9,7 +9,7 @@ export function readinessSuite(stage: CliStage): void {
 
   beforeEach(() => void (scene = new Scene(stage)));
 
-  /** What Curator and the clients of earlier releases read. */
+  /** Reads an instance as Curator and the clients of earlier releases do. */
   async function released(id: string): Promise<unknown[]> {
     await stage.pass(0);
     const { data } = await stage.result(stage.client.get(`/services/${scene.name}/${id}`));

@@ -1,4 +1,7 @@
-/** Wrong messages to every gRPC method of the .proto files: each is told which field is wrong, nothing is stored, and the platform goes on. */
+/**
+ * Sends invalid messages to every gRPC method of the .proto files. Each error must name the invalid field, nothing may be stored, and the
+ * platform must keep serving.
+ */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type GrpcApi, type GrpcDialogue, type GrpcMessages, problemIn } from '../support/grpc-client.js';
 import { type VirtualPlatform, VirtualStage } from '../support/virtual-stage.js';
@@ -71,7 +74,7 @@ const scope = { namespace: 'shop', application: 'app' };
 const ofInstance = { service: 'web', id: 'w1' };
 const groupChange = { group: 'indexer', without: ['w1'], with: ['w2'], shards: 8, isPaused: false };
 
-/** Right messages; each wrong one differs from its in one field. */
+/** The valid messages. Each invalid message differs from one of these in one field. */
 const samples = {
   Target: target,
   WatchRequest: { target, revision: '1.0', service: 'web', healthy: true, tags: ['a'], metadata: { team: 'a' } },
@@ -301,7 +304,7 @@ describe.each(services)('every call of %s', (file, service) => {
     stage = new VirtualStage();
     platform = await stage.startPlatform({ CORRAL_PLATFORM_LIMITS_BODY_BYTES_MAX: `${BODY_BYTES_MAX}` });
     api = stage.grpc(platform.grpcAddress, file, service);
-    // What subscribers write into is there, so that only what they write shows.
+    // A first subscription creates the parents of the subscribers' znodes, so that later comparisons show only what subscribers write.
     const config = stage.grpc(platform.grpcAddress, services[0][0], services[0][1]);
     subscription = config.duplex('Subscribe');
     subscription.write({ target });
@@ -315,7 +318,7 @@ describe.each(services)('every call of %s', (file, service) => {
     await stage?.stop();
   });
 
-  /** The error that a message meets, or the answer. */
+  /** Sends a message, and returns its error or its answer. */
   function outcomeOf({ name, isClientStream, isServerStream }: Method, message: object): Promise<unknown> {
     if (!isClientStream && !isServerStream) return api.call(name, message).catch((failure: unknown) => failure);
     if (!isClientStream) return firstOf(api.open(name, message));
@@ -324,7 +327,7 @@ describe.each(services)('every call of %s', (file, service) => {
     return firstOf(stream);
   }
 
-  /** The error that an acknowledgement meets: it comes after a first message that is right. */
+  /** Sends an acknowledgement after a valid first message, and returns its error. */
   async function acknowledging(applied: unknown): Promise<unknown> {
     const stream = api.duplex('Subscribe');
     stream.write({ target, revision: '0.0' });
@@ -361,7 +364,7 @@ describe.each(services)('every call of %s', (file, service) => {
   });
 
   it.each(byName)('%s survives bytes that are no message', async (_, { path, request }) => {
-    // A field of another type, and no protobuf at all. What cannot be read as a message gRPC itself calls INTERNAL.
+    // The bytes are a field of the wrong type, and no protobuf at all. gRPC itself reports an unreadable message as INTERNAL.
     const otherType = request.field.length > 0 ? [[0x0d, 1, 2, 3, 4]] : [];
     for (const bytes of [...otherType, [0xff, 0xff, 0xff]]) {
       const failure = await api.callWithBytes(path, Buffer.from(bytes)).catch((error: unknown) => error);

@@ -1,4 +1,6 @@
-/** Bad requests to every endpoint that the OpenAPI document names: each is told what is wrong, and the platform goes on. */
+/**
+ * Sends invalid requests to every endpoint of the OpenAPI document. Each error must say what is wrong, and the platform must keep serving.
+ */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Answer, Body, HttpApi } from '../support/http-api.js';
 import { type VirtualPlatform, VirtualStage } from '../support/virtual-stage.js';
@@ -30,7 +32,7 @@ function operationsOf(document: Body): Operation[] {
   );
 }
 
-/** The path with right values that nothing is known by, but for one parameter. */
+/** Fills in a path with valid names that do not exist, except that the parameter `name` gets `value`. */
 function pathOf({ path }: Operation, name?: string, value = ''): string {
   return path.replace(/\{(\w+)\}/g, (_all, each: string) => {
     if (each === name) return value;
@@ -63,7 +65,7 @@ describe('every endpoint', () => {
 
   afterAll(() => stage?.stop());
 
-  /** Sends a request to every operation that there is one for, and gives those that were not answered as they should be. */
+  /** Sends the requests that `request` makes for each operation, and returns those whose answers were wrong. */
   async function wrongAnswers(
     request: (operation: Operation) => readonly (() => Promise<Answer>)[],
     isRight: (answer: Answer) => boolean,
@@ -150,7 +152,7 @@ describe('every endpoint', () => {
 
   it('answers for what there is not, and takes no other method', async () => {
     const unknown = await wrongAnswers(
-      // Streams and metrics are no answers that end, or no JSON.
+      // Watches are skipped, because their answers do not end.
       (operation) =>
         operation.path.endsWith('/watch')
           ? []

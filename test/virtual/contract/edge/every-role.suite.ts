@@ -14,9 +14,9 @@ const PERMISSION_DENIED = 7;
 const entry = (name: string, grant: object): string =>
   `  - { name: ${name}, sha256: ${createHash('sha256').update(name).digest('hex')}, grants: [${JSON.stringify(grant)}] }\n`;
 
-/** Open to callers without a token. Every entry needs a reason. */
+/** The operations that are open to callers without a token. Every entry needs a reason. */
 const OPEN = ['GET /health/live', 'GET /health/ready'];
-/** Lists, cut to what the caller may see, and the figures: for every caller with a role. */
+/** The lists and metrics that every caller with a role may read. Lists show only what the caller may see. */
 const LISTS = [
   'GET /metrics',
   'GET /v1/prometheus/targets',
@@ -49,20 +49,24 @@ const LISTS = [
   // Each of its roles is authorized by itself; see `process-heartbeat.suite.ts`.
   'POST /v1/process-heartbeat',
 ];
-/** What a reader may send: what became of a release, the wish to see a secret, and a question that is too long for a query. */
+/**
+ * The writes that a reader may send: acknowledgements of releases, requests to reveal a secret, and reads that are too long for a query.
+ */
 const FOR_READERS =
   /\/subscribers\/\{instance\}(\/acknowledgement|\/heartbeat)?$|\/process-heartbeat$|\/reveal$|\/plan$|\/callers\/\{id\}$/;
-/** These reads take a writer, because they serve only a worker, a candidate, or a process that is listed as the user of a name. */
+/**
+ * These reads require the writer role, because they serve only a worker, a candidate, or a process that is listed as the user of a name.
+ */
 const FOR_WRITERS = [
   'GET /v1/failover/{group}/znodes',
   'GET /v1/sharding/{group}/workers/{leaseId}/watch',
   'GET /v1/names/{name}/users/watch',
 ];
 
-/** What may belong to anything, and takes a role on everything. */
+/** The operations whose subject may belong to any team, and which therefore require a role on everything. */
 const OF_EVERYTHING = / \/v1\/(znodes|sessions|evacuations\/|identity\/rotate)/;
 
-/** What changes the rules, or takes more away than a release does. */
+/** Whether an operation requires an admin, because it changes the rules, or removes more than a release does. */
 const isForAdmins = (operation: string): boolean =>
   OF_EVERYTHING.test(operation) ||
   /\/schemas\/|\/subscribers\/\{name\}\/revoke$|^PUT .*\/policy$|^DELETE .*\/(applications\/\{application\}|sharding\/\{group\})$|\{group\}\/(failover|confirm-fenced|reseed|restart-standby|start-maintenance|end-maintenance)$/.test(
@@ -112,7 +116,7 @@ const QUERIES: readonly (readonly [RegExp, string])[] = [
   [/^(GET|DELETE) \/v1\/znodes/, '?path=/a'],
 ];
 
-/** A right message for each method of a service, and which of them change something. */
+/** A valid message for each method of a service, and which of the methods change something. */
 interface ServiceMessages {
   readonly file: string;
   readonly unary: Readonly<Record<string, object>>;
@@ -310,7 +314,7 @@ describe('who may do what', () => {
 
   afterAll(() => stage?.stop());
 
-  /** The status of each operation but the open ones, for a token.  */
+  /** Returns the status that a token gets from each operation, except the open ones. */
   async function statuses(token: string | undefined): Promise<(readonly [operation: string, status: number])[]> {
     const asked = operations.filter(([method, path]) => !OPEN.includes(`${method} ${path}`));
     return Promise.all(
@@ -331,7 +335,7 @@ describe('who may do what', () => {
           ...(token !== undefined && { Authorization: `Bearer ${token}` }),
         };
         const answer = await stage.fetch(platform.url + url + query, { method, headers, body: JSON.stringify(body) });
-        // A stream that is let in would not end.
+        // The body is cancelled, because a stream that was accepted would not end.
         await answer.body?.cancel();
         return [operation, answer.status] as const;
       }),
@@ -383,7 +387,7 @@ describe('who may do what', () => {
   describe.each(Object.entries(messages))(
     '%s',
     (service, { file, unary, streams, dialogues, writes, forAdmins = [], lists = [] }) => {
-      /** The status of each method for a token; 0 when it was let in. */
+      /** Returns the status that a token gets from each method, which is 0 if the call was accepted. */
       async function codes(token: string | undefined): Promise<Record<string, number>> {
         const api = stage.grpc(platform.grpcAddress, file, service, token);
         const code = (error: unknown): number => (error as { code: number }).code;

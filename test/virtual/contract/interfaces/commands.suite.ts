@@ -1,4 +1,4 @@
-/** The same command lines on the ensemble and through a platform, and what only the way through a platform has. */
+/** Runs the same command lines on the ensemble and through a platform, and tests the features that only exist through a platform. */
 import { FailoverGroup } from '@corral/failover';
 import { silentLogger } from '@corral/primitives';
 import { describe, expect, it } from '@jest/globals';

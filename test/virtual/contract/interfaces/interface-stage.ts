@@ -17,7 +17,7 @@ export interface Ran {
 const KEYS = `1:${Buffer.alloc(32, 7).toString('base64')}`;
 const ALL = { namespace: '*', services: '*', locks: '*', failover: '*', sharding: '*' };
 
-/** By the name of the token. */
+/** The grant of each token, by its name. */
 const GRANTS = {
   ada: { role: 'writer', ...ALL },
   bob: { role: 'writer', ...ALL },
@@ -36,7 +36,7 @@ function unavailable(): never {
 /** Two platforms with tokens and a key, and commands that run to their end. The command uses the other platform than HTTP and gRPC. */
 export class InterfaceStage extends VirtualStage {
   readonly home = mkdtempSync(join(tmpdir(), 'corral-interfaces-'));
-  /** For the command on the ensemble, with the encryption keys of the platforms. */
+  /** The environment of a command that connects to the ensemble. It has the encryption keys of the platforms. */
   readonly direct: Environment = { CORRAL_SERVER: 'test-ensemble:2181', CORRAL_CONFIG_KEYS: KEYS };
   platform!: VirtualPlatform;
   #other!: VirtualPlatform;
@@ -53,12 +53,12 @@ export class InterfaceStage extends VirtualStage {
     this.#other = await this.startPlatform(environment);
   }
 
-  /** For the command through a platform. */
+  /** Returns the environment of a command that connects through a platform, with the named token. */
   as(name: string | undefined): Environment {
     return { CORRAL_URL: this.#other.url, CORRAL_TOKEN: name && tokenOf(name) };
   }
 
-  /** Another member leads afterwards, and clients have had time to reconnect. */
+  /** Ends the leader, and waits until another member leads and clients have had time to reconnect. */
   async killLeader(): Promise<void> {
     this.cluster.ensemble.restart();
     await this.sleep(3000);

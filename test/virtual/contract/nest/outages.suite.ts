@@ -28,7 +28,7 @@ async function startBalanced(uses: corral.CorralUses, parts: ModuleMetadata) {
     uses,
     parts,
   );
-  /** So many further connections still go to the frozen platform. */
+  /** Freezes the first platform. `misroutedCount` further connections still go to it. */
   const hang = (misroutedCount = 0): void => {
     misrouted = Array.from({ length: misroutedCount }, () => target);
     two.platforms[0].freeze();

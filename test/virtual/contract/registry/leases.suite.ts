@@ -15,7 +15,7 @@ describe('the lease of an instance', () => {
   const listed = async (api: HttpApi, query = '') =>
     ((await api.get(INSTANCES + query)).body.instances as { id: string }[]).map(({ id }) => id);
 
-  /** Renews at this platform for so long, and requires that the instance is listed there every second. */
+  /** Renews at this platform for `durationMs`, and requires that the instance is listed there every second. */
   async function keepAlive(api: HttpApi, durationMs: number) {
     for (let passedMs = 0; passedMs < durationMs; passedMs += 1000) {
       if (passedMs % 5000 === 0) expect([passedMs, await heartbeat(api)]).toEqual([passedMs, 200]);
@@ -100,7 +100,8 @@ describe('the lease of an instance', () => {
         ({ length }) => length === 0,
       ),
     );
-    // The heir cannot know of heartbeats that the dead platform had, so it counts from the end of that one's session.
+    // The platform that takes over cannot know the heartbeats that the dead one has received, so it counts from the end of that platform's
+    // session.
     expect(endMs).toBeGreaterThanOrEqual(TTL_MS + 5000);
     expect(endMs).toBeLessThanOrEqual(TTL_MS + 12_000);
   });

@@ -1,4 +1,4 @@
-/** Holds what a platform answers against its OpenAPI document: what is not described there is as wrong as what is missing. */
+/** Checks a platform's answers against its OpenAPI document. An undocumented field is as wrong as a missing one. */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../../harness/repository.js';
@@ -13,14 +13,14 @@ interface Operation {
   readonly responses?: Readonly<Record<string, { readonly content?: Readonly<Record<string, unknown>> }>>;
 }
 
-/** An answer that went well. */
+/** A successful answer. */
 export interface GoodAnswer {
   readonly method: string;
-  /** With its query or without. */
+  /** The path, with or without its query. */
   readonly path: string;
   readonly status: number;
   readonly contentType: string | null;
-  /** Of an event stream: one event. */
+  /** The body. For an event stream, it is one event. */
   readonly body: unknown;
 }
 
@@ -40,11 +40,11 @@ interface Ajv {
   getSchema(reference: string): Validate | undefined;
 }
 
-// The validator that live-config has; what lies in the root is an older one, of the linter's.
+// Ajv is loaded from live-config, because the copy in the root is an older one that belongs to the linter.
 const require = createRequire(join(repositoryRoot(), 'libs/live-config/package.json'));
 const { Ajv } = require('ajv') as { readonly Ajv: new (options: object) => Ajv };
 
-/** Pages and files for people; the document is about the rest. */
+/** The pages and files for people, which the document does not describe. */
 const FOR_PEOPLE = /^\/($|docs|openapi\.json)/;
 
 /** The answers that a document describes. */
@@ -69,7 +69,7 @@ export class DocumentedAnswers {
     return new DocumentedAnswers((await response.json()) as OpenApiDocument);
   }
 
-  /** @throws Error that says what of the answer is not as the document has it */
+  /** @throws Error that says how the answer differs from the document */
   check({ method, path, status, contentType, body }: GoodAnswer): void {
     const [plain = ''] = path.split('?');
     if (FOR_PEOPLE.test(plain)) return;
@@ -93,7 +93,7 @@ export class DocumentedAnswers {
   }
 }
 
-/** The document with schemas that allow nothing that they do not name. */
+/** Returns the document with schemas that allow no properties other than those that they name. */
 function withoutMore(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutMore);
   if (typeof value !== 'object' || value === null) return value;

@@ -81,7 +81,7 @@ export class GrpcApi {
     });
   }
 
-  /** Sends bytes as they are, as a program could that has another idea of the messages. @throws ServiceError */
+  /** Sends raw bytes, as a program with different message definitions could. @throws ServiceError */
   callWithBytes(path: string, bytes: Buffer): Promise<Buffer> {
     return this.#wait(
       new Promise((resolve, reject) => {

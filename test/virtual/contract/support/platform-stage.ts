@@ -25,13 +25,13 @@ export abstract class PlatformStage {
   abstract readonly until: typeof until;
   protected abstract readonly platformCount: number;
 
-  /** `file`: none, or a `platform.yaml`. The environment overrides it. */
+  /** Starts a platform. `file` is empty, or has the path of a `platform.yaml`, which the environment overrides. */
   abstract startPlatform(environment?: Readonly<Record<string, string>>, file?: string[]): Promise<StagedPlatform>;
   /** Another program's client. */
   abstract connectClient(options?: Partial<ClientOptions>): Client;
   abstract http(url: string, token?: string): HttpApi;
   abstract grpc(address: string, file: string, service: string, token?: string): GrpcApi;
-  /** For a promise that needs time to pass. Requests and `until` need no such call. */
+  /** Awaits a promise that needs time to pass. Requests and `until` need no such call. */
   abstract wait<T>(promise: Promise<T>): Promise<T>;
   abstract sleep(durationMs: number): Promise<void>;
   /** All members end at once, and keep what they have acknowledged. */
@@ -44,7 +44,7 @@ export abstract class PlatformStage {
   abstract serve(server: Server): Promise<number>;
   abstract stop(): Promise<void>;
 
-  /** Every znode below a path with the version of its data: equal before and after means that nothing was stored. */
+  /** Returns the data version of every znode below a path. If it is equal before and after a request, nothing was stored. */
   async everything(path: string): Promise<Record<string, number>> {
     const stat = await this.client.exists(path);
     if (stat === undefined) return {};
@@ -54,7 +54,7 @@ export abstract class PlatformStage {
     return found;
   }
 
-  /** Everything, once the workers of all platforms have written their znodes: from then on only requests change something. */
+  /** Returns `everything` once the workers of all platforms have written their znodes. From then on, only requests change something. */
   everythingAtRest(): Promise<Record<string, number>> {
     return this.until(
       'all platforms have joined',

@@ -15,7 +15,7 @@ import type { until } from '../../../harness/until.js';
 import { MemoryChannel } from './memory-channel.js';
 import { PlatformStage, type StagedPlatform } from './platform-stage.js';
 
-/** A simulated platform, with the calls of one in a process. */
+/** A simulated platform, with the same interface as one that runs in a process. */
 export interface VirtualPlatform extends StagedPlatform {
   readonly simulated: TestPlatform;
 }
@@ -86,7 +86,7 @@ export class VirtualStage extends PlatformStage {
     });
   }
 
-  /** `from`: the host of the caller, for a test that makes it fail. */
+  /** `from` is the caller's host, for a test that makes that host fail. */
   grpc(address: string, file: string, service: string, token?: string, from?: TestHost): GrpcApi {
     const channel = new MemoryChannel(address, () => this.cluster.connect(`http://${address}`, from));
     return new GrpcApi(address, file, service, token, { channel, wait: (answer) => this.wait(answer) });

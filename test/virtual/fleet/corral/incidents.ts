@@ -25,7 +25,7 @@ interface Instance {
 
 /** Faults and changes of services. Each waits for its effect, so the order of `expected` is the order of commits. */
 export class Incidents {
-  /** In the form of `lineOf`. */
+  /** The events that the timeline must have, in the form of `lineOf`. */
   readonly expected: string[] = [];
   readonly #client: Client;
   readonly #api: Api;

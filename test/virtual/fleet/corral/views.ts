@@ -74,7 +74,7 @@ interface DiscoveryResponse {
 
 type Show = (entries: readonly Entry[]) => void;
 
-/** A monitor says so, and Corral then makes no drain wait for it. */
+/** A monitor declares itself with this header, so that no drain waits for it. */
 const AS_OBSERVER = { 'corral-caller': 'kind=observer' };
 
 const entryOf = ({ address, health, incarnation, port, status }: Omit<Listed, 'id'>): Entry => ({

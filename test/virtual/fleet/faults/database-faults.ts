@@ -145,7 +145,7 @@ export class DatabaseFaults {
     event.toMs = this.world.nowMs;
   }
 
-  /** The primary does not need the standby, so it must go on committing. */
+  /** Stops Corral and one standby. The primary does not need that standby, so it must go on committing. */
   async #stopCorralAndStandby(durationMs: number): Promise<void> {
     const { agents, primary } = this.administrator;
     const standby = this.#dice.pick(agents.filter((each) => each !== primary));
@@ -187,7 +187,7 @@ export class DatabaseFaults {
     );
   }
 
-  /** The status has said that the group would survive this. */
+  /** Kills the primary after the status has said that the group would survive that. */
   killTrustedPrimary(durationMs: number): Promise<void> {
     const { group, judge, primary } = this.administrator;
     const begin: Break = (agent) => {

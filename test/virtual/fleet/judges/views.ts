@@ -44,7 +44,7 @@ const RETURN_MS = 30_000;
 const TAKEOVER_MS = 12_000;
 /** A platform that has come back works fully after this time. */
 const PLATFORM_START_MS = 9000;
-/** A platform suspects its own network only if at least so many of its probes fail. */
+/** A platform suspects its own network only if at least this many of its probes fail. */
 const SELF_DOUBT_FAILURES = 3;
 const REVOCATION_MS = 30_000;
 /** When three instances vanish within this time, self-preservation lists the first ones again until they are found dead. */
@@ -118,7 +118,10 @@ function checkOf(process: Process): Check | undefined {
   return process.check === 'default' ? DEFAULT_CHECK : process.check;
 }
 
-/** When so many checks in a row have seen a change at `sinceMs`. The count starts again whenever the checks move to another platform. */
+/**
+ * Returns the time by which `count` checks in a row have seen a change that happened at `sinceMs`. The count starts again whenever the
+ * checks move to another platform.
+ */
 function verdictAtMs(truth: Truth, process: Process, sinceMs: number, count: (check: Check) => number): number {
   const check = checkOf(process)!;
   const checksMs = (count(check) + 1) * (check.intervalMs + check.timeoutMs);

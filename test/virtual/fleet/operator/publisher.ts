@@ -24,7 +24,7 @@ export interface Publication {
 
 /** A person or a pipeline that publishes and reads reports. Each answer goes to the judges. */
 export class Publisher {
-  /** A reader that gets this set asks no further question. */
+  /** Once this is set, the publisher asks for no further report. */
   hasGoneHome = false;
   readonly #servers: Servers;
   readonly #world: World;

@@ -100,7 +100,7 @@ class ConsulRun {
     const [cutMs, outageMs] = [dice.between(70_000, 130_000), dice.between(2000, 40_000)];
     const failPlatform = async (): Promise<void> => {
       await serverFaults.failPlatform(dice.between(0, 1), dice.pick(PLATFORM_FAULTS), outageMs);
-      // The other one must not fail before this one works again.
+      // The other platform must not fail before this one works again.
       await world.sleep(10_000);
     };
     return dice.weighted<Fault>([

@@ -147,7 +147,7 @@ class Episodes {
 
   async #failPlatform(durationMs: number): Promise<void> {
     await this.fleet.serverFaults.failPlatform(this.#dice.between(0, 1), this.#dice.pick(PLATFORM_FAULTS), durationMs);
-    // The other one must not fail before this one works again.
+    // The other platform must not fail before this one works again.
     await this.fleet.world.sleep(10_000);
   }
 

@@ -65,7 +65,7 @@ class TimelineRun {
     await world.sleep(dice.between(0, 3000));
     this.#faults[how === 'crashes' ? 'crashCount' : how === 'shuts down' ? 'stopCount' : 'pauseCount'] += 1;
     await serverFaults.failPlatform(index, how, durationMs);
-    // The other one must not fail before its backlog is recorded.
+    // The other platform must not fail before its backlog is recorded.
     await world.sleep(RECOVERY_MS + (how === 'crashes' ? Math.max(0, SESSION_TIMEOUT_MS - durationMs) : 0));
   }
 

@@ -14,9 +14,9 @@ export interface ConsulHabits {
 export interface ConsulService extends ConsulHabits {
   readonly id: string;
   readonly address: string;
-  /** It is infinite until Corral has accepted the registration. */
+  /** The time is infinite until Corral has accepted the registration. */
   registeredAtMs: number;
-  /** It is infinite while the process runs. */
+  /** The time is infinite while the process runs. */
   endedAtMs: number;
   /** In these periods no packet reaches or leaves its host. The last one stays open if the host has died. */
   readonly cuts: Interval[];

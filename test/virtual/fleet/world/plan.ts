@@ -16,7 +16,7 @@ const ROTATION: readonly Workload[] = [
 
 export const workloadOf = (seed: number): Workload => ROTATION[seed % ROTATION.length]!;
 
-/** The first so many seeds from `first` on that have the workload, or any. */
+/** Returns the first `count` seeds from `first` on that have the workload. Without a workload, every seed counts. */
 export function seedsOf(first: number, count: number, workload: Workload | undefined): number[] {
   const seeds: number[] = [];
   for (let seed = first; seeds.length < count; seed += 1)

@@ -241,7 +241,7 @@ export class Program {
   #endIllness(): void {
     const { illnesses } = this.process;
     if (!isOpen(illnesses.at(-1))) return;
-    // An illness that ended before it had to be noticed may still have been.
+    // An illness that ended before a monitor had to notice it may still have been noticed, so it stays on record.
     const { fromMs } = illnesses.pop()!;
     illnesses.push({ fromMs: Math.min(fromMs, this.#world.nowMs), toMs: this.#world.nowMs });
   }

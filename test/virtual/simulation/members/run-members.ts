@@ -36,9 +36,12 @@ export interface MemberOutcome extends Outcome {
   readonly reconfigs: number;
 }
 
-/** In a run without faults every member has found the next leader by then. */
+/** Transfers of leadership are at least this far apart. In a run without faults, every member has found the next leader by then. */
 const TRANSFER_INTERVAL_MS_MIN = 300;
-/** So much longer are short epochs without faults: leadership must not be transferred before all members have found it. */
+/**
+ * In a run without faults, short epochs are longer by this factor, because leadership must not be transferred before all members have found
+ * the leader.
+ */
 const CALM_EPOCH_FACTOR = 10;
 const FAULTS_MS = 6_000;
 /** How long clients continue after the last fault. */

@@ -129,7 +129,7 @@ export class RawSubscriber implements Launched {
     if (!this.#isReporting) this.#start.world.spawn(this.#keepReporting());
   }
 
-  /** An acknowledgement clears a rejection, so it goes first. */
+  /** Sends the verdicts that are due. The acknowledgement goes before the rejection, because it would clear the rejection. */
   async #keepReporting(): Promise<void> {
     this.#isReporting = true;
     while (this.#isReportDue && this.#isActive) {

@@ -31,7 +31,10 @@ export function isCalm(truth: Truth, interval: Interval, process?: Process): boo
   return !all.some((each) => overlaps(each, interval));
 }
 
-/** It has had a calm moment to become known. Since then it has not left, was not replaced, and was not silent for its time to live. */
+/**
+ * Whether Corral must count the process as present. That holds if it has had a calm moment to become known, and has since neither left,
+ * been replaced, nor been silent for its time to live.
+ */
 export function mustBePresent(truth: Truth, process: Process, atMs: number): boolean {
   const startMs = process.runs[0]?.fromMs;
   if (startMs === undefined || process.leavingAtMs <= atMs || replacedAtMs(truth, process) <= atMs) return false;
@@ -56,7 +59,9 @@ export function mustBePresentThroughout(truth: Truth, process: Process, { fromMs
   return moments.every((atMs) => mustBePresent(truth, process, atMs));
 }
 
-/** It has started, and Corral has not had the calm time to learn of its end. */
+/**
+ * Whether Corral may count the process as present. That holds if it has started, and Corral has not had the calm time to learn of its end.
+ */
 export function mayBePresent(truth: Truth, process: Process, { fromMs, toMs }: Interval): boolean {
   const { leavingAtMs, life } = process;
   if (life.fromMs > toMs) return false;

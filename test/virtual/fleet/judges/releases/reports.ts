@@ -93,7 +93,7 @@ function isTrueEnding(truth: Truth, process: Process, ending: string, asked: Int
   return (isUnheard || !hasLeft) && replacedAtMs(truth, process) < Infinity;
 }
 
-/** A subscriber may also repeat the objection of another, or that of its predecessor. */
+/** Checks that a rejection has a cause. A subscriber may also repeat the objection of another, or that of its predecessor. */
 function checkRejection(
   truth: Truth,
   application: string,

@@ -94,7 +94,7 @@ function healthySpans(truth: Truth, process: Process, release: Release): Interva
 }
 
 function without(span: Interval, gap: Interval): Interval[] {
-  // No monitor need have seen it.
+  // A gap without a length does not split the span, because no monitor need have seen it.
   if (gap.fromMs === gap.toMs) return [span];
   const before = { fromMs: span.fromMs, toMs: Math.min(span.toMs, gap.fromMs) };
   const after = { fromMs: Math.max(span.fromMs, gap.toMs), toMs: span.toMs };
