@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals';
 import { commands } from '../commands.js';
 import { load, programOf } from './program.js';
 
-/** Commands without `--output`, by the reason. A new command needs the option, or a place here. */
+/** The commands without `--output`, grouped by the reason. A new command needs the option, or an entry here. */
 const WITHOUT_OUTPUT = {
   'prints nothing on success': [
     ...['set', 'delete', 'acl set', 'queue put', 'session close'],

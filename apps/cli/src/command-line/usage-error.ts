@@ -1,10 +1,10 @@
 import type { CommanderError, CommandUnknownOpts } from '@commander-js/extra-typings';
 import { isNamed } from './is-named.js';
 
-/** How commander says that the parser of an argument has rejected it, with the reason of the parser. */
+/** Matches commander's message for an argument that its parser has rejected. The last group is the parser's reason. */
 const INVALID_ARGUMENT = /^command-argument value '(.*)' is invalid for argument '(.*)'\. (.*)\.$/s;
 
-/** What is wrong with a command line, in one line: commander's sentence, and what would be right. */
+/** Describes a usage error in one line: commander's message, followed by the correct usage. */
 export function usageErrorInWords(program: CommandUnknownOpts, { code, message }: CommanderError): string {
   const command = usedCommand(program);
   const path = pathOf(command);

@@ -21,7 +21,7 @@ import { tableOf } from '../table.js';
 const TIMEOUT_MS = 120_000;
 const TIMEOUT_MS_MAX = 86_400_000;
 const ASK_AGAIN_MS = 200;
-/** The last request may end so much later, so that the command can name who is holding it up. */
+/** The last request may run this long beyond the timeout, so that the command can name what is holding up the evacuation. */
 const OVERTIME_MS = 5000;
 
 const DESCRIPTION = `Move all work off a host: switch primaries away, move shards, drain instances until their
@@ -145,5 +145,5 @@ const linesOf = ({ steps, warnings }: Evacuation): string[] =>
     ...steps.map((step) => step.state.padEnd(9) + textOf(step)),
   ]);
 
-/** Callers choose their own names. */
+/** Makes the lines safe for a terminal, because they contain names that callers choose themselves. */
 const printable = (lines: readonly string[]): string[] => tableOf(lines.map((line) => [line]));

@@ -35,7 +35,8 @@ export const mayStopCommand: DefineCommand = (command) =>
     .action(async (instance, { reserve: reserveMs, wait: waitMs, ...options }) => {
       const { clock } = hostOf(options);
       const endsAtMs = clock.nowMs() + waitMs;
-      // A hook that was written for an earlier release has only the ensemble's credentials, even where CORRAL_URL is set too.
+      // CORRAL_SERVER takes precedence over CORRAL_URL here, because a hook that was written for an earlier release has only the ensemble's
+      // credentials.
       const server =
         options.server ?? (options.url === undefined ? process.env['CORRAL_SERVER'] || undefined : undefined);
       const answer = await withApi({ ...options, server }, async ({ hosts }) => {
@@ -48,10 +49,10 @@ export const mayStopCommand: DefineCommand = (command) =>
         }
       });
       await show(options, answer, () =>
-        answer.mayStop ? [yesOf(answer)] : answer.reasons.map((reason) => `no: ${reason}`),
+        answer.mayStop ? [approvalLine(answer)] : answer.reasons.map((reason) => `no: ${reason}`),
       );
       if (!answer.mayStop) throw new Exit();
     });
 
-const yesOf = ({ isKnown }: StopAnswer): string =>
+const approvalLine = ({ isKnown }: StopAnswer): string =>
   isKnown ? 'yes' : 'yes: no service, failover group or group of shards has this id';

@@ -4,7 +4,7 @@ import { isNamed } from '../command-line/is-named.js';
 import { load, programOf } from '../command-line/program.js';
 import type { ConnectionOptions } from '../ensemble/connection-options.js';
 
-/** One way to go on with a command line. */
+/** One possible completion of the last word. */
 export interface Candidate {
   readonly value: string;
   readonly description?: string;
@@ -15,7 +15,7 @@ export type Completion =
   | { readonly kind: 'candidates'; readonly candidates: readonly Candidate[]; readonly isPart?: boolean }
   | { readonly kind: 'files' };
 
-/** What is known about an ensemble. */
+/** Looks up names in an ensemble, for completion. */
 export interface EnsembleNames {
   /** Paths of znodes that begin with the text. */
   pathsFrom(text: string, connection: ConnectionOptions): Promise<string[]>;
@@ -23,7 +23,7 @@ export interface EnsembleNames {
   namesBelow(path: string, connection: ConnectionOptions): Promise<string[]>;
 }
 
-/** Where the names are that an argument of a command takes. */
+/** For each command and argument, this is the znode whose children are the possible values. */
 const ROOTS: Readonly<Record<string, string>> = {
   'elect name': '/elections',
   'failover group': '/failover',
@@ -38,7 +38,7 @@ const SCOPES_ROOT = '/corral/config/';
 
 const TAKES_FILE = /^(?:file|dir|out|backup|target)$/;
 
-/** Completes the last word of a command line without `corral`; it may be empty. */
+/** Completes the last word of a command line, which may be empty. `words` does not include `corral`. */
 export async function completeWords(
   line: CommandLine,
   words: readonly string[],
@@ -78,9 +78,9 @@ export async function completeWords(
   return offer(root === undefined ? [] : (await names.namesBelow(root, connection)).map((value) => ({ value })));
 }
 
-interface Place {
+interface ParsedLine {
   readonly command: CommandUnknownOpts;
-  /** The first command: `shard`. */
+  /** The first command of the line, such as `shard`. */
   readonly group: string;
   /** The arguments so far. */
   readonly operands: readonly string[];
@@ -89,7 +89,7 @@ interface Place {
   readonly connection: ConnectionOptions;
 }
 
-async function walk(line: CommandLine, words: readonly string[]): Promise<Place> {
+async function walk(line: CommandLine, words: readonly string[]): Promise<ParsedLine> {
   const program = programOf(line);
   let command = program;
   const operands: string[] = [];

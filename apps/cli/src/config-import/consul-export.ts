@@ -3,7 +3,7 @@ import { CommandFailedError } from '../command.js';
 import type { SourceFile } from './imported-document.js';
 import { some } from './source.js';
 
-/** This is one entry of `consul kv export`. */
+/** One entry of `consul kv export`. */
 export interface ExportedKey {
   readonly key: string;
   readonly flags: string;

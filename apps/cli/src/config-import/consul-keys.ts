@@ -20,7 +20,7 @@ import type { PresentScope } from './consul-scope.js';
 import { type ConsulOptions, type ConsulPart, fromConsul } from './from-consul.js';
 import { NotPreservedError, type Preserved, preserveValues } from './preserve-values.js';
 
-/** These are the documents that Corral's own subscribers get from the keys. */
+/** The documents that Corral's own subscribers get from the keys. */
 export interface Conversion extends Preserved {
   readonly parts: readonly ConsulPart[];
 }
@@ -113,7 +113,7 @@ export function tableAfter(present: PresentScope, keys: readonly ExportedKey[], 
   return { rows, hidden, deletedSecrets: release.table.deletedSecrets };
 }
 
-/** Returns the rows that the scope has. A key whose line or file is `replaced` keeps its value in the table. */
+/** Returns the existing rows of the scope's key table. If a key links to a line or file in `replaced`, its value moves into the table. */
 function keptRows({ release }: PresentScope, replaced: ReadonlySet<string | undefined>): Map<string, KeyRow> {
   const rows = new Map<string, KeyRow>();
   for (const [key, row] of release.table.rows) {
@@ -148,7 +148,10 @@ function linkTargetOf(key: string, link: KeyRow['link']): string | undefined {
   return link === 'property' ? `${documentId({ profile, name: PROPERTIES_DOCUMENT })}#${property}` : undefined;
 }
 
-/** Returns the text that each key has in a document. A file has one only if it became a single document in its own scope. */
+/**
+ * Returns the text that each key has in a document. A key that holds a file is linked only if the file became a single document in the
+ * key's own scope.
+ */
 function linkedTexts(parts: readonly ConsulPart[], scope: Scope): Map<string, { link: KeyRow['link']; text: string }> {
   const texts = new Map<string, { link: KeyRow['link']; text: string }>();
   for (const { content, keys, name, profiles } of parts) {

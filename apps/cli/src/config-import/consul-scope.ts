@@ -20,9 +20,9 @@ import {
 import { CommandFailedError } from '../command.js';
 import type { ImportedDocument } from './imported-document.js';
 
-/** This is a document that a scope has before the import. */
+/** A document that a scope has before the import. */
 export interface PresentDocument extends KeyDocument {
-  /** An import that yields this text, with its ciphertext, releases nothing. */
+  /** The stored text, with its ciphertext. An import that yields the same text releases nothing. */
   readonly stored: string;
   /** In this text, each encrypted value is decrypted and has the mark that encrypts it again. */
   readonly revealed: string;
@@ -79,7 +79,10 @@ export class PresentScope {
     return edits.size === 0 ? unchanged : { ...document, content: editProperties(before.editable, edits) };
   }
 
-  /** Marks the values that are encrypted now. A document that is encrypted as a whole stays so without marks. */
+  /**
+   * Marks the imported values that are currently encrypted, so that they stay encrypted. A document that is encrypted as a whole needs no
+   * marks.
+   */
   #withMarks(document: ImportedDocument): string {
     const { content, format, profile } = document;
     if (format === 'text' || this.#secrets.size === 0 || this.#get(document)?.isEncrypted === true) return content;

@@ -34,7 +34,7 @@ export interface ConsulSource extends Source {
 }
 
 /** An entry with its name below the namespace. */
-interface Keyed extends ExportedKey {
+interface NamedKey extends ExportedKey {
   readonly name: string;
 }
 
@@ -68,12 +68,12 @@ function isForSpring(key: string): boolean {
 
 const textOf = ({ key, value }: ExportedKey): string => decodeText(Buffer.from(value), key);
 
-function filesOf(entries: readonly Keyed[], { applications }: ConsulOptions): ConsulPart[] {
+function filesOf(entries: readonly NamedKey[], { applications }: ConsulOptions): ConsulPart[] {
   const places = placesOf(
     entries.map(({ name }) => stemOf(name)).filter((stem) => !stem.includes(',')),
     { applications },
   );
-  const rank = ({ name }: Keyed): number =>
+  const rank = ({ name }: NamedKey): number =>
     ['.yml', '.yaml', '.properties'].findIndex((ending) => name.endsWith(ending));
   return entries
     .toSorted((a, b) => rank(a) - rank(b))
@@ -93,7 +93,7 @@ function filesOf(entries: readonly Keyed[], { applications }: ConsulOptions): Co
     });
 }
 
-function contextsOf(entries: readonly Keyed[], { format }: ConsulOptions): ConsulPart[] {
+function contextsOf(entries: readonly NamedKey[], { format }: ConsulOptions): ConsulPart[] {
   const contexts = new Map<string, Map<string, ExportedKey>>();
   for (const entry of entries) {
     const [, context, name] = /^([^/]+)\/(.+)$/su.exec(entry.name) ?? [];

@@ -11,7 +11,7 @@ export interface SourceFile {
 export interface ImportedDocument {
   /** A document without a namespace goes into the one that the import names. */
   readonly namespace?: string | undefined;
-  /** Absent: the defaults of the namespace. */
+  /** A document without an application belongs to the defaults of the namespace. */
   readonly application?: string | undefined;
   readonly profile?: string | undefined;
   readonly name: string;
@@ -26,12 +26,12 @@ export interface ImportedSchema {
   readonly schema: unknown;
 }
 
-/** What another store calls what all applications share. */
+/** Other stores use this application name for the configuration that all applications share. */
 export const SHARED = 'application';
 
-/** The name of an application, or none for what all share. */
+/** Returns the name of an application, or `undefined` for the shared configuration. */
 export const applicationOf = (name: string): string | undefined => (name === SHARED ? undefined : name);
 
-/** `web-eu.yaml` without `.yaml`. Other endings belong to the name. */
+/** Removes a known extension, so that `web-eu.yaml` becomes `web-eu`. Other endings belong to the name. */
 export const stemOf = (file: string): string =>
   formatOf(file) === 'text' && !file.endsWith('.txt') ? file : file.slice(0, file.lastIndexOf('.'));

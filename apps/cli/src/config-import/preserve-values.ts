@@ -12,14 +12,14 @@ import {
 } from './effective-values.js';
 import { contentOf, noteOn, some, type Source } from './source.js';
 
-/** Sorts after the other documents of its layer, so that it overrides them. */
+/** This document name sorts after the other documents of its layer, so that it overrides them. */
 const PRECEDENCE = 'zz-precedence';
 const HEADING = '# Written by the import: in the source system these values override those of other documents.\n';
 const DIFFERENCES_MAX = 10;
 
 export interface Preserved {
   readonly documents: readonly ParsedDocument[];
-  /** Those whose values were compared. */
+  /** The applications and profiles whose values were compared. */
   readonly views: readonly View[];
   readonly notes: readonly string[];
 }
@@ -48,7 +48,7 @@ export function preserveValues(source: Source, combinations: readonly (readonly 
     const effective = (view: View): Values => effectiveValues([...shared, ...own, ...pins.values()], view);
     for (const { view, values } of served) {
       const profile = view.profiles.at(-1);
-      // A pin holds for the profile alone too, so it must not change that.
+      // A pin also applies when the profile is active alone, so it must not change the values of that case.
       const alone = view.profiles.length > 1 ? mergedValues(source.served(application, [profile!])) : values;
       const names = differingNames(values, effective(view)).filter(
         (name) => values.has(name) && isDeepStrictEqual(alone.get(name), values.get(name)),
@@ -97,7 +97,7 @@ function withPins(
   return { ...place, name: PRECEDENCE, ...contentOf('yaml', HEADING + lines.join(''), PRECEDENCE) };
 }
 
-/** Values are not quoted: they may be secrets. */
+/** Describes how the values differ. The values themselves are not quoted, because they may be secrets. */
 function describeDifferences(view: View, served: Values, effective: Values): string[] {
   const differing = differingNames(served, effective).map((name) =>
     served.has(name) ? `${name} would get another value` : `${name} has no value in the source, but would inherit one`,
@@ -105,15 +105,17 @@ function describeDifferences(view: View, served: Values, effective: Values): str
   const cipher = [...served].filter(([, value]) => /"\{cipher\}/u.test(JSON.stringify(value)));
   return [
     ...differing,
-    ...twiceNamed(served).map(
+    ...findAmbiguousNames(served).map(
       (name) => `${name} overrides an entry that is written another way; write the whole list or map in one way`,
     ),
     ...cipher.map(([name]) => `${name} is encrypted with {cipher}; replace it by {encrypt} and the decrypted value`),
   ].map((text) => `${describeView(view)}: ${text}`);
 }
 
-/** `hosts[1]` beside the list `hosts`, or `codes[200]` beside `codes.200`: one name to Spring, and two to Corral. */
-function twiceNamed(values: Values): string[] {
+/**
+ * Finds names that Spring reads as one and Corral as two, such as `hosts[1]` beside the list `hosts`, or `codes[200]` beside `codes.200`.
+ */
+function findAmbiguousNames(values: Values): string[] {
   return [...values.keys()].filter((name) => {
     if (!name.includes('[')) return false;
     const spellings = [name.replace(/\.?\[([^\]]*)\]/gu, '.$1'), name.replace(/(?<!\.)\[/gu, '.[')];
@@ -135,7 +137,7 @@ export class NotPreservedError extends CommandFailedError {
   }
 }
 
-/** @param remedy absent: each difference has its own */
+/** Builds the error for values that would differ. @param remedy is absent if each difference names its own remedy */
 export function notPreserved(differences: readonly string[], remedy: string | undefined): CommandFailedError {
   const more = differences.length - DIFFERENCES_MAX;
   const lines = [...differences.slice(0, DIFFERENCES_MAX), ...(more > 0 ? [`and ${more} more`] : [])];

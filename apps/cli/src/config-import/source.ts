@@ -11,17 +11,17 @@ export interface Content {
 
 /** A file of the source system, or one document of it. */
 export interface Part extends Content {
-  /** Absent: shared by all applications. */
+  /** A part without an application is shared by all applications. */
   readonly application?: string | undefined;
   /** The profiles that get a copy of it; `undefined` stands for all. */
   readonly profiles: readonly (string | undefined)[];
-  /** Of the document. Further parts with this name in the same place are numbered. */
+  /** The name of the document. Further parts with this name in the same place are numbered. */
   readonly name: string;
 }
 
 /** The configuration of another system, and how that system merges it. */
 export interface Source {
-  /** The weakest first. */
+  /** All parts, from the lowest precedence to the highest. */
   readonly parts: readonly Part[];
   /** Profiles that make a difference although no part is for them. */
   readonly otherProfiles?: readonly string[];
@@ -44,7 +44,10 @@ export function contentOf(format: DocumentFormat, content: string, file: string)
   }
 }
 
-/** For a system whose precedence is Corral's: shared before own, and within each the profiles after the rest. */
+/**
+ * Returns the merge order for a system with Corral's precedence: the shared parts before the application's own, and within each, the
+ * profiles after the rest.
+ */
 export const inLayers =
   (parts: readonly Part[]): Source['served'] =>
   (application, profiles) =>

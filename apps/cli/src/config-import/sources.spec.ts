@@ -13,7 +13,7 @@ type Texts = Readonly<Record<string, string>>;
 
 const files = (texts: Texts): SourceFile[] => Object.entries(texts).map(([path, text]) => ({ path, text }));
 
-/** `application profile name format`, with `-` for what is absent. */
+/** Lists each document as `application profile name format`, with `-` for an absent field. */
 const placesOf = (source: Source): string[] =>
   preserveValues(source).documents.map(
     ({ application = '-', format, name, profile = '-' }) => `${application} ${profile} ${name} ${format}`,

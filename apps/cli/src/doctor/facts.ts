@@ -2,23 +2,23 @@
 import type { MemberProblem } from '@corral/net';
 import type { NameCollision } from '@corral/recipes/internal';
 
-/** How a caller without credentials fares at a port. `rejected`: the port asks for a certificate, a login or a token. */
+/** How a port treats a caller without credentials. `rejected` means that the port asks for a certificate, a login or a token. */
 export type StrangerAccess = 'served' | 'rejected';
 
-/** Which file the settings stand in; `undefined` if none is known. */
+/** The kind of file that holds the settings, or `undefined` if no file is known. */
 export type SettingsFile = 'zoo.cfg' | 'yaml' | undefined;
 
 /** A port for callers from outside of the ensemble. */
 export interface PortFacts {
   readonly kind: 'client' | 'admin' | 'http' | 'grpc';
-  /** `host:port` */
+  /** The address of the port, as `host:port`. */
   readonly place: string;
   /** Whether other machines can reach it. */
   readonly isExposed: boolean;
-  /** Without TLS; `undefined`: such connections are not accepted. */
+  /** How the port treats a caller without TLS. `undefined` means that it does not accept such connections. */
   readonly plain: StrangerAccess | undefined;
   readonly tls: StrangerAccess | undefined;
-  /** False: nothing answered, and the rest is what the file says. */
+  /** Whether the port has answered. If it has not, the other fields come from the configuration file. */
   readonly isAnswering: boolean;
 }
 
@@ -56,7 +56,7 @@ export interface FaultFacts {
   readonly where: string;
   /** Names the file, and what is allowed. It quotes no secret. */
   readonly cause: string;
-  /** Of the system error behind it, such as `EACCES`. */
+  /** The code of the underlying system error, such as `EACCES`. */
   readonly code?: string | undefined;
   readonly effect: 'no-start' | 'no-login' | 'no-audit' | 'no-access';
 }
@@ -65,7 +65,7 @@ export interface FaultFacts {
 export interface CertificateFacts {
   /** The file, or the port that shows it. */
   readonly where: string;
-  /** In milliseconds since 1970. */
+  /** When the certificate expires, in milliseconds since 1970. */
   readonly expiresAtMs: number;
   /** Hosts by which the server is called, and which the certificate does not name. */
   readonly unnamedHosts: readonly string[];
@@ -86,27 +86,27 @@ export interface AdminTokenFacts {
   readonly name: string;
 }
 
-/** A member, as it was asked. */
+/** What one member has answered to the survey. */
 export interface MemberFacts {
   readonly place: string;
-  /** Its list of members, one line each; `undefined`: not known. */
+  /** The member's own list of members, one line each, or `undefined` if it is unknown. */
   readonly members: readonly string[] | undefined;
-  /** Its clock minus this machine's; `undefined`: not known. */
+  /** The member's clock minus this machine's, or `undefined` if that is unknown. */
   readonly clockOffsetMs: number | undefined;
-  /** Its mode, or `looking`. Left out if it did not say. */
+  /** The member's mode, or `looking`. It is absent if the member did not say. */
   readonly state?: string | undefined;
   readonly problems?: readonly MemberProblem[] | undefined;
 }
 
 /** The names that running services use in one tree. */
 export interface NameFacts {
-  /** This is the connect string of the tree. */
+  /** The connect string of the tree. */
   readonly place: string;
-  /** This is absent if the names could not be read. */
+  /** The collisions are absent if the names could not be read. */
   readonly collisions: readonly NameCollision[] | undefined;
 }
 
-/** Everything together. */
+/** All facts about an installation. */
 export interface Facts {
   readonly settingsFile: SettingsFile;
   readonly ports: readonly PortFacts[];
@@ -125,7 +125,7 @@ export interface Facts {
   readonly names: readonly NameFacts[];
 }
 
-/** Facts of which some are known. */
+/** The facts that one survey has found. */
 export type PartialFacts = Partial<Omit<Facts, 'settingsFile'>>;
 
 /** Joins what several surveys have found. */

@@ -8,7 +8,7 @@ import { inWords, usageErrorOf } from './errors-in-words.js';
 
 const CONNECT_TIMEOUT_MS = 5000;
 /** After this time, the user is told what the command waits for. */
-const QUIET_MS = 1000;
+const WAIT_NOTICE_MS = 1000;
 
 /** In `corral shell`, one client serves all commands with the same options. */
 let kept: Map<string, Promise<Client>> | undefined;
@@ -66,11 +66,11 @@ async function connect(options: ConnectionOptions): Promise<Client> {
 
 async function connected(client: Client, timeoutMs: number, writeError: (text: string) => void): Promise<void> {
   try {
-    await client.connected({ timeoutMs: QUIET_MS });
+    await client.connected({ timeoutMs: WAIT_NOTICE_MS });
   } catch (error) {
     if (!(error instanceof CallTimeoutError)) throw error;
     writeError(`corral: waiting up to ${timeoutMs / 1000} s for ${describe(error)}\n`);
-    await client.connected({ timeoutMs: timeoutMs - QUIET_MS });
+    await client.connected({ timeoutMs: timeoutMs - WAIT_NOTICE_MS });
   }
 }
 
@@ -86,8 +86,8 @@ export function whyNoAnswer({ connect: target, readOnly }: ClientOptions, error:
 }
 
 /**
- * A member without a quorum accepts the connection, and then closes or resets it. A refusal by the system, a failure of TLS, a timeout and
- * a reply in another protocol each have a code, a class or a cause of their own.
+ * Recognizes a member without a quorum, which accepts the connection and then closes or resets it. A refusal by the system, a failure of
+ * TLS, a timeout and a reply in another protocol each have a code, a class or a cause of their own.
  */
 function hasHungUp(error: Error | undefined): boolean {
   if (error?.name !== 'Error' || 'code' in error) return false;

@@ -18,7 +18,10 @@ export function withFormerChoice<A extends Argument<string, unknown, unknown>>(
   return Object.assign(argument, { parseArg: (text: string) => parse(text === former ? current : text, undefined) });
 }
 
-/** Earlier releases had `corral token NAME` with any name, even `list`. It has a grant and one operand; every flag takes a value. */
+/**
+ * Recognizes `corral token NAME` of earlier releases, where the name could be anything, even `list`. That form has a grant and one operand,
+ * and each of its flags takes a value.
+ */
 export function isFormerCreate([command, ...words]: readonly string[]): boolean {
   const operands = words.filter(
     (word, index) => !word.startsWith('-') && !/^(?:-o|--[\w-]+)$/.test(words[index - 1] ?? ''),

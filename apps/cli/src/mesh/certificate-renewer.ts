@@ -6,7 +6,7 @@ import type { CommandHost } from '../host/command-host.js';
 import { foreignFiles, writeCertificateFiles } from './certificate-files.js';
 
 const CHECK_MS = { min: 1000, max: 30_000 };
-/** A frozen platform must leave time to ask the next one. */
+/** The time limit of a request is bounded, so that a frozen platform leaves time to ask the next one. */
 const ANSWER_MS = { min: 3000, max: 20_000 };
 
 export interface RenewalListener {
@@ -15,8 +15,8 @@ export interface RenewalListener {
 }
 
 /**
- * Keeps a service's certificate in a directory. The private key never leaves this machine. It is new for each renewer, but not for each
- * renewal: gRPC for Node.js reads key and certificate separately, and would fail on a pair from two renewals.
+ * Keeps a service's certificate in a directory. The private key never leaves this machine. Each renewer creates one key and keeps it across
+ * renewals, because gRPC for Node.js reads key and certificate separately, and would fail on a pair from two renewals.
  */
 export class CertificateRenewer {
   readonly #platform: Pick<PlatformClient, 'request'>;
@@ -26,8 +26,8 @@ export class CertificateRenewer {
   #request: { readonly key: string; readonly csr: string } | undefined;
   #issued: IssuedCertificate | undefined;
   /**
-   * By this machine's clocks, so that skew against the platform does not matter. The earlier one counts: the wall clock can step back,
-   * and the monotonic clock stands still while the machine is suspended.
+   * The time of the next renewal, by this machine's clocks, so that skew against the platform does not matter. The clock that reaches it
+   * first counts, because the wall clock can step back, and the monotonic clock stands still while the machine is suspended.
    */
   #renewsAt = { wallClockMs: 0, monotonicMs: 0 };
 

@@ -54,7 +54,7 @@ export async function withPlatform<T>(
   }
 }
 
-/** The token of a file is a function, which follows a replaced file. */
+/** Returns the token. For a token file it returns a function, so that a replaced file takes effect. */
 export function tokenOf(options: PlatformOptions): string | (() => string) | undefined {
   const token = process.env['CORRAL_TOKEN']?.trim() || undefined;
   // CORRAL_TOKEN wins over CORRAL_TOKEN_FILE, so that an operator can use another token for one command in a pod.
@@ -66,7 +66,7 @@ export function tokenOf(options: PlatformOptions): string | (() => string) | und
   } catch (error) {
     const { option, reason } = error as InvalidPlatformOptionError;
     if (option === 'token') throw new UsageError(`${OPTION_NAMES[option]} ${reason}`);
-    // The name is left out, in case it is the token.
+    // The message omits the file name, in case the user has passed the token itself by mistake.
     const source = options.tokenFile === undefined ? 'CORRAL_TOKEN_FILE' : '--token-file';
     throw new CommandFailedError(`failed to read the file of ${source}; it must be a text file with the token`);
   }

@@ -1,7 +1,7 @@
-/** Decisions of operators that the tree holds, and that going back in time therefore undoes. */
+/** The tree holds some decisions of operators, so restoring an earlier state undoes them. */
 
 export interface Decision {
-  /** The znodes that hold it. The patterns allow a chroot in front. */
+  /** Matches the znodes that hold the decision. The patterns allow a chroot in front. */
   readonly paths: RegExp;
   /** What is undone, and what to do about it. */
   readonly text: string;
@@ -32,7 +32,7 @@ export const DECISIONS: readonly Decision[] = [
   { paths: /\/services\/[^/]+\/[^/]+$/, text: 'Drains and deregistrations of instances that outlast a session.' },
 ];
 
-/** No lines without decisions. */
+/** Returns the lines that warn of undone decisions, or none if there are no such decisions. */
 export function undoneLines(decisions: readonly Decision[]): string[] {
   if (decisions.length === 0) return [];
   return ['Undoes later decisions; repeat those that still apply:', ...decisions.map(({ text }) => `  ${text}`)];

@@ -51,7 +51,7 @@ export const bridge: DefineCommand = (group) => {
       await checkAgent(client, agent);
       await untilStopped(host, (signal) =>
         withRegistry(options, async (registry) => {
-          // A wrong address or token ends the command, instead of being retried for ever.
+          // This first read makes a wrong address or token end the command, instead of being retried forever.
           await registry.services({});
           const { clock } = host;
           const logger = hostLogger(host, 'bridge');
@@ -92,7 +92,7 @@ async function checkAgent(client: ConsulClient, agent: string): Promise<void> {
   await client.get('agent/services').catch((cause: Error) => {
     throw new CommandFailedError(`failed to read from the Consul agent at ${agent}: ${cause.message}`, { cause });
   });
-  // The token need not be allowed to read this.
+  // A failure is ignored, because the token need not be allowed to read `agent/self`.
   const self = await client.get<{ Config?: { Revision?: string } }>('agent/self').catch(() => undefined);
   if (self?.value.Config?.Revision === 'corral')
     throw new UsageError(`${agent} is the Consul port of a Corral platform; name a Consul agent`);

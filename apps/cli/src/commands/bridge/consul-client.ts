@@ -9,18 +9,18 @@ const TIMEOUT_MS = 10_000;
 export interface ConsulAccess {
   readonly url: URL;
   readonly token: string | undefined;
-  /** In PEM. */
+  /** The certificates and the key, in PEM format. */
   readonly tls: { readonly ca?: string; readonly cert?: string; readonly key?: string };
 }
 
 export interface ConsulList<T> {
   readonly index: string;
   readonly value: T;
-  /** Consul answers a list with status 200 even if its ACLs have removed entries from it. */
+  /** Whether Consul's ACLs have removed entries from the list. Consul answers with status 200 in that case too. */
   readonly isFiltered: boolean;
 }
 
-/** Requests to a Consul agent. Paths are those below `/v1/`. Any status but 200 is an error. */
+/** Sends requests to a Consul agent. Paths are relative to `/v1/`, and any status but 200 is an error. */
 export class ConsulClient {
   constructor(
     private readonly access: ConsulAccess,
@@ -54,7 +54,7 @@ export class ConsulClient {
     );
     const timer = clock.setTimeout(() => request.destroy(new Error(`no answer within ${TIMEOUT_MS} ms`)), TIMEOUT_MS);
     try {
-      // After the head, a failure reaches the reader of the body.
+      // An error after the response headers can be ignored here, because it also reaches the reader of the body.
       request.on('error', () => undefined).end(content);
       const [response] = (await once(request, 'response')) as [IncomingMessage];
       const body = await text(response);

@@ -5,11 +5,11 @@ import { hash } from 'node:crypto';
 import type { ConsulClient, ConsulList } from './consul-client.js';
 import { BRIDGE_MARK, type BridgeSettings, type Original, type Side, type Write } from './mirror.js';
 
-/** Tells whether a copy is current, also one of an earlier run. */
+/** This metadata entry holds a digest of the original. It shows whether a copy is current, even one from an earlier run. */
 const DIGEST = `${BRIDGE_MARK}-digest`;
-/** Consul's limits, less the two entries of the bridge. */
+/** Consul's limits for metadata. The number of entries leaves room for the bridge's own two. */
 const META = { key: /^[\w-]{1,128}$/, valueBytesMax: 512, entriesMax: 62 };
-/** A change of a node alone moves neither index that is compared. */
+/** The catalog is read again after this time, because a change of only a node moves neither of the compared indexes. */
 const REREAD_MS = 30_000;
 const READS_AT_ONCE = 16;
 
@@ -68,7 +68,10 @@ export class ConsulSide implements Side {
     private readonly logger: Logger,
   ) {}
 
-  /** Two indexes cover all services and checks. A blocking query for each service would exceed Consul's 200 connections per client. */
+  /**
+   * Reads the catalog again when one of two indexes has changed, which together cover all services and checks. A blocking query for each
+   * service would exceed Consul's 200 connections per client.
+   */
   async originals(): Promise<readonly Original[]> {
     const { consul } = this;
     const checks = await consul.get('health/state/warning');
@@ -105,7 +108,10 @@ export class ConsulSide implements Side {
     ];
   }
 
-  /** A filtered list looks complete, so the operator would otherwise learn of it only from the consumers that miss an instance. */
+  /**
+   * Logs when ACLs begin or cease to filter the lists. A filtered list looks complete, so the operator would otherwise learn of it only
+   * from consumers that miss an instance.
+   */
   #noteFiltering(isFiltered: boolean): void {
     if (isFiltered === this.#wasFiltered) return;
     this.#wasFiltered = isFiltered;

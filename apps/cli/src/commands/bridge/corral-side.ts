@@ -19,12 +19,12 @@ const WARNING_CHECK = 'consul';
 
 interface Copy {
   readonly registration: Registration;
-  /** This is the original that the copy was last written from. */
+  /** The original that the copy was last written from, as JSON. */
   text: string;
   warnedAtMs: number;
 }
 
-/** The instances of one service, as its watch has told them. */
+/** The instances of one service, as its watch has reported them. */
 class FollowedService {
   readonly instances = new Map<string, ServiceInstance>();
   readonly ended = new AbortController();
@@ -58,7 +58,7 @@ function originalOf(instance: ServiceInstance): Original {
   return { service, id, address, port, ...labels, weight: consulWeightOf(instance), status: consulStatusOf(instance) };
 }
 
-/** Reads Corral's registry, and keeps copies in it. They live by the bridge's leases or session. */
+/** Reads Corral's registry, and keeps copies in it. The copies end with the bridge's leases or session. */
 export class CorralSide implements Side {
   readonly name = 'Corral';
   readonly #followed = new Map<string, FollowedService>();
@@ -97,7 +97,7 @@ export class CorralSide implements Side {
   async plan(originals: readonly Original[]): Promise<Write[]> {
     const wanted = new Map(originals.map((each) => [`${each.service}/${each.id}`, each]));
     const outdated = [...this.#copies].filter(([key]) => !wanted.has(key));
-    // One read for each service that gets new copies.
+    // Each service that gets new copies is read only once.
     const lists = new Map<string, Promise<readonly ServiceInstance[]>>();
     const listOf = (service: string): Promise<readonly ServiceInstance[]> =>
       lists.get(service) ?? lists.set(service, this.registry.instances({ service }, CALL)).get(service)!;
@@ -111,7 +111,7 @@ export class CorralSide implements Side {
       })),
       ...outdated.map(([key, { registration }]) => ({
         what: `remove ${JSON.stringify(key)} from Corral`,
-        // It is no longer renewed, even if the request fails.
+        // The copy is forgotten even if the request fails, because its renewals have stopped.
         run: () => registration.leave(CALL).finally(() => this.#copies.delete(key)),
       })),
     ];
@@ -131,7 +131,7 @@ export class CorralSide implements Side {
     const checks = original.status === 'warning' ? [{ name: WARNING_CHECK, kind: 'ttl' as const, ttlMs }] : [];
     const fields = { address, port, weight, status, checks, ...labels };
     if (copy !== undefined) {
-      // After a failure the copy may be either, so the next round writes it in any case.
+      // After a failed update, the copy may be old or new. Clearing the text makes the next round write it in any case.
       copy.text = '';
       await copy.registration.update(fields, CALL);
       return Object.assign(copy, { text, warnedAtMs: -Infinity });

@@ -10,7 +10,7 @@ const WRITES_AT_ONCE = 16;
 /** An instance that has registered itself on one side. */
 export interface Original {
   readonly service: string;
-  /** Unique in the service. */
+  /** The id is unique within the service. */
   readonly id: string;
   readonly address: string;
   readonly port: number | undefined;
@@ -32,7 +32,7 @@ export interface Side {
   readonly name: string;
   /** All originals of the selected services. Rejects unless the list is complete and current. */
   originals(): Promise<readonly Original[]>;
-  /** What makes this bridge's copies here those of the originals, and keeps them alive. */
+  /** Returns the writes that make this bridge's copies on this side match the originals, and keep them alive. */
   plan(originals: readonly Original[]): Promise<readonly Write[]>;
 }
 
@@ -45,7 +45,7 @@ export interface MirrorOptions {
   readonly signal: AbortSignal;
 }
 
-/** One direction of a bridge. It reads and writes in separate loops, so that a source that hangs lets no copy expire. */
+/** Mirrors one direction of a bridge. Reads and writes run in separate loops, so that no copy expires because its source hangs. */
 export class Mirror {
   #read: { readonly originals: readonly Original[]; readonly atMs: number } | undefined;
   /** What has failed in the last round of each loop. A lasting failure is logged once. */
@@ -94,7 +94,7 @@ export class Mirror {
     this.options.logger('info', 'mirrored instances', { from: source.name, to: target.name, count: this.#count });
   }
 
-  /** An instance that the target rejects does not hold up the others. */
+  /** Runs the steps concurrently, so that an instance that the target rejects does not hold up the others. */
   async #attempt(loop: 'read' | 'write', steps: readonly Write[]): Promise<void> {
     const { logger, signal } = this.options;
     const [before, failed] = [this.#failures[loop], new Set<string>()];
@@ -105,7 +105,7 @@ export class Mirror {
           failed.add(what);
           if (!before.has(what)) logger('warn', `failed to ${what}`, { cause: error.message });
         });
-        // A stop does not wait for thousands of timeouts: what is left expires.
+        // A stop does not wait for thousands of timeouts, because the remaining copies expire by themselves.
         if (signal.aborted && failed.size > 0) return;
       }
     };

@@ -14,10 +14,10 @@ export type Say = (line: string) => Promise<void>;
 /** How a command waits for a release. */
 export interface Waiting {
   readonly wait: number | true | undefined;
-  /** A release that is only delivered does not count. */
+  /** If set, a subscriber to which the release was only delivered does not count. */
   readonly confirmed?: boolean | undefined;
   readonly say: Say;
-  /** Takes the progress. */
+  /** Receives the progress lines. */
   readonly writeError: (text: string) => void;
   readonly clock: HostClock;
 }
@@ -27,7 +27,7 @@ export function waitingOf(
   wait: Waiting['wait'],
 ): Waiting {
   const { clock, writeError } = hostOf(options);
-  // With another format, standard output is for a program.
+  // With another format, the lines go to standard error, because a program reads standard output.
   const say: Say = async (line) =>
     options.output === 'table' ? printLines([printable(line)]) : writeError(`${printable(line)}\n`);
   return { wait, confirmed: options.confirmed, say, writeError, clock };

@@ -23,13 +23,15 @@ export const ofScope = (parent: Command, name: string, summary: string, { hidden
     .summary(summary)
     .argument('<scope>', 'namespace/application, or a namespace for its defaults');
 
-/** A document by its name and `--profile`, or as `corral config documents` lists it: `eu/main` is that of a profile. */
+/**
+ * Returns the key of a document. The profile comes from `--profile`, or from a name such as `eu/main`, as `corral config documents` lists
+ * it.
+ */
 export function keyOf(name: string, profile?: string): DocumentKey {
   const [own = '', ...rest] = name.split('/');
   return profile === undefined && rest.length === 1 ? { name: rest[0]!, profile: own } : { name, profile };
 }
 
-/** What `--key-file` is for. */
 export const keyFileOption = () =>
   new Option('--key-file <file>', 'encryption keys, one id:base64 per line [CORRAL_CONFIG_KEYS]');
 
@@ -53,7 +55,7 @@ export const emergencyOption = (description = 'skip approval and strategy, and a
 export const confirmedOption = () =>
   new Option('--confirmed', 'wait, and do not count subscribers to which it is only delivered').implies({ wait: true });
 
-/** What `--rollout` asks for. @throws InvalidInputError | ParseError */
+/** Returns the strategy name or the rollout file that `--rollout` gives. @throws InvalidInputError | ParseError */
 export function rolloutOf({ rollout }: Pick<ReleaseOptions, 'rollout'>): Pick<ReleaseRequest, 'rollout' | 'strategy'> {
   if (rollout === undefined || !/\.(?:ya?ml|json)$/.test(rollout)) return { strategy: rollout };
   return { rollout: checkStrategy(rollout, readSpec(rollout) as RolloutSpec) };
@@ -78,8 +80,8 @@ export function printWarnings(warnings: readonly string[] = []): void {
 export const skippedInWords = (reason: string): string => `the strategy was skipped: ${reason}`;
 
 /**
- * Says which release was made. With `--wait`, follows it until it is in force. The request that made it does not wait: if its platform
- * stopped meanwhile, the command could not tell whether there is a release.
+ * Prints which release was made. With `--wait`, it follows the release until that is in force. The wait is separate from the publishing
+ * request, because the command could not tell whether there is a release if the platform stopped during that request.
  */
 export async function printRelease(
   options: OutputOptions & StoreOptions & Pick<ReleaseOptions, 'confirmed' | 'wait'>,
@@ -96,7 +98,8 @@ export async function printRelease(
     ]);
   printWarnings(result.warnings);
   if (wait === undefined) return print();
-  // A program gets one value, with the acknowledgement. It may need that of a rollout earlier, to promote it.
+  // A program gets a single value, which normally includes the acknowledgement. A rollout is printed before the wait, because the program
+  // may have to promote it.
   const printsFirst = staged || output === 'table';
   if (printsFirst) await print();
   let outcome: WaitOutcome | undefined;

@@ -5,7 +5,7 @@ import type { ImportedDocument, ImportedSchema } from '../../config-import/impor
 import { Progress } from '../../output/progress.js';
 import { documentIfAny, isRejection } from './with-store.js';
 
-/** What is taken over, of any number of applications. */
+/** The documents and schemas to import, for any number of applications. */
 export interface Imported {
   readonly documents: readonly ImportedDocument[];
   readonly schemas: readonly ImportedSchema[];
@@ -13,11 +13,11 @@ export interface Imported {
   readonly expectedReleases?: ReadonlyMap<string, number>;
 }
 
-/** Where it goes. */
+/** The namespace and the comment of an import. */
 export interface ImportTarget {
   readonly namespace: string;
   readonly comment: string;
-  /** Only says what would be released. */
+  /** Whether the import only reports what it would release. */
   readonly isPlan: boolean;
 }
 
@@ -29,7 +29,7 @@ export interface ImportResult {
   readonly isFailed: boolean;
 }
 
-/** Makes a release for each application, of what is not the same already. If one is invalid, none is made. */
+/** Makes a release of the changed documents and schemas for each application. If one release is invalid, none is made. */
 export async function importAll(store: ConfigApi, imported: Imported, target: ImportTarget): Promise<ImportResult[]> {
   const plans = await planAll(store, imported, target);
   const isInvalid = plans.some(({ row }) => row.isFailed);
@@ -56,7 +56,7 @@ export async function importAll(store: ConfigApi, imported: Imported, target: Im
 }
 
 interface Plan {
-  /** Absent if there is nothing to release. */
+  /** The documents and schemas that differ. The field is absent if there is nothing to release. */
   readonly changed?: Imported;
   readonly row: ImportResult;
 }
@@ -89,7 +89,7 @@ async function planAll(
       const violation = await store.check({ ...checkScope(scope), ...requestOf(changed) }).then(
         () => undefined,
         (error: unknown) => {
-          // A schema may need the new defaults, so it has the last word only after their release.
+          // A schema may need the new defaults, so a violation is final only after they have been released.
           if (hasNewDefaults && isProblem(error, 'not-valid-configuration')) return error.message;
           throw error;
         },
@@ -117,7 +117,7 @@ const namesOf = ({ documents, schemas }: Imported): string[] => [
   ...schemas.map(({ name }) => `schema:${name}`),
 ];
 
-/** What is not there yet, or differs. */
+/** Returns the documents and schemas that the scope lacks, or has with other content. */
 async function changedOf(store: ConfigApi, scope: string, { documents, schemas }: Imported): Promise<Imported> {
   const changed: { documents: ImportedDocument[]; schemas: ImportedSchema[] } = { documents: [], schemas: [] };
   for (const document of documents) {

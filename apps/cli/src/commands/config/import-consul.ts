@@ -155,7 +155,7 @@ function convertedDocuments(
   return [...own.map((document) => present.merge(document)), { name: KEY_TABLE, format: 'text', content: table }];
 }
 
-/** Unrelated keys share such a scope, so they are written one by one as `PUT` does it. */
+/** Returns the documents of a loose scope. Unrelated keys share such a scope, so they are written one by one, as `PUT` does. */
 async function looseDocuments(present: PresentScope, keys: readonly ExportedKey[]): Promise<ImportedDocument[]> {
   const changes = await editKeys(new ScopeKeys(present.release, undefined, 'none'), keys);
   const changed = changes.map((change): ImportedDocument => ({

@@ -4,7 +4,10 @@ import { show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
 import type { ImportResult } from './import-all.js';
 
-/** The warnings follow the table of releases, which alone would suggest that everything was imported. @throws Exit if a release failed */
+/**
+ * Prints the table of releases, and then the warnings, because the table alone would suggest that everything was imported.
+ * @throws Exit if a release failed
+ */
 export async function showImport(
   options: Parameters<typeof show>[0],
   results: readonly ImportResult[],

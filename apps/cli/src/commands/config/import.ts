@@ -24,9 +24,9 @@ type SourceOptions = ApolloOptions &
   SpringOptions & { readonly profiles?: readonly (readonly string[])[] };
 
 interface Importer {
-  /** What its files are. */
+  /** A description of the files that this importer reads, for the help text. */
   readonly what: string;
-  /** Absent for Corral's own export, whose documents are taken as they are. */
+  /** Converts the files. Corral's own export has no such function, because its documents are taken as they are. */
   readonly read?: (files: readonly SourceFile[], options: SourceOptions) => Source;
   readonly options: () => Option[];
 }

@@ -1,4 +1,4 @@
-/** A command line has only text, so `0.50` may be a ratio or a version. What the configuration already says decides. */
+/** A command line has only text, so `0.50` may be a number or a version string. The existing configuration decides which it is. */
 import { type ConfigApi, unlessMissing } from '@corral/api';
 import type { ConfigValue, DocumentKey, Scope } from '@corral/live-config';
 import { isNumeral, isRespelled, type NumberType, parseContent, valueAt } from '@corral/live-config/internal';
@@ -10,7 +10,10 @@ interface Schema {
   readonly items?: Schema;
 }
 
-/** Follows the schema, and otherwise the value that is replaced: `own` in the document, or the one that the document inherits. */
+/**
+ * Returns the type from the schema, or else from the value that is replaced. That value is `own` in the document, or the one that the
+ * document inherits.
+ */
 export async function numberTypeOf(
   store: ConfigApi,
   { key, own, scope }: { readonly scope: Scope; readonly key: DocumentKey; readonly own: ConfigValue | undefined },
@@ -25,7 +28,10 @@ export async function numberTypeOf(
   return typeOfValue(own ?? valueAt(await inheritedBy(store, scope, key).catch(() => undefined), name));
 }
 
-/** The defaults have no effective configuration, and there a profile inherits from the document of the same name. */
+/**
+ * Returns the values that a document inherits. The defaults of a namespace have no effective configuration, so there a profile inherits
+ * from the document of the same name.
+ */
 async function inheritedBy(
   store: ConfigApi,
   scope: Scope,

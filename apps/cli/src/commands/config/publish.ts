@@ -32,7 +32,7 @@ export function definePublish(parent: Command): void {
     .action(async (scope, file, { comment, document: name, format: given, profile, ...options }) => {
       const content = await readText(file);
       const format = given ?? (file === '-' ? 'yaml' : sourceFormatOf(file));
-      // An empty file is rather what a failed export has left than the wish for no configuration.
+      // An empty file is more likely the result of a failed export than a request to remove the configuration.
       if (isBlank(format, content)) {
         throw new CommandFailedError(
           `${file} is empty; to remove the document, run: corral config delete ${scope} ${name}`,
@@ -62,7 +62,7 @@ export function definePublish(parent: Command): void {
           ...rolloutOf(options),
         });
       });
-      // The sections have been rewritten to what Spring reads in them.
+      // A split file needs no warning, because its sections have been rewritten to the values that Spring reads in them.
       if (!isSplit) warnOfDoubts(format, content, file);
       await printRelease(options, scope, result);
     });

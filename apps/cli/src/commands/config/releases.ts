@@ -65,7 +65,7 @@ export function defineReleases(parent: Command): void {
           return store.emergencyRollback({ ...checkScope(scope), release, reason: emergency });
         if (release === 0) {
           await warnOfEmptying(store, scope).catch((error: unknown) => {
-            // The rollback's own denial names the role that it requires.
+            // A denial is ignored here, because the rollback's own denial names the role that it requires.
             if (!isProblem(error, 'forbidden')) throw error;
           });
         }
@@ -76,7 +76,7 @@ export function defineReleases(parent: Command): void {
   defineRollout(parent);
 }
 
-/** 0 is easily taken for "the one before". */
+/** Warns that release 0 empties the scope, because 0 is easily mistaken for the previous release. */
 async function warnOfEmptying(store: ConfigApi, scope: string): Promise<void> {
   const { release } = await store.status(checkScope(scope));
   if (release === 0) return;
@@ -96,7 +96,7 @@ const marksOf = ({ approvedBy, emergency, rejectedBy, rollbackOf, source, withdr
     source?.commit !== undefined && `commit ${source.commit}`,
   ].filter((mark) => mark !== false);
 
-/** Gradual releases, and who runs with what. */
+/** Defines the commands for rollouts and subscribers. */
 function defineRollout(parent: Command): void {
   defineRolloutStatus(parent);
   ofScope(parent, 'promote', 'advance a rollout to its next stage')

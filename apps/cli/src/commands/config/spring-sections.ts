@@ -1,4 +1,7 @@
-/** A Spring `application.yml` has sections, divided by `---` or in properties by `#---`, and each may be for some profiles only. Each becomes a document. */
+/**
+ * A Spring `application.yml` has sections, divided by `---`, or by `#---` in a properties file. A section may apply to some profiles only.
+ * Each section becomes a document.
+ */
 import type { DocumentKey } from '@corral/live-config';
 import { NAME_PATTERN } from '@corral/live-config/internal';
 import { basename } from 'node:path';
@@ -18,7 +21,10 @@ export const isSectionOf = ({ name, profile }: DocumentKey, document: DocumentKe
   document.name.startsWith(`${name}.section-`) &&
   (profile === undefined ? !document.name.includes('-of-') : document.name.endsWith(`-of-${profile}`));
 
-/** Returns nothing for a file that is no Spring file with sections. @throws CommandFailedError if Corral would merge them differently */
+/**
+ * Splits a Spring file into its sections. Returns `undefined` for any other file, and for one without sections.
+ * @throws CommandFailedError if Corral would merge them differently
+ */
 export function springSections(
   content: string,
   file: string,
@@ -28,14 +34,14 @@ export function springSections(
   if (!/\S[^]*^[#!]?---/mu.test(content)) return undefined;
   const documents = springDocuments(format, content, file);
   const hasProfiles = documents.some(({ activation }) => activation !== undefined);
-  // Without profiles, a properties file means the same whole as in sections.
+  // A properties file without profiles is not split, because it means the same either way.
   if (documents.length < 2 || !(hasProfiles || (format === 'yaml' && SPRING_FILE.test(basename(file)))))
     return undefined;
   if (hasProfiles && key.profile !== undefined)
     throw new CommandFailedError(`${file} names its own profiles; publish it without --profile`);
   checkMergesAlike(documents, file);
   const sections = documents.flatMap(({ activation = [key.profile], content: text }, index) => {
-    // Documents are merged in the order of their names.
+    // The number is padded, because documents are merged in the order of their names.
     const section = `${key.name}.section-${String(index + 1).padStart(3, '0')}${key.profile === undefined ? '' : `-of-${key.profile}`}`;
     return activation.map((profile) => ({
       name: index === 0 && profile === key.profile ? key.name : section,
@@ -48,7 +54,10 @@ export function springSections(
     : [{ ...key, content: format === 'yaml' ? '{}\n' : '' }, ...sections];
 }
 
-/** In Corral, a profile's value always wins over a general one. In Spring, the later section does. */
+/**
+ * Throws if Corral would merge the sections differently. In Corral, a profile's value always wins over a general one, whereas in Spring the
+ * later section wins.
+ */
 function checkMergesAlike(documents: readonly SpringDocument[], file: string): void {
   const ofProfiles = new Set<string>();
   for (const document of documents) {

@@ -21,7 +21,10 @@ export function readinessLines(status: GroupStatus): string[] {
   ];
 }
 
-/** The group's record holds only the setting. "Synchronous" requires that the primary has confirmed it. */
+/**
+ * Describes the replication. The group's record holds only the setting, so the text says "synchronous" only if the primary has confirmed
+ * it.
+ */
 function replicationInWords({
   active,
   candidates,

@@ -14,7 +14,7 @@ const STEP_TIMEOUT_MS = 300_000;
 interface RollingRestart {
   readonly failover: Api['failover'];
   readonly group: string;
-  /** The limit of each step. */
+  /** The time limit of each step. */
   readonly timeoutMs: number;
   readonly host: CommandHost;
 }
@@ -48,7 +48,7 @@ async function restartInTurn(restart: RollingRestart, named: readonly string[]):
     throw new CommandFailedError(
       `${absent.join(', ')} would be left out; start its agent, or name the standbys to restart`,
     );
-  // A group that was not ready before, such as one of two servers, would be awaited in vain.
+  // Readiness is awaited only if the group was ready before, because some groups, such as one of two servers, never are.
   const wasReady = readiness?.state === 'ready';
   for (const id of named.length > 0 ? named : ids.filter((each) => each !== active.id)) {
     host.writeError(`${id}: restarting\n`);
@@ -56,7 +56,7 @@ async function restartInTurn(restart: RollingRestart, named: readonly string[]):
     await untilBack(restart, id, wasReady);
   }
   if (named.length > 0) return;
-  // After a failover, the primary is one that has restarted already, and the former one may have to be waited for.
+  // If a failover has happened meanwhile, the new primary has restarted already, so the command only waits for the former one.
   if ((await failover.status({ group })).active?.id === active.id) {
     host.writeError(`${active.id}: switching over\n`);
     const { to } = await failover.switchover({ group, timeoutMs });

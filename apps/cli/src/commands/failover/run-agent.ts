@@ -20,14 +20,16 @@ import { hostOf } from '../../host/system-host.js';
 import type { PlatformOptions } from '../../platform/platform-options.js';
 import { withApi } from '../../platform/with-api.js';
 
-/** Unlike other commands it waits for the ensemble without a limit: after a power cut, the agent may start first. */
+/**
+ * Runs the agent. Unlike other commands, it waits for the ensemble without a limit, because the agent may start first after a power cut.
+ */
 export function runAgent(
   group: string,
   options: ConnectionOptions & { readonly driver: DriverName; readonly config: string },
 ): Promise<void> {
   const host = hostOf(options);
   const logger = hostLogger(host, 'failover');
-  return reporting(host, async (signal) => {
+  return withCommandErrors(host, async (signal) => {
     const { sessionTimeoutMs, ...config } = readAgentConfig(options.config, { driver: options.driver, group, logger });
     const client = new Client({ ...connectOptionsOf(options), readOnly: false, sessionTimeoutMs, logger }).start();
     client.onState((state) => {
@@ -66,7 +68,7 @@ export function runProxy(
   if (listen === undefined) throw new UsageError(`--listen must be HOST:PORT, such as 127.0.0.1:6432, not ${address}`);
   const host = hostOf(options);
   const logger = hostLogger(host, 'failover');
-  return reporting(host, (signal) =>
+  return withCommandErrors(host, (signal) =>
     withApi(options, async ({ failover }) => {
       const proxy = await FailoverProxy.start({ listen, holdMs, connectionsMax, logger, timers: host.clock });
       logger('info', 'listening', { group, host: listen.host, port: listen.port });
@@ -81,7 +83,7 @@ export function runProxy(
   );
 }
 
-async function reporting(host: CommandHost, run: (signal: AbortSignal) => Promise<void>): Promise<void> {
+async function withCommandErrors(host: CommandHost, run: (signal: AbortSignal) => Promise<void>): Promise<void> {
   try {
     await untilStopped(host, run);
   } catch (error) {

@@ -53,7 +53,7 @@ function replicationCells({ lag, replication }: Candidate): string[] {
   ];
 }
 
-/** `db-1 -> db-2, switchover by ada@host, 2026-12-18T18:00:00.000Z` */
+/** Formats a transition, as in `db-1 -> db-2, switchover by ada@host, 2026-12-18T18:00:00.000Z`. */
 export function transitionInWords({ activeAtMs, askedBy, cause, from = 'none', to }: Transition): string {
   const by = askedBy === undefined ? '' : ` by ${askedBy}`;
   return `${from} -> ${to}, ${cause}${by}, ${new Date(activeAtMs).toISOString()}`;

@@ -1,4 +1,4 @@
-/** `corral run --mesh`: Envoy as a companion of the program. */
+/** Implements `corral run --mesh`, which runs Envoy as a companion of the program. */
 import type { RunSettings } from '@corral/agent/internal';
 import { INBOUND_LISTENER, OUTBOUND_LISTENER, upstreamListenerName } from '@corral/mesh';
 import { newIncarnation } from '@corral/recipes/internal';
@@ -32,10 +32,10 @@ const LOOPBACK = '127.0.0.1';
 const INBOUND_PORT = 15_006;
 const GRPC_PORT = 8182;
 const ID_LENGTH_MAX = 128;
-/** The limit of macOS; Linux allows four more. */
+/** This is the limit of macOS. Linux allows four more bytes. */
 const SOCKET_PATH_BYTES_MAX = 103;
 
-/** By default, Envoy starts a worker for each core of the host. */
+/** The concurrency is fixed, because Envoy by default starts a worker for each core of the host. */
 const ENVOY_ARGUMENTS = [
   '--disable-hot-restart',
   '--concurrency',
@@ -49,7 +49,7 @@ export interface MeshRun {
   readonly flags: RunFlags;
   readonly command: readonly string[];
   readonly place: Place;
-  /** Of the platforms, unless the run uses the ensemble. */
+  /** The URLs of the platforms. They are absent if the run uses the ensemble. */
   readonly urls: readonly string[] | undefined;
 }
 
@@ -59,7 +59,7 @@ export async function withSidecar(mesh: MeshRun, run: (settings: RunSettings) =>
   const { service, zone, ...unregistered } = flags;
   if (service === undefined) throw new UsageError('--mesh requires --service, which is the identity of the program');
   const inbound = inboundOf(flags, place.address);
-  // The program is checked where Envoy calls it. One without a port only makes calls, and is not registered.
+  // The program is checked at the address where Envoy calls it. A program without a port only makes calls, and is not registered.
   const settings = runOptionsOf(inbound ? flags : unregistered, command, { ...place, address: LOOPBACK });
   const instanceId =
     settings.instance?.id ?? settings.config?.instanceId ?? flags.id ?? `${place.hostname}-${place.pid}`;
@@ -93,7 +93,7 @@ export async function withSidecar(mesh: MeshRun, run: (settings: RunSettings) =>
     connect: ({ host: name, port }, signal) => host.probes.tcpProbe({ host: name, port })(signal),
     signal: ended.signal,
   };
-  // The file holds the token, the admin interface has no authentication, and only this user can enter the directory.
+  // Only this user can enter the directory, because the bootstrap file holds the token, and the admin socket has no authentication.
   const directory = mkdtempSync(join(tmpdir(), 'corral-envoy-'));
   try {
     const file = join(directory, 'envoy.yaml');
@@ -106,7 +106,7 @@ export async function withSidecar(mesh: MeshRun, run: (settings: RunSettings) =>
     return await run({
       ...settings,
       incarnation,
-      instance: settings.instance && inbound && behind(inbound, settings.instance),
+      instance: settings.instance && inbound && withSidecarAddress(inbound, settings.instance),
       companions: [{ name: 'envoy', command: envoyCommand, ...sidecarHealth(sidecar, watch) }],
     });
   } finally {
@@ -134,7 +134,7 @@ function inboundOf({ meshPort, meshProtocol, port }: RunFlags, address: string):
   return { listen, app: { host: LOOPBACK, port }, protocol: meshProtocol ?? 'http' };
 }
 
-/** Envoy would report these only in its log, and retry forever. */
+/** Rejects an invalid service name and duplicate ports, which Envoy would report only in its log, and retry forever. */
 function checkBootstrap(
   { inbound, listen, service, upstreams = [] }: BootstrapSettings,
   admin: HostPort | undefined,
@@ -164,7 +164,7 @@ function listenerPortsOf({ inbound, listen, upstreams = [] }: BootstrapSettings)
   ];
 }
 
-function behind<I extends NonNullable<RunSettings['instance']>>({ app, listen }: Inbound, instance: I): I {
+function withSidecarAddress<I extends NonNullable<RunSettings['instance']>>({ app, listen }: Inbound, instance: I): I {
   const metadata = { ...instance.metadata, meshPort: String(listen.port), meshAppPort: String(app.port) };
   return { ...instance, address: listen.host, port: listen.port, metadata };
 }
@@ -176,7 +176,7 @@ function platformsOf(urls: readonly string[] | undefined): HostPort[] {
   return [...new Set(hosts.length === 0 ? [LOOPBACK] : hosts)].map((host) => ({ host, port: GRPC_PORT }));
 }
 
-/** A platform has TLS on both of its ports or on neither. */
+/** Derives the TLS of the gRPC port from the HTTP URLs, because a platform has TLS on both of its ports or on neither. */
 function platformTls({ flags, urls }: MeshRun, directory: string): Partial<BootstrapSettings> {
   let caFile = flags.caFile ?? (process.env['CORRAL_CA_FILE'] || undefined);
   if (!(urls === undefined ? caFile !== undefined : urls.some((url) => /^https:/i.test(url)))) return {};

@@ -39,7 +39,8 @@ async function runWith(flags: RunFlags, urls: readonly string[] | undefined, set
   return withApi(flags, urls, logger, async (api) => {
     try {
       const keys = usesKeys ? await keysOf(flags) : undefined;
-      // They have been read by now. Checks, validators and reload commands inherit this environment, as the program does.
+      // The credentials have been read by now. They are deleted from this process's environment, because checks, validators and reload
+      // commands inherit it, as the program does.
       if (flags.hideCredentials) for (const name of CREDENTIALS) delete process.env[name];
       return await runProcess({ ...settings, api, host, keys, logger });
     } catch (error) {
@@ -59,7 +60,7 @@ async function keysOf({ keyFile }: RunFlags): Promise<KeyRing | undefined> {
   }
 }
 
-/** Unlike other commands it does not wait for a connection: a process must be able to start during an outage. */
+/** Runs with an API. Unlike other commands, it does not wait for a connection, because a process must be able to start during an outage. */
 async function withApi(
   flags: RunFlags,
   urls: readonly string[] | undefined,

@@ -66,7 +66,8 @@ export const token: DefineCommand = (group) => {
       // Without entries the list would be written as `[]`, to which `corral token create >> FILE` cannot append.
       const changed = document.toString({ lineWidth: 0 }).replace(/^tokens:\s+\[\]$/m, 'tokens:');
       entriesOf(file, changed);
-      // In place: a new file could get an owner that the platform cannot read, and the token would stay valid.
+      // The file is written in place, because a new file could get an owner that keeps the platform from reading it, and the token would
+      // stay valid.
       writeFileSync(file, changed, { flag: 'r+', flush: true });
       truncateSync(file, Buffer.byteLength(changed));
       await show(options, { file, removed: name }, () => [`removed ${JSON.stringify(name)} from ${file}`]);

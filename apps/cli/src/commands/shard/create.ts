@@ -72,7 +72,7 @@ export function defineCreate(parent: Command): void {
   addFormerFlag(create, '--tags', '--tag');
 }
 
-/** `memoryMb=512,cpu=2` */
+/** Parses amounts such as `memoryMb=512,cpu=2`. */
 function amounts(text: string): Amounts {
   return Object.fromEntries(
     text.split(',').map((part) => {
@@ -83,7 +83,7 @@ function amounts(text: string): Amounts {
   );
 }
 
-/** `ada:memoryMb=2048` */
+/** Parses the amounts of one shard, such as `ada:memoryMb=2048`. */
 function shardAmounts(text: string, before: Readonly<Record<string, Amounts>> = {}): Readonly<Record<string, Amounts>> {
   const [, shard, needs] = /^(.+):([^:]+)$/.exec(text) ?? [];
   if (shard === undefined) throw new InvalidArgumentError('It must name a shard, as ada:memoryMb=2048.');

@@ -6,7 +6,7 @@ import type { Credentials } from './client-port.js';
 
 const ANSWER_MS_MAX = 5000;
 
-/** Adds the names that collide to what was found, if a member has let the survey read. `connect` defaults to that member. */
+/** Adds the name collisions to the facts, if a member has allowed the survey to read its tree. `connect` defaults to that member. */
 export async function withNames(
   found: readonly PartialFacts[],
   own: Credentials,

@@ -16,7 +16,7 @@ import { withNames } from './names.js';
 import { surveyPlatform } from './platform.js';
 import { surveySpringMirror } from './spring-mirror.js';
 
-/** Looks at what a configuration file describes. Of an invalid one, only its faults are known. */
+/** Surveys the installation that a configuration file describes. For an invalid file, only its faults are reported. */
 export async function surveyFile(file: string, own: Credentials): Promise<Facts> {
   const isYaml = ['.yaml', '.yml'].includes(extname(file).toLowerCase());
   const parts = await (isYaml ? surveyYaml(file, own) : surveyZooCfg(file, own)).catch((error: unknown) => [
@@ -58,7 +58,10 @@ async function surveyYaml(file: string, own: Credentials): Promise<PartialFacts[
   return [...found, ...(await surveyAccess(platform, file)), ...mirrors];
 }
 
-/** A wrong digest password opens a session like a right one, so only a read shows it. The operator's credentials would hide it. */
+/**
+ * Tests the platform's own credentials with a read, because a wrong digest password opens a session just like a right one. The operator's
+ * credentials are left out, because they would hide the fault.
+ */
 async function surveyAccess(platform: PlatformConfig, file: string): Promise<PartialFacts[]> {
   const { configRoot, connect, credentialFile } = platform;
   if (connect === undefined || credentialFile === undefined) return [];
@@ -83,7 +86,7 @@ export async function surveyDefaults(own: Credentials): Promise<Facts> {
   return joinFacts(undefined, await withNames([...(await surveyCoordinator(config, own)), ...answering], own));
 }
 
-/** What the platform itself uses, unless the operator says otherwise. */
+/** Returns the credentials that the platform itself uses, overridden by those that the operator has given. */
 function credentialsOf(platform: PlatformConfig, own: Credentials): Credentials {
   const { connectCaFile: caFile, connectCertFile: certFile, connectKeyFile: keyFile, credentialFile } = platform;
   const auth = ifUsable(() =>

@@ -22,8 +22,8 @@ export interface ApplyOptions extends Waiting {
 }
 
 /**
- * Makes the releases of a valid plan, step by step, and stops at the first failure. Each is atomic and expects the release that the plan
- * saw, so after an interruption a new plan has exactly what is left.
+ * Makes the releases of a valid plan, step by step, and stops at the first failure. Each release is atomic and expects the release that the
+ * plan saw, so after an interruption a new plan has exactly what is left.
  */
 export async function applyPlan(
   store: ConfigApi,
@@ -57,7 +57,7 @@ export async function applyPlan(
     }
     for (const scope of scopes) {
       const { outcome, release, scope: name } = results.get(scope)!;
-      // The next step is validated against what all subscribers have.
+      // A rollout must finish before the next step, because that step is validated against what all subscribers have.
       const mustWait = outcome === 'rolling-out' && step !== steps.at(-1);
       if (release === undefined || (wait === undefined && !mustWait)) continue;
       const { error } = await awaitRelease(store, name, release, options);
@@ -78,7 +78,10 @@ export async function applyPlan(
   return [...results.values(), ...(wait === undefined ? [] : await awaitUnchanged(store, unchanged, options))];
 }
 
-/** A plan requires only the reader role. Without this, a writer would release applications up to the first changed schema. */
+/**
+ * Checks the right to change schemas before anything is released. A plan requires only the reader role, so a writer would otherwise release
+ * applications up to the first changed schema, and then fail.
+ */
 async function checkSchemaRights(store: ConfigApi, releases: readonly Release[]): Promise<void> {
   const release = releases.find(({ schemas = {} }) => Object.keys(schemas).length > 0);
   if (release === undefined) return;
@@ -89,19 +92,23 @@ async function checkSchemaRights(store: ConfigApi, releases: readonly Release[])
     if (isProblem(error, 'forbidden')) {
       throw new CommandFailedError(`${error.message} to change schemas; nothing was released`, { cause: error });
     }
-    // The plan has validated the end state; alone, this release may be invalid until the others are made.
+    // A rejection is ignored, because the plan has validated the end state, and this release alone may be invalid until the others are
+    // made.
     if (!isRejection(error)) throw error;
   }
 }
 
-/** An earlier run may have made a release, and ended before the instances rejected it. Returns the scopes that are not in force. */
+/**
+ * Waits for the unchanged scopes too, and returns those whose release is not in force. An earlier run may have made a release, and ended
+ * before the instances rejected it.
+ */
 async function awaitUnchanged(store: ConfigApi, scopes: readonly string[], options: ApplyOptions): Promise<Applied[]> {
   const failures: Applied[] = [];
   for (const scope of scopes) {
     const { release } = await store.status(checkScope(scope));
     if (release === 0) continue;
     const report = await store.acknowledgement({ ...checkScope(scope), release });
-    // The release may be months old, and a crash since then must not fail every run of a pipeline.
+    // Lost subscribers are ignored, because the release may be months old, and a crash since then must not fail every run of a pipeline.
     if (isReached({ ...report, lostCount: 0, reached: report.reached || report.lostCount !== undefined }, options))
       continue;
     const { error } = await awaitRelease(store, scope, release, options);

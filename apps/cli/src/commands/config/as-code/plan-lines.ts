@@ -9,7 +9,7 @@ export interface CheckedPlan extends NamespacePlan {
   readonly scopes: readonly (ScopePlan & { readonly preflight?: PreflightReport })[];
 }
 
-/** Names, values and comments are other people's text, which a terminal must not obey. */
+/** Replaces control characters, because names, values and comments come from other users, and a terminal must not interpret them. */
 export const printable = (line: string): string => line.replaceAll(/\p{Cc}/gu, '?');
 
 export function planLines({ hash, scopes, unchanged }: CheckedPlan): string[] {
@@ -74,6 +74,6 @@ export function diffLines(documents: readonly DocumentDiff[]): string[] {
   });
 }
 
-/** A JSON pointer as `corral config set` writes it. */
+/** Converts a JSON pointer to the dotted name that `corral config set` takes. */
 const nameOf = (pointer: string): string =>
   pointer.slice(1).replaceAll('/', '.').replaceAll('~1', '/').replaceAll('~0', '~') || '(all)';
