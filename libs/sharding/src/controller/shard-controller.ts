@@ -18,15 +18,15 @@ export interface ControllerOptions extends GroupLocation {
   /** How other processes see this candidate; `<host name>:<process id>` by default. */
   readonly id?: string;
   readonly logger?: Logger;
-  /** Milliseconds since 1970. */
+  /** Returns the current time in milliseconds since 1970. */
   readonly wallClockMs?: () => number;
 }
 
 const OPTIONS: OptionNames<ControllerOptions> = { id: true, logger: true, root: true, wallClockMs: true };
 
 /**
- * Campaigns to be the controller of a group, which divides the shards among the workers. All that it decides is in the ensemble before any worker acts on
- * it, so the next one continues where it has stopped.
+ * Campaigns to be the controller of a group, which divides the shards among the workers. A controller stores each decision in the ensemble
+ * before any worker acts on it, so the next controller continues where the last one has stopped.
  */
 export class ShardController {
   readonly #client: Client;

@@ -16,15 +16,15 @@ interface PartJson {
   readonly roles: readonly (readonly string[])[];
 }
 
-/** What has to be written so that the parts of one assignment become those of another. */
+/** The writes and deletions that turn the stored parts of one assignment into those of another. */
 export interface PartChanges {
   readonly written: ReadonlyMap<string, Buffer>;
   readonly deleted: readonly string[];
 }
 
 /**
- * An assignment of any size as parts that each fit into a znode. A shard's part follows from its name, so a change of a few shards changes a few parts.
- * With an empty first assignment, it answers all parts.
+ * Splits two assignments of any size into parts that each fit into a znode, and returns the parts that differ. A shard's part follows from
+ * its name, so a change of a few shards changes only a few parts. If `before` is empty, the result has all parts.
  */
 export function partChanges(before: Assignment, after: Assignment): PartChanges {
   const [old, next] = [partsOf(before), partsOf(after)];
@@ -34,7 +34,7 @@ export function partChanges(before: Assignment, after: Assignment): PartChanges 
 }
 
 /**
- * The assignment that the data of all its parts hold, in the order of these shards. Others follow.
+ * Joins the data of all parts into an assignment. It lists the shards in the order of `shards`, followed by any others.
  * @throws Error if a part is damaged
  */
 export function joinParts(parts: Iterable<Uint8Array>, shards: readonly string[]): Assignment {

@@ -17,11 +17,14 @@ export interface ChangeRequest {
   readonly without?: string | readonly string[];
   /** Drained workers to enable again. */
   readonly with?: string | readonly string[];
-  /** Another number of shards, where keys are hashed: most keys get another shard. All names, where shards have names: the others stay where they are. */
+  /**
+   * The new shards. For a hashed group, give the new number of shards, which moves most keys to another shard. For a named group, give all
+   * names; the shards that remain stay where they are.
+   */
   readonly shards?: number | readonly string[];
   /** Pins a shard to a worker, overriding the strategy. */
   readonly pin?: Pin;
-  /** A shard that the strategy decides on again. With a pin, others of the shard stay. */
+  /** Returns a shard to the strategy. A shard's name removes all of its pins, and a `Pin` removes only that one. */
   readonly unpin?: string | Pin;
   /** Divides a range of keys. */
   readonly split?: Split;

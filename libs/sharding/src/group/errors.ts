@@ -9,13 +9,13 @@ export class UnknownGroupError extends Error {
   }
 }
 
-/** What a plan was made from has changed. Nothing was applied. */
+/** The inputs of a plan have changed since it was made. Nothing was applied. */
 export class PlanOutdatedError extends Error {
   override readonly name = 'PlanOutdatedError';
 
   constructor(
     readonly group: string,
-    /** What the same request leads to now. */
+    /** The plan that the same request yields now. */
     readonly plan: Plan,
   ) {
     super(`group ${group} has changed since the plan was made: look at the new plan, and apply ${plan.hash}`);

@@ -7,9 +7,9 @@ import { stateModelOf } from '../plan/claims.js';
 import type { GroupState } from '../protocol/group-state.js';
 import { ownershipsIn } from '../protocol/ownerships.js';
 
-/** A worker as operators see it. One with `awaySinceMs` has no session. */
+/** A worker as operators see it. A worker with `awaySinceMs` has no session. */
 export interface WorkerStatus extends Omit<Worker, 'shardLoads'> {
-  /** How many it has now. */
+  /** The number of shards that the worker has now. */
   readonly shardCount: number;
   /** Error messages by shard. */
   readonly problems: Readonly<Record<string, string>>;
@@ -20,7 +20,7 @@ export interface GroupStatus {
   readonly definition: GroupDefinition;
   readonly isPaused: boolean;
   readonly pins: readonly Pin[];
-  /** By id. */
+  /** The workers, sorted by id. */
   readonly workers: readonly WorkerStatus[];
   /** Shards that no worker serves in the highest-priority role. A worker that reports a problem with a shard does not serve it. */
   readonly unserved: readonly string[];

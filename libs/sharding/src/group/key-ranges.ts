@@ -8,7 +8,7 @@ export interface Split {
   readonly at: string;
 }
 
-/** The shards of two ranges that follow each other, in any order. */
+/** The shards of two adjacent ranges, in either order. */
 export type Merge = readonly [shard: string, other: string];
 
 /** Replaces a shard by two. @throws InvalidOptionError */

@@ -24,7 +24,7 @@ import { type GroupStatus, statusOf } from './group-status.js';
 import type { Merge, Split } from './key-ranges.js';
 
 export interface ShardGroupOptions extends GroupLocation {
-  /** Milliseconds since 1970. */
+  /** Returns the current time in milliseconds since 1970. */
   readonly wallClockMs?: () => number;
 }
 
@@ -67,7 +67,7 @@ export class ShardGroup {
     this.#wallClockMs = wallClockMs ?? client.lifetime.host.clock.wallClockMs;
   }
 
-  /** Creates the group. One that exists stays as it is. Returns whether it was created. @throws InvalidOptionError */
+  /** Creates the group, and returns whether it did. An existing group stays as it is. @throws InvalidOptionError */
   create(options: GroupOptions, call: CallOptions = {}): Promise<boolean> {
     const { definition: path, root } = this.#layout;
     const definition = defineGroup(options);
@@ -136,7 +136,7 @@ export class ShardGroup {
     });
   }
 
-  /** No worker loses a shard that it has, until `resume()`. Those of a worker that dies wait for it. */
+  /** Pauses all moves until `resume()`. No worker loses a shard meanwhile, and the shards of a worker that dies wait for its return. */
   pause(call?: CallOptions): Promise<void> {
     return this.#change({ isPaused: true }, call);
   }
@@ -155,7 +155,8 @@ export class ShardGroup {
   }
 
   /**
-   * Moves a shard by hand. Resolves when the controller has assigned it; the strategy leaves it there as long as it can. A pin that says otherwise ends.
+   * Moves a shard by hand, and resolves when the controller has assigned it. The strategy leaves the shard there as long as it can. A
+   * conflicting pin is removed.
    * @throws CallTimeoutError: no controller runs, or the worker cannot have the shard; InvalidOptionError: the group is paused
    */
   async move(pin: Pin, call: CallOptions = {}): Promise<void> {
@@ -178,7 +179,7 @@ export class ShardGroup {
     }
   }
 
-  /** Moves the shards of a worker to others. It gets none until `undrain()`. */
+  /** Moves the shards of a worker to other workers. The worker gets no shards until `undrain()`. */
   drain(worker: string, call?: CallOptions): Promise<void> {
     return this.#changeOne('without', worker, call);
   }
@@ -187,7 +188,7 @@ export class ShardGroup {
     return this.#changeOne('with', worker, call);
   }
 
-  /** @internal Drains all workers of a host, or ends that. `workers` are named too, for controllers of earlier releases. */
+  /** @internal Drains all workers of a host, or ends that drain. `workers` are also drained by id, for controllers of earlier releases. */
   async setHostDrained(host: string, isDrained: boolean, workers: readonly string[], call: CallOptions): Promise<void> {
     await compareAndSet(async () => {
       const changes = await this.#read(call, (state, view) => {

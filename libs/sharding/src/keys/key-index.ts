@@ -4,8 +4,9 @@ import { murmur3 } from './murmur3.js';
 import { shardsOf } from './shards-of.js';
 
 /**
- * The shard of a key. `hashed`: the number `murmur3(key) % count`. `named`: the shard of that name, `undefined` if there is none. `ranges`: the last one that
- * does not begin after the key, by the order of UTF-8 bytes.
+ * Returns a function that finds the shard of a key. In a `hashed` group, that is the shard with the number `murmur3(key) % count`. In a
+ * `named` group, it is the shard of that name, or `undefined` if there is none. With `ranges`, it is the last range that does not begin
+ * after the key, in the order of UTF-8 bytes.
  */
 export function keyIndex(space: ShardSpace): (key: Key) => string | undefined {
   const shards = shardsOf(space);

@@ -1,8 +1,8 @@
 import { type Key, keyText } from '@corral/primitives';
 
 /**
- * MurmurHash3 of Austin Appleby, the variant x86_32, over the UTF-8 bytes of a text. Every common language has it in a library.
- * From 0 to 2^32 - 1. A lone surrogate counts as U+FFFD, as in every encoder of UTF-8.
+ * Computes Austin Appleby's MurmurHash3, in the variant x86_32, over the UTF-8 bytes of a text. Every common language has a library for it.
+ * The result is from 0 to 2^32 - 1. A lone surrogate counts as U+FFFD, as in every encoder of UTF-8.
  */
 export function murmur3(key: Key, seed = 0): number {
   const text = keyText(key);

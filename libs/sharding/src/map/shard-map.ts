@@ -18,7 +18,7 @@ export interface OwnerChange {
 }
 
 /**
- * Maps shards to their owners. Answers come from memory, which is kept current. Without a connection it stays as it is.
+ * Maps shards to their owners. Answers come from memory, which a watch keeps current. Without a connection, the map keeps its last state.
  *
  * ```ts
  * const shards = new ShardMap(client, 'indexer');
@@ -46,7 +46,7 @@ export class ShardMap implements Disposable {
   #shards: readonly string[] = [];
   #placeOf: (key: string) => number = () => -1;
 
-  /** Begins to read at once. @throws InvalidOptionError */
+  /** Creates the map, which begins to read at once. @throws InvalidOptionError */
   constructor(client: Client, group: string, location: GroupLocation = {}) {
     const layout = new Layout(group, checkOptionNames(location, { root: true }));
     this.#definition = new TreeCache(client, layout.definition, { maxDepth: 0, keepsData: false });
@@ -88,9 +88,8 @@ export class ShardMap implements Disposable {
   }
 
   /**
-   * The worker that owns the key, with several replicas the one in the highest-priority role; `undefined` while there is none. When the
-   * group is resharded, that is
-   * the owner of the former shard until that is released.
+   * Returns the worker that owns the key, or `undefined` while there is none. With several replicas, that is the worker in the
+   * highest-priority role. While the group is being resharded, it is the owner of the key's former shard, until that shard is released.
    */
   ownerOf(key: Key): ShardOwner | undefined {
     const text = keyText(key);
@@ -108,11 +107,11 @@ export class ShardMap implements Disposable {
   }
 
   /**
-   * Yields every shard that has an owner, then each change. Quick changes of one shard may be coalesced; the last is never missed. Ends when the signal aborts,
-   * and with the map.
+   * Yields every shard that has an owner, and then each change. Quick changes of one shard may be coalesced, but the last one is never
+   * missed. The watch ends when the signal aborts, or when the map is closed.
    */
   async *watch({ signal }: Pick<CallOptions, 'signal'> = {}): AsyncIterable<OwnerChange> {
-    // What a slow consumer has not seen is a set of shards, however often they change.
+    // Pending changes are kept as a set of shards, so the backlog of a slow consumer is bounded however often they change.
     const changed = new Set(this.#owners.shards);
     let wake = (): void => undefined;
     const listener = (shards: Iterable<string>): void => {

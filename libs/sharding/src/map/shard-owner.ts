@@ -5,7 +5,7 @@ export interface ShardOwner {
   /** The id of the worker. */
   readonly instance: string;
   readonly shard: string;
-  /** Which keys it has the shard for. */
+  /** The keys for which the worker holds the shard. */
   readonly keys: ShardKeys;
   readonly role: string;
   /** The fencing token of the owner. */

@@ -18,14 +18,14 @@ export function hasSameReplicas({ replicas: a }: ShardAssignment, { replicas: b 
   return a.length === b.length && a.every(({ role, worker }, i) => role === b[i]!.role && worker === b[i]!.worker);
 }
 
-/** The target workers of each shard. In the order of the group's shards. */
+/** The target workers of each shard, in the order of the group's shards. */
 export type Assignment = readonly ShardAssignment[];
 
 /** An operator's decision that a worker has a shard. It has no effect while the worker is disconnected or draining. */
 export interface Pin {
   readonly shard: string;
   readonly worker: string;
-  /** Any role by default. */
+  /** The role that the worker must have. Default: any role. */
   readonly role?: string;
 }
 
@@ -37,7 +37,7 @@ export interface Ownership {
   readonly worker: string;
   /** The role that the worker acknowledged last. */
   readonly role: string;
-  /** The role that it was told to take, until it acknowledges that. */
+  /** The role that the worker was told to take. It is set until the worker acknowledges that role. */
   readonly nextRole?: string;
 }
 

@@ -16,32 +16,35 @@ const PRODUCT_MAX = 1_000_000;
 const STRATEGIES: readonly Strategy[] = ['even', 'rendezvous', 'bounded-hash'];
 
 /**
- * Replicas go to different zones where possible. `needs` and `shardNeeds` say what a replica uses of a worker's `capacities`, such as `{
- * memoryMb: 512 }`. Only workers with all `tags` get shards. `loadTolerance` is the allowed deviation from a worker's share. Workers count
- * for `lostWorkersMax` if they vanish within 10 s.
+ * The options of a shard group. Replicas go to different zones where possible. `needs` and `shardNeeds` say what a replica uses of a
+ * worker's `capacities`, such as `{ memoryMb: 512 }`. Only workers with all `tags` get shards. `loadTolerance` is the allowed deviation
+ * from a worker's share. Workers count for `lostWorkersMax` if they vanish within 10 s.
  */
 export interface GroupOptions {
   /**
-   * A number of shards over which keys are spread by their hash, a list of names, or ranges of keys, given by the first key of each but the lowest one:
-   * `{ splitAt: ['g', 'n'] }`.
+   * How keys are divided into shards. Give a number of shards, over which keys are spread by their hash, or a list of names, or key ranges.
+   * Ranges are given by the first key of each range but the lowest: `{ splitAt: ['g', 'n'] }`.
    */
   readonly shards: number | readonly string[] | { readonly splitAt: readonly string[] };
-  /** Per shard, the leader included. 1 by default. */
+  /** The number of replicas of each shard, including the leader. Default: 1. */
   readonly replicas?: number;
-  /** `OnlineOffline` by default with one replica, `LeaderStandby` with more. */
+  /** The roles that replicas can have. Default: `OnlineOffline` with one replica, and `LeaderStandby` with more. */
   readonly stateModel?: StateModelName | StateModel;
-  /** `even` by default. */
+  /** How shards are assigned to workers. Default: `even`. */
   readonly strategy?: Strategy;
   readonly tags?: readonly string[];
   readonly needs?: Amounts;
   readonly shardNeeds?: Readonly<Record<string, Amounts>>;
-  /** 0.1 by default. */
+  /** The fraction by which a worker's load may deviate from its share before shards move. Default: 0.1. */
   readonly loadTolerance?: number;
   /** How long a disconnected worker keeps its shards; 0 by default. Meanwhile no other worker serves those that have one replica. */
   readonly patienceMs?: number;
-  /** 0.5 by default: when more than half of all workers vanish at once, and at least three, nothing moves. 1 for never. */
+  /**
+   * The fraction of all workers that may vanish at once. If more do, and at least three, no shard moves. With 1, moves are never suspended.
+   * Default: 0.5.
+   */
   readonly lostWorkersMax?: number;
-  /** 100 in total, 10 per worker and 100 per zone by default. */
+  /** The limits on concurrent hand-offs. Default: 100 in total, 10 per worker and 100 per zone. */
   readonly handoffs?: Partial<HandoffLimits>;
 }
 

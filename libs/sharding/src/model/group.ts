@@ -2,8 +2,8 @@ import type { ShardSpace } from './shard-space.js';
 import type { StateModel, StateModelName } from './state-model.js';
 
 /**
- * How shards are given to workers. `even`: as few moves as possible for a balanced load. `rendezvous`: the workers with the highest hash of worker and shard.
- * `bounded-hash`: the same, as far as the load of each worker stays within the tolerance.
+ * How shards are assigned to workers. `even` balances the load with as few moves as possible. `rendezvous` chooses the workers with the
+ * highest hash of worker and shard. `bounded-hash` does the same, as long as the load of each worker stays within the tolerance.
  *
  * | Strategy | Losing a worker moves | Balance |
  * | --- | --- | --- |
@@ -29,7 +29,7 @@ export interface HandoffLimits {
 /** A group's validated options with all defaults, as `defineGroup` returns them. */
 export interface GroupDefinition {
   readonly shards: ShardSpace;
-  /** Per shard, the leader included. There are fewer while there are fewer workers. */
+  /** The number of replicas of each shard, including the leader. A shard has fewer while there are too few workers. */
   readonly replicas: number;
   readonly stateModel: StateModelName | StateModel;
   readonly strategy: Strategy;

@@ -9,11 +9,14 @@ export interface PlanInputs {
   /** The last assignment; empty for a new group. Shards that the group no longer has are released. */
   readonly current: Assignment;
   readonly pins: readonly Pin[];
-  /** Milliseconds since 1970. */
+  /** The current time, in milliseconds since 1970. */
   readonly nowMs: number;
 }
 
-/** One replica that changes. Without `from` it is new, without `to` it goes. With one worker in both, only its role changes. */
+/**
+ * A change of one replica. Without `from`, the replica is new, and without `to`, it is removed. If both name the same worker, only its role
+ * changes.
+ */
 export interface Move {
   readonly shard: string;
   readonly from?: Replica;
@@ -27,7 +30,7 @@ export interface LoadChange {
   readonly before: number;
   /** @fractional */
   readonly after: number;
-  /** What it would have if the load were divided by weight alone. @fractional */
+  /** The load that the worker would have if the load were divided by weight alone. @fractional */
   readonly share: number;
 }
 
@@ -35,17 +38,20 @@ export interface LoadChange {
 export interface Shortage {
   readonly shard: string;
   readonly missing: number;
-  /** `workers`: there are too few. `capacity`: they have no room for it. */
+  /** Why replicas are missing. `workers` means that there are too few workers, and `capacity` that they have no room for the shard. */
   readonly reason: 'workers' | 'capacity';
 }
 
 /** A new assignment, and what it changes. */
 export interface Plan {
-  /** Differs when an input differs, or what the plan does. Time and reported loads count only by what they change in the plan. */
+  /**
+   * Identifies the plan. The hash changes when an input or the result changes. The time and the reported loads affect it only through the
+   * result.
+   */
   readonly hash: string;
   readonly assignment: Assignment;
   readonly moves: readonly Move[];
-  /** By the id of the worker. */
+  /** The load of each worker, sorted by worker id. */
   readonly loads: readonly LoadChange[];
   readonly shortages: readonly Shortage[];
   /** The vanished workers, if there are enough of them to suspend all moves. */

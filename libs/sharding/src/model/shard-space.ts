@@ -18,8 +18,8 @@ export interface KeyRanges {
 /** The keys of one shard. */
 export interface KeyRange {
   readonly shard: string;
-  /** The lowest key, by the order of its UTF-8 bytes. That of the first range is empty. */
+  /** The lowest key of the range, in the order of UTF-8 bytes. For the first range, it is the empty string. */
   readonly from: string;
-  /** The shards that had these keys before the last split or merge. The shard begins where they are. */
+  /** The shards that had these keys before the last split or merge. The new shard starts on their workers. */
   readonly parents?: readonly string[];
 }

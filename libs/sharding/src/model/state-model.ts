@@ -5,17 +5,17 @@ export const OFFLINE = 'offline';
 export interface RoleDefinition<Role extends string = string> {
   readonly name: Role;
   /**
-   * How many replicas of one shard may have the role at any moment, hand-offs included. `replicas` is the number that the group asks for. Without a
-   * limit a new replica gets ready before an old one goes.
+   * How many replicas of one shard may have the role at any moment, even during a hand-off. `replicas` stands for the number that the group
+   * asks for. Without a limit, a new replica gets ready before an old one is removed.
    */
   readonly limit?: number | 'replicas';
 }
 
 /** A graph of roles. A worker goes from one role to another along its transitions only. */
 export interface StateModel<Role extends string = string> {
-  /** The highest-priority one first. Each is filled up to its limit, and the last one has the other replicas. */
+  /** The roles, highest priority first. Each role is filled up to its limit, and the last role gets the remaining replicas. */
   readonly roles: readonly RoleDefinition<Role>[];
-  /** From and to. `offline` must lead to every role, and every role to `offline`. */
+  /** The allowed changes of role, as pairs of from and to. `offline` must lead to every role, and every role to `offline`. */
   readonly transitions: readonly (readonly [from: Role | typeof OFFLINE, to: Role | typeof OFFLINE])[];
 }
 

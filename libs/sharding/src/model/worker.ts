@@ -5,11 +5,11 @@ import type { Amounts } from './group.js';
 export const AT_ONCE_MS = 10_000;
 
 /**
- * A process that has shards. One that has shut down gracefully is no longer listed. One that vanished is listed with `awaySinceMs` while shards are assigned
- * to it.
+ * A process that serves shards. A worker that has shut down gracefully is not listed. A worker that has vanished is listed with
+ * `awaySinceMs` while shards are assigned to it.
  */
 export interface Worker extends ProcessReference {
-  /** Stays the same across restarts. */
+  /** The worker's id, which stays the same across restarts. */
   readonly id: string;
   /** The failure domain, such as a rack or a data centre. */
   readonly zone?: string;
@@ -18,9 +18,12 @@ export interface Worker extends ProcessReference {
   readonly tags?: readonly string[];
   /** Capacity by dimension. A dimension that is not named has no limit. @fractional */
   readonly capacities?: Amounts;
-  /** The load of its shards as it measured it, in any unit that all workers use. A shard without a figure counts as an average one. */
+  /**
+   * The load of each shard as the worker has measured it, in any unit that all workers use. A shard without a figure counts as an average
+   * one.
+   */
   readonly shardLoads?: Readonly<Record<string, number>>;
-  /** Its shards move to others, then it stops. */
+  /** Whether the worker is draining. Its shards move to other workers, and then it stops. */
   readonly isDraining?: boolean;
   /** When its session ended, in milliseconds since 1970. */
   readonly awaySinceMs?: number;

@@ -13,8 +13,8 @@ import { assignmentOf, rankByPlace, rankByRole, rolesOf } from './replicas.js';
 import { lostWorkersIn, rosterOf } from './roster.js';
 
 /**
- * Gives the shards of a group to its workers. The same inputs give the same plan everywhere, in whatever order workers, pins and assignments are listed.
- * With its own assignment as `current`, it has no moves.
+ * Assigns the shards of a group to its workers. The same inputs give the same plan everywhere, in whatever order workers, pins and
+ * assignments are listed. Planning again with the resulting assignment as `current` yields no moves.
  */
 export function planAssignment(inputs: PlanInputs): Plan {
   const { current, group, workers } = inputs;

@@ -5,7 +5,7 @@ import { compareTexts } from './order.js';
 import type { Previous } from './previous.js';
 import type { Roster } from './roster.js';
 
-/** Names a plan by its inputs and its result. The time and the reported loads have no part in it but through the result. */
+/** Identifies a plan by its inputs and its result. The time and the reported loads affect the hash only through the result. */
 export function planHash(
   { group, pins }: PlanInputs,
   roster: Roster,

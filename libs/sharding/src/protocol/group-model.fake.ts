@@ -15,7 +15,7 @@ import {
 import { type RecordChange, recordChanges } from './record-changes.js';
 import { workerStep } from './worker-step.js';
 
-/** Enough of them that the last one changes nothing. */
+/** The model runs enough rounds that the last one changes nothing. */
 const ROUNDS = 20;
 
 /** A handler that runs. */
@@ -26,13 +26,13 @@ interface Run extends Holding {
 
 /** A worker's process. */
 interface Process {
-  /** None while it has no session. */
+  /** The session is `undefined` while the process has none. */
   session: number | undefined;
   readonly runs: Map<string, Run>;
   ordered: Holdings;
 }
 
-/** Each is judged for itself. */
+/** The model judges the ownership of each of these keys separately. */
 const SAMPLES = ['0', '1', '2', '3', ...Array.from({ length: 24 }, (_, number) => `key-${number}`)];
 
 /** A controller's process, with what it has seen and what it has not written yet. */
@@ -45,11 +45,11 @@ interface Controller {
   unwritten: RecordChange[];
 }
 
-/** What is wrong on purpose, to see that it is noticed. */
+/** Deliberate faults, with which a test checks that the model notices them. */
 export interface Faults {
   /** Replaces what the controller sees of the workers. */
   readonly see?: (worker: LiveWorker, record: ControllerRecord, group: GroupDefinition) => LiveWorker;
-  /** A new controller begins with what the last one has written; otherwise with nothing. */
+  /** Whether a new controller begins with nothing, instead of with what the last one has written. */
   readonly forgets?: boolean;
   readonly ignoresFence?: boolean;
   readonly reportsEarly?: boolean;
@@ -57,8 +57,8 @@ export interface Faults {
 }
 
 /**
- * The znodes of a group, its workers and its controllers, each of which acts when it is told to: messages take as long as the test likes. Judges after each
- * event.
+ * A model of the znodes of a group, its workers and its controllers. Each of them acts only when it is told to, so messages take as long as
+ * the test likes. The model checks its invariants after each event.
  */
 export class GroupModel {
   readonly violations: string[] = [];
@@ -93,7 +93,7 @@ export class GroupModel {
     this.#group = { ...this.#group, shards };
   }
 
-  /** An operator has the worker drained, or not any more. */
+  /** An operator drains the worker, or ends its drain. */
   drain(id: string): void {
     const draining = this.#settings.draining.filter((other) => other !== id);
     if (draining.length === this.#settings.draining.length) draining.push(id);
@@ -131,13 +131,16 @@ export class GroupModel {
     }
   }
 
-  /** No role may have more workers for a key than its limit. Of a role that one worker has at a time, each holding has a higher epoch. */
+  /**
+   * No role may have more workers for a key than its limit. In a role that only one worker has at a time, each holding must have a higher
+   * epoch than the last.
+   */
   #judge(id: string, shard: string, own: Run): void {
     this.acquisitions += 1;
     const { epoch, keys, role } = own;
     const { limit = Infinity } = stateModelOf(this.#group).roles.find(({ name }) => name === role)!;
     const limitCount = limit === 'replicas' ? this.#group.replicas : limit;
-    // Its signal has not aborted, or it still runs although its session could have told when it ends.
+    // A run is a rival if its signal has not aborted, or if it still runs in a session that could have reported its end.
     const rivals = [...this.#processes].flatMap(([other, { runs, session }]) =>
       [...runs]
         .filter(([, run]) => run !== own && run.role === role && (!run.hasAborted || run.session === session))
@@ -161,7 +164,7 @@ export class GroupModel {
     this.#obey(id, process);
   }
 
-  /** The worker reports what it is. */
+  /** The worker reports its state. */
   report(id: string): void {
     const process = this.#processes.get(id)!;
     if (process.session === undefined) return;
@@ -237,7 +240,7 @@ export class GroupModel {
     else this.#record = { ...this.#record, assignment: change.after };
   }
 
-  /** Everything happens that can, until nothing changes and the patience with all workers has ended. */
+  /** Runs every possible event, until nothing changes and the patience with all workers has ended. */
   settle(): void {
     this.#settings = NO_SETTINGS;
     this.elect();

@@ -13,14 +13,14 @@ export interface ScheduleInputs {
   readonly workers: readonly Worker[];
   /** The target roles of the workers. */
   readonly assignment: Assignment;
-  /** The current roles of the workers. One whose session has ended has none. */
+  /** The current roles of the workers. A worker whose session has ended has no role. */
   readonly ownerships: readonly Ownership[];
 }
 
 /**
- * The transitions that may start now. A shard is in hand-off while one of its workers changes its role; the limits of the group are for such shards. Those that
- * no worker serves come first. No role ever has more workers than its limit. When the group is resharded, a shard is acquired only when all former shards with
- * keys of it are released.
+ * Returns the transitions that may start now. A shard is in hand-off while one of its workers changes its role, and the group's hand-off
+ * limits count such shards. Shards that no worker serves come first. No role ever has more workers than its limit. When the group is
+ * resharded, a shard is acquired only after all former shards that had any of its keys are released.
  */
 export function nextTransitions({ assignment, group, ownerships, workers }: ScheduleInputs): Transition[] {
   const live = new Map(workers.filter(({ awaySinceMs }) => awaySinceMs === undefined).map((one) => [one.id, one]));

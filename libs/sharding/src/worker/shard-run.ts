@@ -14,28 +14,35 @@ const END_MS_MAX = 10_000;
 /** A shard that this worker owns. */
 export interface OwnedShard {
   readonly shard: string;
-  /** Which keys the shard has. They are the same until `signal` aborts. */
+  /** The keys that the shard has. They stay the same until `signal` aborts. */
   readonly keys: ShardKeys;
   /** Whether the shard has a key. */
   readonly hasKey: (key: Key) => boolean;
   /** The worker's role for the shard, from the group's state model, `online` by default. */
   readonly role: string;
   /**
-   * Aborts before another worker can own the shard in a role that only one may have, with a `GrantLostError` as its reason. A process that was stopped finds
-   * `aborted` true when it reads it.
+   * Aborts, with a `GrantLostError` as its reason, before another worker can own the shard in a role that only one worker may have. A
+   * process that resumes after a pause finds `aborted` true as soon as it reads the property.
    */
   readonly signal: AbortSignal;
-  /** Grows from owner to owner of the shard. A write that carries it fails with `FencedError` once the session of this worker has ended. */
+  /**
+   * The fencing token, which grows from one owner of the shard to the next. A write that carries it fails with `FencedError` once the
+   * session of this worker has ended.
+   */
   readonly fence: Fence;
 }
 
-/** Serves a shard until its signal aborts, and ends then. It is called again after it has thrown. One that returns earlier keeps the shard. */
+/**
+ * A handler serves a shard until its signal aborts, and then ends. A handler that throws is called again. If it returns early, the worker
+ * keeps the shard.
+ */
 export type ShardHandler = (shard: OwnedShard) => Promise<unknown> | unknown;
 
 export interface ServeOptions {
   /**
-   * Called before the handler, for example to copy the data of the shard. The shard counts as acquired when this has ended: until then a standby does not become
-   * the leader, and no other replica goes for it. It is called again after it has thrown.
+   * Runs before the handler, for example to copy the data of the shard. The shard counts as acquired only when this function has ended.
+   * Until then, a standby does not become the leader, and no other replica is removed in its favour. If the function throws, it is called
+   * again.
    */
   readonly prepare?: ShardHandler | undefined;
 }

@@ -23,7 +23,10 @@ const RETRY_MS = 5000;
 type Handlers = ServeOptions & { readonly handler: ShardHandler };
 
 export interface DrainOptions {
-  /** How long other workers may take to have the shards. After that, those that are left are given up without an owner. 30,000 by default. */
+  /**
+   * How long other workers may take to acquire the shards. After that, the remaining shards are released without a new owner. Default:
+   * 30,000.
+   */
   readonly moveTimeoutMs?: number;
 }
 
@@ -90,8 +93,8 @@ export class ShardWorker {
   }
 
   /**
-   * Calls the handler for each shard that this worker owns, until `stop()` is called or the client is closed. Never rejects. While another process is the worker
-   * with this id, or its session has not ended yet, this one waits.
+   * Calls the handler for each shard that this worker owns, until `stop()` is called or the client is closed. The promise never rejects.
+   * This worker waits while another process, or a session that has not ended yet, has the same id.
    * @throws InvalidOptionError
    */
   serve(handler: ShardHandler, options: ServeOptions = {}): Promise<void> {
@@ -133,8 +136,8 @@ export class ShardWorker {
   }
 
   /**
-   * Aborts the signals of all shards, waits until the handlers have ended, and gives the shards up. A worker that starts with the same id while the patience of
-   * the group lasts gets them back. When a handler does not end, closing the client gives the shards up anyway.
+   * Aborts the signals of all shards, waits until the handlers have ended, and releases the shards. A worker that starts with the same id
+   * within the group's `patienceMs` gets them back. If a handler does not end, closing the client releases the shards anyway.
    */
   async stop(): Promise<void> {
     this.#stopping.abort();

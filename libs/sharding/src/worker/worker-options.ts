@@ -7,7 +7,7 @@ import type { Worker } from '../model/worker.js';
 import { checkName } from '../znodes/layout.js';
 
 export interface ShardWorkerOptions extends Omit<Worker, 'awaySinceMs'>, Omit<ControllerOptions, 'id'> {
-  /** Whether this process can be elected as the controller of the group; `true` by default. Some process has to be. */
+  /** Whether this process can be elected as the controller of the group. At least one process must be electable. Default: `true`. */
   readonly controls?: boolean;
 }
 

@@ -12,7 +12,7 @@ export interface WorkerSessionOptions extends ServeOptions {
   readonly client: Client;
   /** The znode with the order to this worker. */
   readonly orderPath: string;
-  /** As long as it is held, this process is the worker. */
+  /** This process is the worker for as long as it holds this grant. */
   readonly grant: Grant;
   readonly handler: ShardHandler;
   /** What the worker says about itself now. */
@@ -22,7 +22,7 @@ export interface WorkerSessionOptions extends ServeOptions {
   readonly logger: Logger;
 }
 
-/** Obeys the orders to a worker, and reports what it is, in one session. */
+/** Carries out the controller's orders to a worker, and reports the worker's state, for the duration of one session. */
 export class WorkerSession {
   readonly #options: WorkerSessionOptions;
   readonly #reporter: ReportWriter;
@@ -60,7 +60,7 @@ export class WorkerSession {
     this.#reporter.changed();
   };
 
-  /** What the worker says about itself has changed. */
+  /** Reports the worker again, because its description has changed. */
   update(): void {
     this.#reporter.changed();
   }
@@ -86,7 +86,7 @@ export class WorkerSession {
     }
   }
 
-  /** All signals abort. */
+  /** Ends the session, which aborts the signals of all shards. */
   end(reason: GrantEnd): void {
     this.#runs.end(reason);
     this.#over.abort();
