@@ -23,14 +23,14 @@ export function requestOfMessage(operation: DeclaredOperation, message: object):
   const fields: Fields = { ...message };
   // In proto3, an unset string arrives as an empty one, so an empty name counts as absent.
   for (const field of Object.keys(operation.names)) if (fields[field] === '') fields[field] = undefined;
-  if (operation.input === undefined || !fieldsOf(operation.input).has('revision')) take(WatchFields, fields);
-  const query = operation.query && take(operation.query, fields);
+  if (operation.input === undefined || !fieldsOf(operation.input).has('revision')) extractFields(WatchFields, fields);
+  const query = operation.query && extractFields(operation.query, fields);
   const { input, names } = checkRequest(operation, fields, validateMessage);
   return { ...input, ...query, ...names };
 }
 
 /** Validates the fields of a class, and clears them in the message. */
-function take(inputClass: InputClass, message: Fields): object {
+function extractFields(inputClass: InputClass, message: Fields): object {
   const own: Fields = {};
   for (const field of fieldsOf(inputClass).keys()) {
     own[field] = message[field];

@@ -9,7 +9,7 @@ import { hashToken } from './token-hash.js';
 import { TokenFileError, type TokenStore } from './token-store.js';
 
 /** How often the file is checked for changes. A check costs one system call. */
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 
 /** The parsed content of a token file. */
 export interface TokenFile {
@@ -28,7 +28,7 @@ export class TokenFileStore implements TokenStore {
   readonly #file: string;
   readonly #log: Logger;
   readonly #clock: HostClock;
-  readonly #stopLooking: () => void;
+  readonly #stopPolling: () => void;
   #byHash: ReadonlyMap<string, TokenEntry> = new Map();
   #bySubject: ReadonlyMap<string, TokenEntry> = new Map();
   #current: ReadonlySet<object> = new Set();
@@ -45,7 +45,7 @@ export class TokenFileStore implements TokenStore {
     this.#log = log;
     this.#seen = stampOf(file);
     this.#use(readTokenFile(file));
-    this.#stopLooking = clock.background.every(LOOK_MS, () => this.refresh());
+    this.#stopPolling = clock.background.every(POLL_MS, () => this.refresh());
   }
 
   find(token: string): Caller | undefined {
@@ -105,7 +105,7 @@ export class TokenFileStore implements TokenStore {
   }
 
   close(): void {
-    this.#stopLooking();
+    this.#stopPolling();
   }
 
   #use(content: TokenFile): void {

@@ -11,7 +11,7 @@ export interface LeaseHolder {
   register(service: string, input: RegisterDto, options: GrantOptions): Promise<Lease>;
   checkOwner(leaseId: string, service: string, caller: Caller): Promise<void>;
   shown(lease: Lease): Promise<Lease>;
-  whyOver(lease: Lease, error: unknown): Promise<unknown>;
+  explainLeaseEnd(lease: Lease, error: unknown): Promise<unknown>;
   end(lease: Lease): Promise<void>;
 }
 
@@ -75,7 +75,7 @@ export class HeldRegistration {
     try {
       await this.#instances.leases.renew(this.#lease.leaseId);
     } catch (error) {
-      throw await this.#instances.whyOver(this.#lease, error);
+      throw await this.#instances.explainLeaseEnd(this.#lease, error);
     }
   }
 

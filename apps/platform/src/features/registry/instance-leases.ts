@@ -178,7 +178,7 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
   }
 
   /** Returns the error for a process whose lease has ended. If another process has registered the same instance, the error says so. */
-  async whyOver({ leaseId, instance: { service, id } }: Lease, error: unknown): Promise<unknown> {
+  async explainLeaseEnd({ leaseId, instance: { service, id } }: Lease, error: unknown): Promise<unknown> {
     if (!(error instanceof LeaseNotFoundError)) return error;
     const instance = (await this.registry.instances(service)).find((each) => each.id === id);
     return instance?.lease === undefined || instance.lease.leaseId === leaseId ? error : replaced(instance);

@@ -43,7 +43,7 @@ export class EventSources {
   ) {}
 
   async all(): Promise<EventSource[]> {
-    const [scopes, groups] = await Promise.all([this.scopes.all(), this.failover.groups(this.#inTime())]);
+    const [scopes, groups] = await Promise.all([this.scopes.all(), this.failover.groups(this.#withDeadline())]);
     // Approvals are listed by namespace, because a proposal may be for an application that has no release yet.
     const namespaces = await namesBelow(
       this.ensemble.client,
@@ -69,11 +69,11 @@ export class EventSources {
   /** Returns an event for each release. A staged release gets its event when its rollout has ended. */
   async #releases({ scope }: ScopeSummary): Promise<SourceEvent[]> {
     // The status is read first and bounds the history, because a later release may be a rollout that the status does not show.
-    const { lastRelease, lastRollout, rollout } = await this.store.status(scope, this.#inTime());
+    const { lastRelease, lastRollout, rollout } = await this.store.status(scope, this.#withDeadline());
     const history = await this.store.history(scope, {
       limit: RELEASES_MAX,
       before: lastRelease + 1,
-      ...this.#inTime(),
+      ...this.#withDeadline(),
     });
     const ended = history.filter(({ release }) => release !== rollout?.release).reverse();
     return ended.map((info) => {
@@ -91,7 +91,7 @@ export class EventSources {
   }
 
   async #approvals(namespace: string): Promise<SourceEvent[]> {
-    const events = (await this.store.approvals.list(namespace, this.#inTime())).flatMap((approval): SourceEvent[] => {
+    const events = (await this.store.approvals.list(namespace, this.#withDeadline())).flatMap((approval): SourceEvent[] => {
       const { id, kind, author, comment, changes, createdAtMs, decision, scope, status } = approval;
       const data = { namespace, application: scope.application ?? DEFAULTS, id, kind, author, comment, changes };
       // The key includes the time, because the same change may be proposed again after a rejection.
@@ -105,7 +105,7 @@ export class EventSources {
   }
 
   async #transitions(group: string): Promise<SourceEvent[]> {
-    const { transitions } = await this.failover.status(group, this.#inTime());
+    const { transitions } = await this.failover.status(group, this.#withDeadline());
     return transitions.map(({ activeAtMs: atMs, askedBy, cause, from, to }) => ({
       key: `${atMs}-${to}`,
       type: 'failover.completed',
@@ -114,7 +114,7 @@ export class EventSources {
     }));
   }
 
-  #inTime(): { signal: AbortSignal } {
+  #withDeadline(): { signal: AbortSignal } {
     return { signal: this.ensemble.deadline() };
   }
 }

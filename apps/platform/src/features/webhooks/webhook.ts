@@ -25,7 +25,7 @@ const GIVE_UP_MS = 3 * 24 * 3_600_000;
 /** While the outbox holds this many events, new events stay in their sources. */
 const OUTBOX_SIZE_MAX = 10_000;
 
-export interface WebhookParts {
+export interface WebhookDependencies {
   readonly client: Client;
   readonly sources: () => Promise<readonly EventSource[]>;
   readonly timeline: EventLog;
@@ -49,11 +49,11 @@ export class Webhook implements Worker {
   droppedCount = 0;
   readonly #name: string;
   readonly #spec: WebhookSpec;
-  readonly #parts: WebhookParts;
+  readonly #dependencies: WebhookDependencies;
   readonly #job: PlatformJob;
 
-  constructor(name: string, spec: WebhookSpec, parts: WebhookParts) {
-    const { client, logger } = (this.#parts = parts);
+  constructor(name: string, spec: WebhookSpec, dependencies: WebhookDependencies) {
+    const { client, logger } = (this.#dependencies = dependencies);
     const home = `${ROOT}/${name}`;
     this.#name = name;
     this.#spec = spec;
@@ -80,7 +80,7 @@ export class Webhook implements Worker {
   async #lead(home: string, job: JobTerm): Promise<void> {
     const failed = new AbortController();
     const { signal, release } = linkSignals(failed.signal, job.signal);
-    const { client, signals } = this.#parts;
+    const { client, signals } = this.#dependencies;
     const { timers } = client.lifetime;
     const [history, log, queued] = [new Trigger(timers), new Trigger(timers), new Trigger(timers)];
     const subscriptions = [signals.on('history', history.fire), signals.on('log', log.fire)];
@@ -104,7 +104,7 @@ export class Webhook implements Worker {
    * recheck.
    */
   get #idleMs(): number {
-    return this.#parts.signals.isComplete ? RECHECK_MS : POLL_MS;
+    return this.#dependencies.signals.isComplete ? RECHECK_MS : POLL_MS;
   }
 
   async #collect({ outbox, signal }: Term, isNew: boolean, changed: Trigger): Promise<void> {
@@ -123,13 +123,13 @@ export class Webhook implements Worker {
         signal.throwIfAborted();
         // One damaged source must not hold up the others. It is read again in the next round.
         if (!failing.has(name))
-          this.#parts.logger('warn', 'failed to read events', { source: name, cause: describeError(error) });
+          this.#dependencies.logger('warn', 'failed to read events', { source: name, cause: describeError(error) });
         failing.add(name);
       }
     };
     for (let isBaseline = isNew, wasChanged = true; ; isBaseline = false) {
       const hasRoom = (await outbox.names()).length < OUTBOX_SIZE_MAX;
-      if (hasRoom) await inBatches(await this.#parts.sources(), (source) => collect(source, isBaseline));
+      if (hasRoom) await inBatches(await this.#dependencies.sources(), (source) => collect(source, isBaseline));
       if (isBaseline) await outbox.markStarted();
       // A round may have shared a read that began before the change, so another round follows it. The pause limits the load of a burst.
       const isDue: boolean = wasChanged || !hasRoom || failing.size > 0;
@@ -145,14 +145,14 @@ export class Webhook implements Worker {
       subject.kind !== 'application' || namespaces?.includes(subject.name.split('/')[0]!) !== false;
     while (kinds.length > 0) {
       const hasRoom = (await outbox.names()).length < OUTBOX_SIZE_MAX;
-      const hasMore = hasRoom && (await outbox.collectTimeline(this.#parts.timeline, { kinds, mayRead }));
+      const hasMore = hasRoom && (await outbox.collectTimeline(this.#dependencies.timeline, { kinds, mayRead }));
       if (!hasMore) await recorded.wait(hasRoom ? this.#idleMs : POLL_MS, signal);
     }
   }
 
   /** Delivers the events in order, as long as the receiver accepts them. Later events overtake one that it rejects. */
   async #deliver({ outbox, signal }: Term, queued: Trigger): Promise<void> {
-    const { host, timers } = this.#parts.client.lifetime;
+    const { host, timers } = this.#dependencies.client.lifetime;
     const retries = new Map<string, { readonly count: number; readonly dueAtMs: number }>();
     let failuresInARow = 0;
     for (;;) {
@@ -186,7 +186,7 @@ export class Webhook implements Worker {
     message: Message | undefined,
     signal: AbortSignal,
   ): Promise<{ isDone: boolean; retryAfterMs?: number }> {
-    const { client, logger, send } = this.#parts;
+    const { client, logger, send } = this.#dependencies;
     const { url } = this.#spec;
     const wasGone = await outbox.isGone(url);
     try {
@@ -217,6 +217,6 @@ export class Webhook implements Worker {
   }
 
   #pause(delayMs: number, signal: AbortSignal): Promise<void> {
-    return pause(this.#parts.client.lifetime.timers, delayMs, signal);
+    return pause(this.#dependencies.client.lifetime.timers, delayMs, signal);
   }
 }

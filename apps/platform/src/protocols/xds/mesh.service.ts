@@ -100,7 +100,7 @@ export class MeshService extends ApiService<XdsOperations> {
     subscriber.register().catch((error: Error) => connection.stream.abort(error));
     try {
       await feeds.during({ ...scope, instanceId, labels, profiles: [] }, ensemble.deadline(), (feed) =>
-        this.#converse(connection, { proxy, requester, subscriber, feed }),
+        this.#serveProxy(connection, { proxy, requester, subscriber, feed }),
       );
     } finally {
       subscriber.close();
@@ -119,7 +119,7 @@ export class MeshService extends ApiService<XdsOperations> {
     }
   }
 
-  async #converse(connection: ProxyConnection, { feed, proxy, requester, subscriber }: Follower): Promise<void> {
+  async #serveProxy(connection: ProxyConnection, { feed, proxy, requester, subscriber }: Follower): Promise<void> {
     const { admit, call, first, messages, stream, variant } = connection;
     const { delays, ensemble, groups, releases, secrets, services } = this;
     const resources = new ProxyResources(

@@ -38,7 +38,7 @@ export const CHANGES: Feature<ChangeOperations> = {
 };
 
 /** The recent changes and the instances that were read from the modules' own records, as opposed to the timeline. */
-interface Recorded {
+interface RecentRecords {
   readonly changes: readonly ChangeView[];
   readonly instances: readonly ServiceInstance[];
 }
@@ -52,7 +52,7 @@ interface Recorded {
 export class ChangesService extends ApiService<ChangeOperations> {
   protected readonly operations: Served<ChangeOperations> = { list: (query, { call }) => this.#list(call, query) };
   @Inject(EventLog) private readonly log!: EventLog;
-  #last: { readonly atMs: number; readonly changes: Promise<Recorded> } | undefined;
+  #last: { readonly atMs: number; readonly changes: Promise<RecentRecords> } | undefined;
 
   constructor(
     ensemble: Ensemble,
@@ -75,7 +75,7 @@ export class ChangesService extends ApiService<ChangeOperations> {
     return { changes: changes.slice(0, limit) };
   }
 
-  #shared(): Promise<Recorded> {
+  #shared(): Promise<RecentRecords> {
     const nowMs = this.ensemble.clock.nowMs();
     if (this.#last === undefined || nowMs - this.#last.atMs > SHARED_MS) {
       const changes = this.#read();
@@ -85,7 +85,7 @@ export class ChangesService extends ApiService<ChangeOperations> {
     return this.#last.changes;
   }
 
-  async #read(): Promise<Recorded> {
+  async #read(): Promise<RecentRecords> {
     const signal = this.ensemble.deadline();
     const [releases, transitions, instances, entries] = await Promise.all([
       this.scopes.all().then((scopes) => scopes.flatMap(releaseChanges)),

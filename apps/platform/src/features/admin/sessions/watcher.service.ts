@@ -12,7 +12,7 @@ import { MemberClients } from './member-clients.js';
 import { askWord, isCorral } from './member-words.js';
 import { readWatchersOf } from './session-words.js';
 
-type Told = Omit<WatcherList, 'silent'> | SilentMember;
+type MemberWatchers = Omit<WatcherList, 'silent'> | SilentMember;
 
 export interface WatcherOperations {
   readonly list: Operation<PathQuery, WatcherList>;
@@ -48,19 +48,19 @@ export class WatcherService extends ApiService<WatcherOperations> {
   async #watchersOf(path: string): Promise<WatcherList> {
     checkReadable(path);
     const members = (await this.survey.ask()).filter(({ isReached }) => isReached);
-    const told = await Promise.all(members.map((member) => this.#ask(member, path)));
-    const lists = told.flatMap((each) => ('problem' in each ? [] : [each]));
+    const answers = await Promise.all(members.map((member) => this.#ask(member, path)));
+    const lists = answers.flatMap((each) => ('problem' in each ? [] : [each]));
     const sessions = lists.flatMap((each) => each.sessions);
     // This platform watches every znode that it shows, so its own session is left out.
     const others = sessions.filter((id) => id !== formatSessionId(this.ensemble.client.sessionId));
     return {
       total: lists.reduce((sum, { total }) => sum + total, 0) - (sessions.length - others.length),
       sessions: others,
-      silent: told.filter((each) => 'problem' in each),
+      silent: answers.filter((each) => 'problem' in each),
     };
   }
 
-  async #ask(member: MemberAnswer, path: string): Promise<Told> {
+  async #ask(member: MemberAnswer, path: string): Promise<MemberWatchers> {
     const address = addressOf(member);
     if (member.problem !== undefined) return { address, problem: member.problem };
     try {

@@ -62,7 +62,7 @@ export class SpringService extends ApiService<SpringOperations> {
 
   protected readonly operations: Served<SpringOperations> = {
     state: ({ namespace }) => this.#state(namespace),
-    import: ({ namespace, ...input }, { actor }) => this.#take(actor, namespace, input),
+    import: ({ namespace, ...input }, { actor }) => this.#importReleases(actor, namespace, input),
   };
 
   constructor(
@@ -90,7 +90,7 @@ export class SpringService extends ApiService<SpringOperations> {
   }
 
   /** Publishes the data in Spring's layout as releases. @throws ProblemError if the namespace is not the mirrored one */
-  async #take(
+  async #importReleases(
     actor: Actor,
     namespace: string,
     { applications: names, defaults, document, author, comment }: SpringImportDto,

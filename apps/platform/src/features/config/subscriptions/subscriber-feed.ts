@@ -8,7 +8,7 @@ export interface SharedFeed {
   readonly release: () => void;
 }
 
-interface Followed {
+interface FollowedFeed {
   readonly feed: SubscribedFeed;
   readonly candidates: Candidates;
   stop(): void;
@@ -27,9 +27,9 @@ const isSame = (one: Candidates, other: Candidates): boolean =>
 export class SubscriberFeed extends ConfigFeed {
   readonly #instance: InstanceIdentity | undefined;
   readonly #share: (candidates: Candidates) => SharedFeed;
-  #present: Followed;
+  #present: FollowedFeed;
   /** The feed that this reader moves to, as soon as that feed shows the right releases. */
-  #next: Followed | undefined;
+  #next: FollowedFeed | undefined;
   /** The last event of the present feed that has been forwarded or skipped. */
   #passedOn: ConfigFeed['event'];
 
@@ -61,17 +61,17 @@ export class SubscriberFeed extends ConfigFeed {
 
   /** Resolves when the feed reflects the first `writes` writes of this platform. */
   catchUp(writes: number): Promise<void> {
-    return this.#throughMove((feed) => feed.catchUp(writes));
+    return this.#readPresentAndNext((feed) => feed.catchUp(writes));
   }
 
   /** Resolves when the feed shows the releases that the platform's member has now. */
   reread(): Promise<void> {
-    return this.#throughMove((feed) => feed.reread());
+    return this.#readPresentAndNext((feed) => feed.reread());
   }
 
   /** Resolves with the first state. @throws ProblemError */
   async started(signal: AbortSignal): Promise<void> {
-    for (let awaited: Followed | undefined; awaited !== this.#present;) {
+    for (let awaited: FollowedFeed | undefined; awaited !== this.#present;) {
       awaited = this.#present;
       try {
         await awaited.feed.started(signal);
@@ -93,8 +93,8 @@ export class SubscriberFeed extends ConfigFeed {
   }
 
   /** Runs `read` on the present feed. The read may reveal that the reader belongs to another feed, which is then read too. */
-  async #throughMove(read: (feed: SubscribedFeed) => Promise<void>): Promise<void> {
-    const readUnlessLeft = (followed: Followed): Promise<void> =>
+  async #readPresentAndNext(read: (feed: SubscribedFeed) => Promise<void>): Promise<void> {
+    const readUnlessLeft = (followed: FollowedFeed): Promise<void> =>
       read(followed.feed).catch((error: unknown) => {
         if (followed === this.#present || followed === this.#next) throw error;
       });
@@ -104,7 +104,7 @@ export class SubscriberFeed extends ConfigFeed {
     if (second !== first) await readUnlessLeft(second);
   }
 
-  #follow(candidates: Candidates): Followed {
+  #follow(candidates: Candidates): FollowedFeed {
     const { feed, release } = this.#share(candidates);
     const stops = [
       feed.onChange({ changed: this.#update, ended: (reason) => this.end(reason) }),

@@ -24,7 +24,7 @@ export async function serveSubscription(call: GrpcCall, open: OpenStream, config
   const { host, incarnation, revision, target } = validateMessage(SubscribeInput, first.value);
   checkSubscriber(target.instance, 'target.instance');
   const subscriber = { ...target, incarnation };
-  const hearAll = async (): Promise<void> => {
+  const receiveAcknowledgements = async (): Promise<void> => {
     for (;;) {
       const next = await unlessAborted(messages.next(), signal);
       if (next.done === true) return config.run(call, 'leave', subscriber);
@@ -41,7 +41,7 @@ export async function serveSubscription(call: GrpcCall, open: OpenStream, config
     );
     const encode = (event: FeedEvent): object => effectiveMessageOf({ event, isCurrent: !call.isStale });
     const sent = sendFeed(feed, call.stream, { from: undefined, encode, signal });
-    await Promise.race([sent, hearAll()]).finally(() => {
+    await Promise.race([sent, receiveAcknowledgements()]).finally(() => {
       stopListening();
       open.abort(new StreamBrokenError());
     });

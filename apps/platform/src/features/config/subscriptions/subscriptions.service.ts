@@ -23,7 +23,7 @@ import { QuestionsFeed } from './questions-feed.js';
 import { type SubscriberRef, type SubscriptionOperations, SUBSCRIPTIONS } from './subscriptions.table.js';
 
 /** How a reader that counts as a subscriber connects. */
-interface Subscribing extends Pick<Arrival, 'confirms' | 'heartbeats' | 'host' | 'incarnation'> {
+interface SubscriberOptions extends Pick<Arrival, 'confirms' | 'heartbeats' | 'host' | 'incarnation'> {
   /** Whether the subscriber already has a configuration. */
   readonly isResuming: boolean;
 }
@@ -74,8 +74,8 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
   }
 
   /** Reads or long-polls a configuration. With `subscribing`, the caller stays a subscriber for a while after the answer. */
-  async #effective(call: Call, target: FeedTarget, subscribing?: Subscribing, wait?: Wait): Promise<FeedState> {
-    const registration = subscribing && (await this.#host(call, target, subscribing, false));
+  async #effective(call: Call, target: FeedTarget, subscribing?: SubscriberOptions, wait?: Wait): Promise<FeedState> {
+    const registration = subscribing && (await this.#registerSubscriber(call, target, subscribing, false));
     let isCalled = false;
     let endWait: (() => void) | undefined;
     registration?.onRollCall?.(() => {
@@ -111,12 +111,12 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
   async #watch(
     call: Call,
     target: FeedTarget,
-    subscribing: Subscribing | undefined,
+    subscribing: SubscriberOptions | undefined,
     { follow, revision }: Watcher,
   ): Promise<void> {
     // A caller without room for its stream does not become a subscriber either.
     if (subscribing !== undefined) call.checkRoom?.();
-    const registration = subscribing && (await this.#host(call, target, subscribing, true));
+    const registration = subscribing && (await this.#registerSubscriber(call, target, subscribing, true));
     const serve = (configs: ConfigFeed): Promise<void> => {
       const feed = subscribing?.confirms === true ? this.#withQuestions(configs, target, registration!) : configs;
       return follow(feed, registration && { from: resumeFrom(registration, revision), until: registration.lost });
@@ -146,7 +146,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
     const { error, harmful, incarnation, preflight, profiles = [], revision, running, soaked, unconfirmed } = input;
     const checkWanted = (): void => call.checkConnected();
     const subscriber = { instanceId, profiles, incarnation, owner: ownerOf(caller), checkWanted };
-    const said = {
+    const acknowledgement = {
       ...numbersOf(revision),
       error,
       preflight,
@@ -157,7 +157,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
       running: running === undefined ? undefined : numbersOf(running),
     };
     if (!this.ensemble.isConnected) await this.ensemble.connected();
-    return this.ensemble.within(this.hosted.acknowledge(scope, subscriber, said));
+    return this.ensemble.within(this.hosted.acknowledge(scope, subscriber, acknowledgement));
   }
 
   async #renew(scope: Scope, subscriber: SessionlessSubscriber): Promise<void> {
@@ -173,10 +173,10 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
   }
 
   /** Registers the caller as a subscriber. `checkSubscriber` has already ensured that the target names its instance. */
-  #host(
+  #registerSubscriber(
     call: Call,
     target: FeedTarget,
-    { isResuming, ...process }: Subscribing,
+    { isResuming, ...process }: SubscriberOptions,
     isStream: boolean,
   ): Promise<HostedConnection> {
     const { caller } = call;
@@ -198,7 +198,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
    * Offers a starting subscriber to a rollout as a canary. A value that is read at start reaches only a process that starts with it, and in
    * a Kubernetes Deployment that process has a new name.
    */
-  async #offerAsCanary({ caller }: Call, target: FeedTarget, { incarnation }: Subscribing): Promise<void> {
+  async #offerAsCanary({ caller }: Call, target: FeedTarget, { incarnation }: SubscriberOptions): Promise<void> {
     if (!this.ensemble.isConnected) return;
     const instance = instanceOf(target);
     const subscriber = { ...instance, incarnation, owner: ownerOf(caller) };
@@ -225,7 +225,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
 function subscribingOf(
   { acknowledge, heartbeats, host, incarnation }: EffectiveQuery,
   lastSeen: string | undefined,
-): Subscribing | undefined {
+): SubscriberOptions | undefined {
   return acknowledge === true ? { isResuming: lastSeen !== undefined, incarnation, host, heartbeats } : undefined;
 }
 

@@ -1,13 +1,13 @@
 import type { Source } from '../sources/source.js';
 
 /** A znode that belongs to a source of events. */
-export interface Place {
+export interface SourcePath {
   readonly path: string;
   readonly names: readonly string[];
   readonly source: Source;
 }
 
-export interface Observation extends Omit<Place, 'source'> {
+export interface Observation extends Omit<SourcePath, 'source'> {
   readonly source: Pick<Source, 'describe' | 'describeFlapping'>;
   /** The fact as JSON, or `undefined` if there is none. */
   readonly fact: string | undefined;

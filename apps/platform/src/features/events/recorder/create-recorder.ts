@@ -10,14 +10,14 @@ import { inboxSource, journalSource } from '../sources/journal-sources.js';
 import { RegistrySources } from '../sources/registry-sources.js';
 import { platformSource } from '../sources/server-sources.js';
 import type { TimelineSignals } from '../timeline-signals.js';
-import { EventRecorder, type RecorderParts } from './event-recorder.js';
+import { EventRecorder, type EventRecorderDependencies } from './event-recorder.js';
 import { FactReader } from './fact-reader.js';
 import { SourcePaths } from './source-paths.js';
-import { type ObserverParts, TreeObserver } from './tree-observer.js';
+import { type TreeObserverDependencies, TreeObserver } from './tree-observer.js';
 
-export interface RecorderOptions extends Pick<RecorderParts, 'askMembers' | 'retention'> {
+export interface RecorderOptions extends Pick<EventRecorderDependencies, 'askMembers' | 'retention'> {
   readonly configRoot: string;
-  readonly platform: ObserverParts['platform'];
+  readonly platform: TreeObserverDependencies['platform'];
   readonly logger: Logger;
   readonly signals?: TimelineSignals | undefined;
 }
@@ -36,8 +36,8 @@ export function createRecorder(client: Client, registry: Registry, options: Reco
   const reader = new FactReader(client, sources, departures, logger);
   registry.onInstanceRead = (instance, znode) => {
     const { id, service } = instance;
-    const place = { path: layout.instance(service, id), names: [service, id], source: instances };
-    reader.offer(place, znode, instanceFactOf(instance, znode));
+    const sourcePath = { path: layout.instance(service, id), names: [service, id], source: instances };
+    reader.offer(sourcePath, znode, instanceFactOf(instance, znode));
   };
   const roots = [
     ...[layout.root, `${layout.stateRoot}/records`, layout.availabilities],
@@ -47,7 +47,7 @@ export function createRecorder(client: Client, registry: Registry, options: Reco
   const approvals = `${configRoot}/_approvals/`;
   const onChange = (path?: string): void => {
     if (path === undefined || path === EVENT_PATHS.log) signals?.emit('log');
-    if (path === undefined || path.startsWith(approvals) || histories.placeOf(path) !== undefined)
+    if (path === undefined || path.startsWith(approvals) || histories.resolve(path) !== undefined)
       signals?.emit('history');
   };
   const observer = new TreeObserver({ client, reader, departures, roots, platform, logger, onChange });

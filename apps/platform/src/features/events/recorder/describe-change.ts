@@ -1,5 +1,5 @@
 import type { TimelineEvent } from '@corral/recipes/internal';
-import type { Described } from '../sources/source.js';
+import type { DescribedEvent } from '../sources/source.js';
 import type { Observation } from './backlog.js';
 import type { Checkpoint } from './checkpoint.js';
 import type { Entry } from './log-writer.js';
@@ -26,7 +26,7 @@ export async function describeChange(observation: Observation, checkpoint: Check
   return { zxid, write, events };
 }
 
-export function entryOf(events: readonly Described[], zxid: number, atMs: number): Entry {
+export function entryOf(events: readonly DescribedEvent[], zxid: number, atMs: number): Entry {
   return { zxid, events: events.map((event) => ({ zxid: event.zxid ?? zxid, event: stored(event, atMs) })) };
 }
 
@@ -36,7 +36,7 @@ const whole = (value: number | undefined): number | undefined =>
   Number.isInteger(value) && value! >= 0 && value! < NUMBER_LIMIT ? value : undefined;
 
 /** Fields come from znodes that clients write, so their types and sizes are enforced here. */
-function stored(event: Described, atMs: number): Omit<TimelineEvent, 'id'> {
+function stored(event: DescribedEvent, atMs: number): Omit<TimelineEvent, 'id'> {
   const { kind, subject } = event;
   if ([kind, subject.kind, subject.name, event.text].some((field) => typeof field !== 'string'))
     throw new TypeError('an event requires a kind, a subject and a text');

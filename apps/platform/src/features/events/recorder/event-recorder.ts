@@ -5,11 +5,11 @@ import { PlatformJob, type Term } from '@corral/presence/internal';
 import { EVENT_PATHS, prepareEvents } from '@corral/recipes/internal';
 import type { Worker } from '../../workers/workers.js';
 import { LogWriter, type Retention } from './log-writer.js';
-import { RecorderTerm, type TermParts } from './recorder-term.js';
+import { RecorderTerm, type RecorderTermDependencies } from './recorder-term.js';
 
 const STEP_MS = 1000;
 
-export interface RecorderParts extends TermParts {
+export interface EventRecorderDependencies extends RecorderTermDependencies {
   readonly retention: Retention;
   readonly logger: Logger;
 }
@@ -21,7 +21,7 @@ export interface RecorderParts extends TermParts {
  */
 export class EventRecorder implements Worker {
   failureCount = 0;
-  readonly #parts: RecorderParts;
+  readonly #dependencies: EventRecorderDependencies;
   /** Aborting this controller makes the current term take one last step and end. */
   readonly #stopping = new AbortController();
   readonly #stopped = new AbortController();
@@ -30,8 +30,8 @@ export class EventRecorder implements Worker {
   #yieldedAtZxid = 0;
   #term: Promise<void> | undefined;
 
-  constructor(parts: RecorderParts) {
-    const { client, logger } = (this.#parts = parts);
+  constructor(dependencies: EventRecorderDependencies) {
+    const { client, logger } = (this.#dependencies = dependencies);
     this.#job = new PlatformJob(client, {
       path: EVENT_PATHS.recorder,
       prepare: (signal) => prepareEvents(client, { signal }),
@@ -47,14 +47,14 @@ export class EventRecorder implements Worker {
   async start(): Promise<void> {
     this.#job.start();
     try {
-      await this.#parts.observer.run(this.#stopped.signal);
+      await this.#dependencies.observer.run(this.#stopped.signal);
     } finally {
       this.#end();
     }
   }
 
   async stop(): Promise<void> {
-    const { client, observer } = this.#parts;
+    const { client, observer } = this.#dependencies;
     try {
       if (!isConnected(client.state) || !observer.isCurrent) return;
       await observer.announceStop();
@@ -75,11 +75,11 @@ export class EventRecorder implements Worker {
   }
 
   async #lead({ fence, signal }: Term): Promise<void> {
-    const { client, retention } = this.#parts;
+    const { client, retention } = this.#dependencies;
     try {
       const log = new LogWriter(client, retention, { fence, signal });
       await log.open();
-      const term = new RecorderTerm(this.#parts, log);
+      const term = new RecorderTerm(this.#dependencies, log);
       for (;;) {
         signal.throwIfAborted();
         const isLast = this.#stopping.signal.aborted;
@@ -98,7 +98,7 @@ export class EventRecorder implements Worker {
    * This platform yields only once at each position of the log.
    */
   async #shouldYield(throughZxid: number): Promise<boolean> {
-    const { client, observer } = this.#parts;
+    const { client, observer } = this.#dependencies;
     if (!observer.isCurrent || observer.sinceZxid <= throughZxid || this.#yieldedAtZxid === throughZxid) return false;
     this.#yieldedAtZxid = throughZxid;
     const { observers } = EVENT_PATHS;

@@ -4,7 +4,7 @@ import { describeError, type Logger } from '@corral/primitives';
 import { inBatches } from '../../../core/in-batches.js';
 import type { Departures } from '../sources/departures.js';
 import type { Source } from '../sources/source.js';
-import { Backlog, type Observation, type Place } from './backlog.js';
+import { Backlog, type Observation, type SourcePath } from './backlog.js';
 import { SourcePaths } from './source-paths.js';
 
 /** The number of immediate reads that `budgeted` sources may cause between two calls of `refill`. A large znode counts as several reads. */
@@ -49,15 +49,15 @@ export class FactReader {
   }
 
   notice({ path, type, zxid }: WatchEvent): void {
-    const place = this.#paths.placeOf(path);
-    if (place === undefined || type === 'children') return;
-    const { names, source } = place;
+    const sourcePath = this.#paths.resolve(path);
+    if (sourcePath === undefined || type === 'children') return;
+    const { names, source } = sourcePath;
     if (type === 'changed' && source.reading === 'once') return;
     this.highestZxid = Math.max(this.highestZxid, zxid ?? 0);
     if (type === 'deleted') {
       // Without a zxid, a read puts the deletion in order with the other reads.
-      if (zxid === undefined) void this.#track(place, this.#verify(place, true));
-      else this.#deleted(place, zxid);
+      if (zxid === undefined) void this.#track(sourcePath, this.#verify(sourcePath, true));
+      else this.#deleted(sourcePath, zxid);
       return;
     }
     if (zxid !== undefined) {
@@ -68,19 +68,19 @@ export class FactReader {
     }
     const isDeferred = source.reading === 'budgeted' ? --this.#budget < 0 : source.isShared?.(names) === true;
     if (isDeferred) this.#deferred.set(path, zxid ?? 0);
-    else void this.#track(place, this.#read(place));
+    else void this.#track(sourcePath, this.#read(sourcePath));
   }
 
   /** Adds a znode that has been read, with its fact, to the backlog. */
-  offer(place: Place, { stat }: Znode, fact: unknown): void {
-    const { path, source } = place;
+  offer(sourcePath: SourcePath, { stat }: Znode, fact: unknown): void {
+    const { path, source } = sourcePath;
     const [zxid, atMs] = source.reading === 'once' ? [stat.czxid, stat.ctimeMs] : [stat.mzxid, stat.mtimeMs];
     this.#highestReadZxid = Math.max(this.#highestReadZxid, zxid);
     this.highestZxid = Math.max(this.highestZxid, zxid);
     if (zxid >= (this.#deferred.get(path) ?? Infinity)) this.#deferred.delete(path);
     if (zxid >= (this.#unreadChanges.get(path) ?? Infinity)) this.#unreadChanges.delete(path);
     this.#unread.delete(path);
-    this.backlog.add(this.#observation(place, fact, zxid, this.isWitness, atMs));
+    this.backlog.add(this.#observation(sourcePath, fact, zxid, this.isWitness, atMs));
   }
 
   /** Finds what changed while no notifications arrived. */
@@ -90,10 +90,10 @@ export class FactReader {
     const { latest } = this.backlog;
     const listed = new Set(await this.#paths.list(this.client));
     await inBatches([...new Set([...listed, ...latest.keys()])], async (path) => {
-      const place = this.#paths.placeOf(path)!;
-      const { names, source } = place;
+      const sourcePath = this.#paths.resolve(path)!;
+      const { names, source } = sourcePath;
       const isLazy = source.isShared !== undefined || source.reading === 'budgeted';
-      if (!isLazy || !listed.has(path)) await this.#verify(place, false);
+      if (!isLazy || !listed.has(path)) await this.#verify(sourcePath, false);
       else if (latest.get(path)?.fact === undefined || source.isShared?.(names) !== true) this.#deferred.set(path, 0);
     });
   }
@@ -106,8 +106,8 @@ export class FactReader {
     await this.#clock.nextTurn();
     await Promise.all(this.#reads);
     await inBatches([...this.#deferred.keys()], async (path) => {
-      const place = this.#paths.placeOf(path)!;
-      if (this.#deferred.delete(path)) await this.#track(place, this.#read(place));
+      const sourcePath = this.#paths.resolve(path)!;
+      if (this.#deferred.delete(path)) await this.#track(sourcePath, this.#read(sourcePath));
     });
     return zxid;
   }
@@ -118,23 +118,23 @@ export class FactReader {
     const { latest } = this.backlog;
     const differs = (path: string): boolean => latest.get(path)?.fact !== recorded.get(path);
     const changing = this.backlog.dropThrough(throughZxid);
-    const places = [...new Set([...recorded.keys(), ...latest.keys()])]
+    const sourcePaths = [...new Set([...recorded.keys(), ...latest.keys()])]
       .filter((path) => differs(path) && !changing.has(path))
-      .flatMap((path) => this.#paths.placeOf(path) ?? []);
+      .flatMap((path) => this.#paths.resolve(path) ?? []);
     // The znodes are read again, because a shared cache may still be catching up, so the log can be newer than the observation.
-    await inBatches(places, (place) => this.#verify(place, false));
+    await inBatches(sourcePaths, (sourcePath) => this.#verify(sourcePath, false));
     const pending = this.backlog.dropThrough(throughZxid);
-    for (const place of places) {
-      if (pending.has(place.path) || !differs(place.path)) continue;
-      const known = latest.get(place.path);
+    for (const sourcePath of sourcePaths) {
+      if (pending.has(sourcePath.path) || !differs(sourcePath.path)) continue;
+      const known = latest.get(sourcePath.path);
       if (known !== undefined) this.backlog.requeue({ ...known, seenAtMs: this.#clock.nowMs() });
-      else if (!place.source.outlivesZnode)
-        this.backlog.requeue(this.#observation(place, undefined, throughZxid, false));
+      else if (!sourcePath.source.outlivesZnode)
+        this.backlog.requeue(this.#observation(sourcePath, undefined, throughZxid, false));
     }
   }
 
-  #deleted(place: Place, zxid: number): void {
-    const { path, source } = place;
+  #deleted(sourcePath: SourcePath, zxid: number): void {
+    const { path, source } = sourcePath;
     const createdZxid = this.#unread.get(path);
     this.#deferred.delete(path);
     this.#unread.delete(path);
@@ -142,14 +142,14 @@ export class FactReader {
     this.#unreadChanges.delete(path);
     if (source.outlivesZnode) return;
     if (changedZxid !== undefined && before !== undefined)
-      this.backlog.add(this.#observation(place, source.lastChange?.(JSON.parse(before)), changedZxid, true));
-    if (createdZxid !== undefined) this.backlog.add(this.#observation(place, source.unread, createdZxid, true));
+      this.backlog.add(this.#observation(sourcePath, source.lastChange?.(JSON.parse(before)), changedZxid, true));
+    if (createdZxid !== undefined) this.backlog.add(this.#observation(sourcePath, source.unread, createdZxid, true));
     if (source.isShared !== undefined || this.backlog.latest.get(path)?.fact !== undefined)
-      this.backlog.add(this.#observation(place, undefined, zxid, true), true);
+      this.backlog.add(this.#observation(sourcePath, undefined, zxid, true), true);
   }
 
   /** Tracks a read, so that `settle` can wait for it. A read that fails is deferred to the elected recorder. */
-  #track({ path }: Place, reading: Promise<unknown>): Promise<unknown> {
+  #track({ path }: SourcePath, reading: Promise<unknown>): Promise<unknown> {
     const read: Promise<unknown> = reading
       .catch(() => this.#deferred.set(path, 0))
       .then(() => this.#reads.delete(read));
@@ -161,24 +161,24 @@ export class FactReader {
    * Works like `#read`, but also observes a missing znode as deleted. It is used where no notification with a zxid will report the
    * deletion.
    */
-  async #verify(place: Place, isWitnessed: boolean): Promise<void> {
+  async #verify(sourcePath: SourcePath, isWitnessed: boolean): Promise<void> {
     const askedZxid = this.highestZxid;
-    const exists = await this.#read(place);
+    const exists = await this.#read(sourcePath);
     const zxid = Math.max(askedZxid, this.#highestReadZxid);
-    this.departures.pin(place.path, zxid);
-    if (!exists && !place.source.outlivesZnode)
-      this.backlog.add(this.#observation(place, undefined, zxid, isWitnessed));
+    this.departures.pin(sourcePath.path, zxid);
+    if (!exists && !sourcePath.source.outlivesZnode)
+      this.backlog.add(this.#observation(sourcePath, undefined, zxid, isWitnessed));
   }
 
   /** @returns whether the znode exists */
-  async #read(place: Place): Promise<boolean> {
-    const { names, path, source } = place;
+  async #read(sourcePath: SourcePath): Promise<boolean> {
+    const { names, path, source } = sourcePath;
     let znode: Znode | undefined;
     try {
       znode = await this.client.getOrUndefined(path);
       if (znode === undefined) return false;
       if (source.reading === 'budgeted') this.#budget -= Math.floor(znode.data.length / BYTES_PER_READ);
-      this.offer(place, znode, source.factOf(znode, names));
+      this.offer(sourcePath, znode, source.factOf(znode, names));
     } catch (error) {
       if (znode === undefined && !(error instanceof NoAuthError)) throw error;
       this.#unread.delete(path);
@@ -188,7 +188,7 @@ export class FactReader {
   }
 
   #observation(
-    { names, path, source }: Place,
+    { names, path, source }: SourcePath,
     value: unknown,
     zxid: number,
     isWitnessed: boolean,

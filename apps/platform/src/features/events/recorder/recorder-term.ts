@@ -18,7 +18,7 @@ const BATCH_CHANGES_MAX = 5000;
 const SURVEY_STEPS = 5;
 const TRIM_STEPS = 60;
 
-export interface TermParts {
+export interface RecorderTermDependencies {
   readonly client: Client;
   readonly observer: TreeObserver;
   readonly reader: FactReader;
@@ -27,7 +27,7 @@ export interface TermParts {
 
 /** Moves the backlog into the log, for one term of the elected platform. */
 export class RecorderTerm {
-  readonly #parts: TermParts;
+  readonly #dependencies: RecorderTermDependencies;
   readonly #log: LogWriter;
   readonly #clock: HostClock;
   readonly #damper = new FlapDamper();
@@ -38,15 +38,15 @@ export class RecorderTerm {
   #stepCount = 0;
   #held = { stepCount: 0, size: 0 };
 
-  constructor(parts: TermParts, log: LogWriter) {
-    this.#parts = parts;
+  constructor(dependencies: RecorderTermDependencies, log: LogWriter) {
+    this.#dependencies = dependencies;
     this.#log = log;
-    this.#clock = parts.client.lifetime.host.clock;
+    this.#clock = dependencies.client.lifetime.host.clock;
   }
 
   /** Records what has changed since the last step, and writes nothing if nothing has. `isLast` means that the platform is shutting down. */
   async step(isLast: boolean): Promise<void> {
-    const { observer, reader } = this.#parts;
+    const { observer, reader } = this.#dependencies;
     const { sinceZxid } = observer;
     if (!observer.isCurrent) return;
     if (this.#stepCount++ % SURVEY_STEPS === 0 && !isLast) void this.#askMembers();
@@ -62,7 +62,7 @@ export class RecorderTerm {
   }
 
   async #record(sinceZxid: number): Promise<void> {
-    const { observer, reader } = this.#parts;
+    const { observer, reader } = this.#dependencies;
     const log = this.#log;
     const throughZxid = Math.max(await reader.settle(), sinceZxid);
     if (!observer.isCurrent || observer.sinceZxid !== sinceZxid) return;
@@ -104,7 +104,7 @@ export class RecorderTerm {
   }
 
   #isStormGrowing(): boolean {
-    const { size } = this.#parts.reader.backlog;
+    const { size } = this.#dependencies.reader.backlog;
     const isGrowing = size - this.#held.size >= STORM_EVENTS_MIN && this.#held.stepCount < STORM_STEPS_MAX;
     this.#held = isGrowing ? { stepCount: this.#held.stepCount + 1, size } : { stepCount: 0, size: 0 };
     return isGrowing;
@@ -120,7 +120,7 @@ export class RecorderTerm {
       return [entryOf([gapEvent(restored)], 0, nowMs)];
     }
     if (atMs === 0 || sinceZxid <= throughZxid) return [];
-    const { interruption } = this.#parts.observer;
+    const { interruption } = this.#dependencies.observer;
     const isOwn = interruption !== undefined && interruption.sinceZxid <= throughZxid && interruption.atMs > atMs;
     const seconds = Math.max(1, Math.ceil((nowMs - (isOwn ? interruption.atMs : atMs)) / 1000));
     const length = seconds < 120 ? `${seconds} s` : `${Math.ceil(seconds / 60).toLocaleString('en-US')} min`;
@@ -148,7 +148,7 @@ export class RecorderTerm {
    * Surveys the members. The answers count only if this platform stayed connected, because otherwise the platform itself may be cut off.
    */
   #askMembers(): Promise<void> {
-    const { askMembers, client, observer } = this.#parts;
+    const { askMembers, client, observer } = this.#dependencies;
     const { sinceZxid } = observer;
     return (this.#survey ??= askMembers()
       .then(async (members) => {

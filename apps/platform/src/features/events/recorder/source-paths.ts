@@ -2,7 +2,7 @@ import { type Client, NoAuthError } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
 import { inBatches } from '../../../core/in-batches.js';
 import type { Source } from '../sources/source.js';
-import type { Place } from './backlog.js';
+import type { SourcePath } from './backlog.js';
 
 /** Finds the znodes of sources. */
 export class SourcePaths {
@@ -15,7 +15,7 @@ export class SourcePaths {
     });
   }
 
-  placeOf(path: string): Place | undefined {
+  resolve(path: string): SourcePath | undefined {
     for (const [source, pattern] of this.#patterns) {
       const match = pattern.exec(path);
       if (match !== null) return { path, names: match.slice(1), source };

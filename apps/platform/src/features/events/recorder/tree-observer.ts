@@ -12,7 +12,7 @@ const STALL_MS_MAX = 3000;
 /** The backlog keeps changes for this long, which is longer than it takes to replace a recorder whose host has died. */
 const BACKLOG_MS = 120_000;
 
-export interface ObserverParts {
+export interface TreeObserverDependencies {
   readonly client: Client;
   readonly reader: FactReader;
   readonly departures: Departures;
@@ -30,7 +30,7 @@ export class TreeObserver {
   sinceZxid = Infinity;
   /** The last interruption of observing: the time at which it began, and the `sinceZxid` before it. */
   interruption: { readonly atMs: number; readonly sinceZxid: number } | undefined;
-  readonly #parts: ObserverParts;
+  readonly #dependencies: TreeObserverDependencies;
   readonly #clock: HostClock;
   readonly #path: string;
   /** Roots whose watch is not set on the present connection. */
@@ -41,10 +41,10 @@ export class TreeObserver {
   #hasWarned = false;
   #tickedAtMs = 0;
 
-  constructor(parts: ObserverParts) {
-    this.#parts = parts;
-    this.#clock = parts.client.lifetime.host.clock.background;
-    this.#path = `${EVENT_PATHS.observers}/${parts.client.lifetime.host.newId()}`;
+  constructor(dependencies: TreeObserverDependencies) {
+    this.#dependencies = dependencies;
+    this.#clock = dependencies.client.lifetime.host.clock.background;
+    this.#path = `${EVENT_PATHS.observers}/${dependencies.client.lifetime.host.newId()}`;
   }
 
   get isCurrent(): boolean {
@@ -53,8 +53,8 @@ export class TreeObserver {
 
   /** Observes until the signal aborts. @throws if a watch is refused, as by ZooKeeper before 3.6 */
   async run(signal: AbortSignal): Promise<void> {
-    const { client, departures, reader } = this.#parts;
-    const roots = [departures.root, ...this.#parts.roots];
+    const { client, departures, reader } = this.#dependencies;
+    const roots = [departures.root, ...this.#dependencies.roots];
     for (const root of roots) this.#unwatched.add(root);
     const stopListening = client.onState((state) => {
       if (isConnected(state)) return;
@@ -79,7 +79,7 @@ export class TreeObserver {
   }
 
   async #watch(root: string, signal: AbortSignal): Promise<void> {
-    const { client, departures, reader } = this.#parts;
+    const { client, departures, reader } = this.#dependencies;
     for await (const event of client.watchEvents(root, { recursive: true, signal })) {
       if (event.type === 'resync') {
         this.#unwatched.delete(root);
@@ -91,12 +91,12 @@ export class TreeObserver {
         reader.notice(event);
         this.#interrupt(0);
       } else reader.notice(event);
-      this.#parts.onChange?.(event.type === 'resync' ? undefined : event.path);
+      this.#dependencies.onChange?.(event.type === 'resync' ? undefined : event.path);
     }
   }
 
   #tick(): void {
-    const { departures, reader } = this.#parts;
+    const { departures, reader } = this.#dependencies;
     const nowMs = this.#clock.nowMs();
     if (nowMs - this.#tickedAtMs > STALL_MS_MAX) this.#interrupt(nowMs - this.#tickedAtMs);
     this.#tickedAtMs = nowMs;
@@ -117,7 +117,7 @@ export class TreeObserver {
   /** Resumes observing after an interruption. If that fails, the next tick tries again. */
   async #resume(): Promise<void> {
     if (this.#isResuming || this.#unwatched.size > 0) return;
-    const { client, logger, reader } = this.#parts;
+    const { client, logger, reader } = this.#dependencies;
     const count = this.#interruptionCount;
     this.#isResuming = true;
     try {
@@ -140,7 +140,7 @@ export class TreeObserver {
 
   /** @returns the zxid of the write */
   async #announce(): Promise<number> {
-    const { client, platform } = this.#parts;
+    const { client, platform } = this.#dependencies;
     const data = encodeRecord({ ...platform, state: this.#state });
     try {
       return (await client.set(this.#path, data)).mzxid;

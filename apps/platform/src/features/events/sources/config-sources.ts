@@ -10,7 +10,7 @@ import {
 } from '@corral/live-config/internal';
 import type { EventSubject } from '@corral/recipes/internal';
 import { withoutError } from './legacy/rollout-reason.js';
-import type { Described, Source } from './source.js';
+import type { DescribedEvent, Source } from './source.js';
 
 /** After a gap, at most this many releases of one application are recorded. */
 const RELEASES_MAX = 100;
@@ -101,7 +101,7 @@ async function published(
   root: string,
   names: readonly string[],
   release: number,
-): Promise<Described[]> {
+): Promise<DescribedEvent[]> {
   const path = releasePath(scopePaths(root, { namespace: names[0]!, application: names[1]! }), release);
   const znode = await client.getOrUndefined(path);
   if (znode === undefined) return [];
@@ -118,7 +118,7 @@ async function published(
   }
 }
 
-function endOf(subject: EventSubject, { atMs, base, outcome, reason, release }: RolloutOutcome): Described {
+function endOf(subject: EventSubject, { atMs, base, outcome, reason, release }: RolloutOutcome): DescribedEvent {
   if (outcome === 'completed')
     return { kind: 'release.completed', subject, atMs, release, text: `Release ${release} passed all stages` };
   const text = `Release ${release} was withdrawn, and release ${base} is in force: ${reason}`;

@@ -2,7 +2,7 @@ import type { Znode } from '@corral/client';
 import type { EventDraft } from '@corral/recipes/internal';
 
 /** An event that a source has derived from a change. It gets the time and zxid of the change, unless it sets its own. */
-export type Described = EventDraft & { readonly atMs?: number; readonly zxid?: number };
+export type DescribedEvent = EventDraft & { readonly atMs?: number; readonly zxid?: number };
 
 /** The facts before the change that is being described, by path. */
 export interface Facts {
@@ -40,12 +40,12 @@ export interface Source<Fact = unknown> {
   readonly outlivesZnode?: true;
   /** Extracts the fact from a znode. If it throws, the previous fact stays. */
   factOf(znode: Znode, names: readonly string[]): Fact | undefined;
-  describe?(change: FactChange<Fact>, facts: Facts): Promise<readonly Described[]> | readonly Described[];
+  describe?(change: FactChange<Fact>, facts: Facts): Promise<readonly DescribedEvent[]> | readonly DescribedEvent[];
   /**
    * Returns the event which announces that a znode flaps. If a source defines it, the changes of such a znode are recorded less and less
    * often.
    */
-  describeFlapping?(names: readonly string[]): Described;
+  describeFlapping?(names: readonly string[]): DescribedEvent;
 }
 
 /** Throws if a decoder has returned `undefined` for a damaged znode, because an undefined fact would count as a deletion. */

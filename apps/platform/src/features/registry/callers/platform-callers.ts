@@ -41,7 +41,7 @@ export interface ProxyCaller {
   edges(): CallEdge[];
 }
 
-interface Followed {
+interface TrackedCallers {
   readonly streams: Set<StreamCaller>;
   /** The clients without an open stream that may still use what they have read, by name. */
   readonly readers: Map<string, { readonly kind: CallerRow['kind']; untilMs: number }>;
@@ -52,7 +52,7 @@ interface Followed {
 /** Tracks the callers that this platform serves. A stream costs one entry, and a change of instances costs nothing. */
 @Injectable()
 export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
-  readonly #services = new Map<string, Followed>();
+  readonly #services = new Map<string, TrackedCallers>();
   readonly #proxies = new Set<ProxyCaller>();
   readonly #stopSweeping: () => void;
   /** The TTL of this platform's DNS answers; 0 if it serves none. */
@@ -63,7 +63,7 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
    */
   #foreignAnswersUntilMs = -Infinity;
   readonly #reports = new CallerReports(REPORTS_MAX);
-  #doubt = { reason: '', untilMs: -Infinity };
+  #gap = { reason: '', untilMs: -Infinity };
 
   constructor(
     { localCallers, membership }: Registry,
@@ -79,7 +79,7 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     this.#stopSweeping = clock.background.every(READ_MS, () => this.#sweep());
     membership.onChange(() => {
       this.#foreignAnswersUntilMs = clock.nowMs() + this.#dnsTtlMs;
-      this.#doubtFor(RECONNECT_MS, 'a platform has just started or stopped, and callers may be reconnecting');
+      this.#reportGapFor(RECONNECT_MS, 'a platform has just started or stopped, and callers may be reconnecting');
     });
   }
 
@@ -100,14 +100,14 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     this.#proxies.add(proxy);
     return () => {
       this.#proxies.delete(proxy);
-      this.#doubtFor(RECONNECT_MS, 'a proxy has just disconnected, and may be reconnecting');
+      this.#reportGapFor(RECONNECT_MS, 'a proxy has just disconnected, and may be reconnecting');
     };
   }
 
   /** Records that a client has read the instances. Such a client cannot confirm a drain. */
   sawRead(service: string, kind: CallerRow['kind'], name: string, forMs = READ_MS): void {
     if (this.#services.size >= SERVICES_MAX && !this.#services.has(service)) {
-      return this.#doubtFor(forMs, 'clients read more services than a platform keeps track of');
+      return this.#reportGapFor(forMs, 'clients read more services than a platform keeps track of');
     }
     const { readers } = this.#of(service);
     // DNS clients share one entry, which must keep its kind: a drain waits for their TTL.
@@ -172,7 +172,7 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
       confirms,
       hasReleased: question.ids.every((id) => released.includes(id)),
     }));
-    const gaps = this.#doubt.untilMs > nowMs ? [this.#doubt.reason] : [];
+    const gaps = this.#gap.untilMs > nowMs ? [this.#gap.reason] : [];
     const cacheMs = Math.max(0, Math.ceil(this.#foreignAnswersUntilMs - nowMs));
     const usages = question.ids.length === 0 ? this.#usagesOf(service) : undefined;
     return { ...NO_ANSWER, rows, evidence, gaps, cacheMs, usages };
@@ -203,15 +203,15 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     this.#stopSweeping();
   }
 
-  #of(service: string): Followed {
-    let followed = this.#services.get(service);
-    if (followed === undefined)
-      this.#services.set(service, (followed = { streams: new Set(), readers: new Map(), readUsages: new Map() }));
-    return followed;
+  #of(service: string): TrackedCallers {
+    let tracked = this.#services.get(service);
+    if (tracked === undefined)
+      this.#services.set(service, (tracked = { streams: new Set(), readers: new Map(), readUsages: new Map() }));
+    return tracked;
   }
 
-  #doubtFor(ms: number, reason: string): void {
-    this.#doubt = { reason, untilMs: Math.max(this.#doubt.untilMs, this.clock.nowMs() + ms) };
+  #reportGapFor(ms: number, reason: string): void {
+    this.#gap = { reason, untilMs: Math.max(this.#gap.untilMs, this.clock.nowMs() + ms) };
   }
 
   #sweep(): void {

@@ -7,7 +7,7 @@ import { HISTORY_EVENTS_MAX, type InstanceEvent } from './service-history.js';
 export const STATE_KINDS = ['instance', 'check', 'preservation'];
 
 /** The state of one instance, according to the events so far. */
-interface Known {
+interface ReplayedState {
   readonly status: 'down' | 'draining' | 'gone' | 'guarded' | 'up';
   readonly isFailing: boolean;
 }
@@ -15,13 +15,13 @@ interface Known {
 /** The clock of an instance may be this far ahead of the timeline's without its registration counting as a later one. */
 const CLOCK_SKEW_MS_MAX = 5_000;
 
-const REGISTERED: Known = { status: 'up', isFailing: false };
-const GONE: Known = { status: 'gone', isFailing: false };
+const REGISTERED: ReplayedState = { status: 'up', isFailing: false };
+const GONE: ReplayedState = { status: 'gone', isFailing: false };
 
 /** Builds the instance history of each service from events of the timeline. Both the events and the histories are ordered oldest first. */
 export function historiesOf(events: readonly TimelineEvent[]): Map<string, InstanceEvent[]> {
   const histories = new Map<string, InstanceEvent[]>();
-  const instances = new Map<string, Known>();
+  const instances = new Map<string, ReplayedState>();
   for (const { atMs, kind, process: id, subject } of events) {
     if (subject.kind !== 'service' || id === undefined) continue;
     const key = `${subject.name}/${id}`;
@@ -91,11 +91,11 @@ export function joinHistories(
   return [...earlier, ...own.filter(({ atMs }) => atMs >= startedAtMs)].slice(-HISTORY_EVENTS_MAX);
 }
 
-const shownAs = ({ isFailing, status }: Known): InstanceState | 'gone' =>
+const shownAs = ({ isFailing, status }: ReplayedState): InstanceState | 'gone' =>
   status === 'up' && isFailing ? 'failing' : status;
 
 /** What each kind of event changes. `instance.replaced` is not listed, because the event of the new registration follows it. */
-const EFFECTS: Partial<Record<EventKind, Partial<Known>>> = {
+const EFFECTS: Partial<Record<EventKind, Partial<ReplayedState>>> = {
   'instance.registered': REGISTERED,
   'instance.left': GONE,
   'instance.lost': GONE,
@@ -111,7 +111,7 @@ const EFFECTS: Partial<Record<EventKind, Partial<Known>>> = {
   'preservation.started': { status: 'guarded' },
 };
 
-function applied(kind: EventKind, known: Known): Known | undefined {
+function applied(kind: EventKind, known: ReplayedState): ReplayedState | undefined {
   // An instance that came back has registered by now, and then the end of its preservation changes nothing.
   if (kind === 'preservation.ended') return known.status === 'guarded' ? GONE : undefined;
   const effect = EFFECTS[kind];

@@ -110,7 +110,7 @@ export class AgentWrites {
     const writing = this.reports.report(instance, name, report, () => call.checkConnected());
     if (writing === undefined) return;
     await this.ensemble.within(writing);
-    await this.#shown();
+    await this.#awaitVisible();
   }
 
   update(call: ConsulCall): Promise<void> {
@@ -138,7 +138,7 @@ export class AgentWrites {
     const stored = await this.operations.run(call, 'registerStatic', instanceOf(definition));
     if (previous !== undefined && (previous.service !== stored.service || previous.id !== stored.id))
       await this.#remove(call, previous);
-    await this.#shown();
+    await this.#awaitVisible();
     await this.#startChecks(stored, definition, previous);
   }
 
@@ -164,7 +164,7 @@ export class AgentWrites {
       });
       await this.ensemble.within(writing);
     }
-    if (hasWritten) await this.#shown();
+    if (hasWritten) await this.#awaitVisible();
   }
 
   async #remove(call: ConsulCall, { id, service }: ServiceInstance): Promise<void> {
@@ -172,7 +172,7 @@ export class AgentWrites {
   }
 
   /** Waits until the catalog shows a write. A failure is ignored, because the write itself has succeeded. */
-  #shown(): Promise<void> {
+  #awaitVisible(): Promise<void> {
     return this.catalog.catchUp().catch(() => undefined);
   }
 

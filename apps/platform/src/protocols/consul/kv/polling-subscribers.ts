@@ -19,7 +19,7 @@ import { Catalog } from '../catalog/catalog.js';
 import type { ConsulCall } from '../http/consul-call.js';
 
 /** How often the checks of a waiting subscriber are examined. That reads only memory. */
-const LOOK_MS = 1_000;
+const HEALTH_POLL_MS = 1_000;
 
 /** One blocking query of a named caller. */
 export interface Poll {
@@ -61,16 +61,16 @@ export class PollingSubscribers {
       while (!signal.aborted && !hasRejected && !(isDelivered && isStaged === false)) {
         try {
           isStaged ??= await this.#isStaged(target, held);
-          const said = verdictOn(held, isStaged ? this.#instancesOf(call, target) : []);
-          if (said?.error !== undefined && !(isStaged = await this.#isStaged(target, held))) continue;
-          if (said !== undefined && (said.error !== undefined || !isDelivered)) {
-            await ensemble.within(hosted.acknowledge(scope, { ...subscriber, checkWanted }, said));
-            [isDelivered, hasRejected] = [true, said.error !== undefined];
+          const verdict = verdictOn(held, isStaged ? this.#instancesOf(call, target) : []);
+          if (verdict?.error !== undefined && !(isStaged = await this.#isStaged(target, held))) continue;
+          if (verdict !== undefined && (verdict.error !== undefined || !isDelivered)) {
+            await ensemble.within(hosted.acknowledge(scope, { ...subscriber, checkWanted }, verdict));
+            [isDelivered, hasRejected] = [true, verdict.error !== undefined];
           }
         } catch (err) {
           this.log.debug({ err, instance: call.node }, 'failed to record the delivery of a release');
         }
-        await ensemble.clock.background.sleep(LOOK_MS, signal).catch(() => undefined);
+        await ensemble.clock.background.sleep(HEALTH_POLL_MS, signal).catch(() => undefined);
       }
     };
     return {

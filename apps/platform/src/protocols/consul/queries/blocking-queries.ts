@@ -59,7 +59,7 @@ export class BlockingQueries {
       if (call.query.has('stale')) throw invalidField('consistent', 'cannot be combined with stale');
       await view.catchUp();
     }
-    if (seen !== undefined && seen !== view.read().index) await this.#meet(view, BigInt(seen));
+    if (seen !== undefined && seen !== view.read().index) await this.#catchUpWithClient(view, BigInt(seen));
     const { index, value } = view.read();
     const isPast = seen === undefined || (seen !== index && BigInt(seen) < BigInt(index));
     if (isPast || this.streams.isStopping) return this.#respond(call, query);
@@ -88,7 +88,7 @@ export class BlockingQueries {
    * Catches up with a client whose index is ahead of the view's. While the ensemble is unreachable, a client that may know more gets an
    * error, so that it keeps what it has.
    */
-  async #meet<T>(view: IndexedView<T>, seen: bigint): Promise<void> {
+  async #catchUpWithClient<T>(view: IndexedView<T>, seen: bigint): Promise<void> {
     const own = BigInt(view.read().index);
     if (seen <= own || (!this.ensemble.isConnected && hashOf(seen) === hashOf(own))) return;
     if (hashOf(seen) !== hashOf(own)) await paceBesideEarlierPlatforms(this.registry, this.ensemble.clock);

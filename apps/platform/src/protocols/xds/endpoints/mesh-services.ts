@@ -29,7 +29,7 @@ export interface ServicesListener {
 const ASSIGNMENTS_MAX = 100;
 
 /** The instances of one service, and the resources that were built from them for proxies. */
-interface Followed {
+interface WatchedService {
   readonly view: ServiceView;
   /**
    * The cached assignments of the clusters that have instances, by cluster, and then by the settings that determine the order of its zones.
@@ -52,7 +52,7 @@ interface NamesWatch {
 export class MeshServices {
   readonly #registry: Registry;
   readonly #listeners = new Listeners<[tell: (listener: ServicesListener) => void]>();
-  readonly #followed = new Map<string, Followed>();
+  readonly #followed = new Map<string, WatchedService>();
   #names: ReadonlySet<string> | undefined;
   #watching: NamesWatch | undefined;
 
@@ -152,11 +152,11 @@ export class MeshServices {
     for (const service of [...this.#followed.keys()]) this.#forget(service);
   }
 
-  #follow(service: string): Followed {
+  #follow(service: string): WatchedService {
     const known = this.#followed.get(service);
     if (known !== undefined) return known;
     const view = this.#registry.view(service);
-    const followed: Followed = { view, assignments: new Map(), reaches: new Map() };
+    const followed: WatchedService = { view, assignments: new Map(), reaches: new Map() };
     this.#followed.set(service, followed);
     const changed = (): void => {
       const clusters = new Set([...followed.assignments.keys(), ...clustersOf(service, view.instances)]);

@@ -134,12 +134,12 @@ export class ProxySubscriber {
     while ((this.#report !== this.#written || this.#facts !== this.#writtenFacts) && !this.#end.signal.aborted) {
       const [report, facts] = [this.#report, this.#facts];
       const subscriber = { ...this.#subscription, facts };
-      const said = report && acknowledgementOf(report.revision, report.error?.slice(0, ERROR_LENGTH_MAX));
+      const acknowledgement = report && acknowledgementOf(report.revision, report.error?.slice(0, ERROR_LENGTH_MAX));
       try {
         await this.#ensemble.within(
-          said === undefined
+          acknowledgement === undefined
             ? this.#hosted.describe(scope, subscriber)
-            : this.#hosted.acknowledge(scope, subscriber, said),
+            : this.#hosted.acknowledge(scope, subscriber, acknowledgement),
         );
         this.#written = report;
         this.#writtenFacts = facts;

@@ -84,8 +84,8 @@ export class MeshRelease {
   }
 
   envoyCluster(name: string, trustDomain: string | undefined): EncodedResource {
-    if (trustDomain === undefined) return this.#once(`cluster ${name}`, () => this.#cluster(name, 'envoy'));
-    return this.#once(`mixed cluster ${name}`, () => {
+    if (trustDomain === undefined) return this.#cached(`cluster ${name}`, () => this.#cluster(name, 'envoy'));
+    return this.#cached(`mixed cluster ${name}`, () => {
       const traffic = this.trafficTo(clusterTarget(name).service);
       const endpoints = mixedName(endpointsName(name, traffic));
       return new EncodedResource('cluster', name, mixedCluster(name, traffic, trustDomain), endpoints);
@@ -103,31 +103,31 @@ export class MeshRelease {
 
   /** Returns the listener on which an Envoy accepts outbound requests. */
   outboundListener(listen: OutboundAddress): EncodedResource {
-    return this.#once(`listener ${listen.address} ${listen.port} ${listen.isExclusive === true}`, () => {
+    return this.#cached(`listener ${listen.address} ${listen.port} ${listen.isExclusive === true}`, () => {
       return new EncodedResource('listener', OUTBOUND_LISTENER, outboundListener(listen));
     });
   }
 
   inboundListener(inbound: Inbound, service: string, trustDomain: string): EncodedResource {
-    return this.#once(`inbound ${JSON.stringify([inbound.address, inbound.port, inbound.protocol, service])}`, () => {
+    return this.#cached(`inbound ${JSON.stringify([inbound.address, inbound.port, inbound.protocol, service])}`, () => {
       const message = inboundListener(inbound, this.policyOf(service), trustDomain);
       return new EncodedResource('listener', INBOUND_LISTENER, message);
     });
   }
 
   inboundRoutes(service: string, trustDomain: string): EncodedResource {
-    return this.#once(`rules of ${service}`, () => {
+    return this.#cached(`rules of ${service}`, () => {
       return new EncodedResource('routes', INBOUND_ROUTES, inboundRoutes(this.policyOf(service), trustDomain));
     });
   }
 
   applicationCluster(): EncodedResource {
-    return this.#once('application', () => new EncodedResource('cluster', APPLICATION_CLUSTER, applicationCluster()));
+    return this.#cached('application', () => new EncodedResource('cluster', APPLICATION_CLUSTER, applicationCluster()));
   }
 
   /** The listener of a proxyless gRPC server. */
   grpcServer(name: string, address: ListenAddress, service: string, trustDomain: string): EncodedResource {
-    return this.#once(`server ${JSON.stringify([name, service])}`, () => {
+    return this.#cached(`server ${JSON.stringify([name, service])}`, () => {
       return new EncodedResource(
         'listener',
         name,
@@ -138,14 +138,14 @@ export class MeshRelease {
 
   /** The routes of proxyless gRPC with an identity, which calls the `secured` clusters with mutual TLS. */
   grpcRoutes(service: string, secured: readonly string[]): EncodedResource {
-    return this.#once(
+    return this.#cached(
       `secured ${JSON.stringify([service, secured])}`,
       () => new GrpcRoutes(service, this.#traffic, [], secured),
     );
   }
 
   mutualTlsCluster(name: string, trustDomain: string): EncodedResource {
-    return this.#once(`mutual TLS ${name}`, () => {
+    return this.#cached(`mutual TLS ${name}`, () => {
       const traffic = this.trafficTo(clusterTarget(name).service);
       return new EncodedResource('cluster', name, mutualTlsCluster(name, traffic, trustDomain));
     });
@@ -158,7 +158,7 @@ export class MeshRelease {
       listener: () => new EncodedResource(type, name, serviceListener(name)),
       routes: () => new GrpcRoutes(name, this.#traffic),
     };
-    return this.#once(`${type} of ${name}`, builders[type]);
+    return this.#cached(`${type} of ${name}`, builders[type]);
   }
 
   #cluster(name: string, reader: Reader): EncodedResource {
@@ -166,7 +166,7 @@ export class MeshRelease {
     return new EncodedResource('cluster', name, cluster(name, traffic, reader), endpointsName(name, traffic));
   }
 
-  #once(key: string, make: () => EncodedResource): EncodedResource {
+  #cached(key: string, make: () => EncodedResource): EncodedResource {
     const known = this.#byName.get(key) ?? make();
     this.#byName.set(key, known);
     const [oldest] = this.#byName.keys();

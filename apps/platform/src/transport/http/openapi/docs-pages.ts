@@ -25,7 +25,7 @@ export type Pages = (request: IncomingMessage, response: ServerResponse) => void
 export function createApiDocument(application: INestApplication): swagger.OpenAPIObject {
   applyApiDecorators(swagger);
   const document = withProblems(
-    swagger.SwaggerModule.createDocument(application, frame(), { autoTagControllers: false }),
+    swagger.SwaggerModule.createDocument(application, baseDocument(), { autoTagControllers: false }),
   );
   return JSON.parse(JSON.stringify(document), (_key, value: { readonly $ref?: string } | null) =>
     value?.$ref?.startsWith(RESULT_REF) === true ? RESULT_SCHEMAS[value.$ref.slice(RESULT_REF.length)] : value,
@@ -53,7 +53,7 @@ export async function openPages(application: INestApplication): Promise<Pages> {
   return (request, response) => router.routing(request, response);
 }
 
-function frame(): Omit<swagger.OpenAPIObject, 'paths'> {
+function baseDocument(): Omit<swagger.OpenAPIObject, 'paths'> {
   return new swagger.DocumentBuilder()
     .setTitle('Corral platform')
     .setDescription(
