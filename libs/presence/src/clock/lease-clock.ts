@@ -75,7 +75,7 @@ export interface RollCallLimits {
 }
 
 /** Which roll calls a platform had answered before it left. */
-export interface Testimony {
+export interface RollCallAttendance {
   /**
    * How many roll calls had been settled when the platform joined. It has answered all later ones. The value is infinite if it answers
    * none.
@@ -123,7 +123,7 @@ export class LeaseClock {
     lease.heardAtMs = now.workingMs;
     lease.ttlMs = ttlMs;
     renew(lease, now);
-    this.#expect(lease);
+    this.#scheduleScan(lease);
   }
 
   /** Records that a renewal was stored, here or at another platform. */
@@ -131,7 +131,7 @@ export class LeaseClock {
     const lease = this.#leases.get(leaseId);
     if (lease === undefined) return;
     renew(lease, now);
-    this.#expect(lease);
+    this.#scheduleScan(lease);
   }
 
   /**
@@ -155,7 +155,7 @@ export class LeaseClock {
     lease.fromMs = Math.min(lease.fromMs, now.workingMs - lease.ttlMs);
     lease.signAtMs = Math.min(lease.signAtMs, now.monotonicMs - lease.ttlMs);
     lease.startedAtMs = Math.min(lease.startedAtMs, now.monotonicMs - lease.ttlMs);
-    this.#expect(lease);
+    this.#scheduleScan(lease);
   }
 
   /** The time that a lease has left, which is negative once it is over. */
@@ -183,7 +183,7 @@ export class LeaseClock {
     if (lease.stage !== 'running' || now.monotonicMs - lease.signAtMs < silenceMs) return;
     lease.signAtMs = lease.startedAtMs = now.monotonicMs - silenceMs;
     lease.isSuspected = true;
-    this.#expect(lease);
+    this.#scheduleScan(lease);
   }
 
   /** Whether a roll call has found no later sign of life than this platform's. */
@@ -212,7 +212,7 @@ export class LeaseClock {
       const { fromMs, longestGapMs = Infinity, stage, ttlMs } = lease;
       const silenceMs = now.workingMs - patienceMs - fromMs;
       if (stage !== 'running') continue;
-      this.#expect(lease);
+      this.#scheduleScan(lease);
       const isSuspicious =
         lease.restarts >= RESTARTS_BEFORE_ASKING || silenceMs >= Math.max(ttlMs / 2, GAPS_BEFORE_ASKING * longestGapMs);
       if (silenceMs >= ttlMs || lease.isSuspected || (isSuspicious && (earlyLeft -= 1) >= 0))
@@ -289,7 +289,7 @@ export class LeaseClock {
     const lease = this.#leases.get(leaseId);
     if (lease?.stage !== 'lost') return;
     lease.stage = 'running';
-    this.#expect(lease);
+    this.#scheduleScan(lease);
   }
 
   /** Discards the answers to earlier roll calls. They no longer hold once stored renewals may have been missed. */
@@ -318,7 +318,7 @@ export class LeaseClock {
    * Restarts the time of leases after a platform has left. It may have confirmed a renewal of any lease until now, unless it has answered a
    * roll call about that lease.
    */
-  platformLeft({ hasAnsweredOpenRollCall, joinedAtRollCall }: Testimony, now: Moment): void {
+  platformLeft({ hasAnsweredOpenRollCall, joinedAtRollCall }: RollCallAttendance, now: Moment): void {
     this.#quietUntilMs = -Infinity;
     for (const lease of this.#leases.values()) {
       const isAsked = lease.stage === 'asked';
@@ -360,12 +360,12 @@ export class LeaseClock {
       refundedMs: 0,
     };
     this.#leases.set(leaseId, lease);
-    this.#expect(lease);
+    this.#scheduleScan(lease);
     return lease;
   }
 
   /** Makes sure that `ask` looks at the leases again before this one can be due, which is at half of its time at the earliest. */
-  #expect({ fromMs, isSuspected, restarts, ttlMs }: TimedLease): void {
+  #scheduleScan({ fromMs, isSuspected, restarts, ttlMs }: TimedLease): void {
     const dueMs = isSuspected || restarts >= RESTARTS_BEFORE_ASKING ? -Infinity : fromMs + ttlMs / 2;
     if (dueMs < this.#quietUntilMs) this.#quietUntilMs = dueMs;
   }

@@ -92,11 +92,11 @@ export class PlatformMembership {
       this.#cache.onChange(({ type, path }) => {
         // This platform's znode is recreated if an operator deleted it, or if it belonged to an earlier session.
         if (type === 'removed' && path === this.#path) void this.#announce();
-        if (type !== 'updated') this.#tell();
+        if (type !== 'updated') this.#notifyChange();
         else this.#reportListeners.emit();
       });
       this.#cache.onState(() => {
-        this.#tell();
+        this.#notifyChange();
       });
       this.#stopListening = this.#client.onState((state) => {
         if (state === 'connected' || state === 'reconnected') void this.#announce();
@@ -156,7 +156,7 @@ export class PlatformMembership {
     return JSON.stringify({ ...MARK, ...this.description, ...this.#report });
   }
 
-  #tell(): void {
+  #notifyChange(): void {
     this.#living = this.#earlier = undefined;
     this.#listeners.emit();
   }
