@@ -12,7 +12,7 @@ export const CONSUL_TOOLS = process.env['CORRAL_CONSUL'] ?? join(tmpdir(), 'corr
 const PORTS = { first: 26_100, last: 26_199 };
 
 export class Consul {
-  /** Of the HTTP port. */
+  /** The address of the server's HTTP API. */
   readonly address: string;
   readonly #directory: string;
   readonly #processes: TestProcess[] = [];
@@ -35,7 +35,7 @@ export class Consul {
       data_dir: 'consul-data',
       disable_update_check: true,
       ports: { http, server, serf_lan: serf, serf_wan: -1, dns: -1, grpc_tls: -1 },
-      // All clients of a benchmark have one address.
+      // All clients of a benchmark come from one address, so the limit per client is raised.
       limits: { http_max_conns_per_client: 10_000 },
       // The setting that Consul recommends for production.
       performance: { raft_multiplier: 1 },
@@ -57,7 +57,7 @@ export class Consul {
     }
   }
 
-  /** Of the server. */
+  /** The process id of the server. */
   get pid(): number {
     return this.#processes[0]!.pid;
   }

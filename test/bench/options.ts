@@ -18,7 +18,7 @@ import {
 } from './rows.js';
 import type { ServerKind } from './servers.js';
 
-/** In the order in which they run. */
+/** The storms of the fleet row, in the order in which they run. */
 export const FLEET_STORMS = ['leader', 'redeploy', 'platform', 'restart'] as const;
 export type FleetStorm = (typeof FLEET_STORMS)[number];
 /** The storms whose requests to the ensemble are counted. They have fleets of their own. */
@@ -29,7 +29,7 @@ const STORM_NAMES = [...FLEET_STORMS, FLEET_COUNTS] as const;
 const HEARTBEATS = ['single', 'batched'] as const;
 export type Heartbeats = (typeof HEARTBEATS)[number];
 
-/** What has a lease of its own in etcd. */
+/** Whether each instance or each host has a lease of its own in etcd. */
 const ETCD_LEASES = ['instance', 'host'] as const;
 export type EtcdLeases = (typeof ETCD_LEASES)[number];
 
@@ -63,11 +63,13 @@ export interface BenchOptions {
   readonly etcdLeases: EtcdLeases;
   /** The one load of the overload row, which then measures nothing else. */
   readonly load: OverloadLoad | undefined;
-  /** Of the database rows: random faults per database, minutes of CPU contention, and the processes that cause it. */
+  /**
+   * The database rows use these: the random faults per database, the minutes of CPU contention, and the number of processes that cause it.
+   */
   readonly faultCount: number;
   readonly contentionMinutes: number;
   readonly burnerCount: number | undefined;
-  /** Of the database rows: how long the ensemble is down, and how long `pgbench` runs beside heavy load. */
+  /** The database rows also use these: how long the ensemble is down, and how long `pgbench` runs beside heavy load. */
   readonly outageMinutes: number;
   readonly pgbenchMinutes: number;
   /** The servers to measure. */

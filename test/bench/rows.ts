@@ -91,7 +91,7 @@ export const TLS_ROWS: readonly LoadRow[] = LOAD_ROWS.filter(({ name }) => ['set
 /** The names that `--only` takes for them. */
 export const TLS_ROW_NAMES: readonly string[] = TLS_ROWS.map((row) => row.name);
 
-/** Against three of Apache's members, on the same two cores. */
+/** The lowest ratios of Corral's rates to those of three Apache members on the same two cores. */
 const ENSEMBLE_RATIOS: Readonly<Record<string, number>> = { set: 3, create: 5, get: 4, mix: 4 };
 
 /** The loads of an ensemble of three, with the goals that are asked of it. */
@@ -103,7 +103,7 @@ export const ENSEMBLE_LOAD_ROWS: readonly LoadRow[] = LOAD_ROWS.filter(({ name }
 /** The name that `--only` takes for the time from the loss of the leader to the next acknowledged write. */
 export const FAILOVER_ROW_NAME = 'failover';
 
-/** Milliseconds that are asked of Corral. */
+/** The longest failover that Corral may take, in milliseconds. */
 export const FAILOVER_GOAL: Goal = { kind: 'value-at-most', bound: 150 };
 
 /** The name that `--only` takes for a follower that comes back empty. */
@@ -145,7 +145,7 @@ export const START_GOALS = {
 /** The name that `--only` takes for the gets of one `@corral/client`. */
 export const CLIENT_ROW_NAME = 'client';
 
-/** Gets a second of one client on one core. */
+/** The lowest rate of gets per second for one client on one core. */
 export const CLIENT_GOAL: Goal = { kind: 'value-at-least', bound: 150_000 };
 
 /** The name that `--only` takes for a configuration release and its subscribers. */
@@ -196,7 +196,7 @@ export const PEERS_ROW_NAMES: readonly string[] = [
   'consul-ttl',
 ].map((load) => `peers-${load}`);
 
-/** In the order of their turns. `node` is a bare Node server, and `nest` the same with NestJS and Fastify. */
+/** The systems in the order of their turns. `node` is a bare Node server, and `nest` the same with NestJS and Fastify. */
 export const PEER_SYSTEMS = ['consul', 'etcd', 'corral', 'node', 'nest'] as const;
 export type PeerSystem = (typeof PEER_SYSTEMS)[number];
 

@@ -18,7 +18,7 @@ const INSTANCES = 500;
 const SERVICES = 5;
 const CONNECTIONS = 16;
 const SUBSCRIBERS = 250;
-/** In one round. The first round warms up. */
+/** The number of bursts in one round. The first round is a warm-up. */
 const BURSTS = 5;
 const APPLICATION = '/v1/config/namespaces/shop/applications/web';
 

@@ -41,7 +41,7 @@ const startAgents = (database: Database, { directory }: Options): Promise<Cluste
     sessionTimeoutMs: FASTEST_SESSION_TIMEOUT_MS,
     hasPaths: false,
     parentDirectory: directory,
-    // Off, as it is by default.
+    // Failsafe mode is off, as it is by default.
     settings: { failsafe: undefined },
   });
 
@@ -75,7 +75,7 @@ async function measureSituations(program: string, options: Options, progress: Pr
   }));
 }
 
-/** The two take turns, so that a change in the machine's load hits both. */
+/** The two deployments take turns, so that a change in the machine's load hits both. */
 async function paired(
   starts: readonly [() => Promise<Deployment>, () => Promise<Deployment>],
   events: readonly ('crash' | 'switchover')[],

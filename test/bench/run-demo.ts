@@ -1,7 +1,7 @@
 /**
- * The row of the demo: how long after a release has been asked for the mesh of `apps/demo` behaves by it, as processes on an embedded
- * Corral. A customer asks for prices again and again, one request after the other, so what is measured holds: writing the release, telling
- * two subscribers, validating it, and one to two HTTP requests.
+ * The row of the demo: the time from the request for a release until the mesh of `apps/demo` applies it. The services run as processes on
+ * an embedded Corral. A customer asks for prices in a loop, one request at a time, so the time includes writing the release, notifying two
+ * subscribers, validating it, and one or two HTTP requests.
  */
 import { DemoMesh } from '../system/e2e/demo/demo-mesh.js';
 import { startCorral } from '../harness/index.js';
@@ -12,7 +12,7 @@ import type { Figure } from './table.js';
 const RELEASES = 100;
 const WARMUP_RELEASES = 20;
 const PERCENT_MAX = 90;
-/** Releases of a run do not pile up: the debounce of a subscription is not what is measured. */
+/** The pause keeps releases from piling up, so that the debounce of a subscription is not measured. */
 const PAUSE_MS = 100;
 
 async function measure(mesh: DemoMesh, count: number): Promise<number[]> {
@@ -21,7 +21,7 @@ async function measure(mesh: DemoMesh, count: number): Promise<number[]> {
     const percent = (round % PERCENT_MAX) + 1;
     const askedMs = performance.now();
     const published = mesh.publish({ percent, label: `round ${round}` });
-    // Both instances must have it: two answers in a row, by two instances, since they take turns.
+    // Both instances must have the release. They take turns, so two answers in a row show that.
     for (let inForce = 0; inForce < 2;) {
       const { pricing } = await mesh.page('products');
       inForce = pricing.discountPercent === percent ? inForce + 1 : 0;
@@ -33,7 +33,7 @@ async function measure(mesh: DemoMesh, count: number): Promise<number[]> {
   return latenciesMs;
 }
 
-/** Measures it on Corral; there is nothing in Apache ZooKeeper to compare with. */
+/** Measures the row on Corral; there is nothing in Apache ZooKeeper to compare with. */
 export async function measureDemo(progress: (line: string) => void): Promise<Figure[]> {
   progress(`the demo, ${RELEASES} releases`);
   const server = await startCorral();

@@ -17,12 +17,12 @@ import type { Figure } from './table.js';
 
 const WAITER_COUNT = 100;
 const TIMEOUT_MS = 120_000;
-/** A sync costs nothing there. On a disk, the two syncs of each turn take most of its time on both sides. */
+/** A sync costs nothing in this directory. On a disk, the two syncs of each turn take most of its time on both servers. */
 const MEMORY_DIRECTORY = '/dev/shm';
 
 const KAZOO_PROGRAM = fileURLToPath(new URL('../../ecosystem/programs/foreign/kazoo/lock_bench.py', import.meta.url));
 
-/** Who locks, and where. */
+/** The library that takes the locks. `SERVERS` says which server it uses. */
 type Subject = 'corral' | 'curator' | 'kazoo';
 
 const SERVERS: Readonly<Record<Subject, ServerKind>> = { corral: 'corral', curator: 'apache', kazoo: 'corral' };
@@ -49,7 +49,7 @@ async function measureOn(subject: Subject, options: BenchOptions): Promise<LockB
   }
 }
 
-/** The middle of each figure. */
+/** The median of each figure. */
 function medians(results: readonly LockBenchResult[] = []): LockBenchResult | undefined {
   const [first] = results;
   if (first === undefined) return undefined;

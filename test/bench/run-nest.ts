@@ -25,7 +25,7 @@ interface Variant {
   readonly samplesUs: number[];
 }
 
-/** The answer is so short that it arrives in one piece. */
+/** Sends requests one after the other. An answer is so short that it arrives in one piece, so each piece counts as one answer. */
 function sendOnOneConnection(url: URL, count: number): Promise<void> {
   return new Promise((resolve, reject) => {
     let left = count;

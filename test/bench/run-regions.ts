@@ -18,13 +18,13 @@ import { REGIONS_GOALS } from './rows.js';
 import { median } from './statistics.js';
 import type { Figure } from './table.js';
 
-/** Per region, and as many again through its platform. */
+/** The number of subscribers in each region that use the library. As many again subscribe through the region's platform. */
 const SUBSCRIBERS = 50;
 const RELEASES_PER_ROUND = 3;
 /** Random bytes, which no compression makes smaller. */
 const LARGE_BYTES = 100_000;
 const SMALL_BYTES = 2_000;
-/** Subscribers gather releases that follow each other more closely, and spread their acknowledgements over less. */
+/** This pause is longer than the debounce of subscribers, and than the time over which they spread their acknowledgements. */
 const QUIET_MS = 1_200;
 const WAIT_MS = 30_000;
 const WATCH = '/v1/config/namespaces/{namespace}/applications/{application}/watch';
@@ -35,7 +35,7 @@ class Audience {
   readonly #subscriptions: ConfigSubscription[] = [];
   readonly #platforms: PlatformClient[] = [];
   readonly #closed = new AbortController();
-  /** When each has received the last release. */
+  /** The time at which each subscriber received the last release. */
   #arrivalsMs: number[] = [];
 
   constructor(readonly application: string) {}
@@ -157,7 +157,7 @@ async function measureLayout(layout: VoterLayout, releases: number): Promise<Fig
   }
 }
 
-/** Measures it on Corral; there is nothing in Apache ZooKeeper to compare with. */
+/** Measures the rows on Corral; there is nothing in Apache ZooKeeper to compare with. */
 export async function measureRegions(options: BenchOptions, progress: (line: string) => void): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const layout of ['spread', 'home'] as const) {

@@ -24,7 +24,7 @@ async function register(api: HttpApi, number: number): Promise<void> {
   if (status !== 201) throw new Error(`registering answers ${status}: ${JSON.stringify(body)}`);
 }
 
-/** Measures it on Corral; there is nothing in Apache ZooKeeper to compare with. */
+/** Measures the row on Corral; there is nothing in Apache ZooKeeper to compare with. */
 export async function measureRest(options: BenchOptions, progress: (line: string) => void): Promise<Figure[]> {
   progress(`REST reads of one service with ${INSTANCES} instances`);
   const directory = mkdtempSync(join(options.directory, 'corral-bench-rest-'));

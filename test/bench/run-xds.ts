@@ -18,7 +18,7 @@ admin: { port: 0 }
 platform: { enabled: true, http: { port: 0 }, grpc: { port: 0 }, dns: { port: 0 }, limits: { readsPerSecondMax: 0 } }
 `;
 
-/** Measures it on Corral; there is nothing in Apache ZooKeeper to compare with. */
+/** Measures the row on Corral; there is nothing in Apache ZooKeeper to compare with. */
 export async function measureXds(options: BenchOptions, progress: (line: string) => void): Promise<Figure[]> {
   const endpoints = SERVICES * INSTANCES_PER_SERVICE;
   progress(`changes of one of ${endpoints} endpoints, to ${XDS_PROXIES} proxies`);

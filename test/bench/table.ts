@@ -10,12 +10,12 @@ export interface Figure {
   readonly unit: string;
   readonly corral: number | undefined;
   readonly apache: number | undefined;
-  /** For what etcd does, too, and ZooKeeper does not. */
+  /** The figures of etcd and Consul, for features that they have and ZooKeeper lacks. */
   readonly etcd?: number | undefined;
   readonly consul?: number | undefined;
   /** A server that does only the unavoidable work. It shows what Node.js can reach, and is no peer. */
   readonly bareNode?: number | undefined;
-  /** The same with NestJS and Fastify. */
+  /** The same bare server, built with NestJS and Fastify. */
   readonly bareNest?: number | undefined;
   /** Patroni, Sentinel or consul-template, as the title says. */
   readonly rival?: number | undefined;

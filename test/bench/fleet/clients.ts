@@ -12,9 +12,9 @@ export interface LeaseTimes {
 
 /** A client that follows a service or an application, and connects again after a failure. */
 export interface Consumer {
-  /** Whether it is connected, has nothing left to report, and has not been told that its data is stale. */
+  /** Whether the client is connected, has nothing left to report, and has not been told that its data is stale. */
   readonly isCurrent: boolean;
-  /** The port of its server, while it is connected. */
+  /** The port of the client's server, while the client is connected. */
   readonly port: number | undefined;
   /** Connects to another server. */
   move(): void;
@@ -23,7 +23,7 @@ export interface Consumer {
 
 export interface Subscriber extends Consumer {
   readonly application: Application;
-  /** The newest release that it has received; 0 before the first. */
+  /** The newest release that the subscriber has received; 0 before the first. */
   readonly release: number;
 }
 

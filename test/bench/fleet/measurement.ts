@@ -26,8 +26,8 @@ export const GOALS = {
   deadListedTtls: 2,
   requestsPerMovedLease: 0.05,
   requestsPerMovedSubscriber: 1,
-  /** For ten times the fleet. */
+  /** The highest growth of a linear cost when the fleet is ten times as large. */
   linearGrowth: 12,
-  /** For a cost that does not depend on the fleet, with room for noise. */
+  /** The highest growth of a cost that does not depend on the size of the fleet, with room for noise. */
   noGrowth: 1.5,
 } as const;

@@ -23,7 +23,7 @@ export class Network {
   readonly refusals = { tooManyRequests: 0, serverErrors: 0 };
   /** The last answer that a client retries although no outage explains it. It tells why a fleet does not converge. */
   lastRejection: string | undefined;
-  /** No client sends anything once it is set. */
+  /** Once this flag is set, no client sends anything. */
   isClosed = false;
   /** Grows whenever all clients return to their first server. */
   generation = 0;

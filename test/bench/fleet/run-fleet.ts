@@ -25,7 +25,7 @@ const HEARTBEAT_TITLES: Readonly<Record<Heartbeats, string>> = {
 const SIGNIFICANT = 0.5;
 
 type Progress = (line: string) => void;
-/** What a system is given for one measurement. */
+/** The directory and the callbacks that a system gets for one measurement. */
 type Place = Pick<CorralRun, 'directory' | 'progress' | 'report'>;
 
 /** A system that fails keeps the figures that it has so far, and the run goes on with the next one. */

@@ -9,9 +9,9 @@ const STOP_MS_MAX = 10_000;
 
 export interface ServerOptions {
   readonly name: string;
-  /** The port of its clients. */
+  /** The port at which the server accepts clients. */
   readonly port: number;
-  /** For its data and its log. */
+  /** The directory for the server's data and log. */
   readonly directory: string;
   readonly program: string;
   readonly programArguments: readonly string[];
@@ -36,7 +36,7 @@ export class Server {
   readonly port: number;
   readonly directory: string;
   readonly #options: ServerOptions;
-  /** Absent once the benchmark has ended the process, so a process that has ended and is still here has crashed. */
+  /** The benchmark clears this field when it ends the process, so a process that has ended and is still here has crashed. */
   #process: TestProcess | undefined;
 
   constructor(options: ServerOptions) {

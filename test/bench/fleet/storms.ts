@@ -31,14 +31,14 @@ export interface Storm {
 }
 
 export interface Recovery {
-  /** From the start of the storm until all watchers and subscribers are connected and current. */
+  /** The time from the start of the storm until all watchers and subscribers are connected and current. */
   readonly consumersMs: number;
-  /** Until every lease has also been renewed, which takes about one heartbeat interval or more. */
+  /** The time until every lease has also been renewed, which takes about one heartbeat interval or more. */
   readonly convergedMs: number;
 }
 
 export interface DeadListing {
-  /** If the instance has not left, this is the time for which it was watched. */
+  /** How long the dead instance stayed listed. If it has not left, this is the time for which it was watched. */
   readonly listedMs: number;
   readonly hasLeft: boolean;
 }

@@ -5,9 +5,9 @@ import type { Cluster, Server } from './server.js';
 
 export type Role = 'leader' | 'follower' | 'platform' | 'all servers';
 
-/** Of one process, as the mean of those with the same role. For `all servers` it is their sum. */
+/** The usage of one process, as the mean of the processes with the same role. For `all servers` it is their sum. */
 export interface Usage {
-  /** Of one core. */
+  /** The CPU usage, in percent of one core. */
   readonly cpuPercent: number;
   readonly memoryMb: number;
 }

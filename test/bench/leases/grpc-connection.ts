@@ -31,12 +31,12 @@ const WINDOW_BYTES_DEFAULT = 2 ** 16 - 1;
 
 /** What happens to a call. */
 interface Call {
-  /** With each frame of the answer that holds data. */
+  /** Called with each frame of the answer that holds data. */
   readonly onData: (data: Buffer) => void;
   readonly onEnd: () => void;
-  /** With each block of headers or trailers, as it was sent. */
+  /** Called with each block of headers or trailers, as it was sent. */
   readonly onHeaders?: (block: Buffer) => void;
-  /** Instead of `onEnd`, if the server has reset the stream or the connection has closed. */
+  /** Called instead of `onEnd` if the server has reset the stream or the connection has closed. */
   readonly onBroken?: () => void;
 }
 

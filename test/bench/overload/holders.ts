@@ -11,11 +11,11 @@ import { GrpcChannel } from './grpc-channel.js';
 import { REGISTRY } from './loads.js';
 
 const INSTANCES = 1_000;
-/** Of those. */
+/** How many of the instances renew over gRPC. */
 const GRPC_INSTANCES = 200;
 const TTL_MS = 10_000;
 const RENEWALS_PER_TTL = 3;
-/** The shortest that the members grant. */
+/** The shortest session timeout that the members grant. */
 const SESSION_MS = 4_000;
 const PATH = '/v1/registry/services/kept/instances';
 
@@ -82,7 +82,7 @@ export class Holders {
     return new Holders(callers, [...renewals, put(`/v1/locks/overload/leases/${leaseId}/heartbeat`)], client, grant);
   }
 
-  /** Since the last call. */
+  /** Returns the figures since the last call, and resets them. */
   take(): Survival {
     const survival = {
       heartbeatP99Ms: percentile(this.#latenciesMs, 99),

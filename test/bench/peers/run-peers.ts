@@ -17,7 +17,7 @@ interface Load {
   readonly name: string;
   /** The peers that have this kind of request, or the nearest to it, and `nest` where it has the routes. */
   readonly peers: readonly PeerSystem[];
-  /** It takes minutes and measures no time, so it runs once, on new servers, and on all of them at the same time. */
+  /** A long load takes minutes and measures no time, so it runs once, on new servers, and on all of them at the same time. */
   readonly isLong?: true;
   /** Consul's client calls both servers. Such loads have rounds of their own, so that the others measure a default platform. */
   readonly usesConsulApi?: true;

@@ -15,7 +15,7 @@ import type { PeerSystem } from '../rows.js';
 const TOOLS = process.env['CORRAL_PEERS'] ?? join(tmpdir(), 'corral-peers');
 const ETCD_PORTS = { first: 26_200, last: 26_299 };
 
-/** All requests come from one caller. Its limits are counted, but out of reach. */
+/** All requests come from one caller. The platform still checks that caller's rate limits, but they are too high to be reached. */
 const CORRAL_CONFIGURATION = `clients: { port: 0 }
 admin: { port: 0 }
 platform:
@@ -26,10 +26,10 @@ platform:
 `;
 
 export interface RunningSystem {
-  /** Both as `address:port`. */
+  /** The HTTP and gRPC endpoints, each as `address:port`. */
   readonly http: string;
   readonly grpc: string;
-  /** Of Corral, if it serves Consul's API. */
+  /** The address at which Corral serves Consul's API, if it does. */
   readonly consul?: string | undefined;
   readonly pid: number;
   stop(): Promise<unknown>;

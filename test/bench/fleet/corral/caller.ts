@@ -1,4 +1,4 @@
-/** Sends requests to the platforms by the rules of `PlatformClient` (libs/platform-client), whose constants these are. */
+/** Sends requests to the platforms by the rules of `PlatformClient` (libs/platform-client). The constants are copied from there. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Route } from '../network.js';
 import { ConnectionPool, type Response } from './http.js';
@@ -52,7 +52,7 @@ function succeeded(route: Route, response: Response, silent: readonly number[]):
   return response;
 }
 
-/** Also counts the problem. */
+/** Whether the request may be sent again after this problem. The problem is also counted in the network's refusals. */
 function isRepeatable({ network }: Route, { body, problem, status }: Response): boolean {
   if (status === 429) network.refusals.tooManyRequests += 1;
   if (status >= 500) network.refusals.serverErrors += 1;
@@ -73,7 +73,7 @@ export class Caller {
   readonly #connections: ConnectionPool;
   readonly #ownsConnections: boolean;
 
-  /** Without `sharedConnections`, it keeps one connection of its own to each platform that it uses. */
+  /** Without `sharedConnections`, the caller keeps one connection of its own to each platform that it uses. */
   constructor(
     readonly route: Route,
     sharedConnections?: ConnectionPool,

@@ -11,17 +11,23 @@ import { applicationPath, servicePath } from './paths.js';
 export const CHANGE_SUBSCRIBERS = 100;
 const SERVICE_INSTANCES = 50;
 const WARM_UP_CHANGES = 100;
-/** A full garbage collection of a large platform takes seconds of CPU, and distorts the one pair that it falls into. */
+/**
+ * Several pairs of windows are measured, because a full garbage collection of a large platform takes seconds of CPU and distorts the pair
+ * that it falls into.
+ */
 const WINDOW_PAIRS = 3;
 
 export interface ChangeCost {
-  /** From the request until the last subscriber has the change; the median. */
+  /** The median time from the request until the last subscriber has the change. */
   readonly latencyMs: number;
-  /** Of all five servers, less what they use for the rest of the fleet in the same time; the median of the pairs of windows. */
+  /**
+   * The CPU time of all five servers, less what they use for the rest of the fleet in the same time. It is the median of the pairs of
+   * windows.
+   */
   readonly cpuMs: number;
 }
 
-/** An instance changes its weight. */
+/** Measures the cost of changing the weight of one instance. */
 export async function measureInstanceChange(fleet: CorralFleet): Promise<ChangeCost> {
   const [service, host] = [fleet.newService(), fleet.newHost()];
   fleet.services.push(service);
@@ -34,7 +40,7 @@ export async function measureInstanceChange(fleet: CorralFleet): Promise<ChangeC
   });
 }
 
-/** An application gets a release. */
+/** Measures the cost of one release of an application. */
 export async function measureRelease(fleet: CorralFleet): Promise<ChangeCost> {
   const application = new Application('team-0', fleet.newName('application'));
   await fleet.clients.publish(application, -1);

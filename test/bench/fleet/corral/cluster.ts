@@ -7,7 +7,7 @@ import { type Cluster, killAll, Server, START_MS_MAX, startAll } from '../server
 const MEMBER_IDS = [1, 2, 3];
 
 export interface CorralClusterOptions {
-  /** For the data and the logs. */
+  /** The directory for the servers' data and logs. */
   readonly directory: string;
   readonly sessionTimeoutMs: number;
   /** The Node.js that runs the servers, its arguments, and the `corral` command. */

@@ -27,7 +27,7 @@ export class EventStream {
     route.onSilent = (port) => void (this.port === port && this.#socket?.destroy());
   }
 
-  /** Whether it is open, has had an event, and its platform has not said that the last one may be out of date. */
+  /** Whether the stream is open, has had an event, and its platform has not said that the last event may be out of date. */
   get isCurrent(): boolean {
     return this.port !== undefined && this.lastEventId !== undefined && !this.#isStale;
   }

@@ -10,7 +10,7 @@ import { servicePath } from './paths.js';
 
 /** The timeout of a heartbeat, in intervals, as in `LeasedRegistration`. */
 const TIMEOUT_INTERVALS = 1.3;
-/** `corral run` registers with this, and platforms of release 263d0b71 reject it. */
+/** The drain settings with which `corral run` registers. Platforms of release 263d0b71 reject them. */
 const DRAIN = { minMs: 5000, activity: 'unknown' };
 
 /** What the hosts of one fleet share. */
@@ -18,8 +18,8 @@ export interface HostContext {
   readonly network: Network;
   readonly times: LeaseTimes;
   /**
-   * Set once a platform has rejected `drain`. A real client finds that out with each registration, and so do these unless
-   * `remembersRejection` is set. It is set while the fleet is built, because no figure depends on those requests.
+   * `isDrainRejected` is set once a platform has rejected `drain`. A real client finds that out with each registration, and so do these
+   * hosts unless `remembersRejection` is set. That flag is set while the fleet is built, because no figure depends on those requests.
    */
   isDrainRejected: boolean;
   remembersRejection: boolean;

@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net';
 import type { Route } from '../network.js';
 
-/** A platform's response. That of a stream has no body. */
+/** A platform's response. The response that opens a stream has no body. */
 export interface Response {
   readonly status: number;
   /** The kind of its problem, such as `not-found`; `undefined` for a success. A stale response counts as `ensemble-away`. */

@@ -10,7 +10,7 @@ import { Caller } from './caller.js';
 import { requestOf } from './http.js';
 import type { SessionHolders } from './session-holders.js';
 
-/** Of each kind. */
+/** The number of holders of each kind: with a session, and through a platform. */
 const HOLDERS = 6;
 
 export class LockHolders implements Locks {

@@ -1,4 +1,4 @@
-/** Where a platform serves the things of a fleet. */
+/** The URL paths at which a platform serves the resources of a fleet. */
 import type { Application } from '../application.js';
 import type { Service } from '../service.js';
 

@@ -50,7 +50,7 @@ export class CorralSubscriber implements Subscriber {
     this.#stream.move();
   }
 
-  /** The process vanishes without a word. */
+  /** Ends the subscriber as a crash would, without telling the platform. */
   close(): void {
     this.#isClosed = true;
     this.#openings += 1;

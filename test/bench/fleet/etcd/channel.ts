@@ -77,7 +77,7 @@ export class Channel {
     this.#disconnect?.();
   }
 
-  /** Never settles once the network is closed. */
+  /** Resolves with the connection, and opens one if there is none. It never settles once the network is closed. */
   #connected(): Promise<Link> {
     return (this.#link ??= this.#connect());
   }
@@ -112,7 +112,7 @@ export class Channel {
   }
 }
 
-/** Makes messages of the data of a call, in which each has a flag and its length before it. */
+/** Splits the data of a call into messages. Each message is preceded by a flag and its length. */
 function splitMessages(onMessage: (message: Buffer) => void): (data: Buffer) => void {
   let rest: Buffer = Buffer.alloc(0);
   return (data) => {

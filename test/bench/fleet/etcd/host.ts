@@ -14,7 +14,10 @@ import {
   revokeRequest,
 } from './messages.js';
 
-/** etcd's client opens a broken stream of keep-alives again after this time, and has a member end it if there is no leader. */
+/**
+ * etcd's client opens a broken stream of keep-alives again after this time. It also asks the member to end the stream if there is no
+ * leader.
+ */
 const RETRY_MS = 500;
 const REQUIRE_LEADER = { hasleader: 'true' };
 
@@ -79,7 +82,7 @@ export class EtcdHost extends Host<EtcdLease> {
     // Each round of keep-alives reads the leases anew, so there is nothing to update.
   }
 
-  /** After a failure it begins again with a new lease, because the failure may be that the lease has ended. */
+  /** Writes the key of an instance. After a failure it starts again with a new lease, because the old lease may have ended. */
   async #put(lease: EtcdLease): Promise<void> {
     const { channel, context } = this;
     const [key, value] = [prefixOf(lease.service) + lease.id, JSON.stringify(this.describe(lease.id))];
@@ -120,7 +123,7 @@ export class EtcdHost extends Host<EtcdLease> {
     }
   }
 
-  /** Resolves when all are answered, or the stream has ended. */
+  /** Sends the unanswered keep-alives, and resolves when all are answered or the stream has ended. */
   async #sendUnanswered(): Promise<void> {
     const stream = this.#stream ?? (await this.#openStream());
     if (this.#stream !== stream) return;

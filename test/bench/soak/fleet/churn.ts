@@ -9,7 +9,7 @@ const DOCUMENT_VARIANTS = 8;
 
 interface Activity {
   readonly name: string;
-  /** In a fleet of 10,000 instances. */
+  /** How often the activity runs per second in a fleet of 10,000 instances. */
   readonly perSecond: number;
   act(fleet: Fleet): Promise<unknown> | void;
 }

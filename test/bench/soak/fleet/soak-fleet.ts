@@ -13,7 +13,7 @@ import { Prng } from '../../../harness/prng.js';
 import { churn } from './churn.js';
 import { judge, type Resource } from './flatness.js';
 
-/** Long enough for a machine that runs other tests at the same time. */
+/** These times are long enough for a machine that runs other tests at the same time. */
 const TIMES = { ttlMs: 60_000, heartbeatMs: 10_000, sessionTimeoutMs: 40_000 };
 const SAMPLES = 120;
 
@@ -37,7 +37,7 @@ export async function soakFleet({ instances, minutes, pace, seed }: FleetSoakOpt
   const directory = mkdtempSync(join(tmpdir(), 'corral-soak-fleet-'));
   console.log(`fleet of ${instances} instances for ${minutes} minutes, seed ${seed}, in ${directory}`);
   const nodeArguments = ['--import', new URL('report-memory.js', import.meta.url).href];
-  // The platforms inherit it. The timeline must reach its bound within the first third, or it would count as growth.
+  // The platforms inherit this variable. The timeline must reach its bound within the first third of the run, or it would count as growth.
   process.env['CORRAL_PLATFORM_EVENTS_SIZE_BYTES_MAX'] = '131072';
   const cluster = await CorralCluster.start({
     directory,
@@ -92,7 +92,7 @@ async function fillLog({ connect }: CorralCluster): Promise<void> {
   await client.close();
 }
 
-/** What a server has printed is not its data. */
+/** The size of a server's printed output, which does not count towards the disk use of its data. */
 function outputMb(directory: string): number {
   return (statSync(join(directory, 'server.log')).blocks * 512) / 1e6;
 }
@@ -124,7 +124,9 @@ async function sample(series: readonly Series[], servers: readonly Server[], dur
   }
 }
 
-/** Not judged: they show where memory grows. What is in neither is native. */
+/**
+ * Describes the heap and the buffers of each server. These figures are not judged, but show where memory grows. The rest is native memory.
+ */
 function memoryParts(servers: readonly Server[]): string {
   const usages = servers.map(
     ({ directory }) => JSON.parse(readFileSync(`${directory}.memory`, 'utf8')) as NodeJS.MemoryUsage,

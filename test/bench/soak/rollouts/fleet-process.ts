@@ -7,7 +7,7 @@ const RESTART_MS = 1000;
 
 /** One process of the fleet. It is started again under its name whenever it ends, as systemd or Kubernetes would do. */
 export class FleetProcess {
-  /** All that it has had; the last one is the current one. */
+  /** Every run of the process so far. The last one is the current one. */
   readonly runs: TestProcess[] = [];
   readonly #supervised: Promise<void>;
   #isOver = false;
