@@ -11,7 +11,7 @@ export const TOKEN = 'team';
 /** Three members and two platforms with a team's token. Consul's clients take one address, so a TCP balancer stands in front. */
 export class CorralCluster {
   ensemble!: ProcessEnsemble;
-  /** Those that run, the oldest first. */
+  /** The platforms that are running, the oldest first. */
   readonly platforms: PlatformProcess[] = [];
   readonly #tokens = new TokenFile([
     { name: TOKEN, grants: [{ role: 'writer', namespace: 'config', services: 'shop' }] },
@@ -23,7 +23,7 @@ export class CorralCluster {
     pipeline(near, far, near, () => undefined);
   });
 
-  /** Of the balancer. */
+  /** The address of the balancer. */
   get address(): string {
     return `127.0.0.1:${(this.#balancer.address() as AddressInfo).port}`;
   }

@@ -18,7 +18,7 @@ const IN_A_ROW = 20;
 
 /** Calls one service through one Traefik, and never retries. */
 class Caller {
-  /** Of the instance behind each answer. */
+  /** The port of the instance behind each answer. */
   readonly ports: number[] = [];
   readonly failures: string[] = [];
 

@@ -88,7 +88,7 @@ export class Programs {
     return { name, id, port, process: this.run(agent, [...this.#commands.get(kind)!, ...args], token) };
   }
 
-  /** Resolves with its port. It polls once an hour, so only its blocking queries keep it current. */
+  /** Starts Traefik, and resolves with its port. Traefik polls once an hour, so only its blocking queries keep it current. */
   async traefik(agent: string): Promise<number> {
     const port = await freePort();
     const catalog = [`endpoint.address=${agent}`, `endpoint.token=${TOKEN}`, 'watch=true', 'refreshInterval=1h'];
@@ -101,7 +101,7 @@ export class Programs {
     return port;
   }
 
-  /** Resolves with its port. */
+  /** Starts Prometheus, and resolves with its port. */
   async prometheus(server: string): Promise<number> {
     const port = await freePort();
     const discovery = { server, token: TOKEN, tags: ['metrics'], refresh_interval: '1s' };

@@ -10,7 +10,7 @@ export const PACKAGED_CONSUL = tool('conda/bin/consul');
 
 const INSTALL = `run test/ecosystem/consul/install-tools.sh ${CONSUL_TOOLS}`;
 
-/** Of the packaged clients, the script installs that of npm last. */
+/** The script installs the npm client last, so its presence shows that all packaged clients are installed. */
 export const needsPackagedClients: Requirement = () =>
   [PACKAGED_CONSUL, tool('node/node_modules/consul')].every(existsSync) ? undefined : `${INSTALL} --packaged`;
 

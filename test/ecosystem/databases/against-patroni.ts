@@ -24,7 +24,7 @@ const [corral, patroni] = await Promise.all([
     (line) => console.log(`Corral   ${line}`),
   ),
   runFaults(
-    // Its sessions are longer, and it restarts a new standby to copy a logical slot.
+    // Patroni gets twice the time, because its sessions are longer and it restarts a new standby to copy a logical slot.
     () =>
       Patroni.start({
         ...RUN_OPTIONS,

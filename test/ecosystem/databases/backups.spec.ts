@@ -70,7 +70,7 @@ describeWith('the WAL archive of a PostgreSQL group', [needsPostgres], () => {
     const first = numberOf(/file (\w+)/.exec(readFileSync(join(backup.data, 'backup_label'), 'utf8'))![1]!);
     const missing = async (): Promise<string[]> => {
       for (const member of members) await group.maintain(member);
-      // It ends the archiver's pause after failures.
+      // A reload ends the archiver's pause after failures.
       await group.primary.sql('select pg_reload_conf()');
       const names = readdirSync(archive());
       const segments = new Set(names.filter((name) => name.length === 24).map(numberOf));
@@ -129,7 +129,7 @@ describeWith('the WAL archive of a PostgreSQL group', [needsPostgres], () => {
     await group.write();
     await group.writesOn(b);
     await until('the primary has archived it', async () => existsSync(join(archive(), segment)), Boolean);
-    // pg_basebackup sometimes leaves its last segment like this.
+    // pg_basebackup sometimes leaves its last segment without this mark.
     rmSync(join(b.data, 'pg_wal/archive_status', `${segment}.done`));
     for (const server of [a, b]) await group.maintain(server);
     await group.failOverTo(b);
@@ -203,7 +203,7 @@ describeWith('the WAL archive of a PostgreSQL group', [needsPostgres], () => {
     expect(readdirSync(archive()).filter((name) => name.startsWith('00000003'))).toEqual([]);
     await a.crash();
     await b.driver.detach(inTime());
-    // As the reservation of a promotion that has failed.
+    // This imitates the timeline that a failed promotion has reserved.
     writeFileSync(
       `${b.data}.state`,
       JSON.stringify({ ...JSON.parse(readFileSync(`${b.data}.state`, 'utf8')), timelineMax: 4 }),

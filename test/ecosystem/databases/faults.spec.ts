@@ -28,7 +28,7 @@ describeWith('failover agents', [production15.whyMissing, redis.whyMissing, need
     return daemon;
   };
   const standbyOf = ({ hosts }: Cluster, primary: Host): Host => hosts.find((host) => host !== primary)!;
-  /** Lets both finish, so that the next test does not start in the middle of a fault. */
+  /** Runs a test on both groups, and lets both finish, so that the next test does not start in the middle of a fault. */
   const onBoth = async (test: (cluster: Cluster) => Promise<void>): Promise<void> => {
     const outcomes = await Promise.allSettled(clusters.map(test));
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
@@ -179,7 +179,7 @@ describeWith('failover agents', [production15.whyMissing, redis.whyMissing, need
     await cluster.switchover(primary, standbyOf(cluster, primary));
     let id = -100;
     const writeThrice = async (): Promise<boolean> => {
-      // It takes turns among the servers that it considers up.
+      // HAProxy takes turns among the servers that it considers up.
       for (let turn = 0; turn < 3; turn += 1) {
         const connection = await production15.connect(port);
         if (!(await connection.write(id--).finally(connection.close))) return false;

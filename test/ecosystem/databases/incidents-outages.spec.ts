@@ -134,7 +134,7 @@ describeWith('PostgreSQL stays available', [needsPostgres], () => {
   });
 
   it('starts after a reboot has removed the socket directory', async () => {
-    // Outside /run, the agent creates it only where the server's user may.
+    // Outside /run, the agent creates the socket directory only where the server's user may do so.
     const sockets = makeHostDirectory(makeHostDirectory(group.home, 'run'), 'postgresql');
     const [a, b] = await group.startPair({ settings: { unix_socket_directories: sockets } });
     for (const server of [a, b]) await server.crash();

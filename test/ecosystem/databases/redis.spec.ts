@@ -378,7 +378,7 @@ describeWith('a Redis group with agents', [redis.whyMissing], () => {
       });
       expect(String(stats)).toMatch(/^sync_full:2\r$/m);
 
-      // Its agent does not see it happen, and it ends up with the highest offset.
+      // A replica is promoted by hand while its agent is frozen, and ends up with the highest offset.
       signalAll([agents[1]!.pid!], 'SIGSTOP');
       await stray.call('REPLICAOF NO ONE', `SET padding ${'x'.repeat(50_000)}`);
       expect(await connection.write(-1)).toBe(true);

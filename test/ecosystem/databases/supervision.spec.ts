@@ -101,7 +101,7 @@ describeWith('the supervision of PostgreSQL', [needsPostgres], () => {
       for (const { directory } of [a, b]) writeFileSync(join(directory, 'password'), 'next\n');
       b.driver = b.newDriver();
       await b.driver.check();
-      // As an agent does, it starts again after each failure.
+      // The test starts again after each failure, as an agent does.
       await until('it follows', () => group.follow(b).then(() => true), Boolean, 60_000);
       expect((await session.query('select application_name from pg_stat_replication')).rows).toEqual([
         { application_name: 'b' },
@@ -316,7 +316,7 @@ describeWith('the supervision of PostgreSQL', [needsPostgres], () => {
     );
     appendFileSync(join(b.data, 'postgresql.conf'), "work_mem = '7MB'\n");
     await group.join(b);
-    // Without a new timeline, so that no rewind is possible.
+    // The standby becomes a primary without a new timeline, so that no rewind is possible.
     await run(b.tool('pg_ctl', 'stop', '-D', b.data));
     await run({ program: 'rm', args: [join(b.data, 'standby.signal')] });
     await run(b.tool('pg_ctl', 'start', '-D', b.data, '-l', 'by-hand.log'));

@@ -61,7 +61,7 @@ function upgradeSuite(release: Release): void {
     { database: redis, first: 'the standbys' },
   ])('hand over $database.name without a lost write, $first first', async ({ database, first }) => {
     await start(database);
-    // The release has recorded more than one timeline.
+    // The switchover makes the release's agents record more than one timeline.
     await survive(cluster, 'switch over', () => 0);
     const primary = await cluster.healthy();
     const standbys = cluster.hosts.filter((host) => host !== primary);

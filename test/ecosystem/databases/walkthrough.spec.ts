@@ -7,7 +7,7 @@ import { repositoryRoot } from '../../harness/repository.js';
 import { describeWith } from '../../harness/requirements.js';
 import { postgres } from './harness/databases.js';
 
-/** Without a user namespace, in which the user `postgres` would not exist. */
+/** The isolation has no user namespace, because the user `postgres` would not exist in one. */
 const isolation = ['unshare', '--net', '--pid', '--mount-proc', '--fork', '--kill-child'];
 const needsRoot = (): string | undefined => (process.getuid?.() === 0 ? undefined : 'its namespaces require root');
 

@@ -438,9 +438,9 @@ function databaseSuite(): void {
       Boolean,
     );
     await until('the idle connection is closed', async () => idle.isClosed(), Boolean);
-    // The former active still runs, so the proxy has closed them.
+    // The former active member still runs, so it was the proxy that closed the connections.
     expect((await databases.session(databases.ports[0]!)).port).toBe(databases.ports[0]);
-    // Envoy closed the busy one at its next use, and not at the end of the drain time.
+    // Envoy closed the busy connection at its next use, and not at the end of the drain time.
     expect(await shop.admin('/config_dump?resource=dynamic_listeners')).toContain('"check_drain_close": true');
   });
 }

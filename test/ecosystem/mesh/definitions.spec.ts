@@ -1,4 +1,4 @@
-/** The part of Envoy's definitions that Corral has says the same as the whole. */
+/** Corral's subset of Envoy's protobuf definitions agrees with the complete definitions. */
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from '@jest/globals';
@@ -29,7 +29,10 @@ function fieldsOf(definitions: PackageDefinition): Map<string, string> {
   return fields;
 }
 
-/** Newer than the definitions that gRPC for Node ships. `authorization.spec.ts` and `sidecars.spec.ts` check that Envoy reads them. */
+/**
+ * These fields are newer than the definitions that gRPC for Node ships. `authorization.spec.ts` and `sidecars.spec.ts` check that Envoy
+ * reads them.
+ */
 const NEWER_FIELDS = [
   'envoy.config.core.v3.Http1ProtocolOptions.ignoreHttp_11Upgrade',
   'envoy.extensions.filters.network.tcp_proxy.v3.TcpProxy.checkDrainClose',

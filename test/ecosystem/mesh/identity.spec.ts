@@ -33,7 +33,7 @@ jest.setTimeout(360_000);
 const CLI = 'apps/cli/bin/corral.js';
 /** A rotation takes 2.2 lifetimes. A renewal may be half a lifetime late. */
 const LIFETIME_SECONDS = 50;
-/** Of the instances in this process. It outlasts the time without a quorum: a renewal, and the start of two members. */
+/** The session timeout of the instances in this process. It outlasts the time without a quorum: a renewal, and the start of two members. */
 const SESSION_TIMEOUT_MS = 180_000;
 const GRPC_CALLERS = ['go', 'node', 'python'] as const;
 const CALLERS = ['envoy', ...GRPC_CALLERS] as const;
@@ -53,7 +53,7 @@ describeWith('mutual TLS', [needsCorral, needsMeshTools, needsGoCaller, needsOpe
   let ensemble: ProcessEnsemble;
   let client: Client;
   let registry: Registry;
-  /** Of the platform that is not killed. */
+  /** The API of the platform that is not killed. */
   let api: HttpApi;
   let environment: Record<string, string>;
   let startPlatform: (index: number) => Promise<void>;

@@ -23,7 +23,7 @@ type Proxy = 'envoy' | 'go' | 'node' | 'python';
 const hasGo = needsGoCaller() === undefined;
 const PROXIES: readonly Proxy[] = ['envoy', 'node', 'python', ...(hasGo ? (['go'] as const) : [])];
 
-/** So many that a tenth of them is never none, and never half. */
+/** The sample is so large that a version with a tenth of the traffic always gets some of the calls, and never half of them. */
 const SAMPLE = 300;
 
 describeWith('a mesh', [needsCorral, needsMeshTools, needsOpenssl], () => {
@@ -153,7 +153,7 @@ describeWith('a mesh', [needsCorral, needsMeshTools, needsOpenssl], () => {
     expect(callers.get(proxy)!.failures).toEqual([]);
   });
 
-  // Says what is missing.
+  // This skipped suite says which tool is missing.
   if (!hasGo) describeWith('fails no request of go', [needsGoCaller], () => undefined);
 });
 

@@ -37,7 +37,7 @@ export interface Published {
 export class SecureStage {
   readonly directory = mkdtempSync(join(tmpdir(), 'corral-secure-'));
   readonly platforms: PlatformProcess[] = [];
-  /** Run in reverse order by `stop`. */
+  /** The clean-up steps, which `stop` runs in reverse order. */
   readonly ends: (() => unknown)[] = [() => rmSync(this.directory, { recursive: true })];
   ensemble!: ProcessEnsemble;
   client!: Client;
@@ -109,7 +109,7 @@ export class SecureStage {
     return file;
   }
 
-  /** Resolves when it has its configuration. */
+  /** Starts a sidecar, and resolves when it has its configuration. */
   async sidecar(service: string, id: string, { app, flags = [] }: SidecarOptions = {}): Promise<Sidecar> {
     const [listenPort = 0, inboundPort = 0, adminPort = 0] = await takeFreePorts(DEFAULT_PORT_RANGE, 3);
     const file = await this.bootstrap(service, id, [

@@ -13,7 +13,7 @@ import { needsMeshTools, tools } from './tools.js';
 
 jest.setTimeout(180_000);
 
-/** Longer than the drain time of the sidecars. */
+/** This wait is longer than the drain time of the sidecars. */
 const DRAINED_MS = 7_000;
 
 const stage = new SecureStage();

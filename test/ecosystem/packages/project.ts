@@ -60,7 +60,7 @@ export class Project {
 
   /** Compiles the given programs, by their names without `.ts`. @throws Error with what the compiler reports */
   async compile(programs: Readonly<Record<string, string>>): Promise<void> {
-    // CommonJS as Nest's starter had it for years; there, a package is found by `main` and `types`.
+    // The CommonJS project has the long-standing settings of Nest's starter, with which a package is found by `main` and `types`.
     const resolution =
       this.#options.type === 'commonjs'
         ? { module: 'commonjs', moduleResolution: 'node10' }

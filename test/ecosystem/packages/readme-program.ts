@@ -7,7 +7,7 @@ export function readmeProgram(readme: string, addresses: Readonly<Record<string,
   const text = readFileSync(join(repositoryRoot(), readme), 'utf8');
   const [, program] = /^```ts(?: no-run)?\n(.*?)^```$/ms.exec(text) ?? [];
   if (program === undefined) throw new Error(`${readme} has no block of TypeScript`);
-  // In one pass: a port of the test, such as 28080, may contain a printed one.
+  // All addresses are replaced in one pass, because a port of the test, such as 28080, may contain a printed one.
   const printed = Object.keys(addresses).map((address) => address.replace(/\W/g, '\\$&'));
   return program.replace(new RegExp(printed.join('|'), 'g'), (found) => addresses[found]!);
 }

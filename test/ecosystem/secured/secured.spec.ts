@@ -17,7 +17,7 @@ import { compareTranscripts, describeDifference } from '../../system/apache/diff
 import { playGroup, type Transcripts } from '../../system/apache/differential/stage/play.js';
 import type { ScenarioGroup } from '../../system/apache/differential/stage/scenario.js';
 
-/** The longest of them says nothing more about TLS. */
+/** The longest access scenario is left out, because it shows nothing more about TLS. */
 const others = accessScenarios.filter(({ name }) => name !== 'access: lists that can be set');
 const NAMES = [...securedScenarios({ admin: {}, alice: {}, stranger: {} }), ...others].map(({ name }) => name);
 

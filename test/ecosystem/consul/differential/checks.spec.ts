@@ -11,7 +11,7 @@ import { until } from '../../../harness/until.js';
 import { needsConsulTools } from '../tools.js';
 import { BothServers } from './both-servers.js';
 
-/** This is the message of `grpc.health.v1` that says SERVING. */
+/** The message of `grpc.health.v1` that says SERVING. */
 const SERVING = Buffer.from([0, 0, 0, 0, 2, 8, 1]);
 const SERVER_NAME = 'shop.invalid';
 

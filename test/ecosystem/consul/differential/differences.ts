@@ -25,7 +25,7 @@ function drop(row: Row, ...fields: string[]): void {
   for (const field of fields) Reflect.deleteProperty(row, field);
 }
 
-/** The field must still be there, with its type. */
+/** Replaces the values of fields with their types, so that each field must still be there and have the same type. */
 function blank(row: Row, ...fields: string[]): void {
   for (const field of fields) if (field in row) row[field] = typeof row[field];
 }

@@ -8,7 +8,7 @@ import { BothServers } from './both-servers.js';
 
 const SEEDS = Array.from({ length: Number(process.env['CORRAL_CONSUL_SEEDS'] ?? 3) }, (_, index) => index + 1);
 const STEPS = 250;
-/** A blocking query gives no sign that it has arrived, or that it will not wake. So it gets this long for either. */
+/** A blocking query gives no sign that it has arrived, or that it will not wake, so the test waits this long for either. */
 const SETTLE_MS = 300;
 
 const KEYS = [
@@ -33,7 +33,7 @@ interface Reply {
 /** This client talks to one server. It numbers the indexes of keys in the order in which they appear, so that both servers' can be compared. */
 class Side {
   readonly #numbers = new Map([['0', 0]]);
-  /** Each key has every `ModifyIndex` here that a list has shown for it. */
+  /** Every `ModifyIndex` that a list has shown, by key. */
   readonly #history = new Map<string, string[]>();
   readonly #listed = new Map<string, Reply>();
 
@@ -58,7 +58,7 @@ class Side {
       if (!this.#numbers.has(index)) this.#numbers.set(index, this.#numbers.size);
       return `#${this.#numbers.get(index)}`;
     });
-    // An error outside a transaction has Corral's own words.
+    // Outside a transaction, Corral words its errors differently, so only the status is compared.
     return status >= 400 && status !== 409 ? `${status}` : `${status} ${numbered}`;
   }
 
@@ -136,7 +136,7 @@ function* stepsOf(seed: number): Generator<{ write: Write; reads: string[] }> {
 describeWith('the keys of Consul and Corral', [needsConsulTools, needsCorral], () => {
   const both = new BothServers();
 
-  /** Both sides begin without keys. The function runs something on both, and expects the same result. */
+  /** Deletes all keys on both servers. The returned function runs a step on both, and expects the same result. */
   async function begin(): Promise<(what: unknown, run: (side: Side) => Promise<unknown>) => Promise<void>> {
     const sides = both.addresses.map((address, at) => new Side(address, at === 0));
     for (const side of sides) await side.send('kv/?recurse', 'DELETE');

@@ -3,7 +3,7 @@ import { seeded } from '@corral/client/testing';
 
 export interface ConsulRequest {
   readonly method: 'GET' | 'POST' | 'PUT';
-  /** Below `/v1/`. */
+  /** The path below `/v1/`. */
   readonly path: string;
   readonly body?: unknown;
 }
@@ -12,7 +12,10 @@ export interface ConsulRequest {
 export type Step = ConsulRequest | { readonly values: Readonly<Record<string, string>> };
 
 const NAMES = ['web', 'cart'];
-/** No default check id of one is that of another, and each keeps its address and port: the spec has those differences as cases. */
+/**
+ * No two of these ids share a default check id, and each instance keeps its address and port. The servers differ there, and the spec has
+ * separate cases for that.
+ */
 const IDS = ['web', 'web-1', 'web/2', 'cart', 'cart:a'];
 const TAGS = ['v1', 'V2', 'a=b,c'];
 const STATUSES = ['passing', 'warning', 'critical'];

@@ -5,7 +5,7 @@ import { describeWith, needsCorral } from '../../../harness/requirements.js';
 import { needsConsulTools } from '../tools.js';
 import { BothServers } from './both-servers.js';
 
-/** A blocking query gives no sign that it has arrived, or that it will not wake. So it gets this long for either. */
+/** A blocking query gives no sign that it has arrived, or that it will not wake, so the test waits this long for either. */
 const SETTLE_MS = 300;
 
 const PATHS = [

@@ -105,7 +105,7 @@ export const ADMINISTRATOR_FAULTS = {
     group.writer.avoided.add(standby.port);
     onRepair(() => group.writer.avoided.clear());
     await delay(100);
-    // The manager may stop it at any point.
+    // The manager may stop the standby at any point.
     await group
       .production!.server(standby)
       .control('promote')
@@ -179,7 +179,7 @@ export const ADMINISTRATOR_FAULTS = {
     await Promise.all(group.hosts.map((host) => host.kill()));
     await restore();
     primary.start();
-    // Time to promote it by mistake.
+    // This gives the manager time to promote the former primary by mistake.
     await delay(4000);
   },
   "hang the primary's WAL disk": async ({ askReadiness, group, onRepair, primary, replaced }) => {

@@ -9,7 +9,7 @@ import { type Host, startEnsemble } from './host.js';
 import { Daemon, run } from './processes.js';
 
 export const CORRAL = [process.execPath, join(repositoryRoot(), 'apps/cli/bin/corral.js')];
-/** The shortest that an agent accepts. */
+/** The shortest session timeout that an agent accepts. */
 export const FASTEST_SESSION_TIMEOUT_MS = 5000;
 
 export interface ClusterOptions extends GroupOptions {

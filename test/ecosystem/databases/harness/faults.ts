@@ -80,7 +80,7 @@ export async function inject(group: Group, name: FaultName, random: () => number
   };
 }
 
-/** As `inject`. @throws with the logs, unless the group survives */
+/** Injects a fault as `inject` does. @throws with the logs, unless the group survives */
 export async function survive(group: Group, name: FaultName, random: () => number): Promise<Outcome> {
   const outcome = await inject(group, name, random);
   if (outcome.problems.length > 0) throw new Error(`"${name}": ${outcome.problems.join('\n')}\n${group.logs()}`);

@@ -36,7 +36,7 @@ export class FreezableDisk {
     return this.#isMounted;
   }
 
-  /** Every write to it waits in the kernel until `thaw`. */
+  /** Makes every write to the disk wait in the kernel until `thaw`. */
   async freeze(): Promise<void> {
     await run(['fsfreeze', '--freeze', this.#own]);
   }
@@ -45,7 +45,7 @@ export class FreezableDisk {
     if (this.#isMounted) succeeds('fsfreeze', '--unfreeze', this.#directory);
   }
 
-  /** Takes up its free space, except for this much. */
+  /** Takes up the free space of the disk, except for `leftBytes`. */
   async fill(leftBytes = 2 ** 20): Promise<void> {
     const { bavail, bsize } = statfsSync(this.#own);
     await run(['fallocate', '--length', String(bavail * bsize - leftBytes), join(this.#own, 'ballast')]);
@@ -61,7 +61,7 @@ export class FreezableDisk {
     return this.#directory;
   }
 
-  /** Its files are lost. */
+  /** Removes the disk with all its files. */
   remove(): void {
     this.thaw();
     if (this.#isMounted) succeeds('umount', '--lazy', this.#directory);

@@ -47,7 +47,7 @@ export interface HostLayout {
   readonly healthPort: number;
   readonly outerPort: number;
   readonly outerHealthPort: number;
-  /** Where it reaches the ensemble. */
+  /** The connect string with which the host reaches the ensemble. */
   readonly servers: string;
 }
 
@@ -64,9 +64,9 @@ export abstract class Group<Options extends GroupOptions = GroupOptions> impleme
   readonly writer: Writer;
   readonly home: string;
   readonly waitMsMax: number;
-  /** By host: where its health endpoints are. */
+  /** The port of each host's health endpoints. */
   readonly healthPorts = new Map<Host, number>();
-  /** By host. The first one leads to its database. */
+  /** The paths of each host. The first one leads to the host's database. */
   readonly paths = new Map<Host, CuttablePath[]>();
   production: Production | undefined;
   adoption: Adoption | undefined;

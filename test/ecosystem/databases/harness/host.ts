@@ -7,7 +7,7 @@ import { type Daemon, databaseUser, descendantsOf, nameOf, signalAll } from './p
 
 export const PORTS = { first: 24_000, last: 24_999 };
 
-/** A short tick, so that short sessions are granted and expire on time. */
+/** Starts an ensemble with a short tick, so that short sessions are granted and expire on time. */
 export const startEnsemble = (): Promise<ProcessEnsemble> =>
   ProcessEnsemble.start({
     kinds: ['corral', 'corral', 'corral'],
@@ -78,11 +78,11 @@ export class Host {
   }
 
   thaw(): void {
-    // The database wakes first: the worst order.
+    // The database wakes before its manager, which is the worst order.
     signalAll(this.#frozen.splice(0).reverse(), 'SIGCONT');
   }
 
-  /** As a power cut, except that what was written to files survives. */
+  /** Ends the host as a power cut would, except that what was written to files survives. */
   async kill(): Promise<void> {
     this.freeze(this.agentPids);
     signalAll(this.allPids, 'SIGKILL');

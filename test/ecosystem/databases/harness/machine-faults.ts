@@ -40,7 +40,7 @@ export const MACHINE_FAULTS = {
   },
   'stall a replica, then kill the primary': async ({ group, primary, replaced, standby }) => {
     standby.freeze(standby.databasePids);
-    // Without a new connection, the writes would wait for it in its socket.
+    // The connection is broken, because the writes would otherwise wait for the standby in its socket.
     const [path] = group.paths.get(primary)!;
     path!.cut();
     path!.mend();

@@ -9,7 +9,7 @@ import { type Host, startEnsemble } from './host.js';
 import { asDatabaseUser, Daemon, signalAll } from './processes.js';
 import { LISTEN_ADDRESSES, LOGICAL_SLOT } from './production.js';
 
-/** The lowest that Patroni accepts. */
+/** The shortest times that Patroni accepts. */
 const TIMING = { ttl: 20, loop_wait: 1, retry_timeout: 3 };
 
 export interface PatroniOptions extends GroupOptions {
@@ -34,9 +34,9 @@ export function findPatroni(directory: string): string {
 /** A production database that Patroni manages on a Corral ensemble, with every option that helps it to recover without an operator. */
 export class Patroni extends Group<PatroniOptions> {
   readonly sessionTimeoutMs = TIMING.ttl * 1000;
-  /** Its watchdog is a device that resets the machine. */
+  /** Patroni's watchdog is a device that resets the machine, so the tests run without it. */
   readonly hasWatchdog = false;
-  /** After any other signal it stops its database, unless the cluster is paused. */
+  /** After any other signal Patroni stops its database, unless the cluster is paused. */
   readonly restartSignal = 'SIGKILL';
   readonly promotionText = 'promoted self to leader';
   readonly #layouts: HostLayout[] = [];
@@ -71,7 +71,7 @@ export class Patroni extends Group<PatroniOptions> {
           synchronous_mode: this.options.synchronousMode,
           synchronous_mode_strict: true,
           failsafe_mode: true,
-          // By default it waits five minutes for a crashed primary, and without limit for one that does not stop.
+          // By default Patroni waits five minutes for a crashed primary, and without limit for one that does not stop.
           primary_start_timeout: 10,
           primary_stop_timeout: 10,
           slots: { [LOGICAL_SLOT]: { type: 'logical', database: 'postgres', plugin: 'pgoutput' } },

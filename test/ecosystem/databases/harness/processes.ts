@@ -20,12 +20,12 @@ export function signalAll(pids: readonly number[], signal: NodeJS.Signals): void
     try {
       process.kill(pid, signal);
     } catch {
-      // It has ended.
+      // The process has already ended.
     }
   }
 }
 
-/** A killed server keeps its port until the kernel has scheduled it once more. */
+/** Whether the port refuses connections. A killed server keeps its port until the kernel has scheduled it once more. */
 export const isRefused = (port: number): Promise<boolean> =>
   new Promise((resolve) => {
     const socket = connect({ host: '127.0.0.1', port }, () => (socket.destroy(), resolve(false)));
@@ -50,7 +50,7 @@ export function treeOfPidFile(file: string, directory: string): number[] {
   }
 }
 
-/** PostgreSQL refuses to run as root. */
+/** Returns the user `postgres` if the tests run as root, because PostgreSQL refuses to run as root. */
 export function databaseUser(): { readonly uid: number; readonly gid: number } | undefined {
   const id = (flag: string): number => Number(execFileSync('id', [flag, 'postgres'], { encoding: 'utf8' }));
   return process.getuid?.() === 0 ? { uid: id('-u'), gid: id('-g') } : undefined;
@@ -86,7 +86,7 @@ export class Daemon {
     return this.#child?.exitCode === null && this.#child.signalCode === null ? this.#child.pid : undefined;
   }
 
-  /** Does nothing if it runs. */
+  /** Starts the process, unless it is running. */
   start(): void {
     if (this.pid !== undefined) return;
     const [program = '', ...args] = this.command;

@@ -13,7 +13,7 @@ export const LISTEN_ADDRESSES = '127.0.0.1,127.0.0.2';
 export const LOGICAL_SLOT = 'subscriber';
 export const UNLOGGED_ROWS = 100;
 
-/** Small, so that copies are cheap. */
+/** The sizes are small, so that copies are cheap. */
 const SIZES = { shared_buffers: '16MB', min_wal_size: '2MB', max_wal_size: '16MB', max_connections: 60 };
 const ROLES = [
   `alter role postgres password ${quoted(PASSWORD)}`,

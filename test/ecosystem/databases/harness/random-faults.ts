@@ -40,7 +40,7 @@ export const HARMS = {
 export type Harm = keyof typeof HARMS;
 
 export interface FaultRun {
-  /** Only those that apply to the database. */
+  /** The counts of the harms that apply to the database. */
   readonly harms: Partial<Record<Harm, number>>;
   readonly counts: Record<'acknowledged' | 'saidReady' | 'saidNotReady' | 'restores', number>;
   /** For each fault of the schedule, what went wrong in it or in the audit after it. */

@@ -6,12 +6,15 @@ import type { Host } from './host.js';
 export interface Scene {
   readonly group: Group;
   readonly primary: Host;
-  /** One of the two, drawn from the seed. */
+  /** One of the two standbys, drawn from the seed. */
   readonly standby: Host;
   readonly random: () => number;
   /** Resolves when another database than this one, by default the primary, acknowledges writes. */
   readonly replaced: (host?: Host) => Promise<unknown>;
-  /** Call it just before a single failure of the primary. If the status says `ready`, the group has promised to survive the rest of the fault. */
+  /**
+   * A fault calls this just before a single failure of the primary. If the status says `ready`, the group has promised to survive the rest
+   * of the fault.
+   */
   readonly askReadiness: () => Promise<void>;
   /** Adds a step to the repair. */
   readonly onRepair: (step: () => unknown) => void;

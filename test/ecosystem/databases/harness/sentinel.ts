@@ -59,7 +59,7 @@ export async function startSentinel(downAfterMs: number, parentDirectory?: strin
       'sentinel auth-user orders-db sentinel',
       'sentinel auth-pass orders-db plain',
       `sentinel down-after-milliseconds orders-db ${downAfterMs}`,
-      // Twice this passes between two failovers, and after a split vote.
+      // Sentinel waits twice this timeout between two failovers, and after a split vote.
       `sentinel failover-timeout orders-db ${downAfterMs}`,
       'sentinel parallel-syncs orders-db 2',
     ];

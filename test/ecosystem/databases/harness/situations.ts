@@ -103,7 +103,7 @@ async function restartManagers(group: Group): Promise<void> {
   }
 }
 
-/** It runs for one minute at a time, so that it finds the next primary after a failover. */
+/** Runs `pgbench` for one minute at a time, so that it finds the next primary after a failover. */
 async function runPgbench(
   group: Group,
   { isGentle, loadMinutes }: SituationOptions,

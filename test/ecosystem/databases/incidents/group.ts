@@ -7,9 +7,9 @@ import { until } from '../../../harness/until.js';
 import { makeHome, makeHostDirectory, PORTS } from '../harness/host.js';
 import { BIN, Server, type Setup } from './server.js';
 
-/** Only ends a step that hangs. */
+/** This limit only ends a step that hangs. */
 const STEP_MS_MAX = 30_000;
-/** As in the agent. */
+/** The agent waits the same time before it rejoins a standby. */
 const REJOIN_AFTER_MS = 10_000;
 
 export const needsPostgres: Requirement = () => (existsSync(`${BIN}/postgres`) ? undefined : `${BIN} is missing`);

@@ -100,7 +100,7 @@ export class Server {
     return { program: join(BIN, name), args, env, cwd: this.directory, ...databaseUser() };
   }
 
-  /** It stays open until the server ends it, or the test does. */
+  /** Opens a session, which stays open until the server or the test ends it. */
   async session(options?: string): Promise<pg.Client> {
     const target = { host: '127.0.0.1', port: this.port, user: 'postgres', password: PASSWORD, ssl: false };
     const client = new pg.Client({ ...target, options }).on('error', () => undefined);
@@ -130,7 +130,7 @@ export class Server {
     await this.sql(`alter system set ${name} = '${value}'`, 'select pg_reload_conf()');
   }
 
-  /** As a power cut, except that what was written to files survives. */
+  /** Ends the server as a power cut would, except that what was written to files survives. */
   async crash(): Promise<void> {
     signalAll(this.processes, 'SIGSTOP');
     const kill = async (): Promise<number[]> => {

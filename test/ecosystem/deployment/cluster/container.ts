@@ -14,7 +14,7 @@ export interface Launch {
   readonly address: string;
   readonly graceSeconds: number;
   onReady(isReady: boolean): void;
-  /** This is told when Kubernetes has to use force. */
+  /** Called when Kubernetes has to use force. */
   onIncident(text: string): void;
 }
 

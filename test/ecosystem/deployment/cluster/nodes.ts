@@ -16,7 +16,7 @@ export class Nodes {
   readonly #api: ApiClient;
   readonly #directory: string;
   readonly #imageOf: (name: string) => Image;
-  /** This has all pods that ever ran, by their uid. */
+  /** All pods that ever ran, by their uid. */
   readonly #pods = new Map<string, Pod>();
   readonly #proxies = new Map<string, ServiceProxy>();
   readonly #hosts: Record<string, string> = {};

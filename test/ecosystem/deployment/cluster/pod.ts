@@ -26,7 +26,7 @@ export class Pod {
   readonly object: PodObject;
   readonly address: string;
   readonly files: PodFiles;
-  /** The last one is the current run. */
+  /** The runs of the pod's container. The last one is the current run. */
   readonly containers: Container[] = [];
   isReady = false;
   isTerminating = false;
@@ -46,7 +46,7 @@ export class Pod {
     return this.object.metadata.name;
   }
 
-  /** This is all that its containers have printed. */
+  /** Everything that the pod's containers have printed. */
   get output(): string {
     return this.containers.map(({ process }) => process.output).join('');
   }

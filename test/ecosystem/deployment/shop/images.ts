@@ -7,7 +7,7 @@ import { packRepository, Project } from '../../packages/project.js';
 import type { Image } from '../cluster/pod.js';
 
 const SHOP = join(repositoryRoot(), 'test/ecosystem/deployment/shop');
-/** The application's linters and test runners would take most of the time of its installation. */
+/** Only these development packages are installed, because the application's linters and test runners would take most of the time. */
 const COMPILER = ['typescript', '@types/node'];
 
 /** Returns the function that finds an image by its name. */
@@ -71,7 +71,7 @@ async function buildApplication(directory: string): Promise<string> {
   return project.folder;
 }
 
-/** It has the entry point and the variables of the Dockerfile, and the command of this clone. */
+/** Returns an image with the entry point and the variables of the Dockerfile, and the command of this clone. */
 function corralImage(directory: string): Image {
   const root = repositoryRoot();
   const write = (name: string, script: string): void =>

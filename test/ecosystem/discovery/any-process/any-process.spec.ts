@@ -19,7 +19,7 @@ import { PROMETHEUS, Prometheus } from './prometheus.js';
 import { ask, Traffic } from './traffic.js';
 
 const HAS_SPRING = process.env['WITH_SPRING'] === '1';
-/** It must cover a reload of nginx and the longest call. The default of `corral run`, 5 s, is too short for a busy machine. */
+/** The drain must cover a reload of nginx and the longest call. The default of `corral run`, 5 s, is too short for a busy machine. */
 const DRAIN_MS = Number(process.env['DRAIN_MS'] ?? 15_000);
 const BACKENDS = [python, nest, ...(HAS_SPRING ? [spring] : [])];
 const PROGRAMS = [nginx, ...BACKENDS];
@@ -44,7 +44,7 @@ let traffic: Traffic;
 let proxies: Instance[];
 let backends: Instance[];
 
-/** With pauses, because the programs need the cores. A timeout shows their logs. */
+/** Polls with pauses, because the programs need the cores. A timeout shows their logs. */
 async function eventually<T>(what: string, probe: () => T | Promise<T>, fits: (seen: T) => boolean): Promise<T> {
   return until(what, () => delay(250).then(probe), fits, WAIT_MS).catch((cause: Error) => {
     throw new Error(`${cause.message}\n${logs()}`);
@@ -190,7 +190,7 @@ describeWith('programs with and without Corral code', requirements, () => {
       expect(lastRollout).toMatchObject({ outcome: 'rolled-back', stage: 0, reason: expect.stringMatching(complaint) });
     }
     await untilServed('one', instances);
-    // The same processes: none has been restarted, or has even tried the release.
+    // The same processes answer: none has been restarted, or has even tried the release.
     expect(await answers()).toEqual(before);
     for (const { program, running } of instances.filter(({ track }) => track === 'canary')) {
       await eventually(

@@ -8,14 +8,14 @@ import { repositoryRoot } from '../../../harness/repository.js';
 
 export const NGINX = '/usr/sbin/nginx';
 const HERE = join(repositoryRoot(), 'test/ecosystem/discovery/any-process');
-/** For starts and checks on a busy machine. */
+/** The time limit for starts and checks, which is long enough for a busy machine. */
 const PATIENCE_MS = '180000';
 
 export interface Placement {
   readonly id: string;
   readonly track: 'canary' | 'stable';
   readonly port: number;
-  /** The instance's own. */
+  /** A directory that only this instance uses. */
   readonly directory: string;
   readonly connect: string;
   readonly platformUrl: string;
@@ -23,9 +23,9 @@ export interface Placement {
 }
 
 export interface Program {
-  /** Of its service, and of its configuration in the namespace `shop`. */
+  /** The name of the program's service, and of its configuration in the namespace `shop`. */
   readonly name: string;
-  /** What it says about `workers: many`. */
+  /** The error with which the program rejects `workers: many`. */
   readonly complaint: RegExp;
   start(placement: Placement): RunningProgram;
 }

@@ -130,7 +130,7 @@ forward-zone:
       const connection = connect(socket);
       connection.write('show servers state pricing\n');
       const rows = (await connection.toArray()).join('').split('\n').slice(2);
-      // Slot, address, port and weight of those that are running.
+      // This returns the slot, address, port and weight of each running server.
       const running = rows.map((row) => row.split(' ')).filter((columns) => columns[5] === '2');
       return running.map((columns) => `${columns[3]} ${columns[4]}:${columns[18]} ${columns[7]}`);
     };
@@ -139,7 +139,7 @@ forward-zone:
       expect(found.map((slot) => slot.replace(/^\S+ /, '')).sort()).toEqual(expected);
       return true;
     });
-    // It asks again every second.
+    // HAProxy asks again every second.
     for (let round = 0; round < 10; round++) {
       await delay(500);
       expect(await slots()).toEqual(first);

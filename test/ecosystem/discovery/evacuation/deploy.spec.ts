@@ -24,7 +24,7 @@ describeWith('three hosts with slow services', [needsMeshTools, needsNginx], () 
   let home: string;
   let taken: number[];
   let hosts: Machine[];
-  /** It only calls, and is never switched off. */
+  /** This machine only makes calls, and is never switched off. */
   let edge: Machine;
   let client: Client;
   let registry: Registry;
@@ -59,7 +59,7 @@ describeWith('three hosts with slow services', [needsMeshTools, needsNginx], () 
     return [(await command.ended()).code, command.output];
   }
 
-  /** No call has failed since the last time, and each way has had answers. */
+  /** Expects that no call has failed since the last check, and that each way of calling has had answers. */
   async function expectNoFailure(): Promise<void> {
     await load.settle();
     expect(load.failures.splice(0)).toEqual([]);

@@ -126,7 +126,7 @@ describeWith('three hosts under load', [needsMeshTools, needsNginx, postgres.why
         (ways) => ways.length === 9,
       );
 
-      // Three Nest services, three nginx, three Envoys and the load.
+      // The callers are three Nest services, three nginx, three Envoys and the load.
       expect(await evacuate(machine.name)).toEqual([
         0,
         expect.stringContaining('service pricing: 10 callers confirmed'),
@@ -165,7 +165,7 @@ describeWith('three hosts under load', [needsMeshTools, needsNginx, postgres.why
     'name a frozen caller',
     async () => {
       const [first, second] = machines as [Machine, Machine];
-      // Its nginx keeps serving with the old list.
+      // The nginx of the second machine keeps serving with the old list.
       const frozen = second.processes.get('nginx')!;
       frozen.signal('SIGSTOP');
       const outcome = await evacuate(`${first.name} --timeout 30s`).finally(() => frozen.signal('SIGCONT'));

@@ -29,7 +29,7 @@ export const AUTH = 'digest:super:secret';
 const SUPER_DIGEST = `super:${createHash('sha1').update('super:secret').digest('base64')}`;
 const addressOf = (number: number): string => `127.0.0.1${number}`;
 
-/** The same on every host. */
+/** The ports, which are the same on every host. */
 export type Ports = Readonly<Record<(typeof PORT_NAMES)[number], number>>;
 
 export interface Pod {
@@ -189,7 +189,7 @@ export class Machine {
   }
 }
 
-/** Without retries, which would hide a call to a host that is off. */
+/** nginx makes no retries, because they would hide a call to a host that is off. */
 const nginxTemplate = (listen: string): string => `daemon off; pid nginx.pid; error_log stderr; events {}
 http {
   access_log off;

@@ -28,7 +28,7 @@ function tokenFile(): string {
   return path;
 }
 
-/** Passes on what is below a path, without that path. */
+/** Starts a proxy that forwards the requests below a path prefix, and removes that prefix. */
 async function startProxy(platform: string): Promise<Server> {
   const proxy = createServer((incoming, reply) => {
     const { headers, method, url = '' } = incoming;

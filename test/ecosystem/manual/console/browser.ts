@@ -1,4 +1,4 @@
-/** A browser on the console, as a person uses it, and what each page must be in every case. */
+/** Drives the console in a browser as a person would, and makes the checks that every page must pass. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
@@ -7,7 +7,7 @@ import { type Browser, type BrowserContext, chromium, type Page } from 'playwrig
 import type { Requirement } from '../../../harness/requirements.js';
 import { repositoryRoot } from '../../../harness/repository.js';
 
-/** Where Debian and others put it; `CHROMIUM` names another place. */
+/** The places where Debian and other systems install Chromium. `CHROMIUM` names another place. */
 const CHROMIUM = [
   process.env['CHROMIUM'],
   '/usr/bin/chromium',
@@ -22,10 +22,10 @@ const APPEARS_MS_MAX = 90_000;
 export const needsChromium: Requirement = () =>
   CHROMIUM === undefined ? 'there is no Chromium (apt-get install chromium, or CHROMIUM=/path)' : undefined;
 
-/** How a page is looked at. */
+/** The themes and window sizes in which a page is checked. */
 const LOOKS = {
   light: { colorScheme: 'light', viewport: { width: 1280, height: 860 } },
-  /** At the width of a phone. */
+  /** The dark theme is checked at the width of a phone. */
   dark: { colorScheme: 'dark', viewport: { width: 390, height: 800 } },
 } as const;
 
@@ -41,7 +41,7 @@ export class ConsoleBrowser {
     mkdirSync(PICTURES, { recursive: true });
   }
 
-  /** `url` is the platform's. */
+  /** Starts a browser for the platform at `url`. */
   static async open(url: string): Promise<ConsoleBrowser> {
     const executablePath = CHROMIUM ?? '';
     return new ConsoleBrowser(await chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-gpu'] }), url);
@@ -104,7 +104,7 @@ export async function writeInto(page: Page, name: RegExp | string, text: string)
   await page.keyboard.insertText(text);
 }
 
-/** A refusal that the page shows to its user: browsers report it as well. */
+/** A refusal that the page shows to its user. The browser reports such a response in its console as well. */
 const REFUSAL = /status of (401|409|422)/;
 
 /** What the browser's console says, and errors that no code caught; it grows while the page is open. */
@@ -124,7 +124,7 @@ interface Finding {
   readonly nodes: readonly { readonly html: string; readonly failureSummary?: string }[];
 }
 
-/** What axe finds serious. It is evaluated by the test, so the policy of the page stays as it is. */
+/** Returns the violations that axe finds serious. The test evaluates axe itself, so the page's security policy stays as it is. */
 async function faultsOf(page: Page): Promise<readonly string[]> {
   await page.evaluate(axe.source);
   const findings = await page.evaluate<readonly Finding[]>('axe.run().then(({ violations }) => violations)');

@@ -14,7 +14,7 @@ export class ConsoleStage {
     readonly browser: ConsoleBrowser,
     readonly platform: PlatformProcess,
     readonly mesh: DemoMesh,
-    /** The members, as clients want them. */
+    /** The connect string of the ensemble. */
     readonly connect: string,
     readonly stop: () => Promise<void>,
   ) {

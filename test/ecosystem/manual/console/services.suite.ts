@@ -43,7 +43,7 @@ export function servicesSuite(stage: () => ConsoleStage): void {
       await page.getByRole('menuitem', { name: 'Drain' }).click();
       await page.getByText('1 of 2 healthy').waitFor();
       expect(await until('one drains', statuses, ([first]) => first === 'DRAINING')).toEqual(['DRAINING', 'UP']);
-      // The instance that needs a look comes first.
+      // The instance that needs attention is listed first.
       await page
         .getByRole('button', { name: /^Actions for/ })
         .first()

@@ -12,7 +12,7 @@ import { hasOwnNetwork } from '../quick-start/quick-start-script.js';
 import type { ServiceCheck } from './check-services.js';
 
 const GUIDE_MS_MAX = 600_000;
-/** Above the lines of any page: the runner names its files by line. */
+/** The test's own steps are numbered above the lines of any page, because the runner names its files by line. */
 const FIRST_OWN_LINE = 1000;
 
 const read = (path: string): string => readFileSync(join(repositoryRoot(), path), 'utf8');

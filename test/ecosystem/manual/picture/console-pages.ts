@@ -8,7 +8,7 @@ import { launchBrowser, pictureTaker } from './take-picture.js';
 const DEMO = ['pricing', 'pricing 2', 'catalog', 'orders', 'orders 2', 'visits', 'visits 2', 'storefront'];
 const PRICING = '/v1/config/namespaces/shop/applications/pricing/releases';
 const ZONES = ['eu-1', 'eu-2', 'eu-3'];
-/** So long the plots have something to show. */
+/** After this time the plots have something to show. */
 const FIGURES_MS = 60_000;
 
 const ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
@@ -20,7 +20,7 @@ const platform = await PlatformProcess.start({
 const mesh = new DemoMesh(ensemble.clientPort(ensemble.ids[0]!));
 const browser = await launchBrowser();
 
-/** Ten instances in three zones; nothing listens where the last one says it does. */
+/** Registers ten instances in three zones. The last one has a TCP check, and nothing listens at its port. */
 async function register(api: HttpApi): Promise<void> {
   for (let i = 0; i < 10; i += 1) {
     const zone = ZONES[i % ZONES.length]!;

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { IncidentStage } from '../console/incidents/incident-stage.js';
 import { launchBrowser, pictureTaker } from './take-picture.js';
 
-/** So that the chart has a before and an after. */
+/** A calm period lets the chart show the time before the incident too. */
 const CALM_MS = 10_000;
 
 const stage = new IncidentStage();

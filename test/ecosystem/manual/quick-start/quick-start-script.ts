@@ -13,11 +13,11 @@ export interface CommandOutcome {
   readonly exitCode: number;
 }
 
-/** A command that goes on running, and the line by which a reader sees that it does what it is to do. */
+/** A command that keeps running, and the line of output that shows that it is ready. */
 export interface LongRunning {
   readonly command: RegExp;
   readonly upWhen: string;
-  /** How many such lines; one unless said otherwise. */
+  /** How many such lines must appear; 1 by default. */
   readonly count?: number;
 }
 
@@ -28,7 +28,10 @@ const UP_TENTHS_MAX = 600;
 const RUN_MS_MAX = 230_000;
 const MARK = '@@quick-start';
 
-/** A network of one's own, where the README's ports are free whatever runs on this machine. Linux only; processes end with it. */
+/**
+ * The command that gives a test its own network, in which the README's ports are always free. It works on Linux only, and all processes end
+ * with it.
+ */
 export const OWN_NETWORK = ['unshare', '--map-root-user', '--net', '--pid', '--fork', '--kill-child'];
 
 /** Whether this machine gives a test a network of its own. */

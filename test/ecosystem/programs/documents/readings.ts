@@ -12,7 +12,7 @@ export type Reading = ReadonlyMap<string, string> | { readonly refused: string }
 /** What Java programs read. */
 export interface JavaReadings {
   readonly spring: Reading;
-  /** Of properties only. */
+  /** The reading of java.util.Properties, which only a properties document has. */
   readonly java?: Reading;
 }
 
@@ -20,9 +20,9 @@ export interface JavaReadings {
 export type CorralReading =
   | { readonly refused: string }
   | {
-      /** As Node programs and HTTP have it. */
+      /** The values as Node programs and HTTP clients get them. */
       readonly values: ConfigTree;
-      /** As programs with Spring Cloud Zookeeper have it. */
+      /** The properties as programs with Spring Cloud Zookeeper get them. */
       readonly properties: ReadonlyMap<string, string>;
       /** Names that Spring's layout cannot hold, and why. */
       readonly skipped: ReadonlyMap<string, string>;

@@ -12,7 +12,7 @@ const FLAGS = ['-std=gnu11', '-Wall', '-Wextra', '-O1', '-DTHREADED'];
 
 describeWith('C client', [needsApache, needsCorral, needsCClient, needsOpenssl], () => {
   itBehavesTheSameOnBothServers({
-    // Debian builds it without TLS and SASL.
+    // Debian builds the C client without TLS and SASL.
     tls: 'for-it',
     prepare: () => {
       const program = join(buildDirectory('c-client'), 'c-client');

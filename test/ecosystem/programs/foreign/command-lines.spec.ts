@@ -45,7 +45,7 @@ describeWith('cli_mt, the C command line', [needsApache, needsCorral, needsCliMt
       ...withErrorsInTranscript({ command: CLI_MT, arguments: ['%direct'], timeoutMs: TIMEOUT_MS }),
       input: commands('cli-mt-commands.txt'),
     }),
-    // It prints from three threads, and lists children in no order.
+    // The C command line prints from three threads, and lists children in no fixed order.
     mask: (transcript) => {
       const ofMainThread = /(?:Creating \[.*|Error -\d+ for .*|Quitting\.\.\.)\n/g;
       const { rest, taken } = separate(`${transcript.join('\n')}\n`, ofMainThread);

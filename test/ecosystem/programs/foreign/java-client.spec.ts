@@ -8,7 +8,7 @@ import { needsJavaCompiler } from './support/tools.js';
 describeWith('Java client', [needsApache, needsCorral, needsJavaCompiler, needsOpenssl], () => {
   itBehavesTheSameOnBothServers({
     settings: {
-      // So that the chapter about containers and TTL nodes does not wait for a minute.
+      // A short interval keeps the chapter about containers and TTL nodes from waiting for a minute.
       'znode.container.checkIntervalMs': '500',
       enforceQuota: 'true',
     },

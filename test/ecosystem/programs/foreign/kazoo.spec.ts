@@ -13,7 +13,7 @@ const SUITE_TIMEOUT_MS = 900_000;
 
 const EXCLUDED = [...Object.keys(KAZOO_EXCLUDED), ...Object.values(KAZOO_ON_ENSEMBLE).flat()];
 
-/** What is run over TLS as well: little, because kazoo reads all CAs of the system for each connection. */
+/** The modules that also run over TLS. They are few, because kazoo reads all CAs of the system for each connection. */
 const TLS_MODULES =
   process.env['CORRAL_KAZOO_TLS'] === 'all' ? undefined : ['test_counter', 'test_lock', 'test_watchers'];
 
@@ -30,7 +30,7 @@ describeWith("kazoo's own tests", [needsApache, needsCorral, needsKazoo, needsOp
   };
 
   beforeAll(async () => {
-    // All at once: kazoo's tests mostly wait.
+    // The three runs share the machine, because kazoo's tests mostly wait.
     const runs = [runOn('apache'), runOn('corral'), runOn('corral', new ClientTls())] as const;
     [onApache, onCorral, overTls] = await Promise.all(runs);
   }, SUITE_TIMEOUT_MS);

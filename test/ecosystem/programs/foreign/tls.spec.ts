@@ -57,7 +57,7 @@ describeWith('over TLS', [needsApache, needsCorral, needsOpenssl, needsKazoo], (
     writeFileSync(at('server.pem'), ofServer.key + ofServer.cert);
     writeFileSync(at('client.pem'), ofClient.key + ofClient.cert);
     writeFileSync(at('ca.pem'), authority.cert);
-    // As operators of ZooKeeper have them: made by keytool.
+    // The stores are made by keytool, as those of ZooKeeper's operators are.
     const keytool = (...args: string[]): unknown => execFileSync('keytool', [...args, '-noprompt'], { stdio: 'pipe' });
     const trust = ['-importcert', '-alias', 'ca', '-file', at('ca.pem'), '-storepass', PASSWORD, '-storetype'];
     keytool(...trust, 'PKCS12', '-keystore', at('trust.p12'));

@@ -31,7 +31,7 @@ describeWith('an ensemble of one, with standaloneEnabled=false', [needsNamespace
     await once(first.child, 'close');
 
     startMember(network, 'zk1', MEMBERS);
-    // An empty member cannot tell this from a replaced disk, so it needs the override to vote while zk3 is down.
+    // An empty member cannot tell its first start from a replaced disk, so it needs the override to vote while zk3 is down.
     startMember(network, 'zk2', MEMBERS, ['db.autocreate=true']);
     expect(await answered('get', '/first', '-s', 'zk2')).toContain('kept');
     startMember(network, 'zk3', MEMBERS);

@@ -62,7 +62,7 @@ describeWith('the image', [needsNamespaces, needsCorral, needsImageTools], () =>
 
   it('serves clients of other hosts without any option, and keeps a second server out of its volume', async () => {
     const data = join(network.directory, 'volume');
-    // Made by root, as Docker does for a bind mount.
+    // Root makes the directory, as Docker does for a bind mount.
     mkdirSync(data);
     const container = run('zoo1', { volumes: { '/data': data } });
     const { output } = container.start();
@@ -204,7 +204,7 @@ describeWith('the image', [needsNamespaces, needsCorral, needsImageTools], () =>
       expect(client('get', '/here', '-s', `${names[2]}:2281`, ...operator)).toContain('yes');
       await untilDone('the platform is ready', () => client('health', 'https://corral-platform:8181'));
 
-      // As the chart does with members=4.
+      // The manifest is changed as the chart would change it for members=4.
       const address = 'corral-4.corral:2888:3888';
       const larger = readManifest()
         .replace(/replicas: 3/, 'replicas: 4')

@@ -51,7 +51,9 @@ export interface Pod {
 /** What `helm template` makes of the chart. */
 export const readManifest = (): string => readFileSync(join(repositoryRoot(), 'config/kubernetes/corral.yaml'), 'utf8');
 
-/** As Kubernetes does: `$(NAME)` stands for a variable before it. A field of the pod is its ordinal here. */
+/**
+ * Resolves variables as Kubernetes does: `$(NAME)` stands for an earlier variable. Any field of the pod resolves to the pod's ordinal here.
+ */
 function environmentOf(
   variables: readonly EnvironmentVariable[],
   ordinal: number,

@@ -49,7 +49,7 @@ export class IncidentStage {
     await this.#untilEvent('nightly-report', 'instance.left');
   }
 
-  /** Resolves when the timeline shows it. @returns what a user should find out */
+  /** Causes an incident, and resolves when the timeline shows it. @returns what a user should find out */
   async cause(incident: Incident, service: string, host: string): Promise<string> {
     if (incident === 'dead-host') {
       await this.#hosts.get(host)!.kill();

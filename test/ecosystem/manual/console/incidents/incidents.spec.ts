@@ -13,7 +13,7 @@ const shows = (place: Locator, text: RegExp): Promise<void> => place.filter({ ha
 
 async function openFirstProblem(page: Page, problem: RegExp): Promise<void> {
   const verdict = page.getByRole('status').filter({ hasText: problem });
-  // It was stopped on purpose.
+  // The job `nightly-report` was stopped on purpose.
   await verdict.filter({ hasNotText: 'nightly-report' }).getByRole('link').first().click();
 }
 

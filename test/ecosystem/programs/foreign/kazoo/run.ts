@@ -7,7 +7,7 @@ import { TestProcess } from '../../../../harness/index.js';
 import type { ControlledServer } from '../support/controlled-server.js';
 import { FOREIGN_DIRECTORY, PYTHON, buildDirectory } from '../support/tools.js';
 
-/** What one test came to; a skipped one did not pass. */
+/** The outcome of one test. A skipped test counts as not passed. */
 export interface KazooOutcome {
   readonly passed: boolean;
   readonly detail: string;
@@ -21,7 +21,7 @@ const PACKAGE = 'kazoo.tests';
 const CONTROL_DESCRIPTOR = 3;
 /** pytest's exit codes for "all passed" and "some failed"; any other means that it did not do its work. */
 const FINISHED_CODES = [0, 1];
-/** Then pytest is killed, and what has not run by then counts as not passed. */
+/** After this time pytest is killed, and the tests that have not run count as not passed. */
 const RUN_TIMEOUT_MS = 400_000;
 
 /** `start` and `stop` must be idempotent. */
@@ -30,11 +30,11 @@ export type KazooServer = Pick<ControlledServer, 'clientPort' | 'start' | 'stop'
 /** Which tests are run, and how their clients connect. */
 export interface KazooRun {
   readonly excluded?: readonly string[];
-  /** Such as `test_lock`; without it, all. */
+  /** The modules to run, such as `test_lock`. By default all run. */
   readonly modules?: readonly string[] | undefined;
-  /** The only tests that are run; without it, all but the excluded ones. */
+  /** The only tests to run. By default all run, except the excluded ones. */
   readonly selected?: readonly string[];
-  /** The certificate of the server's CA: clients connect by TLS. */
+  /** The certificate of the server's CA. If it is set, the clients connect by TLS. */
   readonly caFile?: string | undefined;
 }
 
@@ -75,7 +75,7 @@ export async function runKazooTests(
   return readOutcomes(resultsFile);
 }
 
-/** Answers "start PORT" and "stop PORT" with "done" once it is, or with what went wrong. */
+/** Answers "start PORT" and "stop PORT" with "done" once the server has started or stopped, or with the error. */
 function serveControl(control: Duplex, servers: readonly KazooServer[]): void {
   control.on('error', () => undefined);
   createInterface(control).on('line', (request) => {

@@ -1,14 +1,14 @@
-/** TLS between foreign clients and both servers. Clients show no certificate, so that they are who they are without TLS. */
+/** TLS between foreign clients and both servers. The clients show no certificate, so they have the same identity as without TLS. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import { Authority } from '../../../../system/apache/client/certificates.js';
 import { buildDirectory } from './tools.js';
 
-/** The files of one run, and who needs to be told what of them. */
+/** The TLS files of one run, and the settings that point servers and clients to them. */
 export class ClientTls {
   readonly #directory = buildDirectory('client-tls');
-  /** For Node. */
+  /** The TLS options for clients in Node. */
   readonly options: ConnectionOptions;
   readonly caFile: string;
   readonly #serverFile: string;

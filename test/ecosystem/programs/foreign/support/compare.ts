@@ -42,7 +42,7 @@ export function itBehavesTheSameOnBothServers(program: ComparedProgram): void {
   beforeAll(async () => {
     const tls = program.tls && new ClientTls();
     const command = program.prepare(tls);
-    // Both at once: the programs mostly wait.
+    // Both runs share the machine, because the programs mostly wait.
     await Promise.all([runOn('apache', command, tls), runOn('corral', command, tls)]);
   }, 600_000);
 

@@ -6,7 +6,7 @@ export const PROFILES = ['dev', 'prod', 'eu'];
 
 const KEYS = ['port', 'name', 'db.url', 'db.pool.max', 'db.pool.min', 'log.level', 'codes.200', 'switch.on'];
 const LISTS = ['hosts', 'db.replicas'];
-/** Many mean something else in YAML 1.1 than in 1.2. */
+/** Many of these scalars mean something else in YAML 1.1 than in 1.2. */
 const SCALARS = [
   ...'a b live 1 42 -7 true False off On yes NO y 010 08 0x1F 0o17 0b11 1_000 1:30 1:30.5 0:30 1e3 1.0 1.10 .5 +1'.split(
     ' ',
@@ -112,7 +112,7 @@ function yaml(prng: Prng, activation: string | undefined): string {
   };
   const scalar = (): string => prng.pick(SCALARS);
   const entries = [
-    // With dots, Spring gives keys that are no strings another name.
+    // Only string keys are written with dots, because Spring gives other dotted keys another name.
     ...someOf(prng, KEYS, 1, 5).map(
       (key) => () => put(key, prng.chance(0.05) ? '' : scalar(), KEYS.indexOf(key) < 6 && prng.chance(0.3)),
     ),

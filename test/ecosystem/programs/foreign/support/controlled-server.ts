@@ -38,7 +38,7 @@ export class ControlledServer {
     this.#secured = secured;
   }
 
-  /** `tls`: both addresses lead to the server by TLS, for clients that cannot speak it. */
+  /** With `tls`, both addresses lead to the server by TLS, for clients that cannot speak it. */
   static async start(
     kind: ServerKind,
     settings: Readonly<Record<string, string>> = {},

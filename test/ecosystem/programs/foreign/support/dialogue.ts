@@ -42,12 +42,12 @@ export class Dialogue {
     return this.hear(wanted);
   }
 
-  /** What came and was not heard; for messages of failed tests. */
+  /** The output that `hear` has not consumed, for the messages of failed tests. */
   get unheard(): string {
     return [...this.#lines, this.#process.stderr].join('\n');
   }
 
-  /** Closes its input, at which it ends. */
+  /** Closes the program's input, which makes it exit. */
   async end(): Promise<void> {
     this.#process.child.stdin!.end();
     await this.#process.ended();

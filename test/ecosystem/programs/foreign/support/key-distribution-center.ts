@@ -26,7 +26,7 @@ export class KeyDistributionCenter {
     const center = new KeyDistributionCenter(port);
     center.#write();
     center.#run('/usr/sbin/kdb5_util', 'create', '-s', '-P', 'master', '-r', REALM);
-    // It goes into the background as soon as it listens.
+    // krb5kdc goes into the background as soon as it listens.
     center.#run('/usr/sbin/krb5kdc', '-P', center.#at('pid'));
     return center;
   }

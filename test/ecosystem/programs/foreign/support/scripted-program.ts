@@ -18,7 +18,9 @@ export interface ProgramRun {
   readonly errors: string;
 }
 
-/** A line of a program that starts so is a request about the server, not transcript; it is answered on its input. */
+/**
+ * A line of output with this prefix is a request about the server, and not part of the transcript. The answer goes to the program's input.
+ */
 const REQUEST_MARK = '!';
 
 /** The same program with its standard error among its standard output, in the order in which it wrote both. */

@@ -13,7 +13,7 @@ interface Question {
 /** A started process. `kill` must be called. */
 export class ProjectProcess {
   readonly #process: TestProcess;
-  /** In the order of asking, which is the order of the answers. */
+  /** The open questions in the order of asking, which is also the order of the answers. */
   readonly #questions: Question[] = [];
 
   constructor(command: string, args: readonly string[]) {

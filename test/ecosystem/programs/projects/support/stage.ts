@@ -17,10 +17,10 @@ import type { ProjectProcess } from './project-process.js';
 
 export const PROJECTS_DIRECTORY = join(repositoryRoot(), 'test/ecosystem/programs/projects');
 
-/** Long enough for a session to outlive an election on a busy machine. */
+/** The timeout is long enough for a session to outlive an election on a busy machine. */
 export const SESSION_TIMEOUT_MS = 30_000;
 
-/** Includes downloads into an empty cache. */
+/** The setup may include downloads into an empty cache. */
 export const SETUP_TIMEOUT_MS = 600_000;
 
 const WAIT_MS_MAX = 150_000;
