@@ -58,7 +58,7 @@ export function loadAssignment(name: string, instances: readonly MeshInstance[],
       locality: hasRegions && region !== undefined ? { region, zone } : { zone },
       priority: priorities.indexOf(ranks[index]!),
       // gRPC leaves out a zone without a weight.
-      loadBalancingWeight: { value: Math.max(1, sum(members.filter(takesWork).map(weightOf))) },
+      loadBalancingWeight: { value: Math.max(1, sum(members.filter(isServing).map(weightOf))) },
       lbEndpoints: members.filter(isListed).map((member) => endpoint(member, weightOf(member))),
     })),
   };
@@ -71,7 +71,7 @@ export function loadAssignment(name: string, instances: readonly MeshInstance[],
 function reachable(instances: MeshInstance[], { isCutOff, ownRegion }: ZoneOrder): MeshInstance[] {
   if (isCutOff !== true || ownRegion === undefined) return instances;
   const own = instances.filter(({ region }) => region === ownRegion);
-  return own.some(takesWork) && !own.every(takesWork) ? own : instances;
+  return own.some(isServing) && !own.every(isServing) ? own : instances;
 }
 
 /**
@@ -83,7 +83,7 @@ function distinct(instances: readonly MeshInstance[]): MeshInstance[] {
   for (const instance of instances) {
     const key = `${instance.address} ${instance.port}`;
     const known = byAddress.get(key);
-    if (known === undefined || (takesWork(instance) && !takesWork(known))) byAddress.set(key, instance);
+    if (known === undefined || (isServing(instance) && !isServing(known))) byAddress.set(key, instance);
   }
   return [...byAddress].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, instance]) => instance);
 }
@@ -92,7 +92,7 @@ function endpoint(instance: MeshInstance, weight: number): Message {
   const { address, port } = instance;
   return {
     endpoint: { address: { socketAddress: { address, portValue: port } } },
-    healthStatus: takesWork(instance) ? 'HEALTHY' : 'UNHEALTHY',
+    healthStatus: isServing(instance) ? 'HEALTHY' : 'UNHEALTHY',
     loadBalancingWeight: { value: weight },
     ...(instance.isMutualTls === false && { metadata: UNMIGRATED_METADATA }),
   };
@@ -103,10 +103,10 @@ function endpoint(instance: MeshInstance, weight: number): Message {
  * out, Envoy lets its calls finish and closes the connections. Its zone stays listed, so that the priorities of the others do not change.
  */
 function isListed(instance: MeshInstance): boolean {
-  return takesWork(instance) || instance.health === 'unhealthy';
+  return isServing(instance) || instance.health === 'unhealthy';
 }
 
-function takesWork({ health, weight }: MeshInstance): boolean {
+function isServing({ health, weight }: MeshInstance): boolean {
   return health === 'healthy' && weight > 0;
 }
 
