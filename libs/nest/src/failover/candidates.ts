@@ -38,10 +38,10 @@ export function candidates(
   });
 }
 
-/** Returns the `HOST:PORT` at which clients reach this instance, or `undefined` if the instance registers no service. */
+/** Returns the `HOST:PORT` at which clients reach this instance, or `undefined` if the instance registers no service or no port. */
 async function registeredAddress(registrar: ServiceRegistrar, signal: AbortSignal): Promise<string | undefined> {
   if (registrar.state === 'none') return undefined;
   const { instance } = await unlessAborted(registrar.whenRegistered, signal);
-  const { address, port, sslPort } = instance;
-  return `${address.includes(':') ? `[${address}]` : address}:${port ?? sslPort}`;
+  const { address, sslPort, port = sslPort } = instance;
+  return port === undefined ? undefined : `${address.includes(':') ? `[${address}]` : address}:${port}`;
 }

@@ -170,6 +170,19 @@ describe('@RunWhileActive through a platform', () => {
     await second.close();
   });
 
+  it('gives a candidate no address if its instance has no port', async () => {
+    @Injectable()
+    class Primary {
+      @corral.RunWhileActive(GROUP, { id: 'a' })
+      act() {}
+    }
+    const registerService = { name: 'shop-jobs', address: '127.0.0.1', drainGraceMs: 0 };
+    const replica = await start('platform', { registerService }, { providers: [Primary] });
+    await two.stage.sleep(3000);
+    expect((await status()).candidates.map(({ address, id }) => [id, address])).toEqual([['a', undefined]]);
+    await replica.close();
+  });
+
   it('stores only well-formed data, for the holder of the grant, and nothing in a group of databases', async () => {
     const send = async (method: string, path: string, body: object) => two.apis[0].send(method, ROUTE + path, body);
     const join = (data: string) => send('POST', '/candidates', { id: 'a', ttlMs: 5000, data });
