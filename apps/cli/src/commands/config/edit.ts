@@ -1,4 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
+import type { ReleaseResult } from '@corral/live-config';
 import { checkScope, isBlank, type StoredDocument, unifiedDiff } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
@@ -57,9 +58,10 @@ export function defineEdit(parent: Command): void {
         const answer = await ask('Release it? (y)es, (e)dit again, (n)o: ', ['y', 'e', 'n']);
         if (answer === 'e') continue;
         if (answer === 'n') throw new CommandFailedError(`nothing was released; your text is in ${file.path}`);
+        let result: ReleaseResult;
         try {
           const changes = [{ ...key, format, content: edited }];
-          const result = await withStore(options, (store) =>
+          result = await withStore(options, (store) =>
             store.publish({
               ...checkScope(scope),
               changes,
@@ -69,8 +71,6 @@ export function defineEdit(parent: Command): void {
               ...rolloutOf(options),
             }),
           );
-          file.remove();
-          return await printRelease(options, scope, result);
         } catch (error) {
           const problem = problemIn(error);
           if (!isRejection(problem)) throw error;
@@ -84,7 +84,10 @@ export function defineEdit(parent: Command): void {
           if ((await ask('Edit again? (y)es, (n)o: ', ['y', 'n'], 'n')) === 'n') {
             throw new CommandFailedError(`nothing was released; your text is in ${file.path}`, { cause: error });
           }
+          continue;
         }
+        file.remove();
+        return printRelease(options, scope, result);
       }
     });
 }
