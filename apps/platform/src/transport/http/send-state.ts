@@ -35,7 +35,10 @@ export function sendState(reply: HttpReply, { revision, body }: StateAnswer, isC
   reply.hijack();
   if (!isCompressed(body, reply.request.headers['accept-encoding'])) return end(reply, headers, body);
   headers.push('Content-Encoding', 'gzip');
-  void compressedBody(body).then((bytes) => end(reply, headers, bytes));
+  compressedBody(body).then(
+    (bytes) => end(reply, headers, bytes),
+    () => reply.raw.destroy(),
+  );
 }
 
 /**
