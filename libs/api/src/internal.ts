@@ -1,4 +1,4 @@
-/** For Corral's own packages: it may change in any release. */
+/** These exports are for Corral's own packages, and may change in any release. */
 export * from './contract/config/config.js';
 export * from './contract/config/config-problem.js';
 export * from './contract/config/documents.js';

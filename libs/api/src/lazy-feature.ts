@@ -3,7 +3,7 @@ import type { CallOptions } from './contract/operation.js';
 type Methods = Record<string, (request: unknown, options?: CallOptions) => Promise<unknown> & AsyncIterable<unknown>>;
 
 /**
- * A feature whose code is loaded by its first call, so that a command or a sidecar pays only for what it uses. A method whose name
+ * Returns a feature whose code is loaded by its first call, so that a command or a sidecar loads only what it uses. A method whose name
  * begins with `watch` is a stream and returns an async iterable, and all others return a promise. `own` has methods that need no loading.
  */
 export function lazyFeature<Feature extends object, Own extends object = object>(

@@ -25,6 +25,9 @@ export interface Api {
   readonly sharding: ShardingApi;
   readonly hosts: HostsApi;
   readonly coordination: CoordinationApi;
-  /** Ends its registrations, holds and subscriptions, and writes the journal. The client that it was made with stays open. */
+  /**
+   * Ends the registrations, holds and subscriptions of this API, and flushes the journal. The client that the API was created with stays
+   * open.
+   */
   close(): Promise<void>;
 }

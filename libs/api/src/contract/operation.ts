@@ -5,14 +5,17 @@ import type { Subject } from './subject.js';
 
 export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Directly, the limit of the whole call; by default it waits for the ensemble. Remotely, the limit at each platform. */
+  /**
+   * On a direct connection, this limits the whole call, which by default waits for the ensemble. Through platforms, it limits the attempt
+   * at each platform.
+   */
   readonly timeoutMs?: number | undefined;
 }
 
 export interface WatchOptions {
   /** Ends the watch. */
   readonly signal?: AbortSignal | undefined;
-  /** Called with whether the last state may be out of date. It may repeat a value. */
+  /** Called with `true` when the last state may be out of date, and with `false` when it is current. A value may repeat. */
   readonly onStale?: ((isStale: boolean) => void) | undefined;
 }
 
@@ -34,22 +37,22 @@ export const WAIT_MS_MAX = 86_400_000;
 type Role = 'admin' | 'reader' | 'writer';
 
 /**
- * Which limit of its caller a call counts against. `renewals` keep a lease alive, so they never wait in the queue, and no other traffic
- * uses up their limit. Like `reads`, they are logged and audited only on request.
+ * The rate limit of the caller that a call counts against. `renewals` keep a lease alive, so they never wait in the queue, and no other
+ * traffic uses up their limit. Like `reads`, they are logged and audited only on request.
  */
 export type RateClass = 'reads' | 'renewals' | 'writes';
 
-/** One row of a table: what the platform needs to serve an operation, and a client to call it. */
+/** One row of a table of operations. It has what the platform needs to serve the operation, and what a client needs to call it. */
 export interface OperationSpec<Request = never> {
   /** The id is the name of the method in clients that are generated from the OpenAPI document. */
   readonly id: string;
-  /** Default: the tag of the table. */
+  /** The tag groups the route in the OpenAPI document. Default: the tag of the table. */
   readonly tag?: string;
   readonly summary: string;
   readonly description?: string;
   /** The parameters of the route are fields of the request. An operation without a route is served only by gRPC or by its own controller. */
   readonly http?: `${'DELETE' | 'GET' | 'PATCH' | 'POST' | 'PUT'} /v1/${string}`;
-  /** Default: 200. 204 for an operation without a result. */
+  /** The HTTP status of a success. Default: 200. An operation without a result needs 204. */
   readonly status?: 201 | 204;
   /** The gRPC method, if its messages have the fields of the request and the result. */
   readonly grpc?: string;
@@ -61,26 +64,28 @@ export interface OperationSpec<Request = never> {
   readonly message?: InputClass;
   /** Rules for path parameters that differ from those of the table. */
   readonly names?: Readonly<Record<string, NameRule>>;
-  /** What a token requires. `reader` also admits viewers, unless `viewersMayNot` says what they must not do. */
+  /** The role that a token needs. `reader` also admits viewers, unless `viewersMayNot` names what they must not do. */
   readonly role: Role | ((request: Request) => Role);
   /** The token needs the role on each of these subjects. */
   readonly on: (request: Request) => Subject | Subject[];
   readonly viewersMayNot?: string | ((request: Request) => string | undefined);
-  /** Default: `reads` for a GET, and otherwise `writes`, so that the audit log has it. */
+  /** The rate class of the operation. Default: `reads` for a GET, and otherwise `writes`, so that the call is in the audit log. */
   readonly rate?: RateClass;
-  /** Whether it may be repeated after a lost answer. Default: a GET only reads, and nothing else may be repeated. */
+  /** Says that the operation may be repeated after a lost answer. By default, a GET only reads, and no other operation may be repeated. */
   readonly effect?: 'idempotent' | 'reads';
   /** How long the request asks to wait for other processes. */
   readonly waitMs?: (request: Request) => number | undefined;
-  /** How long a platform may work on it, if that can take longer than a few round trips. */
+  /** How long a platform may work on the request, if that can take longer than a few round trips. */
   readonly workMs?: number;
-  /** It ends when its caller disconnects. */
+  /** If true, the operation is cancelled when its caller disconnects. */
   readonly isCancellable?: true;
 }
 
-/** What the row of a `Stream` adds. */
+/** The further fields in the row of a `Stream`. */
 export interface StreamSpec {
-  /** The names of its server-sent events. If there are several, the type of its items is a union with one member for each, in this order. */
+  /**
+   * The names of the stream's server-sent events. If there are several, the item type is a union with one member for each, in this order.
+   */
   readonly events: readonly [string, ...string[]];
   /**
    * By default a stream that is opened again begins with the whole state. A log has no whole state, so its request and its items have a
@@ -102,7 +107,7 @@ type RowOf<Method> = OperationSpec<RequestOf<Method>> &
 
 /** A table of operations. It has one row for each method of `Operations`. */
 export interface Feature<Operations> {
-  /** The name is unique among all tables. That of a feature of `Api` is its property there. */
+  /** The name is unique among all tables. If the table is a feature of `Api`, the name is also its property there. */
   readonly name: string;
   /** The tag groups the routes in the OpenAPI document. Default: the name. */
   readonly tag?: string;
@@ -120,13 +125,13 @@ type Fields = Record<string, unknown>;
 export interface DeclaredOperation extends OperationSpec<Fields>, Partial<StreamSpec> {
   readonly name: string;
   readonly answer?: 'state';
-  /** The method and the path are empty if it has no route. */
+  /** The method and the path are empty if the operation has no route. */
   readonly method: string;
   readonly path: string;
   readonly hasBody: boolean;
   readonly isRead: boolean;
   readonly rate: RateClass;
-  /** Its path parameters. */
+  /** The rules for the path parameters of the route. */
   readonly names: Readonly<Record<string, NameRule>>;
 }
 
@@ -149,7 +154,7 @@ export function operationsOf<Operations>({ names, operations }: Feature<Operatio
 
 class NoInput {}
 
-/** A request as its path parameters and its other fields, both valid. @throws ProblemError invalid-input */
+/** Validates a request, and splits it into its path parameters and its other fields. @throws ProblemError invalid-input */
 export function checkRequest(
   { input: inputClass = NoInput, names: rules }: Pick<DeclaredOperation, 'input' | 'names'>,
   request: object | void,
@@ -157,7 +162,7 @@ export function checkRequest(
 ): { readonly names: Fields; readonly input: Fields } {
   const plain: Fields = { ...request };
   const fields = Object.keys(rules);
-  // In this order, as for an HTTP request.
+  // The input is validated before the path parameters, in the same order as for an HTTP request.
   const input = {
     ...validate(inputClass, { ...plain, ...Object.fromEntries(fields.map((field) => [field, undefined])) }),
   };

@@ -1,6 +1,6 @@
 /** The error codes of the API: one table for direct calls, HTTP (RFC 9457) and gRPC. */
 
-/** Kinds of problems: the status and title of HTTP, and the code of gRPC. */
+/** The kinds of problems, each with its HTTP status, its title and its gRPC code. */
 export const PROBLEMS = {
   'invalid-input': { status: 400, title: 'Invalid input', grpc: 3 },
   'malformed-request': { status: 400, title: 'Malformed request', grpc: 3 },
@@ -25,7 +25,7 @@ export const PROBLEMS = {
   stopping: { status: 503, title: 'The platform is stopping', grpc: 14 },
   'ca-unavailable': { status: 503, title: 'Certificate authority unavailable', grpc: 14 },
   'key-missing': { status: 503, title: 'Missing encryption key', grpc: 9 },
-  /** Only a client raises it. */
+  /** Only a client raises this problem. A platform never sends it. */
   unreachable: { status: 503, title: 'No platform is reachable', grpc: 14 },
 } as const;
 
@@ -34,7 +34,7 @@ export type ProblemKind = keyof typeof PROBLEMS;
 
 /** One field that is wrong. */
 export interface FieldProblem {
-  /** As the caller writes it: `changes[2].name`, `query.wait`. */
+  /** The name of the field as the caller writes it, such as `changes[2].name` or `query.wait`. */
   readonly field: string;
   /** The constraint that the field violates. */
   readonly message: string;
@@ -42,22 +42,25 @@ export interface FieldProblem {
 
 /** What a program needs to know of a problem besides its kind. */
 export interface ProblemMembers {
-  /** Tells problems of one kind apart. `stale`: a platform has only its last known state. `not-cached`: that state lacks the item. */
+  /**
+   * Tells problems of one kind apart. `stale` means that a platform has only its last known state, and `not-cached` that this state lacks
+   * the item.
+   */
   readonly reason?: 'no-route' | 'no-shard' | 'not-cached' | 'stale';
   readonly currentRelease?: number;
   readonly rolloutRelease?: number;
-  /** Of a conflict: what both sides changed. */
+  /** In a conflict, these are the documents that both sides have changed. */
   readonly documents?: readonly string[];
   /** The id of the proposal. */
   readonly approval?: string;
-  /** Of a znode that cannot be deleted at once. */
+  /** The number of descendants of a znode that cannot be deleted at once. */
   readonly descendants?: number;
 }
 
-/** What goes with a problem. */
+/** The optional details of a problem. */
 export interface ProblemExtras {
   readonly errors?: readonly FieldProblem[];
-  /** More members of the problem document, such as the release that stands now. */
+  /** Further members of the problem document, such as the current release. */
   readonly members?: ProblemMembers;
   readonly headers?: Readonly<Record<string, string>>;
   readonly cause?: unknown;
@@ -115,7 +118,7 @@ export function isTransient(error: unknown): error is ProblemError {
   return error instanceof ProblemError && TRANSIENT.includes(error.kind);
 }
 
-/** For `catch`: turns `not-found` into `undefined`. */
+/** Turns a `not-found` problem into `undefined`, and rethrows any other error. Pass it to `catch`. */
 export function unlessMissing(error: unknown): undefined {
   if (isProblem(error, 'not-found') && error.extras.members?.reason !== 'no-route') return undefined;
   throw error;

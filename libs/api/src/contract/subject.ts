@@ -6,9 +6,9 @@ export type Subject =
   | { readonly kind: 'lock'; readonly lock: string }
   | { readonly kind: 'failover-group'; readonly group: string }
   | { readonly kind: 'shard-group'; readonly group: string }
-  /** Znodes and sessions, whatever they belong to: for callers with the role on all there is. */
+  /** This subject covers the znodes and sessions of all teams, so the caller needs the role on everything. */
   | { readonly kind: 'everything' }
-  /** Lists and metrics, for callers with any grant. Lists show only what the caller may read. */
+  /** This subject covers lists and metrics, which any grant allows. Lists show only what the caller may read. */
   | { readonly kind: 'anything' };
 
 export const theNamespace = ({ namespace }: { readonly namespace: string }): Subject => ({

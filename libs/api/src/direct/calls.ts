@@ -13,13 +13,16 @@ import {
 } from '../contract/operation.js';
 import { ensembleProblem, type ProblemMapper } from './problems.js';
 
-/** For whom an operation runs. */
+/** The person or program on whose behalf an operation runs. */
 export interface Actor {
-  /** In the journal. */
+  /** The name that the journal records. */
   readonly name: string;
-  /** In histories, together with the author that the request names. */
+  /** Returns the author that histories record, given the author that the request names. */
   authorOf(given: string | undefined): string;
-  /** The token that a platform has authenticated; `null` if it has no authentication. Absent: the login of the connection. */
+  /**
+   * The token that a platform has authenticated, or `null` if the platform has no authentication. If the field is absent, the login of the
+   * connection counts.
+   */
   readonly identity?: string | null;
 }
 
@@ -44,7 +47,7 @@ export interface DirectParts {
   readonly journal: Pick<Journal, 'record'>;
 }
 
-/** The edge of direct calls: it validates requests, limits their time, and turns errors into problems. */
+/** The entry point of direct calls. It validates requests, limits their time, and turns errors into problems. */
 export class DirectCalls {
   constructor(
     private readonly client: Client,

@@ -21,7 +21,7 @@ import { invalidField, ProblemError } from '../contract/problem.js';
 import { type Actor, DirectCalls, type DirectCall, type DirectParts, type Implementation } from './calls.js';
 import { processFinder } from './subscriber-processes.js';
 
-/** Records what the history of releases does not show. */
+/** Writes an action that the release history does not show to the journal, and returns `result`. */
 type Recorder = <T>(scope: Scope, call: DirectCall, text: string, result: T) => T;
 
 export function configOperations(
@@ -204,7 +204,7 @@ function noteOf(
   return { author: call.actor.authorOf(author), comment, expectedRelease, fence, ...onBehalfOf(call) };
 }
 
-/** Without it, a proposal or an approval through a platform would count as the platform's own. */
+/** Passes on the identity of the caller. Otherwise a proposal or an approval through a platform would count as the platform's own. */
 export function onBehalfOf({ actor, signal }: DirectCall): Pick<DirectCall, 'signal'> {
   return { signal, ...(actor.identity !== undefined && { [CALLER]: actor.identity }) };
 }

@@ -1,4 +1,4 @@
-/** Locks, semaphores and elections are where the recipes look for them too. */
+/** Locks, semaphores and elections on a direct connection. They use the same znodes as the recipes do. */
 import { CallTimeoutError, type Client, isConnected } from '@corral/client';
 import { Election, ForeignZnodeError, type Grant, GrantLostError, Mutex, Semaphore } from '@corral/recipes';
 import { TooManyLeasesError } from '@corral/presence/internal';
@@ -50,7 +50,7 @@ export function directCoordination(client: Client, actor: Actor, handles: OpenHa
   };
 }
 
-/** The znode below which the contenders are. @throws ProblemError invalid-input */
+/** Returns the path of the znode that has the contenders below it. @throws ProblemError invalid-input */
 export function znodeOf({ kind, name }: Holdable): string {
   if (typeof name !== 'string' || name === '') throw invalidField('name', 'must not be empty');
   return name.startsWith('/') ? name : `/${pluralOf(kind)}/${name}`;
@@ -62,12 +62,12 @@ export function contenderLists(holdable: Holdable): string[] {
   return holdable.kind === 'semaphore' ? [`${path}/leases`, `${path}/locks`] : [path];
 }
 
-/** Who of the contenders in these lists holds, who waits, and who only keeps a revoked holder's place. */
+/** Divides the contenders in these lists into holders, waiters, and those that only keep the place of a revoked holder. */
 export function divideContenders<Contender extends ContenderInfo & { readonly path?: string }>(
   kind: HoldingKind,
   [first = [], next = []]: readonly (readonly Contender[])[],
 ): Record<'holders' | 'waiting', readonly Contender[]> & { readonly revoked?: readonly Contender[] } {
-  // The first that waits for a semaphore asks for a permit already.
+  // The first waiter of a semaphore has already created its znode among the permits, but is not a holder yet.
   const last = first.at(-1);
   const isWaiting = next[0] !== undefined && last?.id === next[0].id && last.token > next[0].token;
   const granted = kind !== 'semaphore' ? first.slice(0, 1) : isWaiting ? first.slice(0, -1) : first;
@@ -114,7 +114,7 @@ function holdOf(client: Client, grant: Grant): Hold {
     confirm: async (signal) => ({
       heldUntilMs: await lifetime.confirm({ signal }),
       lifetimeMs: client.sessionTimeoutMs,
-      // As often as the grant itself, or a watchdog would stop the work in outages that the grant outlasts.
+      // A watchdog must confirm as often as the grant itself does, or it would stop the work during an outage that the grant survives.
       againInMs: lifetime.confirmIntervalMs / CONFIRMATIONS_PER_INTERVAL,
     }),
     release: () => grant.release(),

@@ -12,16 +12,16 @@ import { OpenHandles } from '../open-handles.js';
 import type { Actor } from './calls.js';
 
 export interface DirectOptions extends Pick<RegistryOptions, 'onBadInstance' | 'region'> {
-  /** For the journal and for histories. Default: `user@host`. */
+  /** The author that the journal and histories record. Default: `user@host`. */
   readonly author?: string | undefined;
   /** Encrypts and decrypts secrets in configuration. */
   readonly keys?: KeyRing | undefined;
   readonly logger?: Logger | undefined;
-  /** A registry on the same client, which the caller closes. By default the API opens its own. */
+  /** A registry on the same client for the API to use. The caller must close it. By default, the API opens its own. */
   readonly registry?: Registry | undefined;
 }
 
-/** The API on a session with the ensemble. The ensemble's ACLs are its only access control. */
+/** Returns the API on a direct session with the ensemble. The ensemble's ACLs are its only access control. */
 export function directApi(
   client: Client,
   { author = localAuthor(), keys, logger, registry: shared, ...registryOptions }: DirectOptions = {},

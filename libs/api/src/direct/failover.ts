@@ -140,7 +140,7 @@ export function directFailover(parts: DirectParts, actor: Actor): FailoverApi {
   };
 }
 
-/** A group exists from its first candidate on. @throws ProblemError not-found */
+/** Returns the status if the group exists, which it does once its first candidate has joined. @throws ProblemError not-found */
 export function existingGroup<Status extends Omit<GroupStatus, 'stale'>>(status: Status): Status {
   if (status.candidates.length + status.transitions.length > 0) return status;
   throw new ProblemError('not-found', `there is no failover group ${status.group}; its first candidate makes it`);

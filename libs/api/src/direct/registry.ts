@@ -30,7 +30,7 @@ export function registryOperations(
   { client, journal }: DirectParts,
   registry: Registry,
 ): Implementation<RegistryOperations> {
-  /** Resolves when later reads show the change. If that takes too long, the change was made all the same. */
+  /** Records a change in the journal, and waits until later reads show it. A failed wait is ignored, because the change has been made. */
   const changed = async ({ id, service }: InstanceRef, { actor, signal }: DirectCall, verb: string): Promise<void> => {
     journal.record({ kind: 'service', name: service, text: `${verb} static instance ${id}` }, actor.name);
     await unlessAborted(registry.caughtUp(service, id), signal).catch(() => undefined);
@@ -40,7 +40,7 @@ export function registryOperations(
     callers: ({ service }, { signal }) => registry.callers(service, { signal }),
     callGraph: (_request, { signal }) => registry.callGraph({ signal }),
     confirmations: async ({ id, service }, { signal }) => {
-      // No caller uses a mistyped id, so all would confirm.
+      // The instance must exist. No caller uses a mistyped id, so all callers would confirm its drain.
       await reportingInstance(client, registry, { id, service }, signal);
       return registry.surveys.confirmations(service, [id], { signal });
     },

@@ -2,12 +2,14 @@ import type { Client } from '@corral/client';
 import type { ProcessFinder, RegisteredProcess } from '@corral/live-config/internal';
 import { type Registry, type ServiceInstance, servingOf } from '@corral/registry';
 
-/** One request lists so many services. */
+/** The maximum number of services whose instances one request lists. */
 const LISTS_MAX = 32;
-/** A rollout asks every second, and the services of its subscribers rarely change. */
+/** The services of subscribers are cached for this time, because a rollout asks every second and they rarely change. */
 const REMEMBER_MS = 5000;
 
-/** Finds the instances of subscribers in the registry. Subscribers do not name their services, so it looks for their ids in all. */
+/**
+ * Finds the instances of subscribers in the registry. Subscribers do not name their services, so their ids are looked for in every service.
+ */
 export function processFinder(client: Client, registry: Registry): ProcessFinder {
   const { clock } = client.lifetime.host;
   let remembered = { untilMs: -Infinity, servicesById: new Map<string, readonly string[]>() };
@@ -25,7 +27,7 @@ export function processFinder(client: Client, registry: Registry): ProcessFinder
   };
 }
 
-/** Returns an entry for each of the ids. */
+/** Maps each id to the services that have an instance with that id. An id that none has gets an empty list. */
 async function findServices(
   client: Client,
   registry: Registry,

@@ -5,14 +5,14 @@ import { INSTANCES } from '../contract/registry/instances.js';
 import type { Connection } from './connection.js';
 import { routesOf } from './routes.js';
 
-/** A report that only moves the revision can wait for the next changes. */
+/** A report that only changes the revision is delayed by this time, so that it can include the next changes. */
 const REVISION_DELAY_MS = 1000;
-/** While instances drain, so that a platform that has restarted learns of it. Otherwise nothing is repeated. */
+/** While instances drain, the report is repeated at this interval, so that a platform that has restarted learns it too. */
 const REPEAT_MS = 5000;
 
 /** Tells the platforms what the reader of a stream has applied. */
 export class CallerReports {
-  /** For the stream. */
+  /** The headers that identify this caller in the request for the stream. */
   readonly headers: Readonly<Record<string, string>>;
   readonly #id: string;
   readonly #stopListening: () => void;
@@ -41,7 +41,7 @@ export class CallerReports {
     });
   }
 
-  /** Call it when the stream opens: its platform may know nothing of this caller. */
+  /** Sends the report now. Call it whenever the stream opens, because the platform of that stream may know nothing of this caller. */
   readonly send = (): void => {
     const { connection, progress, service } = this;
     const { released } = progress.state;

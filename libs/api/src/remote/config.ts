@@ -19,11 +19,11 @@ export function remoteConfig(connection: Connection): Omit<ConfigApi, 'subscribe
   const config = remoteOperations(connection, CONFIG, forEarlierPlatforms);
   return {
     ...config,
-    // The platform's own merge decrypts secrets or masks them, so the documents are merged here.
+    // The documents are merged here, because the platform's own merge would decrypt or mask the secrets.
     effective: async ({ profiles: asked, ...scope }, options) => {
       const { application, namespace, profiles } = checked(() => checkProfiledScope(scope, asked));
       if (platform.acceptsStale) {
-        // Without the ensemble, a platform has that merge, but no stored documents.
+        // A platform that has lost the ensemble cannot read stored documents, so its own merge is the only stale answer available.
         let isStale = false;
         const onStale = (value: boolean): void => void (isStale = value);
         const input = {
@@ -52,7 +52,10 @@ function checked<T>(check: () => T): T {
   }
 }
 
-/** The documents of the current release that these profiles see, as stored. All are of one release, whatever is published meanwhile. */
+/**
+ * Reads the stored documents of the current release that apply to these profiles. All belong to one release, even if another is published
+ * meanwhile.
+ */
 export async function readRelease(
   config: ConfigOperations,
   scope: Scope,

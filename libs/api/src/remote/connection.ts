@@ -19,11 +19,11 @@ const check = valueChecks(invalidField);
 export interface Watched<Data> {
   readonly data: Data;
   readonly stale: boolean;
-  /** Only `stale` has changed. */
+  /** If true, this item repeats the previous data, and only `stale` has changed. */
   readonly isRepeated: boolean;
 }
 
-/** The platforms of a remote API. Its calls throw `ProblemError`, with the error of the HTTP client as the cause. */
+/** The connection of a remote API to its platforms. Its calls throw `ProblemError`, with the error of the HTTP client as the cause. */
 export class Connection {
   readonly handles = new OpenHandles();
   readonly reachability = new Reachability();
@@ -32,7 +32,7 @@ export class Connection {
     readonly platform: PlatformClient,
     readonly clock: HostClock,
     readonly random: () => number,
-    /** Sent with changes. A platform records the name of the token as well. */
+    /** The author that is sent with changes. A platform records the name of the token as well. */
     readonly author: string,
   ) {}
 
@@ -55,8 +55,8 @@ export class Connection {
   };
 
   /**
-   * The events of a stream, and the last one again when it becomes stale or current. An outage before the first event is an error;
-   * after that, the stream begins again with the whole state.
+   * Yields the events of a stream, and repeats the last one when it becomes stale or current. An outage before the first event is an error.
+   * After a later outage, the stream begins again with the whole state.
    */
   async *watch<Event extends { readonly data: object }>(
     { onStale, signal }: WatchOptions,
@@ -123,7 +123,7 @@ export class Connection {
   }
 }
 
-/** The problem behind an error of the HTTP client; `undefined` for other errors. */
+/** Converts an error of the HTTP client to a problem. It returns `undefined` for other errors. */
 export function remoteProblem(cause: unknown): ProblemError | undefined {
   if (cause instanceof PlatformProblemError) {
     const { type: _type, title: _title, status: _status, requestId: _id, detail, errors, ...members } = cause.problem;

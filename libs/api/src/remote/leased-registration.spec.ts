@@ -32,7 +32,7 @@ it('keeps the lease alive while an overloaded platform delays a change of status
 
 it('waits for a platform to report that the ensemble is unreachable, but leaves time to try another', async () => {
   const lease = { leaseId: 'lease', ttlMs: 15_000, heartbeatEveryMs: 5_000 };
-  // With the slot in which it shares deadlines.
+  // The platform's wait includes the time slot in which its requests share a deadline.
   const PLATFORM_WAIT_MS = 5_100;
   let timeoutMs = 0;
   await register(async (method, _path, input) => {

@@ -15,11 +15,15 @@ import { type Routes, routesOf } from './routes.js';
 
 const RETRY_MS = 1000;
 /**
- * The timeout of a heartbeat, in intervals. A platform waits one default interval for the ensemble before it names that as the cause. Two
- * would leave no time to move from a platform that hangs before the lease ends.
+ * The timeout of a heartbeat, as a multiple of its interval. It is more than 1, because a platform waits one default interval for the
+ * ensemble before it reports the ensemble as unreachable. With 2, the lease would end before the client could move on from a platform that
+ * hangs.
  */
 const TIMEOUT_INTERVALS = 1.3;
-/** A platform answers within five seconds, if only with a refusal. A new process gets no calls while it waits longer for one that hangs. */
+/**
+ * The timeout of a registration at one platform. A platform answers within five seconds, if only with a refusal, and a longer wait for one
+ * that hangs would keep calls from the new process.
+ */
 const REGISTER_MS_MAX = 6500;
 
 /** Renews a lease, and registers again under the same id if the lease has ended during an outage. */
@@ -27,18 +31,18 @@ export class LeasedRegistration implements Registration {
   readonly #connection: Connection;
   readonly #leases: Routes<LeaseOperations>;
   readonly #service: string;
-  /** What a listener throws is its own uncaught exception, and must not keep the others from being called. */
+  /** An error from a listener is rethrown as an uncaught exception, so that the other listeners are still called. */
   readonly #listeners = new Listeners((error) =>
     queueMicrotask(() => {
       throw error;
     }),
   );
   readonly #left = new AbortController();
-  /** What the instance says of itself, with every change that no platform has rejected. */
+  /** The fields with which the instance would register again. They include every change that no platform has rejected. */
   #fields: RegisterDto;
   #view!: LeaseView;
   #renewedAtMs = -Infinity;
-  /** A heartbeat and an update may both find that the lease has ended. */
+  /** The registration in progress is shared, because a heartbeat and an update may both find that the lease has ended. */
   #registering: Promise<void> | undefined;
 
   constructor(connection: Connection, service: string, fields: RegisterDto) {
@@ -67,7 +71,7 @@ export class LeasedRegistration implements Registration {
     queueMicrotask(() => this.#listeners.emit());
   }
 
-  /** Aborts when `leave` is called. */
+  /** This signal aborts when `leave` is called. */
   get left(): AbortSignal {
     return this.#left.signal;
   }
@@ -80,7 +84,7 @@ export class LeasedRegistration implements Registration {
   async update(patch: UpdateInstanceDto, options?: CallOptions): Promise<void> {
     const body = { ...validateInput(UpdateInstanceDto, patch) };
     const before = this.#fields;
-    // At once: an instance that went down during an outage must not register again as up.
+    // The fields change before the request is sent, because an instance that went down during an outage must not register again as up.
     const wanted = (this.#fields = { ...before, ...body });
     try {
       await this.#withLease(options, async (lease, limit) => {
@@ -103,7 +107,7 @@ export class LeasedRegistration implements Registration {
     this.#left.abort();
     await unlessAborted(Promise.allSettled([this.#registering]), options?.signal);
     await this.#leases.leave(this.#lease, this.#limit(options)).catch((error: unknown) => {
-      // After a conflict, the id is another process's.
+      // A conflict means that another process has registered with this id, so there is nothing left to deregister.
       if (!isProblem(error, 'conflict')) unlessMissing(error);
     });
   }
@@ -138,7 +142,7 @@ export class LeasedRegistration implements Registration {
         isFailing = false;
       } catch (error) {
         isFailing = true;
-        // What the listener throws is its own uncaught exception, and must not end the renewals.
+        // The listener runs in a microtask, so that an error from it becomes an uncaught exception and does not end the renewals.
         if (!signal.aborted && onError) queueMicrotask(() => onError(error));
       }
     }
@@ -157,7 +161,7 @@ export class LeasedRegistration implements Registration {
     return view !== undefined;
   }
 
-  /** Repeats the request once with a new lease. */
+  /** Sends a request with the current lease. If that lease has ended, it registers again and repeats the request once. */
   async #withLease(
     options: CallOptions | undefined,
     send: (lease: LeaseRef, limit: CallOptions) => Promise<unknown>,
@@ -169,7 +173,7 @@ export class LeasedRegistration implements Registration {
       if (!isProblem(error, 'not-found')) throw error;
     }
     if (this.left.aborted) throw new ProblemError('stopping', 'the registration is closed');
-    // Without a signal: `leave` must learn the new lease to end it.
+    // The registration gets no signal, because `leave` must learn the new lease in order to end it.
     if (this.#view.lease.leaseId === leaseId)
       this.#registering ??= this.#register({}).finally(() => (this.#registering = undefined));
     await unlessAborted(Promise.resolve(this.#registering), options?.signal);

@@ -23,7 +23,8 @@ export function remoteOperations<Operations>(
   const routes = routesOf(connection, feature) as Record<string, (request: Fields, options: object) => unknown>;
   const entries = operationsOf(feature).map((operation) => {
     const send = (request: object, options: object): unknown => {
-      // JSON and a query would turn some invalid values into valid ones.
+      // The request is validated before it is sent, because encoding it as JSON or as a query would turn some invalid values into valid
+      // ones.
       const { input, names } = checkRequest(operation, request);
       return routes[operation.name]!({ ...withAuthor(operation, toWire(input), connection.author), ...names }, options);
     };

@@ -15,20 +15,20 @@ import { routesOf } from './routes.js';
 const UNSUPPORTED_MS = 600_000;
 const NOT_RENEWED: RoleRenewal = { isRenewed: false };
 
-/** `describe` is called when the heartbeat is sent. */
+/** An instance or a subscriber that a heartbeat renews. Its `describe` is called when the heartbeat is sent. */
 export type Role =
   | { readonly kind: 'instances'; describe(): HeartbeatDto }
   | { readonly kind: 'subscribers'; describe(): SubscriberHeartbeatDto };
 
-export interface Beat {
+export interface HeartbeatTiming {
   /** The heartbeat is sent after this time at the latest, and after half of it at the earliest. */
   readonly intervalMs: number;
-  /** The limit at each platform. */
+  /** The timeout of the request at each platform. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
 
-interface Waiting extends Beat {
+interface WaitingRole extends HeartbeatTiming {
   readonly role: Role;
   readonly sinceMs: number;
   settle(renewal: RoleRenewal | Promise<RoleRenewal>): void;
@@ -37,14 +37,14 @@ interface Waiting extends Beat {
 const heartbeats = new WeakMap<Connection, ProcessHeartbeat>();
 
 /**
- * Sends one heartbeat for all instances and subscribers of a process. When one role is due, it takes along the others that have waited for
- * half of their interval, and from then on they keep the same rhythm.
+ * Sends one heartbeat for all instances and subscribers of a process. When one of these roles is due, the heartbeat also includes the
+ * others that have waited for half of their interval, and from then on they keep the same rhythm.
  *
  * Locks and shard workers renew by themselves, because a holder must know when exactly its own renewal began and that it was stored.
  */
 export class ProcessHeartbeat {
   readonly #connection: Connection;
-  readonly #waiting = new Set<Waiting>();
+  readonly #waiting = new Set<WaitingRole>();
   #unsupportedUntilMs = -Infinity;
 
   static of(connection: Connection): ProcessHeartbeat {
@@ -57,12 +57,13 @@ export class ProcessHeartbeat {
   }
 
   /**
-   * Waits for the next heartbeat. If the role is not renewed by then, because it was alone or was refused, the caller sends its own.
+   * Waits for the next heartbeat. If that does not renew the role, because no other role was ready or the platform refused it, the caller
+   * must send the role's own heartbeat.
    * @throws ProblemError if no platform has answered, or the reason of the signal
    */
-  async next(role: Role, beat: Beat): Promise<RoleRenewal> {
+  async next(role: Role, beat: HeartbeatTiming): Promise<RoleRenewal> {
     const { clock } = this.#connection;
-    let waiting!: Waiting;
+    let waiting!: WaitingRole;
     const renewal = new Promise<RoleRenewal>((settle) => (waiting = { ...beat, role, sinceMs: clock.nowMs(), settle }));
     this.#waiting.add(waiting);
     const cancel = clock.after(beat.intervalMs, () => this.#send(waiting));
@@ -74,10 +75,10 @@ export class ProcessHeartbeat {
     }
   }
 
-  #send(due: Waiting): void {
+  #send(due: WaitingRole): void {
     if (!this.#waiting.delete(due)) return;
     const nowMs = this.#connection.clock.nowMs();
-    const isReady = ({ intervalMs, sinceMs }: Waiting): boolean => nowMs - sinceMs >= intervalMs / 2;
+    const isReady = ({ intervalMs, sinceMs }: WaitingRole): boolean => nowMs - sinceMs >= intervalMs / 2;
     const others = nowMs < this.#unsupportedUntilMs ? [] : [...this.#waiting].filter(isReady).slice(0, ROLES_MAX - 1);
     if (others.length === 0) return due.settle(NOT_RENEWED);
     const all = [due, ...others];
@@ -93,7 +94,7 @@ export class ProcessHeartbeat {
   }
 
   /** Resolves with `undefined` if the roles have to send their own heartbeats. */
-  async #post(all: readonly Waiting[]): Promise<ProcessHeartbeatReport | undefined> {
+  async #post(all: readonly WaitingRole[]): Promise<ProcessHeartbeatReport | undefined> {
     const roles = all.map(({ role }) => role);
     const instances = roles.flatMap((role) => (role.kind === 'instances' ? [role.describe()] : []));
     const subscribers = roles.flatMap((role) => (role.kind === 'subscribers' ? [role.describe()] : []));

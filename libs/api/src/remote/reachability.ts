@@ -26,8 +26,9 @@ export class Reachability {
   }
 
   /**
-   * Whether a request that failed so is worth repeating. During a rotation, a process may get its new token some seconds before the
-   * platforms do. A holder whose token was really revoked still stops, because its lease runs out.
+   * Returns whether a request that failed with this error is worth repeating. A rejected token can be, because during a rotation a process
+   * may get its new token some seconds before the platforms do. A holder whose token was really revoked still stops, because its lease runs
+   * out.
    */
   isOutage(error: unknown): boolean {
     return isTransient(error) || (this.answerCount > 0 && isProblem(error, 'unauthenticated'));

@@ -9,21 +9,24 @@ import { Connection } from './connection.js';
 import type { RemoteRoles, RoleOptions } from './roles/remote-roles.js';
 
 export interface RemoteOptions {
-  /** Recorded with changes, in addition to the name of the token. Default: `user@host`. */
+  /** The author that is recorded with changes, in addition to the name of the token. Default: `user@host`. */
   readonly author?: string | undefined;
-  /** For tests. Default: the clock of this process. */
+  /** Tests can replace the clock with this option. Default: the clock of this process. */
   readonly clock?: HostClock | undefined;
-  /** For jitter, from 0 to 1. */
+  /** The source of random numbers from 0 to 1, which are used for jitter. */
   readonly random?: (() => number) | undefined;
 }
 
 /** The `Api` through platforms. */
 export interface RemoteApi extends Api {
-  /** @internal Gives a process the roles that the module libraries give one with a session. `@corral/nest` runs on them. */
+  /**
+   * @internal Gives a process without a session the roles that the module libraries offer, such as instance and subscriber. `@corral/nest`
+   * uses them.
+   */
   openRoles(options: RoleOptions): Promise<RemoteRoles>;
 }
 
-/** The API through platforms. It renews its leases and locks, and resumes its watches at any of them. */
+/** Returns the API through platforms. It renews its leases and locks, and resumes its watches at any of the platforms. */
 export function remoteApi(platform: PlatformClient, options: RemoteOptions = {}): RemoteApi {
   const { author = localAuthor(), clock = HostClock.system, random = Math.random } = options;
   const connection = new Connection(platform, clock, random, author);

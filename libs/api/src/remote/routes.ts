@@ -14,7 +14,7 @@ import type { Connection, Watched } from './connection.js';
 type Fields = Record<string, unknown>;
 
 interface StreamOptions extends WatchOptions, Pick<RequestOptions, 'headers'> {
-  /** It is called whenever the stream has been opened or resumed. */
+  /** This function is called whenever the stream has been opened or resumed. */
   readonly onOpen?: (() => void) | undefined;
 }
 /** The routes of a table, as methods. They validate nothing, and a stream also repeats its last item when that becomes stale or current. */
@@ -24,7 +24,7 @@ export type Routes<Operations> = {
     : (request: RequestOf<Operations[Name]>, options?: RequestOptions) => Promise<ResultOf<Operations[Name]>>;
 };
 
-/** Every registration and every hold asks for its routes, so they are made once for each connection. */
+/** The routes are cached for each connection, because every registration and every hold asks for them. */
 const known = new WeakMap<Connection, Map<object, object>>();
 
 /** Calls the operations of a table at their routes. An option of a call overrides what the row says. */

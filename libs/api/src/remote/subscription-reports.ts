@@ -16,7 +16,7 @@ import type { ProcessHeartbeat, Role } from './process-heartbeat.js';
 
 const SUBSCRIBER = '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}';
 const RETRY_MS = 1000;
-/** A process that stops is not held up for longer. Its time to live ends it otherwise. */
+/** Leaving delays a process that stops by at most this time. If leaving fails, the subscriber's record ends with its time to live. */
 const LEAVE_MS_MAX = 2500;
 const LEAVE_RETRY_MS = 250;
 
@@ -24,7 +24,7 @@ const NO_RELEASE: ReleaseNumbers = { release: 0, defaultsRelease: 0 };
 
 const revisionOf = ({ defaultsRelease, release }: ReleaseNumbers): string => `${release}.${defaultsRelease}`;
 
-/** Keeps the platforms informed of what a subscriber runs, rejects and has survived, and of its end. */
+/** Reports to the platforms which release a subscriber runs, which it has rejected, which soak times it has completed, and that it ends. */
 export class SubscriptionReports {
   readonly #platform: Pick<PlatformClient, 'request'>;
   readonly #subscriber: Subscriber;
@@ -54,7 +54,10 @@ export class SubscriptionReports {
     if (!this.#isReporting) void this.#keepReporting();
   }
 
-  /** Call it when the stages or the health of the process change. It reports only to take a confirmation back. */
+  /**
+   * Call this when the soak times or the health of the process change. It sends a report only to withdraw a soak that was already
+   * confirmed.
+   */
   followSoaks(soaks: readonly Soak[] = this.#soaks): void {
     if (this.#subscriber.closed.aborted) return;
     const hadSoaked = this.#timers.soaked !== undefined;
@@ -88,7 +91,10 @@ export class SubscriptionReports {
     }
   }
 
-  /** Never rejects. A rejection that has not been reported yet would be lost with the record, so it counts as a failure. */
+  /**
+   * Removes the subscriber's record, and never rejects. If the rejection of a release has not been reported yet, it would be lost with the
+   * record, so the subscriber is reported as failed.
+   */
   async leave(ending: 'left' | 'lost'): Promise<void> {
     const { clock, process } = this.#settings;
     this.#timers.close();
@@ -112,7 +118,8 @@ export class SubscriptionReports {
         });
         break;
       } catch (error) {
-        // An earlier platform has ended the record with the stream. A rejected token may pass in a moment, as during a rotation.
+        // A client error is final, because a platform of an earlier release has already ended the record with the stream. A rejected token
+        // is retried, because it may be accepted in a moment, as during a rotation.
         const isRejected = isProblem(remoteProblem(error), 'unauthenticated');
         if (!isRejected && error instanceof PlatformProblemError && error.problem.status < 500) break;
         if (!isRejected) tries += 1;
@@ -122,7 +129,7 @@ export class SubscriptionReports {
     cancel();
   }
 
-  /** Repeats until a platform has the status. */
+  /** Sends the status, and retries until a platform has received it. */
   async #keepReporting(): Promise<void> {
     const { clock, logger } = this.#settings;
     const signal = this.#subscriber.closed;
@@ -151,10 +158,10 @@ export class SubscriptionReports {
       retracted,
       running: taken,
     } = this.#subscriber.status;
-    // A wait counts every release that is acknowledged, so a process names none until it has finished its start.
+    // A process reports no release until it has finished its start, because a wait would count that release as acknowledged.
     const running = isStarting ? taken && NO_RELEASE : taken;
-    // A platform counts a release that runs as acknowledged, so a retraction names the one before it. That also shows which level is
-    // at fault when an application and its defaults are on trial together.
+    // A platform counts a running release as acknowledged, so a retraction reports the previous release as running. That also shows which
+    // of the two is at fault when releases of an application and of its defaults are rolled out together.
     const shown = retracted === undefined ? running : (replaced ?? NO_RELEASE);
     const rejected = retracted ?? failure;
     const accepted = shown && { revision: revisionOf(shown) };
@@ -175,7 +182,7 @@ export class SubscriptionReports {
       // A platform of release 263d0b71 takes no counts, and must still learn what the process runs.
       if (isProblem(remoteProblem(error), 'invalid-input')) this.#subscriber.requests.ask([]);
       if (!rejectsIncarnation(remoteProblem(error))) throw error;
-      // What runs is said first, because saying that clears a rejection.
+      // The running release is reported before the rejection, because reporting it clears any rejection.
       for (const part of [accepted, rejection]) if (part !== undefined) await this.#post(part);
     }
   }

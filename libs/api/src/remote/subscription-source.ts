@@ -26,7 +26,7 @@ import { SubscriptionReports } from './subscription-reports.js';
 
 const APPLICATION = '/v1/config/namespaces/{namespace}/applications/{application}';
 const RETRY_MS = 1000;
-/** At each platform. A process may be down while these reads last. */
+/** The timeout of a read at each platform. It is short, because a process may be down until these reads have ended. */
 const READ_MS_MAX = 5000;
 const MASKED = 'the platform masked a secret; use a token with the reader role';
 const LIVE: Origin = { source: 'ensemble' };
@@ -46,12 +46,12 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   readonly #parts: PlatformSourceParts;
   readonly #path: { readonly namespace: string; readonly application: string };
   readonly #profiles: string[] | undefined;
-  /** What the stages of a rollout select by; empty if only the stable release is wanted. */
+  /** The name and labels by which the stages of a rollout select this subscriber. They are empty if it follows only the stable release. */
   readonly #identity: { readonly instance?: string; readonly labels?: string[] | undefined } = {};
-  /** What instances outside of a rollout run, if that was read since `wanted` changed. */
+  /** The configuration of the instances outside of a rollout, if it has been read since `wanted` last changed. */
   #stable: EffectiveState | undefined;
   #isPlatformStale = false;
-  /** Absent if only the stable release is wanted. */
+  /** A subscriber that follows only the stable release sends no reports. */
   readonly #reports: SubscriptionReports | undefined;
 
   constructor(subscriber: Subscriber, parts: PlatformSourceParts) {
@@ -74,7 +74,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     void this.#watch();
   }
 
-  /** By content: with another token, the same release may come with its secrets. */
+  /** Compares two states by their content, because with another token the same release may arrive with its secrets unmasked. */
   isSame(one: EffectiveState | undefined, other: EffectiveState): boolean {
     return isDeepStrictEqual(one, other);
   }
@@ -117,7 +117,10 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     return (await import('./subscription-stored.js')).snapshotOf(state, scope, keys, origin);
   }
 
-  /** Only a platform knows which values are secrets. Without its answer, or where it shows another release by now, all are masked. */
+  /**
+   * Masks the secrets in a text. Only a platform knows which values are secrets, so all values are masked if none answers, or if it has
+   * moved on to another release.
+   */
   async conceal(text: string, snapshot: ConfigSnapshot): Promise<string> {
     const visible = this.isStale ? undefined : await this.#read({ ...this.#identity, secrets: 'masked' });
     return withoutEncrypted(text, snapshot, visible && effectiveSnapshot(visible, LIVE));
@@ -132,7 +135,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   }
 
   async close(ending: 'left' | 'lost'): Promise<void> {
-    // Without an event there is no record, or one whose process has not been given anything.
+    // Before the first event there is nothing to report: either no record exists, or the process has not been given any release.
     if (this.wanted !== undefined) await this.#reports?.leave(ending);
   }
 
@@ -149,7 +152,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
         const earlier: Protocol | undefined = earlierProtocol(protocol, error);
         protocol = earlier ?? newest;
         if (earlier !== undefined) continue;
-        // A rejected token is no outage.
+        // A lasting error before the first release, such as a rejected token, is no outage, so it fails the start.
         if (!isTransient(error) && this.wanted === undefined) this.#subscriber.denied(error as Error);
         if (this.outage === undefined) logger('warn', 'failed to watch the configuration', { error });
         this.outage = errorText(error);
@@ -203,7 +206,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
       if (message.event === 'config') this.#received(message.data as EffectiveState);
       if (message.event === 'soak') this.#reports?.followSoaks(message.data.soaks);
       if (message.event === 'soak' && this.#subscriber.requests.ask(message.data.counts ?? [])) this.report();
-      // A rollout that completes changes the soak times, and not the configuration.
+      // The subscriber is notified of soak events too, because a rollout that completes changes the soak times and not the configuration.
       if (message.event === 'soak') this.#subscriber.changed();
       if (message.event === 'preflight') void this.#preflight(message.data.id, message.data.config as EffectiveState);
     }
@@ -211,7 +214,8 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
 
   #received(state: EffectiveState): void {
     this.outage = undefined;
-    // A platform repeats a release that its record does not show as applied: the record may be lost.
+    // A platform repeats a release that the subscriber's record does not show as applied. The record may have been lost, so the status is
+    // reported again.
     if (this.isSame(this.wanted, state)) return this.report();
     this.wanted = state;
     this.#stable = undefined;
@@ -243,7 +247,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     return stable;
   }
 
-  /** `undefined` if no platform answers. */
+  /** Reads the effective configuration. Resolves with `undefined` if no platform answers. */
   async #read(query: { readonly secrets?: 'masked'; readonly earlier?: number }): Promise<EffectiveState | undefined> {
     const input = { path: this.#path, query: { profiles: this.#profiles, ...query }, timeoutMs: READ_MS_MAX };
     const read = this.#parts.platform.request('get', `${APPLICATION}/effective`, {

@@ -6,7 +6,7 @@ import type { Connection } from './connection.js';
 import { ProcessHeartbeat } from './process-heartbeat.js';
 import { PlatformSource } from './subscription-source.js';
 
-/** Subscribes at platforms. None need be reachable yet. @throws ProblemError naming the option */
+/** Subscribes through the platforms, even if none is reachable yet. @throws ProblemError naming the option */
 export function subscribeRemote(
   connection: Connection,
   scope: Scope | string,

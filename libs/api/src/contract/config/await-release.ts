@@ -18,15 +18,15 @@ import type { ReleaseRef } from './scope.js';
 import { isStuck, runningOn, stuckInWords } from './stuck-canaries.js';
 
 /**
- * How long a wait lasts without progress. By default, a subscriber that died with its platform is listed for about 40 s, and a
- * replica of `corral run` may take 96 s to drain, stop and start.
+ * A wait gives up after this time without progress. The time is long because, by default, a subscriber that died with its platform is
+ * listed for about 40 s, and a replica of `corral run` may take 96 s to drain, stop and start.
  */
-const PATIENCE_MS = 180_000;
-/** Once the share is out of reach, further answers only complete the report. */
+const PROGRESS_TIMEOUT_MS = 180_000;
+/** Once the required share of subscribers cannot be reached, the wait lasts only this much longer, to complete its report. */
 const LAST_ANSWERS_MS = 5000;
-/** Even the shortest wait reads the state once. */
+/** Each read gets at least this time, so that even the shortest wait reads the state once. */
 const CALL_MS_MIN = 2000;
-/** A process that cannot return from a withdrawn release says so within this time. */
+/** A process that cannot roll back from a withdrawn release reports that within this time. */
 const RETURN_MS = 2000;
 const POLL_MS = 250;
 const RETRY_MS = 1000;
@@ -34,29 +34,36 @@ const RETRY_MS = 1000;
 type Reads = Pick<ConfigOperations, 'acknowledgement' | 'history' | 'status' | 'subscribers'>;
 
 export interface ReleaseWaitOptions {
-  /** Limits the whole wait. Without it, a rollout ends by its own timeouts, and the rest lasts while there is progress. */
+  /**
+   * The timeout of the whole wait. By default, a rollout ends by its own timeouts, and the wait for the subscribers lasts as long as they
+   * make progress.
+   */
   readonly timeoutMs?: number | undefined;
-  /** Does not count subscribers to which the release is only delivered. */
+  /** If true, a subscriber does not count while the release has only been delivered to it. */
   readonly confirmed?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Gets a line about the progress, possibly the same again. `isNewStep` is true when the rollout has moved on. */
+  /**
+   * Receives a line that describes the progress. A line may repeat. `isNewStep` is true when the stage or status of the rollout has
+   * changed.
+   */
   readonly onProgress?: ((line: string, isNewStep: boolean) => void) | undefined;
-  /** Gets a line while the servers cannot be read, and `undefined` when they can. */
+  /** Receives a line while the servers cannot be read, and `undefined` when they can. */
   readonly onOutage?: ((line: string | undefined) => void) | undefined;
-  /** For tests. */
+  /** Tests can replace the clock with this option. */
   readonly clock?: Clock | undefined;
 }
 
 export interface WaitOutcome {
   /** Why the release is not in force, or not known to be. */
   readonly error?: string | undefined;
-  /** The last report, if the wait got beyond the rollout. */
+  /** The last acknowledgement report. It is absent if the wait ended during the rollout. */
   readonly acknowledgement?: AcknowledgementReport | undefined;
 }
 
 /**
- * Follows the rollout of a release, if it has one, and then waits until 95 % of the subscribers have applied it. Those that ended
- * abruptly after they had got it count against it. The wait outlasts outages. This is what `corral config set --wait` does.
+ * Follows the rollout of a release, if it has one, and then waits until 95 % of the subscribers have applied the release. A subscriber that
+ * ended abruptly after it had received the release counts against the release. The wait continues through outages. This is what `corral
+ * config set --wait` does.
  *
  * @example
  * ```ts
@@ -93,16 +100,16 @@ class ReleaseWait {
     this.#options = options;
     this.#clock = toHostClock(options.clock ?? HostClock.system);
     this.#limitMs = options.timeoutMs;
-    this.#endsAtMs = this.#clock.nowMs() + (this.#limitMs ?? PATIENCE_MS);
+    this.#endsAtMs = this.#clock.nowMs() + (this.#limitMs ?? PROGRESS_TIMEOUT_MS);
   }
 
   async toEnd(): Promise<WaitOutcome> {
     try {
       const error = await this.#followRollout();
-      return error === undefined ? await this.#followSubscribers() : { error: await this.#withStuck(error) };
+      return error === undefined ? await this.#followSubscribers() : { error: await this.#addStuckCanaries(error) };
     } catch (error) {
       if (!(error instanceof WaitOverError)) throw error;
-      return { error: this.#named(error.message) };
+      return { error: this.#prefixWithRelease(error.message) };
     }
   }
 
@@ -116,7 +123,7 @@ class ReleaseWait {
         const isRolling = status.rollout?.release === this.#release;
         if (isRolling) this.#noteProgress();
         if (this.#isOver() && (isRolling || status.lastRelease < this.#release)) {
-          throw new WaitOverError(`not finished after ${this.#limitMs ?? PATIENCE_MS} ms; the rollout continues`);
+          throw new WaitOverError(`not finished after ${this.#limitMs ?? PROGRESS_TIMEOUT_MS} ms; the rollout continues`);
         }
         return status;
       },
@@ -130,7 +137,7 @@ class ReleaseWait {
       clock: this.#clock,
       signal: this.#options.signal,
     })) {
-      const line = this.#named(progressInWords(this.#scope, progress));
+      const line = this.#prefixWithRelease(progressInWords(this.#scope, progress));
       if (progress.stages === 0) return progress.status === 'completed' ? undefined : line;
       this.#options.onProgress?.(line, step !== `${progress.stage} ${progress.status}`);
       step = `${progress.stage} ${progress.status}`;
@@ -138,8 +145,11 @@ class ReleaseWait {
     return undefined;
   }
 
-  /** Gives the canaries a moment to return, and names those that cannot. The withdrawal is known, so a failed read does not hide it. */
-  async #withStuck(reason: string): Promise<string> {
+  /**
+   * Gives the canaries a moment to roll back, and adds the names of those that cannot to the reason. If the subscribers cannot be read, the
+   * reason is returned as it is, because the withdrawal is already known.
+   */
+  async #addStuckCanaries(reason: string): Promise<string> {
     const withdrawn = { ...checkScope(this.#scope), release: this.#release };
     const endMs = this.#clock.nowMs() + RETURN_MS;
     for (; ; await this.#pause(POLL_MS)) {
@@ -152,7 +162,7 @@ class ReleaseWait {
   }
 
   async #followSubscribers(): Promise<WaitOutcome> {
-    // Only a new record is progress, so subscribers that come and go cannot prolong the wait for ever.
+    // Only a count that is better than all before it is progress, so subscribers that come and go cannot prolong the wait for ever.
     let [mostAnswers, fewestLagging] = [0, Infinity];
     let hopelessAtMs: number | undefined;
     const wait = { confirmed: this.#options.confirmed };
@@ -163,7 +173,7 @@ class ReleaseWait {
         report = withLosses(report, lostInDoubt(seen, (await this.#subscribers()).ended ?? []), wait);
       const { failedCount, laggingCount, subscribers, summary } = report;
       const failure = (error: string): WaitOutcome => ({ error, acknowledgement: { ...report, reached: false } });
-      // The release may be what has ended them.
+      // If all subscribers have ended during the wait, the wait fails, because the release may have caused that.
       if (subscribers === 0 && listed > 0 && (report.reached || report.lostCount !== undefined))
         return failure(`${summary}; all ended during the wait`);
       if (isReached(report, wait)) return { acknowledgement: { ...report, reached: true } };
@@ -176,11 +186,11 @@ class ReleaseWait {
       const isHopeless = hopelessAtMs !== undefined && this.#clock.nowMs() - hopelessAtMs >= LAST_ANSWERS_MS;
       if (laggingCount === 0 || isHopeless) return failure(summary);
       if (this.#isOver()) {
-        return failure(this.#limitMs === undefined ? `${summary}; no progress for ${PATIENCE_MS / 1000} s` : summary);
+        return failure(this.#limitMs === undefined ? `${summary}; no progress for ${PROGRESS_TIMEOUT_MS / 1000} s` : summary);
       }
       const rejections = failedCount === 0 ? '' : `, rejected by ${failedCount}`;
       this.#options.onProgress?.(
-        this.#named(
+        this.#prefixWithRelease(
           `${reachInWords(`${subscribers} subscribers`, report.acknowledged, report.delivered)}${rejections}`,
         ),
         false,
@@ -202,11 +212,11 @@ class ReleaseWait {
     this.#options.signal?.throwIfAborted();
   }
 
-  /** Repeats a read during an outage, which says nothing about the release. @throws WaitOverError */
+  /** Retries a read during an outage, because an outage says nothing about the release. @throws WaitOverError */
   async #call<T>(read: (signal: AbortSignal) => Promise<T>): Promise<T> {
     for (; ; await this.#pause(RETRY_MS)) {
       const limit = new AbortController();
-      const leftMs = Math.min(PATIENCE_MS, this.#endsAtMs - this.#clock.nowMs());
+      const leftMs = Math.min(PROGRESS_TIMEOUT_MS, this.#endsAtMs - this.#clock.nowMs());
       const cancelTimer = this.#clock.after(Math.max(CALL_MS_MIN, leftMs), () => limit.abort());
       const { signal } = this.#options;
       try {
@@ -217,7 +227,7 @@ class ReleaseWait {
         if (!limit.signal.aborted && !isTransient(error)) throw error;
         const cause = isTransient(error) ? error.message : 'the servers do not answer';
         if (this.#isOver()) throw new WaitOverError(`the outcome is unknown: ${cause}`);
-        this.#options.onOutage?.(this.#named(`retrying: ${cause}`));
+        this.#options.onOutage?.(this.#prefixWithRelease(`retrying: ${cause}`));
       } finally {
         cancelTimer();
       }
@@ -225,14 +235,14 @@ class ReleaseWait {
   }
 
   #noteProgress(): void {
-    if (this.#limitMs === undefined) this.#endsAtMs = this.#clock.nowMs() + PATIENCE_MS;
+    if (this.#limitMs === undefined) this.#endsAtMs = this.#clock.nowMs() + PROGRESS_TIMEOUT_MS;
   }
 
   #isOver(): boolean {
     return this.#clock.nowMs() >= this.#endsAtMs;
   }
 
-  #named(text: string): string {
+  #prefixWithRelease(text: string): string {
     return `${this.#scope} ${this.#release}: ${text}`;
   }
 }

@@ -12,9 +12,9 @@ export interface ConfigOperations
   extends DocumentOperations, NamespaceOperations, ReleaseOperations, RolloutOperations {}
 
 export interface ConfigApi extends ConfigOperations {
-  /** What instances outside of a rollout see. Secrets are not decrypted. */
+  /** Returns the configuration that instances outside of a rollout see. Secrets are not decrypted. */
   readonly effective: Operation<Scope & { readonly profiles?: readonly string[] | undefined }, EffectiveConfig>;
-  /** Resolves at once: `started` of the handle waits for a release. */
+  /** Subscribes to the configuration of an application. It resolves at once; call `started` on the handle to wait for the first release. */
   subscribe(scope: Scope | string, options?: ConfigSubscribeOptions): Promise<ConfigSubscriptionHandle>;
 }
 

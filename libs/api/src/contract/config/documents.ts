@@ -24,7 +24,7 @@ export class ApplicationsQuery {
   readonly withRemoved?: boolean;
 }
 
-/** One of the releases. */
+/** A query that selects a release. */
 export class ReleaseQuery {
   @FromDigits()
   @IntegerField({
@@ -36,7 +36,7 @@ export class ReleaseQuery {
   readonly release?: number;
 }
 
-/** One document, as of one of the releases. */
+/** A query that selects one document of a release. */
 export class DocumentQuery extends ReleaseQuery {
   @NameField({ description: 'The document of this profile', optional: true })
   readonly profile?: string;
@@ -92,7 +92,7 @@ export class SchemaDto extends ReleaseNoteDto {
   readonly schema!: Readonly<Record<string, unknown>>;
 }
 
-/** For a schema, the name `*` stands for the merged tree. */
+/** Identifies a document or its schema. For a schema, the name `*` stands for the merged tree. */
 export interface DocumentRef extends Scope {
   readonly name: string;
 }
@@ -103,7 +103,7 @@ export interface DocumentOperations {
   readonly documents: Operation<Scope & ReleaseQuery, DocumentList>;
   readonly document: Operation<DocumentRef & DocumentQuery, StoredDocument>;
   readonly revealValue: Operation<Scope & RevealValueDto, RevealedValue>;
-  /** `{encrypt}` stands before each value that is stored encrypted. */
+  /** Returns a document with its secrets decrypted. Each value that is stored encrypted begins with `{encrypt}`. */
   readonly revealDocument: Operation<DocumentRef & RevealDocumentDto, StoredDocument>;
   readonly encryptDocument: Operation<DocumentRef & EncryptDocumentDto, EncryptedContent>;
   readonly reencrypt: Operation<Scope & ReleaseNoteDto, Reencryption>;

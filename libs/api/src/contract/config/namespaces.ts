@@ -72,7 +72,7 @@ export interface ApprovalRef extends NamespaceRef {
   readonly id: string;
 }
 
-/** What concerns a namespace as a whole: plans, its policy, and the approvals that the policy requires. */
+/** The operations on a namespace as a whole: its plans, its policy, and the approvals that the policy requires. */
 export interface NamespaceOperations {
   readonly plan: Operation<NamespaceRef & PlanDto, NamespacePlan>;
   readonly policy: Operation<NamespaceRef, NamespacePolicy>;
@@ -93,7 +93,7 @@ export const NAMESPACE_OPERATIONS: Feature<NamespaceOperations>['operations'] = 
     input: PlanDto,
     role: 'reader',
     on: theNamespace,
-    // A plan tells whether a guess equals a secret.
+    // Viewers may not plan, because a plan would tell them whether a guessed value equals a secret.
     viewersMayNot: 'compare secrets',
     effect: 'reads',
     workMs: PLAN_WORK_MS,

@@ -30,7 +30,7 @@ const SCHEMAS = {
 
 const isWritten = (change: Readonly<Record<string, unknown>>): boolean => change['delete'] !== true;
 
-/** The fence of a grant, as a lease has it. */
+/** The fence of a lock, a permit or a leadership, as it is returned with the lease. */
 export class FenceDto {
   @MustBe((path) => pathFault(path as string) === undefined, 'must be the path of a fence, as a lease has it')
   @TextField({ description: 'The znode of the holder', min: 1, max: PATH_LENGTH_MAX })
@@ -64,7 +64,7 @@ export class WaitDto {
   readonly confirmed?: boolean;
 }
 
-/** What every release says of itself. */
+/** The fields that every request for a release has: its author, its reason and its preconditions. */
 export class ReleaseNoteDto {
   @TextField({
     description: 'Author, recorded in addition to the token name',
@@ -93,7 +93,7 @@ export class ReleaseNoteDto {
   readonly fence?: FenceDto;
 }
 
-/** One document written or deleted. */
+/** A change that writes or deletes one document. */
 @FastPath()
 export class ChangeDto {
   @NameField({ description: 'Only for this profile', optional: true, example: 'production' })
@@ -127,7 +127,7 @@ export class ChangeDto {
   readonly delete?: boolean;
 }
 
-/** Changes that are only looked at. */
+/** A request to validate changes without publishing them. */
 export class CheckReleaseDto {
   @PartsField(() => ChangeDto, { description: 'What would change', max: limits.changesMax })
   readonly changes!: readonly ChangeDto[];
@@ -144,7 +144,7 @@ export class SourceDto {
   readonly commit?: string;
 }
 
-/** A release: all of its changes, or none. */
+/** A request to publish a release. Either all of its changes are applied, or none. */
 @FastPath()
 export class PublishDto extends ReleaseNoteDto {
   @PartsField(() => ChangeDto, { description: 'What changes; may be empty only with schemas', max: limits.changesMax })
@@ -192,7 +192,7 @@ export class PreflightDto extends CheckReleaseDto {
   readonly defaults?: readonly ChangeDto[];
 }
 
-/** A release that repeats an earlier one. */
+/** A request to publish the content of an earlier release again. */
 export class RollbackDto extends ReleaseNoteDto {
   @PartField(() => RolloutDto, ROLLOUT)
   readonly rollout?: RolloutDto;
@@ -235,7 +235,7 @@ export class EmergencyRollbackDto {
   readonly wait?: WaitDto;
 }
 
-/** Whether and why a configuration is removed. */
+/** A request to remove a configuration. */
 export class RemovalQuery {
   @TextField({
     description: 'Author, recorded in addition to the token name',
@@ -263,7 +263,7 @@ export class RemovalQuery {
   readonly force?: boolean;
 }
 
-/** A page of the release history. */
+/** A query that selects a page of the release history. */
 export class HistoryQuery {
   @FromDigits()
   @IntegerField({ description: 'Maximum number of releases', optional: true, min: 1, max: 200 })

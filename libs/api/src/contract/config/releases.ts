@@ -22,9 +22,9 @@ import type { ReleaseList } from './responses.js';
 import { RELEASE_WORK_MS, type ReleaseRef, type Scope, SCOPE_PATH } from './scope.js';
 
 export interface ReleaseOperations {
-  /** `approval-required`: the policy has made it a proposal. */
+  /** Publishes a release. The problem `approval-required` means that the namespace's policy has turned the change into a proposal. */
   readonly publish: Operation<Scope & PublishDto, ReleaseResult>;
-  /** The release that `publish` would make. */
+  /** Returns the release that `publish` would create, and writes nothing. */
   readonly check: Operation<Scope & CheckReleaseDto, ReleaseInfo>;
   readonly preflight: Operation<Scope & PreflightDto, PreflightReport>;
   readonly history: Operation<Scope & HistoryQuery, ReleaseList>;

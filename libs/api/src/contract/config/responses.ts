@@ -17,22 +17,25 @@ export interface EffectiveDocument {
   readonly release: number;
   /** The release of the namespace's defaults; 0 before the first. */
   readonly defaultsRelease: number;
-  /** All documents merged. */
+  /** The values of all documents, merged into one tree. */
   readonly values: ConfigTree;
   readonly documents: readonly {
     readonly name: string;
     readonly format: DocumentFormat;
     /** The text of the level with the highest precedence. */
     readonly content: string;
-    /** All levels merged; for the format `text`, the text. */
+    /** The value of the document with all of its levels merged. For the format `text`, it is the text. */
     readonly value: ConfigValue;
   }[];
 }
 
-/** The soak times that a subscriber is asked to confirm. It replaces the list before it; a key that stays keeps its time. */
+/**
+ * The soak times that a subscriber is asked to confirm. Each list replaces the previous one. A soak whose key is in both keeps the time
+ * that has already passed.
+ */
 export interface SoakQuestion {
   readonly soaks: readonly Soak[];
-  /** Set while the gate `requests` asks this subscriber for its counts. */
+  /** The request counts that the gate `requests` asks this subscriber for. The field is absent while the gate asks for none. */
   readonly counts?: readonly CountQuestion[] | undefined;
 }
 
@@ -68,11 +71,11 @@ export interface ReleaseList {
 
 /** The status of one application in the Spring mirror. */
 export interface SpringState {
-  /** `_defaults` for the namespace's defaults. */
+  /** The name of the application, or `_defaults` for the namespace's defaults. */
   readonly application: string;
   readonly release: number;
   readonly contexts: readonly string[];
-  /** Znodes that still differ from the release. */
+  /** The number of znodes that still differ from the release. */
   readonly pending: number;
   /** Properties that the layout cannot hold, and why. */
   readonly skipped: Readonly<Record<string, string>>;
@@ -109,7 +112,7 @@ export interface RolloutList {
 
 /** A present subscriber, and whether it is behind. */
 export interface Subscriber extends SubscriberInfo {
-  /** Whether it has neither the current release nor the one that is being rolled out. */
+  /** Whether the subscriber runs neither the current release nor the one that is being rolled out. */
   readonly lags: boolean;
 }
 
@@ -117,7 +120,7 @@ export interface Subscriber extends SubscriberInfo {
 export interface SubscriberList {
   readonly release: number;
   readonly subscribers: readonly Subscriber[];
-  /** The last 100 of each application that have ended, the latest first. Absent at platforms of earlier releases. */
+  /** The last 100 subscribers of each application that have ended, the latest first. Platforms of earlier releases omit this field. */
   readonly ended?: readonly EndedSubscriber[];
 }
 
@@ -126,7 +129,7 @@ export interface RevealedValue {
 }
 
 export interface Reencryption {
-  /** Absent if no value was under an earlier key. */
+  /** The release that has the re-encrypted values. It is absent if no value was encrypted with an earlier key. */
   readonly release?: ReleaseInfo | undefined;
   /** Why the release was not staged, although a strategy is required. */
   readonly strategySkipped?: string | undefined;

@@ -16,7 +16,7 @@ import { anyGrant, theNamespace } from '../subject.js';
 import type { RolloutList, SubscriberList } from './responses.js';
 import { RELEASE_MAX, type Scope, SCOPE_PATH } from './scope.js';
 
-/** Whom a stage of a gradual release reaches: by labels, by a percentage, or by both. */
+/** Selects the instances of a rollout stage by labels, by a percentage, or by both. */
 export class StageSelectDto {
   @MustBe(isLabelSelection, 'must map at most 32 names of labels to a string or a list of strings')
   @ObjectField({
@@ -36,7 +36,7 @@ export class StageSelectDto {
   readonly percent?: number;
 }
 
-/** A stage of a gradual release. */
+/** One stage of a rollout. */
 export class StageDto {
   @NameField({ description: 'Display name', optional: true, example: 'canary' })
   readonly name?: string;
@@ -74,7 +74,7 @@ export class StageDto {
   readonly promote?: 'auto' | 'manual';
 }
 
-/** A rollout. */
+/** The stages by which a release is rolled out. */
 export class RolloutDto {
   @PartsField(() => StageDto, {
     description: 'The stages, in sequence; after the last, all instances have the release',
@@ -84,7 +84,7 @@ export class RolloutDto {
   readonly stages!: readonly StageDto[];
 }
 
-/** Which step of a gradual release is meant. */
+/** A request to promote a rollout. Its fields name the release and stage that the caller expects. */
 export class PromoteDto {
   @IntegerField({
     description: 'The release that is being rolled out; the answer is 409 when it is another',
@@ -103,7 +103,7 @@ export class PromoteDto {
   readonly stage?: number;
 }
 
-/** Why a gradual release is ended. */
+/** A request to abort a rollout. */
 export class AbortDto {
   @TextField({ description: 'Reason, shown in the history', min: 1, max: 2048, example: 'error rate went up' })
   readonly reason!: string;
@@ -111,7 +111,7 @@ export class AbortDto {
 
 export interface RolloutOperations {
   readonly rollouts: Operation<Nothing, RolloutList>;
-  /** Release 0 for a scope that has none. */
+  /** Returns the status of a scope. If the scope has no release yet, its release number is 0. */
   readonly status: Operation<Scope, ScopeStatus>;
   readonly subscribers: Operation<Scope, SubscriberList>;
   readonly removeSubscriber: Operation<Scope & { readonly name: string }, SubscriberList>;

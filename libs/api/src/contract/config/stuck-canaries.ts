@@ -9,7 +9,10 @@ export function runningOn({ subscribers }: SubscriberList, { application, releas
 
 export const isStuck = ({ failed }: Subscriber): boolean => failed != null && needsRestart(failed.error);
 
-/** A canary that has read a value of a withdrawn release at its start keeps it, so the withdrawal is not complete until it is restarted. */
+/**
+ * Names the canaries that still run a withdrawn release. A canary keeps the values that it has read at its start, so the withdrawal is not
+ * complete until that canary is restarted.
+ */
 export function stuckInWords(list: SubscriberList, withdrawn: ReleaseRef): string | undefined {
   const names = runningOn(list, withdrawn)
     .filter(isStuck)

@@ -1,50 +1,68 @@
 import type { ApplyOutcome, CloseOptions, ConfigSnapshot, KeyRing, SubscriptionFailure } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 
-/** One release, whole. `source` is `ensemble` also when a platform has sent it. */
+/** The complete configuration of one release. Its `source` is `ensemble` even when it came through a platform. */
 export type SubscribedConfig = Omit<ConfigSnapshot, 'isCandidate' | 'masked'>;
 
 export interface ConfigSubscribeOptions {
-  /** Their documents override the others, the last profile first. */
+  /** The profiles whose documents override the others. The last profile has the highest precedence. */
   readonly profiles?: readonly string[] | undefined;
-  /** Unique among the subscribers of an application. Default: a random one. */
+  /** The name of this subscriber, which must be unique within the application. Default: a random name. */
   readonly instanceId?: string | undefined;
   /** Identifies this run of the process, and is never reused. Default: a random one. */
   readonly incarnation?: string | undefined;
-  /** Shown to operators. Default: the name of this machine. */
+  /** The host name that operators see. Default: the name of this machine. */
   readonly host?: string | undefined;
-  /** What the stages of a rollout select by. */
+  /** The labels by which the stages of a rollout select this subscriber. */
   readonly labels?: Readonly<Record<string, string>> | undefined;
-  /** Follows the stable release, and does not count as a subscriber. */
+  /** If true, the subscription follows only the stable release, and does not count as a subscriber. */
   readonly stableOnly?: boolean | undefined;
-  /** Rejects a release by throwing. It must have no other effect. As `apply`, it has no time limit. */
+  /** Checks a release, and rejects it by throwing. The function must have no side effects. Like `apply`, it has no time limit. */
   readonly validate?: ((config: SubscribedConfig) => void | Promise<void>) | undefined;
   /**
-   * Puts a release into effect, one call at a time and without a time limit. Throwing rejects the release; the function must have undone
-   * its work by then. `superseded` aborts when another release is wanted: throwing its reason gives up without a rejection.
-   * It may resolve with `delivered`, which is reported with the release.
+   * Puts a release into effect. Calls never overlap, and have no time limit. To reject the release, the function must undo its work and
+   * throw. `superseded` aborts when another release is wanted; throwing the reason of that signal gives up without rejecting the release.
+   * The function may resolve with `delivered`, which is reported with the release.
    */
   readonly apply?: ((config: SubscribedConfig, superseded: AbortSignal) => Promise<ApplyOutcome | void>) | undefined;
-  /** Keeps the last good release, and starts from it if the servers give none within `afterMs` (default: 3000). */
+  /**
+   * Keeps a copy of the last good release in a directory. The subscription starts from that copy if the servers send no release within
+   * `afterMs` (default: 3000).
+   */
   readonly localCopy?: { readonly directory: string; readonly afterMs?: number | undefined } | undefined;
-  /** Decrypts secrets that come from the ensemble, also those in a local copy. A platform sends them decrypted. */
+  /** The keys that decrypt secrets from the ensemble or from a local copy. A platform sends secrets already decrypted. */
   readonly keys?: KeyRing | undefined;
-  /** Called, possibly with the same value again, when the servers lose or regain the ensemble. */
+  /** Called when the servers lose or regain the ensemble. The same value may be passed twice in a row. */
   readonly onStale?: ((isStale: boolean) => void) | undefined;
   readonly logger?: Logger | undefined;
 }
 
 /** Follows the releases of an application, and reports each as applied or rejected. Secrets are masked in the reason of a rejection. */
 export interface ConfigSubscriptionHandle extends AsyncDisposable {
-  /** Resolves when the first release is applied. Rejects if none is acceptable, or if access is denied; it waits during an outage. */
+  /**
+   * Resolves when the first release is applied, and keeps waiting during an outage. Rejects if no release is acceptable, or if access is
+   * denied.
+   */
   started(call?: { readonly signal?: AbortSignal | undefined }): Promise<SubscribedConfig>;
-  /** The current release, then each new one; a slow loop skips to the newest. Ends when closed or aborted. */
+  /**
+   * Yields the current release, and then each new one. A slow loop skips to the newest release. The loop ends when the subscription is
+   * closed or the signal aborts.
+   */
   snapshots(call?: { readonly signal?: AbortSignal | undefined }): AsyncIterable<SubscribedConfig>;
-  /** If the release in force is still being rolled out, rejects it after all and applies the one before. Requires `apply`. */
+  /**
+   * Rejects the release in force and applies the previous one, provided that the release is still being rolled out. This requires the
+   * option `apply`.
+   */
   rejectCandidate(error: string): Promise<void>;
-  /** Says whether the process passes its checks, as it does by default. The soak time of a rollout starts from zero after each `false`. */
+  /**
+   * Reports whether the process passes its health checks. It counts as healthy by default. Each `false` restarts the soak time of a rollout
+   * from zero.
+   */
   setHealthy(isHealthy: boolean): void;
-  /** Counts a request that the process has served, for the gate `requests`. It only adds to two numbers, so call it for each. */
+  /**
+   * Counts a request that the process has served, for the gate `requests`. It only increments two counters, so it can be called for every
+   * request.
+   */
   countRequest(isFailure: boolean): void;
   /** Validates the newest release again, if `validate` has rejected it. Call it when the cause may have passed. */
   retry(): void;
@@ -52,7 +70,7 @@ export interface ConfigSubscriptionHandle extends AsyncDisposable {
   readonly lastFailure: SubscriptionFailure | undefined;
   /** Whether the release in force may be out of date. */
   readonly isStale: boolean;
-  /** Why the servers cannot be followed, while that is so. */
+  /** Why the subscription cannot follow the servers, or `undefined` while it can. */
   readonly outage: string | undefined;
   close(options?: CloseOptions): Promise<void>;
 }

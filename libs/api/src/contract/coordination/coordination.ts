@@ -9,13 +9,13 @@ import type { ContenderInfo, NameList } from './responses.js';
 export const HOLDING_KINDS = ['lock', 'semaphore', 'election'] as const;
 export type HoldingKind = (typeof HOLDING_KINDS)[number];
 
-/** A lock, a semaphore or an election. Directly, `name` may also be the path of a znode. */
+/** Identifies a lock, a semaphore or an election. On a direct connection, `name` may also be the path of a znode. */
 export interface Holdable {
   readonly kind: HoldingKind;
   readonly name: string;
 }
 
-/** How something is to be held. */
+/** A request to acquire a lock or a leadership with a lease. */
 export class AcquireDto {
   @IntegerField({
     description: 'How long it is held after the last heartbeat',
@@ -46,7 +46,7 @@ export class AcquireDto {
 
 export const PERMITS = { min: 1, max: 2 ** 31 - 1, example: 5 };
 
-/** How a permit is to be held. */
+/** A request to acquire a permit of a semaphore with a lease. */
 export class AcquirePermitDto extends AcquireDto {
   @IntegerField({
     description: 'How many processes may hold one at once, until it is changed: the same in every request',
@@ -55,7 +55,7 @@ export class AcquirePermitDto extends AcquireDto {
   readonly permits!: number;
 }
 
-/** Another size of a semaphore. */
+/** A request to change the number of permits of a semaphore. */
 export class PermitsDto {
   @IntegerField({
     description: 'How many processes may hold a permit at once, as long as the semaphore is in use',
@@ -65,39 +65,41 @@ export class PermitsDto {
 }
 
 export interface AcquireRequest extends Holdable {
-  /** Of a semaphore. */
+  /** The number of permits that the semaphore has. Other kinds do not have this field. */
   readonly permits?: number | undefined;
   /** How long to wait in line; 0 does not wait. Default: no limit. */
   readonly waitMs?: number | undefined;
   /** How others see this process. Default: its host and process id. */
   readonly id?: string | undefined;
-  /** Remotely: how long it is held after the last renewal. Default: 20000. */
+  /** How long the lease lasts after its last renewal. It applies only through a platform. Default: 20000. */
   readonly ttlMs?: number | undefined;
 }
 
 /** A lock, a permit or a leadership. It is kept until it is released or lost. */
 export interface Hold {
   readonly fence: Fence;
-  /** Aborts before another process can get it. */
+  /** This signal aborts before another process can acquire what is held. */
   readonly signal: AbortSignal;
   /**
-   * For a watchdog outside this process: resolves with the time until which it is surely held, by the host's monotonic clock, the
-   * whole lifetime of its session or lease, and when to ask again.
+   * Confirms the hold for a watchdog outside this process. It resolves with the time until which the hold is certain (by the host's
+   * monotonic clock), the whole lifetime of its session or lease, and the delay after which to confirm again.
    */
   confirm(signal: AbortSignal): Promise<{ heldUntilMs: number; lifetimeMs: number; againInMs: number }>;
   release(): Promise<void>;
 }
 
 export interface Holders {
-  /** Only a direct connection tells the znode. */
+  /** The current holders. The `path` of a holder's znode is known only on a direct connection. */
   readonly holders: readonly (ContenderInfo & { readonly path?: string })[];
   readonly waiting: Holders['holders'];
-  /** Former holders whose token was revoked. Each keeps its place until its time is over, because it may not have noticed. */
+  /**
+   * Former holders whose token was revoked. Each keeps its place until its lease expires, because it may not have noticed the revocation.
+   */
   readonly revoked?: Holders['holders'];
 }
 
 export interface CoordinationOperations {
-  /** Changes the number of permits of a semaphore. Those that hold one keep it. */
+  /** Changes the number of permits of a semaphore. Processes that hold a permit keep it. */
   readonly resize: Operation<Pick<Holdable, 'name'> & PermitsDto, void>;
 }
 
@@ -133,24 +135,26 @@ const KIND: NameRule = {
   accepts: (value) => HOLDING_KINDS.includes(value as HoldingKind),
 };
 
-/** Outlasts a leader election and the timeout at one silent platform. */
+/** The default lease is long enough to survive a leader election and the timeout at one platform that does not answer. */
 const TTL_MS_DEFAULT = 20_000;
 
 /** @throws ProblemError invalid-input */
 export const checkKind = (kind: HoldingKind): HoldingKind => checkName('kind', kind, KIND);
 
-/** The znode below which the names of a kind are. @throws ProblemError invalid-input */
+/** Returns the name of the znode that is the parent of all names of this kind, such as `locks`. @throws ProblemError invalid-input */
 export const pluralOf = (kind: HoldingKind): `${HoldingKind}s` => `${checkKind(kind)}s`;
 
-/** The valid fields of a request. Its name is checked where it is used. @throws ProblemError invalid-input */
+/**
+ * Validates and returns the fields of a request, except for its name, which is checked where it is used. @throws ProblemError invalid-input
+ */
 export function termsOf({ kind, name: _name, waitMs, ...terms }: AcquireRequest): AcquireDto & Partial<PermitsDto> {
   const input = kind === 'semaphore' ? AcquirePermitDto : AcquireDto;
-  // A longer wait takes several requests.
+  // One request can wait for at most `WAIT_MS_MAX`, so a longer wait takes several requests.
   const request = { ...terms, ttlMs: terms.ttlMs ?? TTL_MS_DEFAULT, waitMs: waitMs && Math.min(waitMs, WAIT_MS_MAX) };
   return checkRequest({ input, names: {} }, request).input as unknown as AcquireDto;
 }
 
-/** A platform grants access by name, so it takes no path. @throws ProblemError invalid-input */
+/** Checks a name for use through a platform. A platform grants access by name, so it accepts no path. @throws ProblemError invalid-input */
 export function nameForPlatform(name: string): string {
   if (typeof name === 'string' && name.startsWith('/')) {
     throw invalidField('name', 'must be a name; the path of a znode requires a direct connection');
@@ -158,7 +162,7 @@ export function nameForPlatform(name: string): string {
   return checkName('name', name, ZNODE_NAME);
 }
 
-/** The problem of a request that did not get its turn. */
+/** Returns the error for a request whose wait ended while other processes were still the holders. */
 export function heldProblem({ kind, name }: Holdable, waitMs: number): ProblemError {
   const holders =
     kind === 'semaphore' ? `all permits of ${kind} ${name} are held` : `${kind} ${name} is held by another process`;

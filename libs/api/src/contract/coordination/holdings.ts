@@ -26,20 +26,20 @@ class HoldableMessage extends KindMessage {
   readonly name!: string;
 }
 
-/** `HoldersRequest` */
+/** The rules for the gRPC message `HoldersRequest`. */
 export class HoldersMessage extends HoldableMessage {
   @TextField({ description: 'revision', optional: true, min: 1, max: 64 })
   readonly revision?: string;
 }
 
-/** `LeaseRequest` */
+/** The rules for the gRPC message `LeaseRequest`. */
 @FastPath()
 export class LeaseMessage extends HoldableMessage {
   @NameField({ description: 'lease_id' })
   readonly leaseId!: string;
 }
 
-/** `AcquireRequest` */
+/** The rules for the gRPC message `AcquireRequest`. */
 export class AcquireMessage extends AcquireDto {
   @ChoiceField({ description: 'kind', choices: HOLDING_KINDS })
   readonly kind!: HoldingKind;
@@ -133,7 +133,7 @@ function leaseRowsOf(
       message: AcquireMessage,
       role: 'writer',
       on: theLock,
-      // A lease whose answer was lost is not renewed, and ends.
+      // The request is safe to repeat, because a lease whose answer was lost is never renewed, and so expires.
       effect: 'idempotent',
     },
     renew: {

@@ -31,7 +31,10 @@ export interface JobLeaseRef extends JobRef {
   readonly leaseId: string;
 }
 
-/** A job that every replica schedules. Each takes the job's lock, and runs the job unless the last run was for the same firing. */
+/**
+ * The operations on a job that every replica schedules. Each replica takes the job's lock, and runs the job unless the last recorded run
+ * was for the same firing.
+ */
 export interface JobOperations {
   readonly get: Operation<JobRef, JobState>;
   readonly acquire: Operation<JobRef & AcquireDto, HeldLease>;

@@ -1,38 +1,40 @@
 import type { Fence } from '@corral/client';
 
-/** A process that holds something, or waits for it. */
+/** A process that holds or waits for a lock, a permit or a leadership. */
 export interface ContenderInfo {
   readonly id: string;
-  /** Its fencing token, once it holds. */
+  /** The fencing token that the process has once it is a holder. */
   readonly token: number;
 }
 
-/** Who holds something, and who waits for it. */
+/** The holders and waiters of a lock, a semaphore or an election. */
 export interface HoldersState {
   readonly name: string;
   readonly revision: string;
   /** The holder of a lock, the leader of an election, or the holders of a semaphore's permits. */
   readonly holders: readonly ContenderInfo[];
-  /** In queue order. */
+  /** The processes that wait, in queue order. */
   readonly waiting: readonly ContenderInfo[];
-  /** Former holders whose token was revoked. Each keeps its place until its time is over, because it may not have noticed. */
+  /**
+   * Former holders whose token was revoked. Each keeps its place until its lease expires, because it may not have noticed the revocation.
+   */
   readonly revoked?: readonly ContenderInfo[];
 }
 
-/** Names. */
+/** A list of the names of locks, semaphores or elections. */
 export interface NameList {
   readonly names: readonly string[];
 }
 
 /** A lease as its holder sees it. */
 export interface HeldLease {
-  /** Required to renew and release the lease; only the holder sees it. */
+  /** The id that is required to renew and release the lease. Only the holder sees it. */
   readonly leaseId: string;
-  /** How long it is held without a heartbeat. Count from when the request was sent. */
+  /** How long the lease lasts without a heartbeat. Count from the moment at which the request was sent. */
   readonly ttlMs: number;
-  /** The recommended interval; it tolerates two lost heartbeats. */
+  /** The recommended interval between heartbeats. At this interval, the lease survives two lost heartbeats. */
   readonly heartbeatEveryMs: number;
-  /** By the platform's clock, so only for display. */
+  /** When the lease expires by the platform's clock. Use it only for display, because your clock may differ. */
   readonly expiresAtMs: number;
   readonly fence: Fence;
 }

@@ -18,7 +18,7 @@ import { anyGrant } from '../subject.js';
 export const EVENTS_PER_PAGE_MAX = 1000;
 const WHOLE = { optional: true, min: 0, max: 10 ** 15 - 1 } as const;
 
-/** Which events are wanted. Gaps match every filter. */
+/** A filter for events. An event that marks a gap in the timeline matches every filter. */
 export class WatchEventsDto {
   @FromDigits()
   @IntegerField({ description: 'Continue after this cursor of a page, or id of an event', example: 0, ...WHOLE })
@@ -63,7 +63,7 @@ export class WatchEventsDto {
   readonly expand?: boolean;
 }
 
-/** One page of the wanted events. */
+/** A query that selects one page of the matching events. */
 export class ListEventsDto extends WatchEventsDto {
   @ChoiceField({ description: 'Sort order. Default: oldest', optional: true, choices: ['oldest', 'newest'] })
   readonly order?: 'newest' | 'oldest';
@@ -75,7 +75,10 @@ export class ListEventsDto extends WatchEventsDto {
 
 export interface EventOperations {
   readonly list: Operation<ListEventsDto, EventPage>;
-  /** Pages in order; only the first may be empty. Without `cursor` and `sinceMs` it begins now. Once it has begun, it outlasts outages. */
+  /**
+   * Yields pages of events in order. Only the first page may be empty. Without `cursor` and `sinceMs`, the watch begins at the present.
+   * Once it has begun, it continues through outages.
+   */
   readonly watch: Stream<WatchEventsDto, EventPage>;
 }
 

@@ -17,7 +17,7 @@ function ReportField(): PropertyDecorator {
   );
 }
 
-/** A candidate that asks for the grant of its group. */
+/** A candidate's request for the grant of its group, which makes it the active. */
 export class TermDto {
   @NameField({ description: 'The candidate', example: 'orders-1' }, ZNODE_NAME)
   readonly id!: string;
@@ -31,13 +31,13 @@ export class TermDto {
   readonly ttlMs!: number;
 }
 
-/** A process that becomes a candidate. */
+/** A request to join a failover group as a candidate. */
 export class CandidateDto extends TermDto {
   @ReportField()
   readonly data!: string;
 }
 
-/** What a candidate says about itself now. */
+/** A request to replace the state that a candidate reports about itself. */
 export class CandidateReportDto {
   @ReportField()
   readonly data!: string;
@@ -46,7 +46,7 @@ export class CandidateReportDto {
   readonly version!: number;
 }
 
-/** The next record of a group. */
+/** A request to replace the record of a failover group. */
 export class GroupRecordDto {
   @MustBe((value) => isPlainRecord(value as string), 'must be the JSON of a record without replication')
   @TextField({ description: "The group's record, as JSON", min: 1, max: 262_144, example: '{"transitions":[]}' })
@@ -61,8 +61,9 @@ export interface CandidateLeaseRef extends FailoverGroupRef {
 }
 
 /**
- * A candidate without a session runs the library's rules itself, and only stores through a platform. One lease lists it in the group, and
- * another holds the grant during its term. Platforms keep nothing in memory for it, so their restart is no failover.
+ * The operations for failover candidates that have no session. Such a candidate runs the failover library's rules itself, and uses a
+ * platform only for storage. One lease lists the candidate in the group, and another holds the grant during its term. Platforms keep
+ * nothing about it in memory, so the restart of a platform causes no failover.
  */
 export interface CandidateOperations {
   readonly znodes: CachedRead<FailoverGroupRef & LongPollQuery, GroupZnodes>;

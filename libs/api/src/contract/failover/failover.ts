@@ -11,12 +11,12 @@ export interface FailoverGroupRef {
 
 export const SWITCHOVER_MS_DEFAULT = 30_000;
 export const RESTART_MS_DEFAULT = 300_000;
-/** How long the candidates may take to let go of their databases, to take them back, or to begin a new copy. */
+/** How long the candidates may take to stop managing their databases, to resume managing them, or to begin a new copy. */
 export const MAINTENANCE_WAIT_MS = 30_000;
 /** How long it may take to find out whether a switchover that has timed out was withdrawn. */
 export const WITHDRAWAL_WAIT_MS = 2000;
 
-/** A request for another active. */
+/** A request to make another candidate the active. */
 export class SwitchoverDto {
   @NameField(
     { description: 'The next active. Default: the best healthy standby', optional: true, example: 'db-2' },
@@ -83,14 +83,14 @@ export interface FailoverOperations {
   readonly list: Operation<Nothing, GroupList>;
   /** Resolves when another candidate is active. */
   readonly switchover: Operation<FailoverGroupRef & SwitchoverDto, Transition>;
-  /** As `switchover`, but also without an active, to an unhealthy standby, and during quarantine. */
+  /** Works like `switchover`, but also when there is no active, when the standby is unhealthy, and during quarantine. */
   readonly failover: Operation<FailoverGroupRef & SwitchoverDto, Transition>;
   readonly pause: Operation<FailoverGroupRef, void>;
   readonly resume: Operation<FailoverGroupRef, void>;
   readonly confirmFenced: Operation<FailoverGroupRef, void>;
-  /** Resolves when every candidate only watches its database. */
+  /** Starts maintenance mode, and resolves when every candidate only watches its database. */
   readonly startMaintenance: Operation<FailoverGroupRef, void>;
-  /** Resolves with what the candidates do, once the running primary is active again. */
+  /** Ends maintenance mode. Once the running primary is active again, it resolves with the plan that the candidates follow. */
   readonly endMaintenance: Operation<FailoverGroupRef & EndMaintenanceDto, HandBackPlan>;
   /** Resolves when the standby has begun to copy. The status shows its progress. */
   readonly reseed: Operation<FailoverGroupRef & ReseedDto, Reseed>;
@@ -99,9 +99,12 @@ export interface FailoverOperations {
 }
 
 export interface FailoverApi extends FailoverOperations {
-  /** A group exists from its first candidate on. */
+  /** Returns the status of a group. A group exists once its first candidate has joined. */
   readonly status: Operation<FailoverGroupRef, GroupStatus>;
-  /** The group now and after each change, also before its first candidate. Once it has begun, it outlasts outages. */
+  /**
+   * Yields the status of the group now and after each change, even before its first candidate has joined. Once the watch has begun, it
+   * continues through outages.
+   */
   watch(request: FailoverGroupRef, options?: WatchOptions): AsyncIterable<GroupStatus>;
 }
 

@@ -5,7 +5,7 @@ import { theFailoverGroup } from '../subject.js';
 import type { FailoverGroupRef } from './failover.js';
 import type { GroupView } from './responses.js';
 
-/** Failover groups, as a platform has them in memory. `FailoverApi` calls these through a platform. */
+/** The reads of failover groups that a platform answers from its memory. `FailoverApi` uses them when it works through a platform. */
 export interface FailoverGroupOperations {
   readonly status: CachedRead<FailoverGroupRef & LongPollQuery, GroupView>;
   readonly watch: Stream<FailoverGroupRef & LongPollQuery, GroupView>;

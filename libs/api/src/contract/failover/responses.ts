@@ -2,7 +2,7 @@ import type { GroupStatus } from '@corral/failover';
 
 /** A failover group as callers see it. */
 export interface GroupView extends Omit<GroupStatus, 'stale'> {
-  /** Valid on every platform. */
+  /** Identifies this state of the group. The revision is valid on every platform. */
   readonly revision: string;
 }
 
@@ -16,7 +16,7 @@ export interface StoredZnode {
   readonly path: string;
   readonly data: string;
   readonly version: number;
-  /** The transaction that created it. For the znode of a lease, this is the token of the lease's fence. */
+  /** The transaction that created the znode. For the znode of a lease, this is the token of the lease's fence. */
   readonly czxid: number;
   readonly ctimeMs: number;
   readonly mtimeMs: number;
@@ -24,7 +24,7 @@ export interface StoredZnode {
 
 /** The znodes by which the candidates of a group decide. */
 export interface GroupZnodes {
-  /** Valid on every platform. */
+  /** Identifies this state of the znodes. The revision is valid on every platform. */
   readonly revision: string;
   readonly znodes: readonly StoredZnode[];
 }

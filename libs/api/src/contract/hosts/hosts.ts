@@ -48,7 +48,7 @@ export class EvacuateDto {
   readonly startedAtMs?: number;
 }
 
-/** How long an approved stop counts. */
+/** A request for approval to stop an instance. */
 export class MayStopDto {
   @IntegerField({
     description: 'How long other stops and evacuations do not count on the instance; 0 only checks. Default: 60000',
@@ -69,16 +69,22 @@ export type HostsApi = HostOperations;
 
 export interface HostOperations {
   readonly evacuations: Operation<Nothing, EvacuationList>;
-  /** Begins an evacuation or carries it on. Platforms carry it on too; without one, repeat this until the host is safe. */
+  /**
+   * Begins or continues an evacuation. Platforms also continue it by themselves. If no platform runs, repeat this call until the host is
+   * safe.
+   */
   readonly evacuate: Operation<HostRef & EvacuateDto, Evacuation>;
   readonly evacuation: Operation<HostRef, Evacuation>;
   /** Puts the host back in service. Primaries stay where they are, unless their group fails back. */
   readonly undoEvacuation: Operation<HostRef, void>;
-  /** Whether the instance, candidate or worker with this id may stop. Evacuations and other approved stops count as gone. */
+  /**
+   * Asks whether the instance, candidate or worker with this id may stop. Processes on evacuated hosts, and those whose stop is already
+   * approved, count as stopped.
+   */
   readonly mayStop: Operation<{ readonly id: string } & MayStopDto, StopAnswer>;
 }
 
-/** A call may include a switchover, or wait for one. */
+/** A platform may work this long on a call about an evacuation, because the call may include a switchover or wait for one. */
 export const EVACUATION_WORK_MS = 45_000;
 /** A host may run the processes of any team, so its evacuation requires the role on everything. */
 const ON_HOST = { role: 'admin', workMs: EVACUATION_WORK_MS, isCancellable: true } as const;
@@ -130,7 +136,7 @@ export const HOSTS: Feature<HostOperations> = {
       grpc: 'MayStop',
       input: MayStopDto,
       role: 'writer',
-      // The platform also requires the role on each service and group that turns out to have the id.
+      // The platform also requires the role on each service and group in which it finds the id.
       on: anyGrant,
       effect: 'idempotent',
     },

@@ -1,13 +1,18 @@
-/** One thing that has to leave a host, or that the host is needed for. */
+/**
+ * One step of an evacuation. It covers the processes on the host that belong to one group or service, to the ensemble, or to the platforms.
+ */
 export interface EvacuationStep {
   readonly kind: 'failover-group' | 'shard-group' | 'service' | 'ensemble' | 'platform';
   /** The name of the group or service. */
   readonly name: string;
   /** The candidates, workers, instances or members on the host. */
   readonly ids: readonly string[];
-  /** `pending`: not begun. `waiting`: begun. `blocked`: it would fall below its minimum, or Corral cannot tell. */
+  /**
+   * A step is `pending` until it has begun, and `waiting` until it is done. It is `blocked` if the group or service would fall below its
+   * minimum, or if Corral cannot tell.
+   */
   readonly state: 'pending' | 'waiting' | 'blocked' | 'done';
-  /** For people: what will happen, who is holding it up, or which minimum is in the way. */
+  /** An explanation for people: what will happen, what the step is waiting for, or which minimum blocks it. */
   readonly detail: string;
   /** Set if the step is blocked because its processes might be on the host. `force` overrides that. */
   readonly isDoubt?: true | undefined;
@@ -17,7 +22,7 @@ export interface EvacuationStep {
 export interface EvacuatedHost {
   readonly host: string;
   readonly author: string;
-  /** Milliseconds since 1970. */
+  /** When the evacuation started, in milliseconds since 1970. */
   readonly startedAtMs: number;
   /** When the host was first safe to switch off. */
   readonly completedAtMs?: number | undefined;
@@ -30,21 +35,23 @@ export interface EvacuationList {
 /** An evacuation as it is observed now. */
 export interface Evacuation {
   readonly host: string;
-  /** Only `safe` means that the host can be switched off. `planned`: a dry run that nothing blocks. */
+  /** Only `safe` means that the host can be switched off. `planned` is the result of a dry run that nothing blocks. */
   readonly state: 'planned' | 'blocked' | 'evacuating' | 'safe';
-  /** Absent if nothing was changed: after a dry run, or if it was blocked from the start. */
+  /**
+   * When the evacuation started. It is absent if nothing was changed, as after a dry run, or if the evacuation was blocked from the start.
+   */
   readonly startedAtMs?: number | undefined;
   readonly author?: string | undefined;
-  /** In the order in which they are carried out. */
+  /** The steps, in the order in which they are carried out. */
   readonly steps: readonly EvacuationStep[];
-  /** What Corral cannot tell and does not refuse for, such as the doubts that `force` has overridden. */
+  /** Uncertainties that do not block the evacuation, such as the doubts that `force` has overridden. */
   readonly warnings: readonly string[];
 }
 
 /** Whether an instance may stop. */
 export interface StopAnswer {
   readonly mayStop: boolean;
-  /** Whether any service, failover group or shard group has the id. A wrong id may always stop. */
+  /** Whether any service, failover group or shard group has the id. Check this field, because a mistyped id is always allowed to stop. */
   readonly isKnown: boolean;
   /** Why the instance may not stop. */
   readonly reasons: readonly string[];

@@ -1,4 +1,7 @@
-/** Decorators that declare a field of the input: what is allowed, and how the OpenAPI document shows it. One declaration, so that the two cannot differ. */
+/**
+ * Decorators that declare the fields of a request. Each declares both what is valid and how the OpenAPI document shows the field, so that
+ * the two cannot differ.
+ */
 import {
   ArrayMaxSize,
   ArrayMinSize,
@@ -17,22 +20,22 @@ import {
 import { Converted, type InputClass } from './input-fields.js';
 import { NAME, type NameRule } from './names.js';
 
-/** The release of the application, and that of its namespace's defaults. */
+/** A revision consists of the release number of the application and that of its namespace's defaults. */
 const REVISION = /^\d{1,9}\.\d{1,9}$/;
 
-/** A number of milliseconds, or one with its unit. */
+/** A duration is a number with an optional unit. Without a unit, it means milliseconds. */
 const DURATION = /^(\d{1,9})(ms|s)?$/;
 
-/** Labels of one instance. */
+/** The maximum number of labels that one instance can have. */
 const LABELS_MAX = 32;
 
-/** What fields have in common. */
+/** The options that every field decorator takes. */
 export interface FieldOptions {
   readonly description: string;
   readonly example?: unknown;
-  /** May be left out. `null` is never the same as leaving it out. */
+  /** Whether the field may be left out. `null` never counts as leaving it out. */
   readonly optional?: boolean;
-  /** Whether the field counts, by what stands in the others; always, without this. */
+  /** Decides from the other fields whether this field is validated. By default, it always is. */
   readonly when?: (object: Readonly<Record<string, unknown>>) => boolean;
 }
 
@@ -60,7 +63,7 @@ export function NameField(options: FieldOptions, { accepts, lengthMax, rule }: N
   return field(options, { type: 'string', maxLength: lengthMax }, [MustBe(accepts, rule)]);
 }
 
-/** A revision of a configuration, as watches tell it. */
+/** A revision of a configuration, in the form in which watches report it. */
 export function RevisionField(options: FieldOptions): PropertyDecorator {
   return field(options, { type: 'string', pattern: REVISION.source }, [
     Matches(REVISION, { message: 'must be a revision as it was read, such as 12.3' }),
@@ -95,20 +98,20 @@ export function IntegerField(
 /** A number. */
 export function NumberField(options: FieldOptions & { readonly min: number; readonly max: number }): PropertyDecorator {
   const { min, max } = options;
-  const told = { message: `must be a number from ${min} to ${max}` };
+  const withMessage = { message: `must be a number from ${min} to ${max}` };
   return field(options, { type: 'number', minimum: min, maximum: max }, [
-    IsNumber({}, told),
-    Min(min, told),
-    Max(max, told),
+    IsNumber({}, withMessage),
+    Min(min, withMessage),
+    Max(max, withMessage),
   ]);
 }
 
-/** A switch. */
+/** A boolean. */
 export function FlagField(options: FieldOptions): PropertyDecorator {
   return field(options, { type: 'boolean' }, [IsBoolean({ message: 'must be true or false' })]);
 }
 
-/** One of a few words. */
+/** A string that must be one of the given choices. */
 export function ChoiceField(options: FieldOptions & { readonly choices: readonly string[] }): PropertyDecorator {
   const { choices } = options;
   return field(options, { type: 'string', enum: [...choices] }, [
@@ -171,13 +174,13 @@ export function mapOfPairs(pairs: readonly string[]): Record<string, string> {
   return Object.fromEntries(pairs.map((text) => [text.slice(0, text.indexOf(':')), text.slice(text.indexOf(':') + 1)]));
 }
 
-/** How large a map of texts may be. */
+/** The size limits of a map of strings. */
 export interface MapBounds {
   readonly entriesMax: number;
   readonly valueLengthMax: number;
 }
 
-/** Texts by key. */
+/** A map from keys to strings. */
 export function TextMapField(options: FieldOptions & MapBounds): PropertyDecorator {
   const { entriesMax, valueLengthMax } = options;
   const message = `must map at most ${entriesMax} keys of 1 to 128 characters to strings of at most ${valueLengthMax}, without NUL`;
@@ -190,7 +193,7 @@ export function TextMapField(options: FieldOptions & MapBounds): PropertyDecorat
   );
 }
 
-/** Amounts from 0 on, by key. */
+/** A map from keys to non-negative numbers. */
 export function AmountsField(options: FieldOptions & { readonly entriesMax: number }): PropertyDecorator {
   const { entriesMax } = options;
   const message = `must map at most ${entriesMax} keys of 1 to 128 characters to numbers from 0 on`;
@@ -202,7 +205,7 @@ export function AmountsField(options: FieldOptions & { readonly entriesMax: numb
   );
 }
 
-/** Port numbers by name. */
+/** A map from names to port numbers. */
 export function PortsField(options: FieldOptions & { readonly entriesMax: number }, name: NameRule): PropertyDecorator {
   const { entriesMax } = options;
   const isPort = (port: unknown): boolean =>
@@ -231,8 +234,8 @@ export function ObjectField(options: FieldOptions): PropertyDecorator {
 }
 
 /*
- * The type of a part is named by a function that is called `type`: by that name `@nestjs/swagger` knows that it is to be called. What
- * is handed in has another name.
+ * `@nestjs/swagger` calls a function to get the type of a nested object only if that function is named `type`. The decorators below
+ * therefore wrap `part`, which has another name.
  */
 
 /** An object with fields of its own. */
@@ -256,19 +259,19 @@ export function PartsField(
   );
 }
 
-/** In a query everything is text: reads a number where one is written. */
+/** Converts a query parameter to a number if it is written as one. A query has only strings. */
 export function FromDigits(): PropertyDecorator {
   return FromText((value) =>
     typeof value === 'string' && /^-?\d{1,15}(\.\d{1,6})?$/.test(value) ? Number(value) : value,
   );
 }
 
-/** In a query everything is text: reads `true` and `false`. */
+/** Converts the query parameters `true` and `false` to booleans. A query has only strings. */
 export function FromWord(): PropertyDecorator {
   return FromText((value) => (value === 'true' ? true : value === 'false' ? false : value));
 }
 
-/** In a query a list is written with commas, or by repeating the parameter. */
+/** Splits a query parameter at its commas. A list can also be written by repeating the parameter. */
 export function FromCommas(): PropertyDecorator {
   return FromText((value) => (typeof value === 'string' ? value.split(',') : value));
 }
@@ -329,7 +332,7 @@ function field(options: FieldOptions, shape: object, constraints: readonly Prope
   );
 }
 
-/** A time in a query: `500ms`, `30s`, or a number of milliseconds; it is read as milliseconds. */
+/** A duration in a query: `500ms`, `30s`, or a number of milliseconds. It is converted to milliseconds. */
 export function DurationField(options: FieldOptions & { readonly max: number }): PropertyDecorator {
   const message = `must be a duration from 0 to ${options.max} ms, such as 500ms or 30s`;
   return allOf(

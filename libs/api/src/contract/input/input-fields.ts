@@ -5,23 +5,23 @@ export type InputClass<T extends object = object> = new () => T;
 
 /** How a plain value becomes the value of a field, before class-validator checks it. */
 export interface Conversion {
-  /** Reads the text of a query. */
+  /** Converts the string of a query parameter. */
   readonly fromText?: (value: unknown) => unknown;
   /** Converts a value that has passed its constraints, where a query can hold it only in another form. */
   readonly fromValid?: (value: never) => unknown;
   /** The class of a nested object, or of the items of a list. */
   readonly part?: () => InputClass;
-  /** The keys of the object are the caller's own. */
+  /** If true, the caller chooses the keys of the object, so they are not declared as fields. */
   readonly hasAnyKeys?: boolean;
-  /** An empty text or `false` is a value, also in proto3, where it otherwise means "not set". */
+  /** If true, an empty string or `false` is a value even in proto3, where it otherwise means "not set". */
   readonly mayBeEmpty?: boolean;
 }
 
-/** By prototype and field. */
+/** The conversions that decorators have declared, by prototype and field name. */
 const conversions = new Map<object, Record<string | symbol, Conversion>>();
 const known = new Map<InputClass, ReadonlyMap<string, Conversion>>();
 
-/** Adds to the conversion of a field. */
+/** Declares how a field is converted. Several of these decorators on one field are merged. */
 export function Converted(conversion: Conversion): PropertyDecorator {
   return (prototype, property) => {
     const own = conversions.get(prototype) ?? {};

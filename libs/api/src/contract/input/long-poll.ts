@@ -4,7 +4,7 @@ import { DurationField, TextField } from './fields.js';
 const POLL_MS_MAX = 300_000;
 const WAIT_MS_DEFAULT = 30_000;
 
-/** What a long poll adds to a query. */
+/** The query parameters of a long poll. */
 @FastPath()
 export class LongPollQuery {
   @TextField({
@@ -24,7 +24,7 @@ export class LongPollQuery {
   readonly wait?: number;
 }
 
-/** How long a poll waits, by what it says. */
+/** Returns the time that a long poll asks to wait, or the default. */
 export function waitMsOf({ wait }: LongPollQuery): number {
   return wait ?? WAIT_MS_DEFAULT;
 }

@@ -6,19 +6,19 @@ import { type Conversion, fieldsOf, type InputClass } from './input-fields.js';
 
 /** The most problems that one answer lists. Validation stops there, so a long invalid list costs little. */
 const PROBLEMS_MAX = 50;
-/** Comparing names takes time that grows with their length. */
+/** An unknown field name is cut to this length before a similar one is looked for, because that search is slow for long names. */
 const NAME_LENGTH_MAX = 64;
 const OPTIONS = { stopAtFirstError: true, forbidUnknownValues: false };
 
 type Fields = Record<string, unknown>;
 
-interface Reading {
+interface ValidationContext {
   readonly problems: FieldProblem[];
   readonly isUnset: (value: unknown, field: Conversion | undefined) => boolean;
 }
 
 /**
- * The input as an instance of its class, validated by class-validator. `prefix` stands before field names, such as `query.`.
+ * Returns the input as an instance of its class, validated by class-validator. Errors put `prefix`, such as `query.`, before field names.
  * @throws ProblemError that names the invalid and the unknown fields
  */
 export function validateInput<T extends object>(inputClass: InputClass<T>, plain: unknown, prefix = ''): T {
@@ -28,7 +28,10 @@ export function validateInput<T extends object>(inputClass: InputClass<T>, plain
   return read(inputClass, plain, prefix, (value) => value === undefined);
 }
 
-/** The same for a message of proto3, where a default value means "not set". The entries of a map count as they are. */
+/**
+ * Works like `validateInput` for a proto3 message, where a default value means "not set". The entries of a map are kept even if they are
+ * empty.
+ */
 export function validateMessage<T extends object>(inputClass: InputClass<T>, message: object): T {
   return read(inputClass, message as Fields, '', isDefault);
 }
@@ -43,7 +46,7 @@ function read<T extends object>(
   inputClass: InputClass<T>,
   plain: Fields,
   prefix: string,
-  isUnset: Reading['isUnset'],
+  isUnset: ValidationContext['isUnset'],
 ): T {
   const problems: FieldProblem[] = [];
   const input = readObject(inputClass, plain, prefix, { problems, isUnset });
@@ -52,8 +55,8 @@ function read<T extends object>(
 }
 
 /** Nested objects are converted only after their field is valid, so the bound of a list is checked before its items. */
-function readObject(inputClass: InputClass, plain: Fields, prefix: string, reading: Reading): object {
-  const { isUnset, problems } = reading;
+function readObject(inputClass: InputClass, plain: Fields, prefix: string, context: ValidationContext): object {
+  const { isUnset, problems } = context;
   const fields = fieldsOf(inputClass);
   const input = Object.create(inputClass.prototype as object) as Fields;
   for (const name of Object.keys(plain)) {
@@ -71,14 +74,14 @@ function readObject(inputClass: InputClass, plain: Fields, prefix: string, readi
     if (error !== undefined) problems.push({ field: prefix + name, message: messageOf(error) });
     else if (fromValid !== undefined && value !== undefined) input[name] = fromValid(value as never);
     else if (hasAnyKeys === true) checkKeys(value, prefix + name, problems);
-    else if (part !== undefined && isObject(value)) input[name] = readPart(part(), value, prefix + name, reading);
+    else if (part !== undefined && isObject(value)) input[name] = readPart(part(), value, prefix + name, context);
   }
   return input;
 }
 
-function readPart(part: InputClass, value: Fields, path: string, reading: Reading): unknown {
-  if (!Array.isArray(value)) return readObject(part, value, `${path}.`, reading);
-  return value.map((item: Fields, index) => readObject(part, item, `${path}[${index}].`, reading));
+function readPart(part: InputClass, value: Fields, path: string, context: ValidationContext): unknown {
+  if (!Array.isArray(value)) return readObject(part, value, `${path}.`, context);
+  return value.map((item: Fields, index) => readObject(part, item, `${path}[${index}].`, context));
 }
 
 function messageOf({ constraints = {}, property, value }: ValidationError): string {
@@ -94,10 +97,10 @@ function unknownField(name: string, known: readonly string[]): string {
   return known.length === 0 ? 'does not exist' : `does not exist; ${hint}`;
 }
 
-/** Keys by which an object would pass for one of another class, wherever it is copied to. */
+/** These keys are rejected, because they could change the apparent class of any object that the input is copied to. */
 const RESERVED: ReadonlySet<string> = new Set(['constructor', '__proto__']);
 
-/** Nothing of ours nests as deep, and what walks an input must not run out of stack. */
+/** Deeper input is rejected, so that code that walks it cannot overflow the stack. No request of Corral's needs this many levels. */
 const DEPTH_MAX = 64;
 
 function checkKeys(value: unknown, path: string, problems: FieldProblem[], depth = 1): void {

@@ -5,7 +5,7 @@ import type { Feature, Stream } from '../operation.js';
 import { INSTANCE_NAME } from '../registry/inputs.js';
 import { type Subject, theFailoverGroup, theLock, theService, theShardGroup } from '../subject.js';
 
-/** Which service uses a name, and for what. */
+/** A query that says which service uses a name, and for what. */
 export class NameUseQuery {
   @ChoiceField({ description: 'What the name belongs to', choices: NAME_KINDS })
   readonly kind!: UsedName['kind'];
@@ -26,7 +26,7 @@ export interface NameUserList {
   readonly users: readonly NameUser[];
 }
 
-/** Processes publish the names that they use, so that Corral can warn when two services or environments meet in one. */
+/** Processes publish the names that they use, so that Corral can warn when two services or environments use the same name. */
 export interface NameOperations {
   readonly watchUsers: Stream<Pick<UsedName, 'name'> & NameUseQuery, NameUserList>;
 }

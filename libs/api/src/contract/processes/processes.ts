@@ -5,13 +5,16 @@ import { HeartbeatDto } from '../registry/leases.js';
 import type { LeaseView } from '../registry/responses.js';
 import { anyGrant } from '../subject.js';
 
-/** One heartbeat names at most so many roles of each kind. */
+/** The maximum number of instances, and also of subscribers, in one heartbeat. */
 export const ROLES_MAX = 100;
 
-/** The subscriber's own rules are stricter. Importing them would load the configuration library into every process that registers. */
+/**
+ * This limit is looser than the subscriber's own rules. Importing those would load the configuration library into every process that
+ * registers.
+ */
 const PROFILES_MAX = 100;
 
-/** A subscriber that watches with heartbeats. */
+/** A subscriber whose presence the heartbeat renews. */
 @FastPath()
 export class SubscriberHeartbeatDto {
   @NameField({ description: 'The namespace', example: 'shop' })
@@ -30,7 +33,7 @@ export class SubscriberHeartbeatDto {
   readonly incarnation?: string;
 }
 
-/** The roles that one process has. */
+/** The instances and subscribers that one process renews together. Each of them is called a role. */
 @FastPath()
 export class ProcessHeartbeatDto {
   @PartsField(() => HeartbeatDto, { description: 'Its instances', optional: true, max: ROLES_MAX })
@@ -40,21 +43,21 @@ export class ProcessHeartbeatDto {
   readonly subscribers?: SubscriberHeartbeatDto[];
 }
 
-/** What became of one role in a heartbeat. */
+/** The outcome of a heartbeat for one instance or subscriber. */
 export interface RoleRenewal {
   /** If this is false, send the role's own heartbeat, whose answer names the cause. */
   readonly isRenewed: boolean;
-  /** An instance that was renewed has the answer of its own heartbeat here. */
+  /** For an instance that was renewed, this is what its own heartbeat would have returned. */
   readonly view?: LeaseView;
 }
 
-/** The lists have the order of the request. */
+/** The outcomes of a process heartbeat, in the order of the request. */
 export interface ProcessHeartbeatReport {
   readonly instances: readonly RoleRenewal[];
   readonly subscribers: readonly RoleRenewal[];
 }
 
-/** What concerns a process as a whole. `remoteApi` calls this by itself. */
+/** The operations on a process as a whole. `remoteApi` calls them automatically. */
 export interface ProcessOperations {
   readonly heartbeat: Operation<ProcessHeartbeatDto, ProcessHeartbeatReport>;
 }

@@ -8,9 +8,9 @@ export const CALLER_HEADER = 'corral-caller';
 /** What the reader of a watch has put into effect. */
 export interface AppliedState {
   readonly revision?: string | undefined;
-  /** The listed instances that it sends no calls to, and will not before it has reported again. */
+  /** The ids of listed instances that the reader sends no calls to, and will not call before it has reported again. */
   readonly released: readonly string[];
-  /** `false` while it has no evidence that changes take effect. */
+  /** This is `false` while the reader has no evidence that its changes take effect. */
   readonly confirms: boolean;
 }
 
@@ -25,7 +25,10 @@ export interface AppliedState {
  * }
  */
 export class CallerProgress {
-  /** @internal A pool sets this to the instances that it uses. It counts its own calls, so a drain need not wait for late ones. */
+  /**
+   * @internal A pool sets this to the selector of the instances that it uses. A pool counts its own calls, so a drain need not wait for
+   * late calls from it.
+   */
   pool: InstanceSelector | undefined;
   readonly #listeners = new Listeners();
   #state: AppliedState = { released: [], confirms: true };

@@ -4,12 +4,14 @@ import { allOf, FromCommas, mapOfPairs, MustBe, TextsField } from '../input/fiel
 import { Converted } from '../input/input-fields.js';
 import { TagsField } from './inputs.js';
 
-/** `tags=a,b` in a query. */
+/** Declares the query parameter `tags=a,b`. */
 export function TagsParameter(): PropertyDecorator {
   return allOf(FromCommas(), TagsField('Only instances with all of these tags, separated by commas'));
 }
 
-/** `metadata=key:value` in a query. A value may contain commas, so the parameter is repeated instead. */
+/**
+ * Declares the query parameter `metadata=key:value`. A value may contain commas, so several entries are given by repeating the parameter.
+ */
 export function MetadataParameter(): PropertyDecorator {
   const { metadataEntriesMax: max, metadataKeyLengthMax, metadataValueLengthMax } = limits;
   const description = 'Only instances with this metadata entry, as key:value; repeat it for several';

@@ -29,7 +29,7 @@ import {
 import { Converted } from '../input/input-fields.js';
 import type { NameRule } from '../input/names.js';
 
-/** Of services and instances. */
+/** The rule for the names of services and the ids of instances. */
 export const INSTANCE_NAME: NameRule = {
   rule: `must be 1 to ${limits.textLengthMax} printable characters without a slash, and neither . nor ..`,
   accepts: (value) => typeof value === 'string' && isServiceName(value),
@@ -161,7 +161,7 @@ export class CheckDto extends ProbeFieldsDto {
   readonly kind!: 'http' | 'tcp' | 'grpc';
 }
 
-/** One of several checks. */
+/** One of the named health checks of an instance. */
 export class NamedCheckDto extends ProbeFieldsDto {
   @NameField({ description: 'Unique in the instance', example: 'database' }, INSTANCE_NAME)
   readonly name!: string;
@@ -181,7 +181,7 @@ export class NamedCheckDto extends ProbeFieldsDto {
   readonly ttlMs?: number;
 }
 
-/** What an instance says about one of its TTL checks. */
+/** The result that an instance reports for one of its TTL checks. */
 @FastPath()
 export class CheckReportDto {
   @ChoiceField({
@@ -223,7 +223,7 @@ export class InstanceDrainDto {
   readonly detail?: string;
 }
 
-/** What an instance says of itself, and may change later. */
+/** The fields that an instance registers with, and may change later. */
 @FastPath()
 export class InstanceFieldsDto {
   @IntegerField({ description: 'Port', optional: true, ...PORT, example: 8080 })
@@ -293,7 +293,7 @@ export class InstanceFieldsDto {
   readonly checks?: readonly NamedCheckDto[];
 }
 
-/** A registration that lives by its lease. */
+/** A request to register an instance that stays as long as its lease is renewed. */
 export class RegisterDto extends InstanceFieldsDto {
   @NameField({ description: 'Unique in the service. Default: a random one', optional: true }, INSTANCE_NAME)
   readonly id?: string;
@@ -312,21 +312,21 @@ export class RegisterDto extends InstanceFieldsDto {
   readonly ttlMs?: number;
 }
 
-/** An instance that sends no heartbeat. */
+/** A request to register an instance that sends no heartbeats. */
 export class StaticInstanceDto extends InstanceFieldsDto {
   @Address()
   @TextField({ description: 'Host name or IP address that consumers connect to', ...TEXT, example: 'db.example.com' })
   readonly address!: string;
 }
 
-/** What changes. */
+/** The fields of an instance to change. Omitted fields stay unchanged. */
 export class UpdateInstanceDto extends InstanceFieldsDto {
   @Address()
   @TextField({ description: 'Host name or IP address', optional: true, ...TEXT })
   readonly address?: string;
 }
 
-/** What an operator changes of an instance, however it is registered. */
+/** An operator's override of the status or weight of an instance. It works for every kind of registration. */
 export class OperatorChangeDto {
   @ChoiceField({ description: 'Availability of the instance', optional: true, choices: ['UP', 'DOWN', 'DRAINING'] })
   readonly status?: 'UP' | 'DOWN' | 'DRAINING';
@@ -340,7 +340,7 @@ export class OperatorChangeDto {
   readonly weight?: number;
 }
 
-/** How an instance leaves in peace. */
+/** A request to drain an instance before it is deregistered. */
 export class DrainDto {
   @IntegerField({
     description: 'How long it is shown as DRAINING before it leaves',
@@ -351,7 +351,7 @@ export class DrainDto {
   readonly graceMs!: number;
 }
 
-/** Which instances of a service are watched. */
+/** A filter for the instances of a service. */
 @FastPath()
 export class WatchFilterDto {
   @TagsField('Only instances with all of these tags')
@@ -366,7 +366,10 @@ export class WatchFilterDto {
 
 export const RELEASED_MAX = 1000;
 
-/** What the reader of a stream has applied. Send it when the stream opens, after each change, and every 5 s while released has entries. */
+/**
+ * What the reader of a stream has applied. Send this report when the stream opens, after each change, and every 5 s while `released` has
+ * entries.
+ */
 export class CallerReportDto {
   @IntegerField({ description: 'Grows with each report; the highest counts', min: 0, max: Number.MAX_SAFE_INTEGER })
   readonly sequence!: number;

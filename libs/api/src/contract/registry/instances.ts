@@ -9,7 +9,7 @@ import { CallerReportDto, INSTANCE_NAME } from './inputs.js';
 import { type InstanceRef, REGISTRY_SERVICE, SERVICE_PATH, type ServiceRef } from './registry.js';
 import type { InstanceChanges, InstanceList } from './responses.js';
 
-/** Which instances of a service are watched. */
+/** A query that selects the instances of a service to watch. */
 export class ServiceWatchQuery extends LongPollQuery {
   @TagsParameter()
   readonly tags?: readonly string[];
@@ -25,7 +25,7 @@ export class ServiceWatchQuery extends LongPollQuery {
   readonly healthy?: boolean;
 }
 
-/** Which instances of a service. */
+/** A query that selects the instances of a service to list. */
 export class InstancesQuery extends ServiceWatchQuery {
   @ChoiceField({ description: 'Only of this status', optional: true, choices: ['UP', 'DOWN', 'DRAINING'] })
   readonly status?: 'UP' | 'DOWN' | 'DRAINING';
@@ -37,7 +37,7 @@ export class InstancesQuery extends ServiceWatchQuery {
   readonly version?: string;
 }
 
-/** The instances of a service, as a platform has them in memory. `RegistryApi` calls these through a platform. */
+/** The operations on instances that a platform answers from its memory. `RegistryApi` uses them when it works through a platform. */
 export interface InstanceOperations {
   readonly list: CachedRead<ServiceRef & InstancesQuery, InstanceList>;
   readonly get: CachedRead<InstanceRef, ServiceInstance>;

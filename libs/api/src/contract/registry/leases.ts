@@ -6,7 +6,7 @@ import { DrainDto, INSTANCE_NAME, RegisterDto, UpdateInstanceDto } from './input
 import { type InstanceRef, REGISTRY_SERVICE, SERVICE_PATH, type ServiceRef } from './registry.js';
 import type { HeartbeatsReport, LeaseView } from './responses.js';
 
-/** Heartbeats that one request may carry. */
+/** The maximum number of heartbeats in one request. */
 const HEARTBEATS_MAX = 10_000;
 
 /** An instance whose lease is renewed. */
@@ -29,7 +29,7 @@ export class HeartbeatsDto {
   readonly heartbeats!: HeartbeatDto[];
 }
 
-/** Which registration of an instance is meant. */
+/** A query that restricts a request to one registration of an instance. */
 @FastPath()
 export class LeaseQuery {
   @NameField({
@@ -39,7 +39,7 @@ export class LeaseQuery {
   readonly leaseId?: string;
 }
 
-/** An instance that lives by a lease. */
+/** Identifies an instance that is registered with a lease. */
 export type LeaseRef = InstanceRef & LeaseQuery;
 
 /** The leases of instances that have no session. A `Registration` of `remoteApi` calls these. */

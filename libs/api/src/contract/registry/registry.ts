@@ -40,25 +40,30 @@ export interface RegistryOperations {
   readonly services: Operation<Nothing, ServiceList>;
   readonly callers: Operation<ServiceRef, ServiceCallers>;
   readonly callGraph: Operation<Nothing, CallGraph>;
-  /** Resolves when all callers have released a draining instance, and after about a second otherwise. */
+  /**
+   * Lists the callers that still use a draining instance. It resolves as soon as all have released the instance, or else after about a
+   * second.
+   */
   readonly confirmations: Operation<InstanceRef, DrainReport>;
   readonly registerStatic: Operation<InstanceRef & StaticInstanceDto, ServiceInstance>;
   readonly deregisterStatic: Operation<InstanceRef, void>;
   readonly changeAvailability: Operation<InstanceRef & OperatorChangeDto, ServiceInstance>;
-  /** For an instance with a lease, or a static one. */
+  /** Reports a TTL check of an instance that has a lease, or of a static instance. */
   readonly reportCheck: Operation<InstanceRef & { readonly check: string } & CheckReportDto, void>;
 }
 
 /** An instance that stays registered until it leaves, and registers again after an outage. */
 export interface Registration {
-  /** With overrides and the results of its checks. Through a platform, it learns of them with each renewal of its lease. */
+  /**
+   * The instance with its overrides and the results of its checks. Through a platform, these are refreshed with each renewal of the lease.
+   */
   readonly instance: ServiceInstance;
   /** Calls the listener when `instance` may have changed; the returned function removes it. */
   onChange(listener: () => void): () => void;
   update(patch: UpdateInstanceDto, options?: CallOptions): Promise<void>;
-  /** Reports one of its TTL checks. */
+  /** Reports the result of one of the instance's TTL checks. */
   report(check: string, report: CheckReport, options?: CallOptions): Promise<void>;
-  /** Idempotent. */
+  /** Deregisters the instance. The call is idempotent. */
   leave(options?: CallOptions): Promise<void>;
 }
 
@@ -68,18 +73,21 @@ export interface RegisterOptions extends CallOptions {
 }
 
 export interface InstancesOptions extends CallOptions {
-  /** The reader calls none of the instances, so drains need not wait for it. */
+  /** If true, the reader promises to call none of the instances, so drains need not wait for it. */
   readonly isObserver?: boolean | undefined;
 }
 
 export interface RegistryApi extends RegistryOperations {
   instances(request: ServiceRef & WatchFilterDto, options?: InstancesOptions): Promise<readonly ServiceInstance[]>;
-  /** All instances, then each change. Once it has begun, it outlasts outages. */
+  /** Yields all instances, and then each change. Once the watch has begun, it continues through outages. */
   watch(
     request: ServiceRef & WatchFilterDto,
     options?: WatchOptions & { readonly progress?: CallerProgress | undefined },
   ): AsyncIterable<ServiceUpdate>;
-  /** Directly, the instance lives by the session and `ttlMs` has no effect. Remotely, it lives by a lease. */
+  /**
+   * Registers an instance. On a direct connection, it lasts as long as the session, and `ttlMs` has no effect. Through a platform, it has a
+   * lease.
+   */
   register(request: ServiceRef & RegisterDto, options?: RegisterOptions): Promise<Registration>;
 }
 
@@ -166,7 +174,7 @@ export const REGISTRY: Feature<RegistryOperations> = {
   },
 };
 
-/** The valid fields of a request about a service, without its name. @throws ProblemError invalid-input */
+/** Validates a request about a service, and returns its fields without the name of the service. @throws ProblemError invalid-input */
 export function fieldsAbout<Input extends object>(input: InputClass<Input>, request: ServiceRef): Input {
   return checkRequest({ input, names: { service: INSTANCE_NAME } }, request).input as Input;
 }

@@ -49,7 +49,9 @@ export interface LeaseView {
   readonly lease: {
     readonly leaseId: string;
     readonly ttlMs: number;
-    /** The recommended interval, a third of the TTL; it tolerates two lost heartbeats. */
+    /**
+     * The recommended interval between heartbeats, which is a third of the TTL. At this interval, the lease survives two lost heartbeats.
+     */
     readonly heartbeatEveryMs: number;
   };
 }
@@ -64,7 +66,7 @@ export interface ServiceSummary {
   readonly failing: number;
   readonly draining: number;
   readonly down: number;
-  /** Instances kept by self-preservation. */
+  /** The number of instances that self-preservation keeps. */
   readonly guarded: number;
   readonly zones: readonly string[];
   readonly versions: readonly string[];
@@ -73,7 +75,7 @@ export interface ServiceSummary {
 /** The instance counts of all services. */
 export interface ServiceSummaries {
   readonly revision: string;
-  /** Those that the caller may read. A service without instances is listed for an hour. */
+  /** The services that the caller may read. A service without instances stays listed for an hour. */
   readonly services: readonly ServiceSummary[];
 }
 
@@ -90,6 +92,6 @@ export interface CheckResult {
 
 /** The last results of the checks of a service. */
 export interface CheckResults {
-  /** Only instances that have a check; at most 1000, the worst first. */
+  /** The results of the instances that have a check. There are at most 1000, the worst first. */
   readonly checks: readonly CheckResult[];
 }

@@ -5,7 +5,7 @@ import { KEY_LENGTH_MAX, SHARD_NAME, SHARD_NAMES, SHARDS_MAX } from './limits.js
 
 export const MOVE_MS_DEFAULT = 10_000;
 
-/** A worker for a shard. */
+/** Pins a shard to a worker. */
 export class PinDto {
   @TextField({ description: 'The shard', ...SHARD_NAME, example: '7' })
   readonly shard!: string;
@@ -17,7 +17,7 @@ export class PinDto {
   readonly role?: string;
 }
 
-/** A shard by hand. */
+/** A request to move a shard to a worker once. */
 export class MoveDto extends PinDto {
   @IntegerField({
     description: 'How long the controller may take to assign it. Default: 10000',
@@ -28,7 +28,7 @@ export class MoveDto extends PinDto {
   readonly timeoutMs?: number;
 }
 
-/** Where a range of keys is divided. */
+/** Splits the key range of a shard in two. */
 export class SplitDto {
   @TextField({ description: 'The shard', ...SHARD_NAME, example: '1' })
   readonly shard!: string;
@@ -85,7 +85,7 @@ export class ChangeGroupDto {
   readonly isPaused?: boolean;
 }
 
-/** The same, made. */
+/** A request to apply changes to a group. Omitted fields stay unchanged. */
 export class ApplyDto extends ChangeGroupDto {
   @TextField({
     description: 'The hash of the reviewed plan; 409 if the plan has changed',

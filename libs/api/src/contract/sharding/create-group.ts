@@ -24,7 +24,7 @@ export class HandoffsDto {
   readonly perZone?: number;
 }
 
-/** A new group. */
+/** A request to create a shard group. */
 export class CreateGroupDto {
   @IntegerField({
     description: 'Number of shards, for hashed keys. Alternatives: names or splitAt',

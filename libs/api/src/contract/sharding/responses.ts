@@ -18,7 +18,7 @@ export type PlanView = Omit<Plan, 'assignment'>;
 /** The owners of one shard. */
 export interface ShardOwnersView {
   readonly shard: string;
-  /** The highest-priority role first; empty during a handoff. */
+  /** The owners, ordered by role with the highest priority first. The list is empty during a handoff. */
   readonly owners: readonly OwnerView[];
 }
 

@@ -25,10 +25,12 @@ export interface ShardingOperations {
   readonly create: Operation<ShardGroupRef & CreateGroupDto, CreatedGroup>;
   readonly delete: Operation<ShardGroupRef, void>;
   readonly plan: Operation<ShardGroupRef & ChangeGroupDto, PlanView>;
-  /** Shards move from now on, a few at a time. */
+  /** Applies a change. The shards then move a few at a time. */
   readonly apply: Operation<ShardGroupRef & ApplyDto, PlanView>;
   readonly move: Operation<ShardGroupRef & MoveDto, void>;
-  /** `not-found` has the reason `no-shard` if the group exists, but none of its shards has the key. */
+  /**
+   * Finds the owner of a key. If the group exists but none of its shards has the key, the problem `not-found` has the reason `no-shard`.
+   */
   readonly findOwner: Operation<ShardGroupRef & KeyQuery, KeyOwner>;
 }
 

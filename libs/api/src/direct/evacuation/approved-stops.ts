@@ -5,7 +5,7 @@
 import { type CallOptions, type Client, type MultiOperation, ops } from '@corral/client';
 import type { EnsembleClock } from './ensemble-clock.js';
 
-/** Holds who may stop until when, by instance, in milliseconds since 1970 by the ensemble's clock. */
+/** This znode maps each instance id to the end of its approval, in milliseconds since 1970 by the ensemble's clock. */
 const PATH = '/corral/stops';
 
 export interface ApprovedStops {
@@ -14,7 +14,7 @@ export interface ApprovedStops {
   readonly version: number;
 }
 
-/** Must be read before the facts that a decision rests on, and after a `sync`. */
+/** Reads the approved stops. Call it after a `sync`, and before reading the facts that a decision rests on. */
 export async function readApprovedStops(
   client: Client,
   clock: EnsembleClock,
@@ -37,7 +37,7 @@ export function writeOfApprovedStops({ untilMs, version }: ApprovedStops): Multi
   return ops.set(PATH, JSON.stringify(Object.fromEntries(untilMs)), version);
 }
 
-/** What cannot be read reserves nothing. */
+/** Data that cannot be parsed counts as no approvals. */
 function decode(data: Buffer | undefined): [string, number][] {
   try {
     const entries = Object.entries((JSON.parse(String(data)) ?? {}) as Record<string, unknown>);

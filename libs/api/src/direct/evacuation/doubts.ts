@@ -1,4 +1,4 @@
-/** What may be on a host although no step of its evacuation moves it. Pure. */
+/** Finds the processes that may be on a host although no step of its evacuation moves them. These functions do no I/O. */
 import { isServing, type ServiceInstance } from '@corral/registry';
 import { hostIn, LOCAL_NAMES } from '@corral/registry/internal';
 import { isIP } from 'node:net';
@@ -9,7 +9,7 @@ import type { Scope } from './scope.js';
 
 const IDS_MAX = 5;
 
-/** One blocked step for each service or group that has such processes, and one for the members. */
+/** Returns one blocked step for each service or group that has processes which may be on the host, and one for such members. */
 export function doubtsOf(fleet: Fleet, scope: Scope): PlannedStep[] {
   const { here, own } = scope;
   const claimed = claimedAddresses(fleet);
@@ -20,10 +20,12 @@ export function doubtsOf(fleet: Fleet, scope: Scope): PlannedStep[] {
     return address === undefined || LOCAL_NAMES.has(address) || (!isAddressKnown && !claimed.has(address));
   };
   const otherHosts = reportedHosts(fleet);
-  /** Any DNS name can be an alias of the host. That is worth a refusal only if the service has nothing to serve from anywhere else. */
+  /**
+   * Any DNS name can be an alias of the host. That blocks the evacuation only if the service has no serving instance at another address.
+   */
   const mayBeAnAlias = (instance: ServiceInstance, all: readonly ServiceInstance[]): boolean => {
     const { address, host, serviceType } = instance;
-    // An operator registers a static instance for something outside of the fleet.
+    // A static instance is exempt, because operators register those for things outside of the fleet.
     if (host !== undefined || serviceType === 'PERMANENT' || isIP(address) !== 0 || here.has(instance)) return false;
     if (claimed.has(address) || otherHosts.isNamed(address)) return false;
     return all.every((each) => each.address === address || !isServing(each) || scope.isLeaving(each));
@@ -61,7 +63,10 @@ export function doubtsOf(fleet: Fleet, scope: Scope): PlannedStep[] {
   ];
 }
 
-/** No process names the host any more, but containers with names of their own may still run at its address. */
+/**
+ * Returns blocked steps for a host that no process names any more, because containers with their own host names may still run at its
+ * address.
+ */
 export function doubtsAtFormerAddresses(fleet: Fleet, host: string, addresses: readonly string[]): PlannedStep[] {
   const former = new Set(addresses.filter((address) => !LOCAL_NAMES.has(address)));
   return [...fleet.services].flatMap(([name, instances]): PlannedStep[] => {
@@ -88,7 +93,7 @@ function doubtfulMembers(
   return left.filter(({ host, hosts }) => host === undefined && hosts.every(mayBeHere));
 }
 
-/** The doubts that the operator has overridden, and what is worth a look without being a reason to refuse. */
+/** Returns warnings about the doubts that the operator has overridden, and about uncertainties that do not block the evacuation. */
 export function warningsOf({ members }: Fleet, { here, own }: Scope, overridden: readonly PlannedStep[]): string[] {
   const warnings = overridden.map(
     ({ detail, kind, name }) => `forced although in ${kind.replace('-', ' ')} ${name}, ${detail}`,

@@ -7,7 +7,7 @@ const PROXY: DrainReport = { ...POOL, proxies: 1 };
 const TCP: DrainReport = { ...PROXY, tcpProxies: ['envoy-1'] };
 const DNS: DrainReport = { ...POOL, unconfirmable: ['DNS clients cannot confirm'], cacheMs: 30_000 };
 
-/** The first full second at which the step is done, if the callers have confirmed after two; or why it never is. */
+/** Returns the first full second at which the step is done if the callers confirm after two seconds, or the reason why it never is. */
 function doneAfter(report: DrainReport, drain: InstanceDrain | undefined, isForced = false): number | string {
   const instances = [{ id: 'a', drain } as ServiceInstance];
   const outcomeAt = (seconds: number) =>

@@ -1,9 +1,9 @@
-/** Whether the drained instances of one service can be switched off. Pure. */
+/** Decides whether the drained instances of one service can be switched off. These functions do no I/O. */
 import type { DrainReport, ServiceInstance } from '@corral/registry';
 import { blindStopMs, callerNames, earliestIdleStopMs, LATE_CALL_MS } from '@corral/registry/internal';
 import { counted, type PlannedStep } from './plan.js';
 
-/** For callers that cannot confirm and for calls that are not counted, as in `corral run`. */
+/** An evacuation waits this long, as `corral run` does, if callers cannot confirm or the instance does not count its calls. */
 const FIXED_WAIT_MS = 5000;
 
 /** All times count from the moment at which the last instance was drained. */
@@ -38,13 +38,13 @@ export function drainOutcome(state: DrainState): Outcome {
   return { state: 'done', detail: facts.filter(Boolean).join('; ') };
 }
 
-/** The least time that an instance needs, and the reason for people. */
+/** Returns the least time that an instance needs to drain, and a reason that can be shown to people. */
 function waitOf({ drain = {}, id }: ServiceInstance, state: DrainState): { ms: number; reason: string } {
   const { confirmedMs, isForced, report } = state;
   const { activity, minMs = 0 } = drain;
   const evidence = { report, confirmedMs, announcedMs: 0, graceMs: FIXED_WAIT_MS };
   const isCounting = isForced ? activity === 'idle' || activity === 'quiet' : activity !== undefined;
-  // A report of the instance is evidence only if it could have been revised after the last call has arrived.
+  // An instance's report that it is idle counts only after the last call can have arrived, and the instance could have revised the report.
   const ms = isCounting
     ? Math.max(earliestIdleStopMs(evidence), confirmedMs + LATE_CALL_MS)
     : blindStopMs({ ...evidence, graceMs: Math.max(FIXED_WAIT_MS, minMs) });
@@ -57,7 +57,7 @@ function waitOf({ drain = {}, id }: ServiceInstance, state: DrainState): { ms: n
   };
 }
 
-/** What may still fail when the instance is switched off, however long the evacuation has waited. */
+/** Describes what may still fail when the instance is switched off, however long the evacuation has waited. */
 function obstacleOf(
   { drain = {}, id }: ServiceInstance,
   { cacheMs = 0, tcpProxies = [] }: DrainReport,

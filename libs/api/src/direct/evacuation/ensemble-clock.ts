@@ -1,6 +1,6 @@
 import { type CallOptions, type Client, NoAuthError, NoNodeError } from '@corral/client';
 
-/** An empty znode. Only the time of its last write has a meaning. */
+/** This znode is empty. It is written only to learn the ensemble's time from its modification time. */
 const PATH = '/corral/stops/clock';
 /** A comparison is repeated after this time, because the leader, and with it the clock, may have changed. */
 const VALID_MS = 30_000;
@@ -21,7 +21,10 @@ export class EnsembleClock {
     return Math.round(this.#comparison === undefined ? clock.wallClockMs() : clock.nowMs() + this.#comparison.offsetMs);
   }
 
-  /** ZooKeeper's protocol tells the time only as that of a write. An identity that may not write keeps its own clock, and can decide nothing. */
+  /**
+   * Measures the offset to the ensemble's clock by a write, because ZooKeeper's protocol reveals the time in no other way. An identity that
+   * may not write keeps its own clock, which is harmless because it cannot store a decision either.
+   */
   async compare(call: CallOptions): Promise<void> {
     const { client } = this;
     const { clock } = client.lifetime.host;

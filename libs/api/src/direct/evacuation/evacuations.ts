@@ -13,15 +13,18 @@ import { EnsembleClock } from './ensemble-clock.js';
 import { readFleet } from './fleet.js';
 import { formerAddressesOf } from './host-history.js';
 import { Moves } from './moves.js';
-import { checkedSteps, type Look, withConfirmations } from './observe.js';
+import { checkedSteps, type Observation, withConfirmations } from './observe.js';
 import { learnNames } from './place.js';
 import type { PlannedStep } from './plan.js';
 import { type Call, type EvacuationRecord, EvacuationRecords, type StoredEvacuations } from './records.js';
 import { placeOf, scopeOf } from './scope.js';
 
-const isBlocked = ({ steps }: Look): boolean => steps.some(({ state }) => state === 'blocked');
+const isBlocked = ({ steps }: Observation): boolean => steps.some(({ state }) => state === 'blocked');
 
-/** Admits, advances and undoes evacuations. A lock for each host keeps an undo apart from the steps of other processes. */
+/**
+ * Admits, advances and undoes evacuations. Each host has a lock, so that an undo cannot overlap with steps that another process carries
+ * out.
+ */
 export class Evacuations {
   readonly #client: Client;
   readonly #registry: Registry;
@@ -57,28 +60,28 @@ export class Evacuations {
     return this.#locked(request.host, call, async (held) => {
       await this.#finishUndo(request.host, held);
       await this.#clock.compare(held);
-      const { isAdmitted, look } = await compareAndSet(() => this.#admit(request, author, held));
-      if (isAdmitted) return this.#judge(await this.#advance(look, held), held);
-      await this.#recordRefusal(look, held);
-      return refusalOrPlan(look);
+      const { isAdmitted, observation } = await compareAndSet(() => this.#admit(request, author, held));
+      if (isAdmitted) return this.#recordProgress(await this.#advance(observation, held), held);
+      await this.#recordRefusal(observation, held);
+      return refusalOrPlan(observation);
     });
   }
 
   async status(host: string, call: Call): Promise<Evacuation> {
-    const look = await this.#look(host, call);
-    if (look.record.phase === 'undoing') throw notEvacuated(host);
-    return (await this.#confirmed(withoutDeniedHandover(look), call)).evacuation;
+    const observation = await this.#observe(host, call);
+    if (observation.record.phase === 'undoing') throw notEvacuated(host);
+    return (await this.#askCallers(withoutDeniedHandover(observation), call)).evacuation;
   }
 
-  /** Carries on what was interrupted, and moves away what has come back. */
+  /** Continues an interrupted evacuation or undo, and moves away any work that has returned to the host. */
   resume(host: string, call: Call): Promise<void> {
     return this.#locked(host, call, async (held) => {
       if (await this.#finishUndo(host, held)) return;
       const stored = recordOf(host, await this.#records.read(held));
-      const found = await this.#look(host, held);
+      const found = await this.#observe(host, held);
       if (JSON.stringify(found.record) !== JSON.stringify(stored)) await this.#records.update(found.record, held);
-      const look = await this.#advance(withoutDeniedHandover(found), held);
-      if (look.record.completedAtMs === undefined) await this.#judge(look, held);
+      const observation = await this.#advance(withoutDeniedHandover(found), held);
+      if (observation.record.completedAtMs === undefined) await this.#recordProgress(observation, held);
     });
   }
 
@@ -100,21 +103,24 @@ export class Evacuations {
     return true;
   }
 
-  /** The records are read before the fleet, so an evacuation that this one has not seen makes the write fail. */
+  /**
+   * Admits an evacuation unless it is new and blocked. The records are read before the fleet, so the write fails if another evacuation was
+   * admitted meanwhile.
+   */
   async #admit(
     request: HostRef & EvacuateDto,
     author: string,
     call: Call,
-  ): Promise<{ isAdmitted: boolean; look: Look }> {
+  ): Promise<{ isAdmitted: boolean; observation: Observation }> {
     const stored = await this.#records.read(call);
     const known = recordOf(request.host, stored);
     if (request.startedAtMs !== undefined && request.startedAtMs !== known?.startedAtMs) {
       throw new ProblemError('conflict', `the evacuation of ${request.host} was undone meanwhile`);
     }
-    const look = await this.#propose(request, author, stored, call);
-    if (known === undefined && isBlocked(look)) return { isAdmitted: false, look };
-    if (JSON.stringify(known) !== JSON.stringify(look.record)) await this.#records.admit(look.record, stored, call);
-    return { isAdmitted: true, look };
+    const observation = await this.#propose(request, author, stored, call);
+    if (known === undefined && isBlocked(observation)) return { isAdmitted: false, observation };
+    if (JSON.stringify(known) !== JSON.stringify(observation.record)) await this.#records.admit(observation.record, stored, call);
+    return { isAdmitted: true, observation };
   }
 
   async #propose(
@@ -122,7 +128,7 @@ export class Evacuations {
     author: string,
     stored: StoredEvacuations,
     call: Call,
-  ): Promise<Look> {
+  ): Promise<Observation> {
     const seen = await this.#readFleet(call);
     const known = recordOf(host, stored);
     const givenNames = [...new Set([...(known?.givenNames ?? []), ...addresses])];
@@ -149,12 +155,12 @@ export class Evacuations {
     };
     const forcedBy = force ? (base.forcedBy ?? author) : undefined;
     const record = { ...base, ...learned, givenNames, minHealthy: minHealthy ?? base.minHealthy, forcedBy };
-    const look = await this.#lookAt(record, stored, seen, call);
-    const isKnown = known !== undefined || force || look.steps.some(({ isDoubt }) => isDoubt !== true);
-    if (isKnown) return look;
+    const observation = await this.#assess(record, stored, seen, call);
+    const isKnown = known !== undefined || force || observation.steps.some(({ isDoubt }) => isDoubt !== true);
+    if (isKnown) return observation;
     const former = await formerAddressesOf(this.#client, host, call);
     if (former !== undefined)
-      return { ...look, steps: [...look.steps, ...doubtsAtFormerAddresses(seen.fleet, host, former)] };
+      return { ...observation, steps: [...observation.steps, ...doubtsAtFormerAddresses(seen.fleet, host, former)] };
     // A mistyped name must not be reported as safe.
     throw new ProblemError(
       'not-found',
@@ -162,27 +168,27 @@ export class Evacuations {
     );
   }
 
-  /** The host may have gained names since the last look, as when its containers start again. */
-  async #look(host: string, call: Call): Promise<Look> {
+  /** Observes an evacuated host. Its names are learned again, because it may have gained some, as when its containers restart. */
+  async #observe(host: string, call: Call): Promise<Observation> {
     const stored = await this.#records.read(call);
     const record = recordOf(host, stored);
     if (record === undefined) throw notEvacuated(host);
     const seen = await this.#readFleet(call);
     const learned = learnNames([host, ...(record.givenNames ?? [])], record, seen.fleet);
-    return this.#lookAt({ ...record, ...learned }, stored, seen, call);
+    return this.#assess({ ...record, ...learned }, stored, seen, call);
   }
 
-  async #readFleet(call: Call): Promise<Pick<Look, 'atMs' | 'fleet'>> {
+  async #readFleet(call: Call): Promise<Pick<Observation, 'atMs' | 'fleet'>> {
     const atMs = this.#clock.nowMs();
     return { atMs, fleet: await readFleet(this.#client, this.#registry, call) };
   }
 
-  async #lookAt(
+  async #assess(
     record: EvacuationRecord,
     stored: StoredEvacuations,
-    { atMs, fleet }: Pick<Look, 'atMs' | 'fleet'>,
+    { atMs, fleet }: Pick<Observation, 'atMs' | 'fleet'>,
     call: Call,
-  ): Promise<Look> {
+  ): Promise<Observation> {
     const scope = scopeOf(record, stored);
     const steps = await checkedSteps({ client: this.#client, registry: this.#registry }, fleet, scope, call);
     const doubts = doubtsOf(fleet, scope);
@@ -190,20 +196,23 @@ export class Evacuations {
     return { record, fleet, atMs, steps: [...steps, ...blocking], warnings: warningsOf(fleet, scope, overridden) };
   }
 
-  /** Primaries and shards go first, because their callers find them through the instances. */
-  async #advance(look: Look, call: Call): Promise<Look> {
-    let { record } = look;
+  /**
+   * Carries out the steps that are due. Primaries and shards move before instances drain, because their callers find them through the
+   * instances.
+   */
+  async #advance(observation: Observation, call: Call): Promise<Observation> {
+    let { record } = observation;
     const update = async (change: Partial<EvacuationRecord>): Promise<void> => {
       record = await this.#records.update({ ...record, ...change }, call);
     };
     const isMoving = record.phase === 'moving';
-    if (isMoving && isBlocked(look)) return look;
-    await this.#moves.excludeCandidates(record, look.steps, call);
-    if (isMoving) await this.#moves.excludeFromOtherGroups(record, look, call);
-    const groups = look.steps.filter(({ kind }) => kind === 'failover-group' || kind === 'shard-group');
+    if (isMoving && isBlocked(observation)) return observation;
+    await this.#moves.excludeCandidates(record, observation.steps, call);
+    if (isMoving) await this.#moves.excludeFromOtherGroups(record, observation, call);
+    const groups = observation.steps.filter(({ kind }) => kind === 'failover-group' || kind === 'shard-group');
     const mayDrain = !isMoving || groups.every(({ state }) => state === 'done');
-    const pending = (mayDrain ? look.steps : groups).filter(({ state }) => state === 'pending');
-    // The handover pauses writes, so it comes alone.
+    const pending = (mayDrain ? observation.steps : groups).filter(({ state }) => state === 'pending');
+    // The handover of the ensemble's leadership pauses writes, so it waits until no other step is pending.
     const due = pending.length > 1 ? pending.filter(({ kind }) => kind !== 'ensemble') : pending;
     const workers = due.flatMap(({ kind, name, targets = [] }) =>
       kind === 'shard-group' ? targets.map((id) => `${name}/${id}`) : [],
@@ -223,8 +232,8 @@ export class Evacuations {
     const isHandoverDenied = handover !== undefined && failures.get(keyOf(handover)) instanceof NoAuthError;
     if (handover !== undefined && isHandoverDenied !== (record.isHandoverDenied ?? false))
       await update({ isHandoverDenied });
-    if (due.length === 0) return { ...look, record };
-    const next = await this.#look(record.host, call);
+    if (due.length === 0) return { ...observation, record };
+    const next = await this.#observe(record.host, call);
     const explained = (step: PlannedStep): PlannedStep => {
       const failure = step.state === 'pending' ? failures.get(keyOf(step)) : undefined;
       return failure === undefined ? step : { ...step, detail: `failed to ${step.detail}: ${failure.message}` };
@@ -233,16 +242,16 @@ export class Evacuations {
     return isHandoverDenied ? withoutDeniedHandover(result) : result;
   }
 
-  async #confirmed(look: Look, call: Call): Promise<{ evacuation: Evacuation; record: EvacuationRecord }> {
-    const { record, warnings } = look;
+  async #askCallers(observation: Observation, call: Call): Promise<{ evacuation: Evacuation; record: EvacuationRecord }> {
+    const { record, warnings } = observation;
     const { author, host, phase, startedAtMs } = record;
     const { confirmedAtMs, steps } = await withConfirmations(
       { clock: this.#clock, registry: this.#registry },
-      look,
+      observation,
       call,
     );
     const isSafe = phase === 'draining' && steps.every((step) => step.state === 'done');
-    const state = isBlocked(look) ? 'blocked' : isSafe ? 'safe' : 'evacuating';
+    const state = isBlocked(observation) ? 'blocked' : isSafe ? 'safe' : 'evacuating';
     return {
       evacuation: { host, state, startedAtMs, author, steps: steps.map(publicPartOf), warnings },
       record: { ...record, confirmedAtMs },
@@ -250,16 +259,16 @@ export class Evacuations {
   }
 
   /** Records when the callers have confirmed, and the first time that the host is safe. */
-  async #judge(look: Look, call: Call): Promise<Evacuation> {
-    const { evacuation, record } = await this.#confirmed(look, call);
+  async #recordProgress(observation: Observation, call: Call): Promise<Evacuation> {
+    const { evacuation, record } = await this.#askCallers(observation, call);
     if (record.completedAtMs !== undefined) return evacuation;
     if (evacuation.state === 'safe') await this.#records.complete(record, this.#clock.nowMs(), call);
-    else if (!isDeepStrictEqual(record.confirmedAtMs, look.record.confirmedAtMs ?? {}))
+    else if (!isDeepStrictEqual(record.confirmedAtMs, observation.record.confirmedAtMs ?? {}))
       await this.#records.update(record, call);
     return evacuation;
   }
 
-  async #recordRefusal({ record: { author, host, startedAtMs }, steps }: Look, call: Call): Promise<void> {
+  async #recordRefusal({ record: { author, host, startedAtMs }, steps }: Observation, call: Call): Promise<void> {
     const { detail, kind, name } = steps.find(({ state }) => state === 'blocked')!;
     const event = { author, host, reason: `${kind} ${name}: ${detail}`, text: `Evacuation of ${host} was refused` };
     await appendEvent(
@@ -286,20 +295,23 @@ const notEvacuated = (host: string): ProblemError => new ProblemError('not-found
 
 const publicPartOf = ({ targets: _targets, ...step }: PlannedStep): Evacuation['steps'][number] => step;
 
-/** A quorum remains, so the loss of the leader costs only an election. A command still tries, because it may have another identity. */
-function withoutDeniedHandover(look: Look): Look {
+/**
+ * Counts a handover of the leadership that was denied as done. A quorum remains, so the loss of the leader costs only an election. A
+ * command still attempts the handover, because it may have another identity.
+ */
+function withoutDeniedHandover(observation: Observation): Observation {
   const detail =
     'it still leads, so an election will pause writes; a handover requires the permission to write /zookeeper/config';
   const isDenied = ({ kind, state }: PlannedStep): boolean =>
-    look.record.isHandoverDenied === true && kind === 'ensemble' && state === 'pending';
-  return { ...look, steps: look.steps.map((step) => (isDenied(step) ? { ...step, state: 'done', detail } : step)) };
+    observation.record.isHandoverDenied === true && kind === 'ensemble' && state === 'pending';
+  return { ...observation, steps: observation.steps.map((step) => (isDenied(step) ? { ...step, state: 'done', detail } : step)) };
 }
 
-function refusalOrPlan(look: Look): Evacuation {
+function refusalOrPlan(observation: Observation): Evacuation {
   return {
-    host: look.record.host,
-    state: isBlocked(look) ? 'blocked' : 'planned',
-    steps: look.steps.map(publicPartOf),
-    warnings: look.warnings,
+    host: observation.record.host,
+    state: isBlocked(observation) ? 'blocked' : 'planned',
+    steps: observation.steps.map(publicPartOf),
+    warnings: observation.warnings,
   };
 }

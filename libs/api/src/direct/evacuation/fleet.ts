@@ -8,10 +8,10 @@ import { isServiceName, LOCAL_NAMES, type PresentCaller, readPresent } from '@co
 import { ShardGroup, type GroupStatus as ShardStatus, UnknownGroupError } from '@corral/sharding';
 import type { Call } from './records.js';
 
-/** Views stay open until the next look, which then need not read every instance again. */
+/** A view stays open for this time, so that the next observation need not read every instance again. */
 const VIEW_MS = 5000;
 
-/** All that can run on a host. */
+/** Everything that can run on a host. */
 export interface Fleet {
   readonly services: ReadonlyMap<string, readonly ServiceInstance[]>;
   readonly failoverGroups: readonly FailoverStatus[];
@@ -20,7 +20,7 @@ export interface Fleet {
   readonly platforms: readonly PresentCaller[];
 }
 
-/** As new as the client's last `sync`. */
+/** Reads the fleet. The result is at least as new as the client's last `sync`. */
 export async function readFleet(client: Client, registry: Registry, call: Call): Promise<Fleet> {
   const failover = new Failover(client);
   const instancesOf = async (service: string): Promise<[string, ServiceInstance[]]> => {

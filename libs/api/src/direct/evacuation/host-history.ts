@@ -4,10 +4,13 @@ import type { Call } from './records.js';
 
 const PAGES_MAX = 10;
 
-/** The addresses that the host's instances have had lately. `undefined`: the timeline does not know the host, so its name may be mistyped. */
+/**
+ * Returns the addresses that the host's instances have had lately. It returns `undefined` if the timeline does not know the host, whose
+ * name may then be mistyped.
+ */
 export async function formerAddressesOf(client: Client, host: string, call: Call): Promise<string[] | undefined> {
   const log = new EventLog(client);
-  // A refused evacuation has an event too, and says nothing about the name.
+  // Events of evacuations are left out, because even a refused evacuation has one, which does not prove that the host exists.
   const query = { host, order: 'newest', kinds: ['instance', 'failover', 'shards', 'server'] } as const;
   try {
     for (let count = 0, cursor: number | undefined; count < PAGES_MAX; count += 1) {

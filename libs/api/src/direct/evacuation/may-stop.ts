@@ -12,24 +12,27 @@ import { departuresOf } from './scope.js';
 const RESERVE_MS_DEFAULT = 60_000;
 
 export interface MayStopOptions extends CallOptions {
-  /** How long the instance may take to stop; 60,000. Until then, other instances do not count on it. 0 reserves nothing. */
+  /** How long the instance may take to stop. Until then, other instances do not count on it. 0 reserves nothing. Default: 60,000. */
   readonly reserveMs?: number;
-  /** One with its own options, such as its root. It stays open. */
+  /** A registry to use, if it needs options of its own, such as its root. The call does not close it. */
   readonly registry?: Registry;
 }
 
-/** Gets the services and groups that have the id. It throws to reject the question, and returns whether an approval is reserved. */
+/**
+ * Receives the services and groups that have the id. It throws to reject the request, and otherwise returns whether an approval is to be
+ * reserved.
+ */
 export type StopGuard = (roles: StopFacts['roles']) => boolean;
 
 /**
- * Whether an instance may stop, and reserves the stop: of two callers that could only stop one after the other, the second hears no.
- * Evacuated hosts count as stopped. The instance has the same id in the registry, in failover groups and as a worker of shards.
+ * Decides whether an instance may stop, and reserves the stop. If only one of two instances can be spared, the second to ask is therefore
+ * refused. Evacuated hosts count as stopped. The instance must have the same id in the registry, in failover groups and as a shard worker.
  */
 export function mayStop(client: Client, instance: string, options: MayStopOptions = {}): Promise<StopAnswer> {
   return guardedMayStop(client, instance, options, () => true);
 }
 
-/** `mayStop` for a caller whose permissions depend on what the id turns out to be. */
+/** Works like `mayStop`, for a caller whose permissions depend on the services and groups that have the id. */
 export async function guardedMayStop(
   client: Client,
   instance: string,

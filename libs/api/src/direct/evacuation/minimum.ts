@@ -1,26 +1,29 @@
-/** The minimum of a service. `may-stop` and `evacuate` both decide by it. Pure. */
+/** The minimum number of healthy instances of a service, by which both `may-stop` and `evacuate` decide. These functions do no I/O. */
 import { isServing, type ServiceInstance } from '@corral/registry';
 import { type CallerUsage, describeSelector, type InstanceSelector, isSelected } from '@corral/registry/internal';
 
-/** What a stop would make of a service. */
+/** The effect that a stop would have on a service. */
 export interface ServiceStop {
   readonly instances: readonly ServiceInstance[];
   /** The instances that are to stop, and that callers would otherwise use. */
   readonly stopping: readonly ServiceInstance[];
-  /** The instances that stay. Those of every evacuation and of every approved stop are not among them. */
+  /** The instances that stay. They exclude the instances on every evacuated host, and those whose stop is approved. */
   readonly staying: readonly ServiceInstance[];
-  /** What the operator asks for. The metadata `minHealthy` of an instance can raise it. */
+  /** The minimum that the operator asks for. The metadata `minHealthy` of an instance can raise it. */
   readonly minHealthy: number;
 }
 
 export interface Shortfall {
   readonly left: number;
   readonly min: number;
-  /** For people, if only some callers are affected: ` for edge-1 (version v2)`. Empty otherwise. */
+  /** If only some callers are affected, this text names them for a message, as in ` for edge-1 (version v2)`. Otherwise it is empty. */
   readonly scope: string;
 }
 
-/** Which minimum the stop would break, if any. A caller needs the minimum among all that it may use, and one instance for each of its routes. */
+/**
+ * Returns the minimum that the stop would break, if any. Each caller needs the minimum among all instances that it may use, and one
+ * instance for each of its routes.
+ */
 export function shortfallOf(stop: ServiceStop, usages: readonly CallerUsage[]): Shortfall | undefined {
   const min = minimumOf(stop);
   const serving = stop.staying.filter(isServing);
@@ -41,8 +44,8 @@ export function shortfallOf(stop: ServiceStop, usages: readonly CallerUsage[]): 
 }
 
 /**
- * Whether the callers must be asked for their filters. That is unnecessary if the service as a whole is short, or if each stopping instance
- * leaves enough others that no filter can tell from it.
+ * Returns whether the callers must be asked for their filters. That is unnecessary if the service as a whole falls below its minimum, or if
+ * enough instances stay that no filter can distinguish from each stopping one.
  */
 export function dependsOnCallers(stop: ServiceStop): boolean {
   if (shortfallOf(stop, []) !== undefined) return false;

@@ -6,7 +6,7 @@ import { ShardGroup } from '@corral/sharding';
 import { SWITCHOVER_MS_DEFAULT } from '../../contract/failover/failover.js';
 import type { DirectParts } from '../calls.js';
 import type { Fleet } from './fleet.js';
-import type { Look } from './observe.js';
+import type { Observation } from './observe.js';
 import type { PlannedStep } from './plan.js';
 import type { Call, EvacuationRecord } from './records.js';
 import { placeOf } from './scope.js';
@@ -25,8 +25,11 @@ export class Moves {
     await Promise.all(groups.map(({ ids, name }) => failover.excludeHost(name, host, ids, call)));
   }
 
-  /** The host, or a process on it, may be down now, and return with a candidate or a worker of a group that has no step. */
-  async excludeFromOtherGroups({ host }: EvacuationRecord, { fleet, steps }: Look, call: Call): Promise<void> {
+  /**
+   * Excludes the host from the groups that have no step. The host or one of its processes may be down, and return later with a candidate or
+   * a worker of such a group.
+   */
+  async excludeFromOtherGroups({ host }: EvacuationRecord, { fleet, steps }: Observation, call: Call): Promise<void> {
     const { client } = this.parts;
     const lacksStep =
       (kind: PlannedStep['kind']) =>
@@ -57,7 +60,7 @@ export class Moves {
       });
     } else if (kind === 'shard-group') await new ShardGroup(client, name).setHostDrained(host, true, targets, call);
     else if (kind === 'service')
-      await Promise.all(targets.map((id) => this.#derive({ service: name, id }, 'drained', author, call)));
+      await Promise.all(targets.map((id) => this.#refreshStatus({ service: name, id }, 'drained', author, call)));
     else await unlessAborted(transferLeadership(client, Number(targets[0])), call.signal);
   }
 
@@ -70,7 +73,7 @@ export class Moves {
       .filter(({ status }) => status === 'DRAINING');
     const restore = (instance: ServiceInstance): Promise<void> => {
       const endsLegacyDrain = !keptInstances.includes(`${instance.service}/${instance.id}`);
-      return this.#derive(instance, 'ended the evacuation of', author, call, endsLegacyDrain);
+      return this.#refreshStatus(instance, 'ended the evacuation of', author, call, endsLegacyDrain);
     };
     const workersOf = (group: string): string[] =>
       drainedWorkers.filter((key) => key.startsWith(`${group}/`)).map((key) => key.slice(group.length + 1));
@@ -83,8 +86,8 @@ export class Moves {
     ]);
   }
 
-  /** The record of the evacuation is the override, so an instance only needs its status derived again. */
-  async #derive(
+  /** Derives the status of an instance again. No override is written, because the record of the evacuation acts as one. */
+  async #refreshStatus(
     { id, service }: { readonly service: string; readonly id: string },
     verb: string,
     author: string,

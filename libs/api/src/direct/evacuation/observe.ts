@@ -15,8 +15,8 @@ interface Sources {
   readonly registry: Registry;
 }
 
-/** One observation. */
-export interface Look {
+/** The state of the fleet at one time, with the steps that an evacuation still needs in that state. */
+export interface Observation {
   readonly record: EvacuationRecord;
   readonly fleet: Fleet;
   /** The fleet is at least as new as this time. */
@@ -25,7 +25,10 @@ export interface Look {
   readonly warnings: readonly string[];
 }
 
-/** The steps, after callers have said which instances they use, and each shard group's planner whether the other workers can take the shards. */
+/**
+ * Plans the steps. It asks the callers which instances they use, and the planner of each shard group whether the other workers can take the
+ * shards.
+ */
 export async function checkedSteps(
   { client, registry }: Sources,
   fleet: Fleet,
@@ -60,10 +63,13 @@ export async function checkedSteps(
   return Promise.all(planSteps(fleet, scope, usages).map(check));
 }
 
-/** Asks the callers of each service whose instances are draining. `confirmedAtMs` is that of the record, with what has been found now. */
+/**
+ * Asks the callers of each draining service for their confirmations. The returned `confirmedAtMs` is that of the record, updated with their
+ * answers.
+ */
 export async function withConfirmations(
   { clock, registry }: { readonly clock: EnsembleClock; readonly registry: Registry },
-  { atMs, fleet, record, steps }: Look,
+  { atMs, fleet, record, steps }: Observation,
   call: Call,
 ): Promise<{ steps: PlannedStep[]; confirmedAtMs: Record<string, number> }> {
   const { completedAtMs, drainedAtMs, forcedBy } = record;
@@ -71,7 +77,8 @@ export async function withConfirmations(
   const confirm = async (step: PlannedStep): Promise<PlannedStep> => {
     if (step.kind !== 'service' || step.state !== 'waiting' || drainedAtMs === undefined) return step;
     const report = await registry.surveys.confirmations(step.name, step.ids, call);
-    // Nothing is stored once an evacuation has completed: a service that appears then has registered as drained.
+    // Nothing is stored once an evacuation has completed. A service that appears later has registered as draining, so it counts as
+    // confirmed from the start.
     const nowMs = completedAtMs === undefined ? clock.nowMs() : drainedAtMs;
     const sinceMs = confirmedAtMs.get(step.name) ?? nowMs;
     if (report.waitingFor.length === 0 || forcedBy !== undefined) confirmedAtMs.set(step.name, sinceMs);

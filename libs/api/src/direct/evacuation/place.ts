@@ -1,4 +1,6 @@
-/** Which names and addresses belong to one host, by what the processes of the fleet have reported. Pure. */
+/**
+ * Works out which names and addresses belong to one host, from what the processes of the fleet have reported. These functions do no I/O.
+ */
 import { hostIn, LOCAL_NAMES, Place } from '@corral/registry/internal';
 import type { Fleet } from './fleet.js';
 
@@ -11,8 +13,8 @@ interface HostReport {
   readonly interfaces: readonly string[];
 }
 
-/** Every host has the local addresses, so they place nothing. */
-const specific = (addresses: readonly (string | undefined)[]): string[] =>
+/** Drops local addresses such as `localhost`. Every host has them, so they do not identify one. */
+const withoutLocalAddresses = (addresses: readonly (string | undefined)[]): string[] =>
   addresses.flatMap((address) => hostIn(address) ?? []).filter((address) => !LOCAL_NAMES.has(address));
 
 function reportsIn({ failoverGroups, members, platforms, services }: Fleet): HostReport[] {
@@ -20,15 +22,15 @@ function reportsIn({ failoverGroups, members, platforms, services }: Fleet): Hos
   return [
     ...processes.map(({ address, host, hostAddresses = [] }) => ({
       name: host,
-      addresses: specific([address]),
+      addresses: withoutLocalAddresses([address]),
       interfaces: hostAddresses,
     })),
     ...failoverGroups
       .flatMap(({ candidates }) => candidates)
-      .map(({ address, host }) => ({ name: host, addresses: specific([address]), interfaces: [] })),
+      .map(({ address, host }) => ({ name: host, addresses: withoutLocalAddresses([address]), interfaces: [] })),
     ...members.map(({ host, hosts }) => ({
       name: host?.name,
-      addresses: specific(hosts),
+      addresses: withoutLocalAddresses(hosts),
       interfaces: host?.addresses ?? [],
     })),
   ];
@@ -45,8 +47,8 @@ function usersByAddress(reports: readonly HostReport[]): Map<string, Set<string>
 }
 
 /**
- * All names and addresses of the host that an operator has called `given`, including those that are `known` from earlier looks.
- * Nothing is concluded from a known name, because a pod's address or a container may have passed to another host since.
+ * Returns all names and addresses of the host that an operator has called `given`, including those that are `known` from earlier
+ * observations. Nothing is concluded from a known name, because a pod's address or a container may have passed to another host since.
  *
  * All processes on one address are on one host. The name that a container gives itself is therefore a name of that host, unless it also
  * occurs at another address: then it is that of another machine behind a shared proxy, or one that many containers have.
@@ -61,7 +63,8 @@ export function namesOf(given: readonly string[], known: readonly string[], flee
     if (name === undefined) continue;
     for (const address of addresses) addressesByName.set(name, (addressesByName.get(name) ?? new Set()).add(address));
   }
-  // Several names can report the interfaces of one machine. An address at which only one of them is reached exists only once.
+  // Several host names can report the interfaces of one machine. An address is still unique if processes are reached there under only one
+  // of those names.
   const isUnique = (address: string): boolean => owners.get(address)!.size === 1 || usersOf.get(address)?.size === 1;
   const ownAddressesOf = ({ addresses, interfaces }: HostReport): string[] => [
     ...addresses,
@@ -88,8 +91,8 @@ export interface KnownNames {
 }
 
 /**
- * `namesOf`, with the addresses that have only been used under one name of the host. Those may belong to pods. An address that several names
- * share is the machine's, and further containers on it are the host's too.
+ * Returns the result of `namesOf`, and the addresses that have been used under only one name of the host. Such an address may belong to a
+ * pod. An address that several names share is the machine's, so further containers on it are on the host too.
  */
 export function learnNames(given: readonly string[], known: KnownNames | undefined, fleet: Fleet): KnownNames {
   const names = namesOf(given, known?.names ?? [], fleet);
@@ -110,12 +113,15 @@ export function reportedHosts(fleet: Fleet): Place {
   return new Place(reportsIn(fleet).flatMap(({ name }) => name ?? []));
 }
 
-/** Whether any process has reported an address of the host. If none has, an address says nothing about whether it is there. */
+/**
+ * Returns whether any process has reported an address of the host. If none has, the address of a process cannot show that it runs
+ * elsewhere.
+ */
 export function hasKnownAddress(here: Place, fleet: Fleet): boolean {
   return reportsIn(fleet).some(({ addresses, interfaces }) => [...addresses, ...interfaces].some(here.isNamed));
 }
 
-/** The addresses at which some process has named its host. What else runs there is on that host too. */
+/** Returns the addresses at which some process has named its host. Any other process at such an address is on that host too. */
 export function claimedAddresses(fleet: Fleet): ReadonlySet<string> {
   const named = reportsIn(fleet).filter(({ name }) => name !== undefined);
   return new Set(named.flatMap(({ addresses, interfaces }) => [...addresses, ...interfaces]));

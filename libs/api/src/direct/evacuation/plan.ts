@@ -1,4 +1,4 @@
-/** What an evacuation still has to do, and which minimum is in its way. Pure. */
+/** Plans what an evacuation still has to do, and finds the minimums that block it. These functions do no I/O. */
 import type { GroupStatus as FailoverStatus } from '@corral/failover';
 import type { ServiceInstance } from '@corral/registry';
 import { type CallerUsage, type Place, takesWork } from '@corral/registry/internal';
@@ -9,13 +9,16 @@ import { type ServiceStop, shortfallOf } from './minimum.js';
 import { minHealthyFor, type Scope } from './scope.js';
 
 export interface PlannedStep extends EvacuationStep {
-  /** For a pending step: the candidate or member that takes over, or the instances or workers that are not draining yet. */
+  /** The targets of a pending step are the candidate or member that takes over, or the instances or workers that are not draining yet. */
   readonly targets?: readonly string[];
 }
 
 type Member = Fleet['members'][number];
 
-/** A service whose instances are all draining is `waiting`: only its callers can tell more. */
+/**
+ * Plans the steps of an evacuation. A service whose instances are all draining stays `waiting` here, because only its callers can tell when
+ * the drain is over.
+ */
 export function planSteps(
   fleet: Fleet,
   scope: Scope,
@@ -86,7 +89,7 @@ function shardStep(
   };
 }
 
-/** What the evacuation would make of a service. */
+/** Returns the effect that the evacuation would have on a service. */
 export function serviceStopOf(name: string, instances: readonly ServiceInstance[], scope: Scope): ServiceStop {
   const { here, isLeaving, own } = scope;
   const couldServe = (each: ServiceInstance): boolean =>
@@ -119,7 +122,7 @@ function serviceStep(
   return { ...step, state: 'waiting', detail: 'wait for its callers' };
 }
 
-/** An instance that looks healthy and is not counted needs an explanation. */
+/** Names the instances whose stop is approved, because an operator would wonder why they look healthy and are not counted. */
 function approvedAmong(instances: readonly ServiceInstance[], { approved, leaving }: Scope): string {
   const ids = idsOf(instances.filter((each) => approved.has(each.id) && !leaving.has(each)));
   return ids.length === 0 ? '' : `; may-stop has approved the stop of ${ids.join(', ')}`;

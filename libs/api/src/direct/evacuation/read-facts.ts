@@ -7,8 +7,8 @@ import type { StopFacts } from './reasons-to-stay.js';
 import { type Departures, minHealthyFor } from './scope.js';
 
 /**
- * Reads what the modules know about an instance. Services and groups without it are not read, however many there are. Call `sync` before, to see all that was
- * acknowledged.
+ * Reads what the modules know about an instance. Services and groups that do not have the instance are not read, however many there are.
+ * Call `sync` first, so that the result has every acknowledged write.
  */
 export async function readFacts(
   client: Client,
@@ -38,7 +38,7 @@ async function shortfallsOf(
   call: CallOptions,
 ): Promise<StopFacts['services']> {
   const { layout } = registry;
-  // One that self-preservation keeps has a record, and no znode of its own.
+  // An instance that self-preservation keeps has only a `vanished` record, and no znode of its own.
   const names = await namesWith(client, await registry.services(call), call, (service) => [
     layout.instance(service, instance),
     layout.record(service, 'vanished', instance),
@@ -47,13 +47,13 @@ async function shortfallsOf(
     const view = registry.observe(name);
     try {
       await view.ready(call);
-      // The view may have been open before the sync.
+      // The view may have been opened before the sync, so it has to catch up.
       await registry.caughtUp(name, instance);
       const { instances } = view;
       const stop = {
         instances,
         stopping: instances.filter((each) => each.id === instance && isServing(each)),
-        // An instance that self-preservation keeps may be dead.
+        // An instance that self-preservation keeps may be dead, so it does not count as staying.
         staying: instances.filter(
           (each) => each.id !== instance && each.preserved !== true && !departures.isLeaving(each),
         ),
@@ -67,7 +67,7 @@ async function shortfallsOf(
   return new Map(await Promise.all(names.map(shortfallIn)));
 }
 
-/** The services or groups for which one of these znodes exists. */
+/** Returns the services or groups for which one of the znodes from `pathsOf` exists. */
 async function namesWith(
   client: Client,
   names: readonly string[],

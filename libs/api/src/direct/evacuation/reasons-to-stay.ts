@@ -1,22 +1,25 @@
 import type { Shortfall } from './minimum.js';
 
-/** What an instance could be needed for. Nothing on an evacuated host, and nothing whose stop is approved, can take over. */
+/**
+ * The facts that decide whether an instance is still needed. A process cannot take over from it if that process is on an evacuated host, or
+ * if its own stop is approved.
+ */
 export interface StopFacts {
   /** The services, failover groups and groups of shards that have the instance. */
   readonly roles: readonly { readonly kind: 'service' | 'failover-group' | 'shard-group'; readonly name: string }[];
-  /** By service of which the instance is one: the minimum that its stop would break. */
+  /** Maps each service of the instance to the minimum that the stop would break, if any. */
   readonly services: ReadonlyMap<string, Shortfall | undefined>;
-  /** The active, by failover group. */
+  /** Maps each failover group to the id of its active. */
   readonly actives: ReadonlyMap<string, string>;
-  /** By failover group whose active is on an evacuated host: the candidates that could take over. */
+  /** Maps each failover group whose active is on an evacuated host to the candidates that could take over. */
   readonly successors: ReadonlyMap<string, readonly string[]>;
-  /** For each failover group whose commits would wait without the instance, the reason. */
+  /** This has one explanation for each failover group whose commits would wait without the instance. */
   readonly waitingCommits: readonly string[];
-  /** By group of shards: the workers of each shard that the instance has. */
+  /** Maps each shard group to the shards that the instance has, and each of those to its workers. */
   readonly shards: ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
 }
 
-/** Why an instance may not stop; empty if it may. */
+/** Returns the reasons why an instance may not stop. The list is empty if it may. */
 export function reasonsToStay(instance: string, facts: StopFacts): string[] {
   const isAlone = (ids: readonly string[]): boolean => ids.includes(instance) && ids.every((id) => id === instance);
   const reasons: string[] = [];

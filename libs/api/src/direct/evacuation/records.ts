@@ -11,7 +11,8 @@ import type { EnsembleClock } from './ensemble-clock.js';
 export type Call = Pick<CallOptions, 'signal'>;
 
 /**
- * The intent, and what an undo needs. Progress is observed anew each time, so any process can carry on. All times are by the ensemble's clock.
+ * The stored record of an evacuation. It has the operator's request and what an undo needs. Progress is observed anew each time, so any
+ * process can continue the evacuation. All times are by the ensemble's clock.
  */
 export interface EvacuationRecord extends EvacuatedHost {
   /** All names and addresses of the host. */
@@ -23,30 +24,33 @@ export interface EvacuationRecord extends EvacuatedHost {
   readonly minHealthy: number;
   /** In `draining`, instances of the host register as DRAINING. */
   readonly phase: 'moving' | 'draining' | 'undoing';
-  /** When the last instance was drained. Absent while that is under way. */
+  /** When the last instance was drained. It is absent while instances are still being drained. */
   readonly drainedAtMs?: number | undefined;
-  /** By service: when all callers that can confirm had first done so, since `drainedAtMs`. */
+  /** Maps each service to the first time since `drainedAtMs` at which all callers that can confirm had done so. */
   readonly confirmedAtMs?: Readonly<Record<string, number>> | undefined;
-  /** Who has accepted, with `force`, that Corral cannot tell whether the host is safe. A later command without it ends that. */
+  /**
+   * The author who has accepted, with `force`, that Corral cannot tell whether the host is safe. A later command without `force` clears
+   * this field.
+   */
   readonly forcedBy?: string | undefined;
-  /** The last attempt to hand over the leadership lacked the permission. */
+  /** Whether the last attempt to hand over the leadership failed for lack of permission. */
   readonly isHandoverDenied?: boolean;
-  /** `service/id` of the instances that were DRAINING before, and stay so after an undo. */
+  /** The instances, as `service/id`, that were DRAINING before the evacuation. They stay DRAINING after an undo. */
   readonly keptInstances: readonly string[];
-  /** `group/id` of the shard workers that it has drained. */
+  /** The shard workers, as `group/id`, that the evacuation has drained. */
   readonly drainedWorkers: readonly string[];
 }
 
 export interface StoredEvacuations {
   readonly records: readonly EvacuationRecord[];
-  /** Changes with each admission; `undefined` before the first. */
+  /** The version changes with each admission of an evacuation. It is `undefined` before the first. */
   readonly version: number | undefined;
   readonly stops: ApprovedStops;
 }
 
 const TEXTS = { started: 'started', completed: 'completed; it can be switched off', undone: 'was undone' };
 
-/** The records of all evacuations. Each event of the timeline is in the transaction that causes it. */
+/** Stores the records of all evacuations. Each timeline event is written in the same transaction as the change that it reports. */
 export class EvacuationRecords {
   constructor(
     private readonly client: Client,
@@ -57,7 +61,7 @@ export class EvacuationRecords {
   async read(call: Call): Promise<StoredEvacuations> {
     const { client, clock, layout } = this;
     await client.sync(layout.evacuations, call);
-    // An admission changes the version of the stops, so they are read first: no evacuation can then be missed unnoticed.
+    // The stops are read first. An admission changes their version, so a decision that has missed an evacuation fails when it is written.
     const stops = await readApprovedStops(client, clock, call);
     const list = await client.childrenWithStat(layout.evacuations, call).catch(undefinedIfMissing);
     if (list !== undefined && list.children.length > 0) await clock.compare(call);
@@ -125,7 +129,7 @@ export class EvacuationRecords {
   }
 }
 
-/** To skip a damaged record would count its host as available. */
+/** Decodes a record, and throws if it is damaged, because skipping the record would count its host as available. */
 function recordIn(path: string, data: Buffer): EvacuationRecord {
   const record = decodeRecord<EvacuationRecord>(data.toString());
   const lists = [record?.names, record?.keptInstances, record?.drainedWorkers];

@@ -1,4 +1,6 @@
-/** What is about to leave the fleet. Nothing of that counts towards a minimum, even if it still works. Pure. */
+/**
+ * Describes what is about to leave the fleet. Such a process counts towards no minimum, even if it still works. These functions do no I/O.
+ */
 import { type Located, Place } from '@corral/registry/internal';
 import type { EvacuationRecord, StoredEvacuations } from './records.js';
 
@@ -13,7 +15,7 @@ export interface Departures {
   readonly isLeaving: (role: Located & { readonly id: string }) => boolean;
 }
 
-/** One evacuation among all departures, which include it. */
+/** The departures as one evacuation sees them. They include that evacuation, whose record is `own` and whose host is `here`. */
 export interface Scope extends Departures {
   readonly own: EvacuationRecord;
   readonly here: Place;

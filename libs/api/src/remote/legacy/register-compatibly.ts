@@ -3,8 +3,8 @@ import type { RegisterDto } from '../../contract/registry/inputs.js';
 import { rejectsIncarnation } from './rejected-fields.js';
 
 /**
- * Platforms reject fields that they do not know: release 263d0b71 `drain` and `hostAddresses`, and release 14f5a8b7 also `host` and
- * `incarnation`. The registration is then repeated without them.
+ * Platforms reject fields that they do not know. Release 263d0b71 rejects `drain` and `hostAddresses`, and release 14f5a8b7 also rejects
+ * `host` and `incarnation`. The registration is then repeated without those fields.
  */
 export async function registerCompatibly<Result>(
   fields: RegisterDto,

@@ -23,7 +23,8 @@ export function declareShards(
     if ((await sharding.create(creation, { signal })).created) return { change: 'created', refused: [] };
     let change: DeclarationResult['change'] = 'none';
     for (let hash: string | undefined; ;) {
-      // The status is read after the plan, and the plan's hash fails if the group has changed since. So no growth of another process is undone.
+      // The status is read again after the plan, and the plan's hash is rejected if the group has changed since. The change therefore
+      // cannot remove shards that another process has added.
       const { definition } = await sharding.status({ group }, { signal });
       if (growthTo(declared, definition.shards) === undefined)
         return { change, refused: differingOptions(options, definition) };

@@ -10,9 +10,12 @@ import { LeasedHold } from '../leased-hold.js';
 import { type Routes, routesOf } from '../routes.js';
 import { endLease, type RoleContext, untilAnswered } from './retries.js';
 
-/** Another replica takes over so long after a crash. The time leaves room for one renewal at a platform that hangs. */
+/**
+ * The time to live of a lease, after which another replica takes over from a crashed one. It leaves room for one renewal at a platform that
+ * hangs.
+ */
 export const TTL_MS = 10_000;
-/** A wait in line is begun again after this time, because only a missing answer shows that its platform hangs. */
+/** A request waits in line for at most this time and is then repeated, because only a missing answer shows that its platform hangs. */
 export const WAIT_MS = 10_000;
 /** A process that waits for a job asks again after a tenth of the time that it has waited, within these limits. */
 const POLL_MS_MIN = 100;
@@ -20,7 +23,7 @@ const POLL_MS_MAX = 5000;
 
 export interface Contender extends Holdable {
   readonly id: string;
-  /** With 0, the process takes no place in line, and asks again later. */
+  /** How long one request waits in line. With 0, the process takes no place in line, and asks again later. */
   readonly waitMs: number;
   readonly routes: Pick<Routes<HoldingOperations>, 'acquire' | 'release' | 'renew'>;
 }
@@ -51,7 +54,8 @@ export async function inTurn<T>(
 ): Promise<T> {
   const { connection } = context;
   const routes = routesOf(connection, JOBS);
-  // A place in line belongs to a platform's session. After a crash of that platform it would block the job for longer than a firing may last.
+  // The process polls instead of waiting in line, because a place in line belongs to a platform's session. After a crash of that platform,
+  // the place would block the job for longer than a firing may last.
   const { grant, leaseId } = await acquire(context, { kind: 'lock', name, id, waitMs: 0, routes }, signal);
   const limit = { signal: grant.signal, timeoutMs: TTL_MS / 2 };
   const read = (): Promise<JobState> => untilAnswered(connection, grant.signal, () => routes.get({ name }, limit));
@@ -100,7 +104,7 @@ export async function acquire(
   }
 }
 
-/** Resolves with `undefined` if another process still holds it. */
+/** Requests a lease once. Resolves with `undefined` if another process is still the holder. */
 async function requestLease(
   { connection }: RoleContext,
   { id, kind, name, routes, waitMs }: Contender,
@@ -129,7 +133,7 @@ function grantOf(context: RoleContext, hold: LeasedHold): Grant {
     reason = 'released';
     return endLease(context, { path: fence.path }, () => hold.release());
   };
-  // Reading the signal of the hold has it look at the clock.
+  // Reading the signal of the hold makes the hold check by the clock whether its lease has expired.
   return new DerivedGrant(
     clockedSignal(ended, () => hold.signal.aborted),
     fence,

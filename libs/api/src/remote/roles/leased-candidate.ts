@@ -19,7 +19,10 @@ import { LeasedSeat } from './leased-seat.js';
 import { PolledTree } from './polled-tree.js';
 import { type RoleContext, untilAnswered } from './retries.js';
 
-/** A candidate that holds its place and its terms by leases. It decides by the library's rules, and runs its checks and hooks itself. */
+/**
+ * A failover candidate that holds its membership in the group and its terms by leases. It decides by the library's rules, and runs its
+ * checks and hooks itself.
+ */
 export class LeasedCandidate implements Pick<FailoverGroup, 'run'> {
   readonly #context: RoleContext;
   readonly #group: string;
@@ -57,7 +60,7 @@ export class LeasedCandidate implements Pick<FailoverGroup, 'run'> {
       timers: context.connection.clock,
       tree,
       seat: new LeasedSeat(context, tree, { group, path, settings: this.#settings }),
-      // The write ends with the lease of the term at the latest.
+      // The handover needs no timeout, because its write ends with the lease of the term at the latest.
       handoverTimeoutMs: undefined,
       lead: (action, signal) => leadEachTerm(() => this.#campaign(signal), action, signal),
     };

@@ -8,7 +8,7 @@ import { TTL_MS } from './grants.js';
 import type { PolledTree } from './polled-tree.js';
 import { endLease, type RoleContext, untilAnswered } from './retries.js';
 
-/** This is the limit at each platform, so that one that hangs leaves time for another before the lease ends. */
+/** The timeout at each platform. If one platform hangs, this leaves time to ask another before the lease ends. */
 const ANSWER_MS = 3000;
 
 export interface SeatPlace {
@@ -19,8 +19,8 @@ export interface SeatPlace {
 }
 
 /**
- * Lists a candidate by a lease. Being listed allows no action, so the seat needs no clock: it renews the lease until a platform says that
- * it has ended, and the candidate then joins again.
+ * Lists a candidate in its group by a lease. Being listed does not allow the candidate to act, so this class need not track when the lease
+ * expires. It renews the lease until a platform says that the lease has ended, and the candidate then joins again.
  */
 export class LeasedSeat implements CandidateSeat {
   readonly isLeased = true;
@@ -77,11 +77,11 @@ export class LeasedSeat implements CandidateSeat {
         await this.#call((limit) => this.#routes.report({ group, leaseId, data: data(), version }, limit));
         return true;
       }
-      // If an operator has deleted the znode, the end of its lease would delete the next one.
+      // The old lease is released first. If an operator has deleted its znode, the later expiry of that lease would delete the new znode.
       await this.remove();
       const candidate = { group, id: settings.id, ttlMs: TTL_MS };
       this.#lease = await this.#call((limit) => this.#routes.join({ ...candidate, data: data() }, limit));
-      void this.#keep(this.#lease);
+      void this.#keepRenewing(this.#lease);
       return true;
     } catch (error) {
       if (!isProblem(error, 'conflict', 'held', 'not-found')) throw error;
@@ -90,7 +90,7 @@ export class LeasedSeat implements CandidateSeat {
     }
   }
 
-  async #keep(lease: HeldLease): Promise<void> {
+  async #keepRenewing(lease: HeldLease): Promise<void> {
     const { heartbeatEveryMs, leaseId } = lease;
     try {
       for (;;) {

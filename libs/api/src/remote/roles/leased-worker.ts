@@ -104,7 +104,7 @@ export class LeasedWorker implements Pick<ShardWorker, keyof ShardWorker> {
   #join(signal: AbortSignal): Promise<WorkerLease> {
     const { connection } = this.#context;
     const body = { ...this.#fields, id: this.id, ttlMs: WORKER_TTL_MS, waitMs: WAIT_MS };
-    // A lease whose answer was lost is not renewed, and ends.
+    // The request is safe to repeat, because a lease whose answer was lost is never renewed, and so expires.
     const input = { path: { group: this.#group }, body, idempotent: true, signal, timeoutMs: WAIT_MS + TTL_MS / 2 };
     const join = (): Promise<unknown> => connection.request('post', '/v1/sharding/{group}/workers', input);
     return untilAnswered(connection, signal, join) as Promise<WorkerLease>;

@@ -13,8 +13,8 @@ const ANSWER_MS = 5000;
 const RETRY_MS = 250;
 
 /**
- * The znodes of a failover group, from long polls. Each answer has all that was written before its request, and only one request is under
- * way at a time. So the tree never goes back in time, whichever platform answers.
+ * The znodes of a failover group, read by long polls. Each answer includes every write from before its request, and only one request is
+ * under way at a time. The tree therefore never goes back in time, whichever platform answers.
  */
 export class PolledTree implements GroupTree {
   isStale = true;
@@ -69,7 +69,7 @@ export class PolledTree implements GroupTree {
     return unlessAborted(refreshed, linked.signal).finally(linked.release);
   }
 
-  /** Ends the tree, and with it the candidacy, for an error that waiting does not cure. */
+  /** Ends the tree, and with it the candidacy, because of an error that a retry would not resolve. */
   fail(error: unknown): void {
     if (this.ended.aborted) return;
     this.failure = error as Error;
@@ -94,7 +94,7 @@ export class PolledTree implements GroupTree {
       } catch (error) {
         this.#refreshes.push(...refreshes);
         if (signal.aborted) continue;
-        if (!reachability.isOutage(error)) return this.fail(explained(error));
+        if (!reachability.isOutage(error)) return this.fail(explainMissingRoute(error));
         this.isStale = true;
         this.#listeners.emit();
       } finally {
@@ -112,13 +112,13 @@ export class PolledTree implements GroupTree {
     const limit = { signal, timeoutMs: ANSWER_MS + (wait ?? 0), onStale: (value: boolean) => void (isStale = value) };
     const answer = await znodes({ group: this.#group, index, wait }, limit);
     if (answer.revision !== this.#revision) this.#replace(answer);
-    // Listeners also hear of a refresh that finds no change, because the candidate may only now know that a znode is its own.
+    // Listeners are also told of a refresh that finds no change, because the candidate may have just learned that a znode is its own.
     else if (index !== undefined && isStale === this.isStale) return;
     this.isStale = isStale;
     this.#listeners.emit();
   }
 
-  /** The tree counts as stale while listeners hear of the single znodes, so that no decision rests on a part of the change. */
+  /** The tree counts as stale while listeners are told of the znodes one by one, so that no decision rests on a part of the change. */
   #replace({ revision, znodes }: GroupZnodes): void {
     const before = this.#znodes;
     this.isStale = true;
@@ -129,8 +129,11 @@ export class PolledTree implements GroupTree {
   }
 }
 
-/** A group that does not exist has no znodes, so only a platform that lacks the route answers that it finds nothing. */
-function explained(error: unknown): unknown {
+/**
+ * Turns `not-found` into advice to upgrade. Only a platform that lacks the route gives that answer, because a missing group has an empty
+ * list of znodes.
+ */
+function explainMissingRoute(error: unknown): unknown {
   if (!isProblem(error, 'not-found')) return error;
   const detail = 'the platform has no routes for failover candidates; upgrade the platforms';
   return new ProblemError('not-found', detail, { cause: error });

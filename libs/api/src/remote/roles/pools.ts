@@ -13,7 +13,7 @@ import { CallerProgress } from '../../contract/registry/caller-progress.js';
 import type { RoleContext } from './retries.js';
 import { WatchedInstances, type WatchedInstancesParts } from './watched-instances.js';
 
-/** The library's pools, on instances that come from a platform. */
+/** Opens the instance pools of the registry library, with instances that come from a platform. */
 export class RemotePools {
   readonly #context: RoleContext;
   readonly #identity: CallerIdentity;

@@ -88,7 +88,7 @@ export class RemoteRegistration implements Registration {
     checkInstanceFields(patch);
     if (patch.uriSpec !== undefined) throw new InvalidInstanceError('uriSpec', 'requires a direct connection');
     const own = withOwnStatus(patch, this.instance.status);
-    // A patch may be a copy of the instance, which has further fields.
+    // Only the fields that an update accepts are sent, because a patch may be a copy of the instance, which has further fields.
     const fields = Object.entries(own.metadata === undefined ? own : inRegion(own, this.#region));
     const body = Object.fromEntries(fields.filter(([name]) => fieldsOf(UpdateInstanceDto).has(name)));
     await this.#write(call, (signal) => this.#leased.update(body, { signal }));

@@ -27,9 +27,9 @@ import { WatchedOwners } from './watched-owners.js';
 
 /** A process that has had no answer for this long asks a platform, because only a request shows that one hangs. */
 const QUIET_MS = 10_000;
-/** The probe looks this often whether it is due, which it always is during an outage. */
-const LOOK_MS = 2000;
-/** A platform answers within five seconds, if only to say that the ensemble is unreachable. */
+/** The probe checks at this interval whether a request is due. During an outage, one always is. */
+const PROBE_INTERVAL_MS = 2000;
+/** The timeout of a probe. A platform answers within five seconds, if only to say that the ensemble is unreachable. */
 const PROBE_MS_MAX = 6500;
 
 export interface RoleOptions {
@@ -144,7 +144,10 @@ export class RemoteRoles {
     await Promise.all([this.#handles.close(), this.#pools.flush()]);
   }
 
-  /** Keeps `reachability` current, and logs its changes. Every token may list the elections, and that requires the ensemble. */
+  /**
+   * Keeps `reachability` current, and logs its changes. The probe lists the elections, because every token may do that and it requires the
+   * ensemble.
+   */
   async #probe(): Promise<void> {
     const { closed: signal, connection, logger } = this.#context;
     const { reachability } = connection;
@@ -158,9 +161,9 @@ export class RemoteRoles {
       const isFailing = failure !== undefined;
       if (isFailing && !wasFailing) logger('warn', 'failed to reach Corral, will retry', { cause: refusal ?? failure });
       if (wasFailing && !isFailing) logger('info', 'reached Corral again');
-      quietMs = (answerCount === seenCount ? quietMs : 0) + LOOK_MS;
+      quietMs = (answerCount === seenCount ? quietMs : 0) + PROBE_INTERVAL_MS;
       [seenCount, wasFailing] = [answerCount, isFailing];
-      await pauseUnlessAborted(connection.clock.background, LOOK_MS, signal);
+      await pauseUnlessAborted(connection.clock.background, PROBE_INTERVAL_MS, signal);
     }
   }
 }

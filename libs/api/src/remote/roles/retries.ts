@@ -36,7 +36,10 @@ export async function untilAnswered<T>(
   }
 }
 
-/** Ends a lease. Others wait for that, so it is repeated for a short time. It never rejects, because the lease also ends by itself. */
+/**
+ * Ends a lease, and retries for a short time, because other processes may be waiting for it. It never rejects, because the lease also
+ * expires by itself.
+ */
 export async function endLease(
   { connection, logger }: RoleContext,
   subject: LogFields,
@@ -58,19 +61,25 @@ export async function endLease(
   }
 }
 
-export interface Following<Item> {
+export interface FollowedStream<Item> {
   /** These fields say in the log what is watched. */
   readonly subject: LogFields;
   readonly signal: AbortSignal;
   open(): AsyncIterable<Item>;
-  /** It may return `true` for an error that is expected, and so is neither logged nor waited out. */
+  /**
+   * Called with each error of the stream. It may return `true` for an expected error, which is then not logged, and not followed by the
+   * long pause.
+   */
   onError?(error: unknown): boolean | undefined;
 }
 
-/** Yields the items of a stream until the signal aborts. It opens the stream again after any error, because even a token can be corrected. */
+/**
+ * Yields the items of a stream until the signal aborts. It reopens the stream after any error, because even a rejected token can be
+ * corrected.
+ */
 export async function* follow<Item>(
   { connection, logger }: RoleContext,
-  following: Following<Item>,
+  following: FollowedStream<Item>,
 ): AsyncGenerator<Item> {
   const { signal, subject } = following;
   for (let hasWarned = false; !signal.aborted;) {
