@@ -9,7 +9,7 @@ import type { ConfigStoreOptions, ReleaseRequest, ReleaseResult } from './store/
 import { ConfigSubscription } from './subscription/config-subscription.js';
 import type { LocalCopyStore, SubscriptionOptions } from './subscription/types.js';
 
-/** What most specs publish to. */
+/** Most specs publish to this scope. */
 export const SCOPE = { namespace: 'shop', application: 'cart' };
 
 /** A store and subscribers on an ensemble whose time the spec moves. */
@@ -22,7 +22,7 @@ export class ConfigStage {
     this.clock = virtualClock(this.ensemble);
   }
 
-  /** A connected client. */
+  /** Returns a new connected client. */
   client(options: Partial<ClientOptions> = {}): Promise<Client> {
     return this.ensemble.connect({ sessionTimeoutMs: 6000, ...options });
   }
@@ -41,12 +41,12 @@ export class ConfigStage {
     }).start();
   }
 
-  /** Lets everything happen that is due, and gives what the promise gives. */
+  /** Runs everything that is due, and returns the result of the promise. */
   run<T>(promise: Promise<T>): Promise<T> {
     return this.ensemble.result(promise);
   }
 
-  /** The same for a call that waits: so much time passes. */
+  /** Lets `ms` pass and returns the result of the promise. Use it for a call that waits. */
   async runFor<T>(ms: number, promise: Promise<T>): Promise<T> {
     promise.catch(() => undefined);
     await this.ensemble.pass(ms);
@@ -63,7 +63,7 @@ export class ConfigStage {
   }
 }
 
-/** A member's wall clock is so far ahead of its virtual time. */
+/** A member's wall clock is ahead of its virtual time by this much. */
 const WALL_CLOCK_OFFSET_MS = 1_600_000_000_000;
 
 function virtualClock({ timers }: TestEnsemble): Clock {
@@ -91,7 +91,7 @@ export class MemoryCopy implements LocalCopyStore {
   }
 }
 
-/** A client, one of whose methods does something else: it is handed the call as it would have been. */
+/** Returns a client in which one method is replaced. The replacement receives a function that makes the original call. */
 export function intercept(
   client: ConfigClient,
   method: string,
@@ -107,7 +107,7 @@ export function intercept(
   });
 }
 
-/** A client whose writes fail after so many: as if the process had died there. */
+/** A client whose writes fail after a given number of them, as if the process had died at that point. */
 export class DyingClient {
   writesLeft: number;
   readonly client: ConfigClient;

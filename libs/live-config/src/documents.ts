@@ -7,7 +7,7 @@ export type DocumentFormat = 'json' | 'yaml' | 'properties' | 'text';
 /** The formats, in the order in which they are shown. */
 export const DOCUMENT_FORMATS: readonly DocumentFormat[] = ['json', 'yaml', 'properties', 'text'];
 
-/** How a document that is published is written. `env` and `toml` are stored as JSON, which subscribers of every version can read. */
+/** The formats in which a document can be published. `env` and `toml` are stored as JSON, which subscribers of every version can read. */
 export type SourceFormat = DocumentFormat | 'env' | 'toml';
 
 export const SOURCE_FORMATS: readonly SourceFormat[] = [...DOCUMENT_FORMATS, 'env', 'toml'];
@@ -15,7 +15,7 @@ export const SOURCE_FORMATS: readonly SourceFormat[] = [...DOCUMENT_FORMATS, 'en
 /** One document of one scope and profile, as it was released. */
 export interface StoredDocument extends DocumentKey {
   readonly format: DocumentFormat;
-  /** As published. Encrypted values are tokens, `{aes-gcm:key-id}…`, unless they were asked for in the clear. */
+  /** The content as it was published. Encrypted values are tokens such as `{aes-gcm:key-id}…`, unless the caller asked to decrypt them. */
   readonly content: string;
   /** SHA-256 of the content as it is stored, in hex. */
   readonly hash: string;
@@ -25,26 +25,26 @@ export interface StoredDocument extends DocumentKey {
   readonly encrypted: boolean;
 }
 
-/** A document as a combination of profiles sees it: the levels that have it, merged. */
+/** A document as a combination of profiles sees it, with all levels that have it merged. */
 export interface ConfigDocument {
   readonly name: string;
-  /** Of the strongest level. */
+  /** The format of the level with the highest precedence. */
   readonly format: DocumentFormat;
-  /** The text of the strongest level. */
+  /** The text of the level with the highest precedence. */
   readonly content: string;
-  /** The levels merged; for `text`, the text. */
+  /** The value with all levels merged. For the format `text`, it is the text. */
   readonly value: ConfigValue;
 }
 
 /** One change of a release: a document written, or one deleted. */
 export type DocumentChange = DocumentWrite | DocumentDelete;
 
-/** A document written whole. */
+/** A change that writes a whole document. */
 export interface DocumentWrite extends DocumentKey {
   readonly format: SourceFormat;
   /**
-   * A string value that begins with `{encrypt}` is encrypted at rest, at its place: `password: '{encrypt}hunter2'`. A token that is
-   * already encrypted for this very place stays as it is, so a document can be read, changed elsewhere and published again.
+   * The content of the document. A string value that begins with `{encrypt}` is encrypted at rest, as in `password: '{encrypt}hunter2'`. A
+   * token that is already encrypted for the same place stays as it is, so a document can be read, changed elsewhere and published again.
    */
   readonly content: string;
   /** Encrypts the whole document. By default, a document that is encrypted whole stays so. */
@@ -52,12 +52,12 @@ export interface DocumentWrite extends DocumentKey {
   readonly delete?: false | undefined;
 }
 
-/** A document taken away. */
+/** A change that deletes a document. */
 export interface DocumentDelete extends DocumentKey {
   readonly delete: true;
 }
 
-/** What a combination of profiles sees, all of one release. */
+/** The configuration that a combination of profiles sees. All of it comes from one release. */
 export interface EffectiveConfig {
   /** The application's release; 0 before the first. */
   readonly release: number;

@@ -6,7 +6,7 @@
 /** The base class of this package's errors. */
 export abstract class LiveConfigError extends Error {}
 
-/** Invalid input. `field` names it: `namespace`, `changes[2].name`. */
+/** The input is invalid. `field` names the invalid part, such as `namespace` or `changes[2].name`. */
 export class InvalidInputError extends LiveConfigError {
   override readonly name = 'InvalidInputError';
 
@@ -56,7 +56,7 @@ export class ParseError extends LiveConfigError {
 export interface ValidationIssue {
   /** The document, or `*` for the merged tree of the application. */
   readonly document: string;
-  /** JSON pointer to the value: `/database/port`. Empty for the whole. */
+  /** The JSON pointer to the value, such as `/database/port`. It is empty for the whole document. */
   readonly path: string;
   /** The constraint that the field violates. */
   readonly message: string;
@@ -78,7 +78,7 @@ function describeIssue({ document, path, message, profiles }: ValidationIssue): 
   return `${document}${path === '' ? '' : ` at ${path}`}${where}: ${message}`;
 }
 
-/** Another client released first. `current` is the release in force now: read it, decide again, publish again. */
+/** Another client released first. `current` is the release that is in force now. Read it, and then decide whether to publish again. */
 export class ConflictError extends LiveConfigError {
   override readonly name: string = 'ConflictError';
 
@@ -119,7 +119,7 @@ export class ApprovalRequiredError extends LiveConfigError {
   }
 }
 
-/** The policy of the namespace does not allow it. */
+/** The policy of the namespace does not allow the operation. */
 export class ForbiddenError extends LiveConfigError {
   override readonly name = 'ForbiddenError';
 }

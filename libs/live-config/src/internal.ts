@@ -1,4 +1,4 @@
-/** For Corral's own packages: it may change in any release. */
+/** These exports are for Corral's own packages, and may change in any release. */
 export { type Clock, toHostClock } from './legacy/clock-option.js';
 export { editKeys, isPropertyName, type KeyChange } from './consul/edit-keys.js';
 export { type KeyDocument, readKeyDocuments } from './consul/key-documents.js';

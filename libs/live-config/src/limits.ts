@@ -1,4 +1,4 @@
-/** Every bound of the module in one place. What is over a bound is refused with a `TooLargeError` that names it. */
+/** All limits of this package. Input that exceeds a limit is refused with a `TooLargeError` that names the limit. */
 export const limits = {
   /** Characters of a namespace, application, profile or document name. */
   nameLengthMax: 128,
@@ -6,21 +6,21 @@ export const limits = {
   releaseMax: 1_000_000_000,
   /** Profiles that one subscriber may stack. */
   profilesMax: 16,
-  /** Documents of one scope, all profiles together. Keeps a release's record within one znode. */
+  /** Documents of one scope, all profiles together. This limit keeps the record of a release within one znode. */
   documentsMax: 500,
-  /** Changes in one release: each may need a check of its own in the multi that publishes it. */
+  /** Changes in one release. They are limited because each may need its own check in the multi that publishes the release. */
   changesMax: 200,
   /** Bytes of one document, as UTF-8. */
   documentBytesMax: 8 * 1024 * 1024,
-  /** Bytes in one znode: below ZooKeeper's `jute.maxbuffer` of 1 MiB, less what a request adds. */
+  /** Bytes in one znode. This leaves room below ZooKeeper's `jute.maxbuffer` of 1 MiB for the rest of the request. */
   znodeBytesMax: 768 * 1024,
-  /** Bytes of stored documents that ride along in the current release, so that most subscribers need one read and no second. */
+  /** Bytes of documents that are also stored inline in the current release, so that most subscribers need only one read. */
   inlineBytesMax: 16 * 1024,
   /** Bytes of the states that the subscriptions of one process share. */
   statesBytesMax: 16 * 1024 * 1024,
-  /** Bytes of the paths that the multi of one release checks outside its scope: some hundreds of applications at least. */
+  /** Bytes of the paths that the multi of one release checks outside its scope. This is enough for several hundred applications. */
   preconditionBytesMax: 64 * 1024,
-  /** Releases that a start goes back when its validators reject the current one. */
+  /** Earlier releases that a starting subscriber tries when its validators reject the current one. */
   earlierReleasesMax: 10,
   /** How deep a document may nest. */
   treeDepthMax: 64,
@@ -38,7 +38,7 @@ export const limits = {
   checkMsMax: 10_000,
   /** Bytes of a new JSON schema. */
   schemaBytesMax: 1024 * 1024,
-  /** Patterns in a new JSON schema: the time to compile them grows with the square of their number. */
+  /** Patterns in a new JSON schema. They are limited because the time to compile them grows with the square of their number. */
   schemaPatternsMax: 1000,
   /** JSON schemas bound to one scope. */
   schemasMax: 100,

@@ -7,10 +7,13 @@ import { limits } from './limits.js';
  * module itself adds beside them (`_defaults`, `dev,eu:instance`) can never be mistaken for one.
  */
 
-/** The unit of a release: an application of a namespace. Without an application: the defaults that all of them inherit. */
+/**
+ * The unit of a release, which is an application of a namespace. Without an application, the scope is the defaults that all applications of
+ * the namespace inherit.
+ */
 export interface Scope {
   readonly namespace: string;
-  /** Absent for the namespace's defaults. */
+  /** The application. It is absent for the namespace's defaults. */
   readonly application?: string | undefined;
 }
 
@@ -29,7 +32,7 @@ export interface Target {
 
 /** A document within a scope. */
 export interface DocumentKey {
-  /** Absent: for every profile. */
+  /** The profile that the document is for. Without a profile, the document applies to all of them. */
   readonly profile?: string | undefined;
   readonly name: string;
 }

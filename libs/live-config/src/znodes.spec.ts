@@ -15,7 +15,7 @@ import type { ConfigSubscription } from './subscription/config-subscription.js';
 import type { ConfigSnapshot } from './subscription/types.js';
 
 const LISTED = listedZnodes(readFileSync(new URL('../README.md', import.meta.url), 'utf8'), 'Configuration znodes');
-/** Does not compress below its entropy, and needs two znodes. */
+/** This value is random, so it needs two znodes even after compression. */
 const BIG = randomBytes(limits.znodeBytesMax + 1).toString('base64');
 const yaml = (content: string) => [{ name: 'main', format: 'yaml', content }] as const;
 const TILL = { namespace: 'shop', application: 'till' };
@@ -33,9 +33,9 @@ let host: SessionlessSubscribers;
 const everything = async (): Promise<string[]> =>
   (await Promise.all(['/corral', '/config'].map((root) => stage.run(znodesFrom(client, root))))).flat().sort();
 
-/** An ensemble that holds a znode of every kind. */
+/** Prepares an ensemble that holds a znode of every kind. */
 beforeEach(async () => {
-  // Minutes pass in each of many cases: on three members that takes ten times as long.
+  // The ensemble has one member, because minutes pass in each of many cases, and three members would take ten times as long.
   stage = new ConfigStage({ memberCount: 1 });
   client = await stage.client();
   store = stage.store(client);
@@ -90,9 +90,9 @@ it('every znode is listed, and every one listed is kept', async () => {
   expect(LISTED.filter(({ includes }) => !paths.some(includes)).map(({ path }) => path)).toEqual([]);
 });
 
-/** What has no other trace in the ensemble than what lies below it. */
+/** These znodes hold nothing themselves, and exist only as parents of others. */
 const HOMES = ['/corral/config', '/corral/config/<namespace>', '/corral/config/<namespace>/<scope>'];
-/** Decisions of people, which cannot be derived from anything else. */
+/** These znodes hold decisions of people, so they cannot be rebuilt from anything else. */
 const NOT_REBUILT = /_policies|_approvals/;
 
 describe.each(LISTED.map(({ path, includes }) => [path, includes] as const))('%s', (listed, includes) => {
@@ -101,7 +101,7 @@ describe.each(LISTED.map(({ path, includes }) => [path, includes] as const))('%s
     const isWhole = damage === 'deleted with its subtree';
     const seen: unknown[] = [];
     subscription.onChange(({ values }) => void seen.push(values));
-    // One of the application that is subscribed to, if there is one.
+    // The test prefers a znode of the application that has subscribers.
     const paths = before.filter(includes);
     const path = paths.find((each) => each.includes('cart')) ?? paths[0]!;
     await stage.run(damageZnode(client, path, damage));
@@ -127,8 +127,8 @@ describe.each(LISTED.map(({ path, includes }) => [path, includes] as const))('%s
 });
 
 const notIn = (paths: readonly string[]) => (path: string) => !paths.includes(path);
-/** The question of a preflight goes when its time is over. */
+/** These znodes disappear by themselves, as the question of a preflight does when its time is over. */
 const isTransient = (path: string): boolean => path.endsWith('/preflight') || path.includes('-latch-');
-/** History is not rebuilt: endings, and releases that subscribers do not see. */
+/** History is not rebuilt. It consists of the endings and of the releases that subscribers do not see. */
 const isOldRecord = (path: string): boolean =>
   /cart\/releases\/0*1$|gone\/(releases|contents)\/|\/endings\//.test(path);

@@ -83,7 +83,7 @@ class KeyEditor {
     const { documents, table } = keys.own;
     this.#documents = new EditedDocuments(keys.own);
     this.native = new NativeEdits(keys, this.#documents, schemas);
-    // A row whose link leads nowhere is dropped, so that it cannot come back with a later value of the same name.
+    // A row whose linked value no longer exists is dropped, so that its key cannot come back with a later value of the same name.
     const rows = new Map(
       [...table.rows].filter(
         ([key, { link }]) => keys.own.entries.has(key) || (link === 'native' && keys.listed.has(key)),
@@ -118,7 +118,7 @@ class KeyEditor {
     if (isUnchanged) stored = origin === undefined ? { ...row } : stored;
     else if (origin === undefined || origin.kind === 'file') stored = await this.#store(key, value, origin);
     else await this.native.set(key, origin, value, this.#wasSecret(key));
-    // The defaults show a value of their documents only if the table names it.
+    // The defaults of a namespace list a key only if the table has a row for it, so they always need one.
     const needsRow = stored.link !== 'native' || flags !== undefined || this.keys.own.scope.application === undefined;
     if (needsRow) this.#table.rows.set(key, { ...stored, flags });
     else this.#table.rows.delete(key);
@@ -154,7 +154,7 @@ class KeyEditor {
     return [isEmpty ? { name: KEY_TABLE, delete: true } : { name: KEY_TABLE, format: 'text', content }];
   }
 
-  /** Puts a value into a document if one can hold it, and otherwise into the row that it returns. */
+  /** Stores a value in a document if one can hold it, and returns the key's row. Otherwise the returned row holds the value itself. */
   async #store(key: string, value: KeyValue, origin: KeyOrigin | undefined): Promise<KeyRow> {
     const place = placeOfKey(key);
     const { link } = this.#table.rows.get(key) ?? {};
@@ -172,7 +172,9 @@ class KeyEditor {
     return { value };
   }
 
-  /** `ownsDocument` tells that the key shows the profile's `FILE_DOCUMENT` already, so that it may replace that. */
+  /**
+   * Stores a value as a whole file. `ownsDocument` means that the key already shows the profile's `FILE_DOCUMENT`, and so may replace it.
+   */
   async #storeFile(key: string, place: KeyPlace, value: KeyValue, ownsDocument: boolean): Promise<KeyRow | undefined> {
     const target = { profile: place.profile, name: FILE_DOCUMENT };
     const isLinked = this.#table.rows.get(key)?.link === 'file';
@@ -196,11 +198,11 @@ class KeyEditor {
     this.#checkNoSchema(key);
     if (!isLinked || before.isEncrypted)
       throw refusalOf(key, `shows the document ${documentId(target)}, so its value must be a map in ${format}`);
-    // Corral's own subscribers keep the last document that could be parsed.
+    // The value stays in the row, so that Corral's own subscribers keep the last document that could be parsed.
     return { link: 'file', value, replaces: digestOfText(before.content) };
   }
 
-  /** Puts a single value into the document that a schema asks for. It returns false if `PROPERTIES_DOCUMENT` will do. */
+  /** Stores a single value in the document whose schema should check it. It returns false if the value belongs in `PROPERTIES_DOCUMENT`. */
   async #storeChecked(key: string, place: KeyPlace, value: KeyValue, isLinked: boolean): Promise<boolean> {
     const { profile, property, scope } = place;
     if (property === undefined) return false;
@@ -268,7 +270,7 @@ class KeyEditor {
     else present.set(name, text);
   }
 
-  /** Returns `undefined` if a document in another format has the name. */
+  /** Returns the lines of a profile's `PROPERTIES_DOCUMENT`, or `undefined` if a document in another format has that name. */
   #linesOf(profile: string | undefined): Lines | undefined {
     if (!this.#lines.has(profile)) {
       const { content = '', format = 'properties' } = this.#documents.get({ profile, name: PROPERTIES_DOCUMENT }) ?? {};

@@ -26,7 +26,10 @@ export class KeyRelease {
   readonly entries = new Map<string, KeyEntry>();
   /** These are the documents without the values that belong to keys of the table. */
   readonly native: readonly KeyDocument[];
-  /** These are the lines of each profile's `PROPERTIES_DOCUMENT` that no key of the table links to, once one does. */
+  /**
+   * These are the lines of each profile's `PROPERTIES_DOCUMENT` that no key of the table links to. A profile has an entry only once a key
+   * links to one of its lines.
+   */
   readonly #unlinked = new Map<string | undefined, Map<string, string>>();
 
   /** `schemas` are the names of the schemas that are bound to the release. @throws NewerFormatError */

@@ -57,7 +57,7 @@ export class KeySchemas {
     return [usual, FILE_DOCUMENT].find((name) => closest.includes(name)) ?? closest.at(-1) ?? unchecked;
   }
 
-  /** Returns the types that the schemas ask for in a document. There are none if a string will do. */
+  /** Returns the types that the schemas require of a property in a document. The list is empty if a string is accepted. */
   typesOf(property: string, document: string): readonly string[] {
     return [document, APPLICATION_SCHEMA]
       .map((name) => this.#declaration(name, property).types)
@@ -69,7 +69,7 @@ export class KeySchemas {
   }
 }
 
-/** Returns a text as the JSON of one of the types, if it is that. A line break at its end, as `echo` adds it, is no part of a number. */
+/** Returns the text as a JSON literal if it is a value of one of the types. A final line break, such as `echo` adds, is ignored. */
 export function literalOf(text: string, types: readonly string[]): string | undefined {
   const literal = text.replace(/\r?\n$/u, '');
   const isNumber = (types.includes('number') || types.includes('integer')) && isJsonNumber(literal);

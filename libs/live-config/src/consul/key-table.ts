@@ -82,7 +82,7 @@ export function encodeKeyTable(scope: Scope, { deletedSecrets, hidden, rows }: K
   return text.replaceAll(/\{(?=encrypt\}|aes-gcm:)/gu, '\\u007b');
 }
 
-/** Returns `undefined` for a document that only has the table's name. @throws NewerFormatError */
+/** Parses a key table. It returns `undefined` for a document that has the table's name but is not a table. @throws NewerFormatError */
 export function decodeKeyTable(scope: Scope, content: string): KeyTable | undefined {
   let stored: { consulKeys?: unknown; hidden?: unknown; deletedSecrets?: unknown; keys?: unknown } | null;
   try {

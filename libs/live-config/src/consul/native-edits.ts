@@ -40,7 +40,10 @@ export class NativeEdits {
     private readonly schemas: KeySchemas,
   ) {}
 
-  /** `wasSecret` tells that the scope had an encrypted value here until the key was deleted. @throws InvalidInputError */
+  /**
+   * Writes the value of a key. `wasSecret` means that the scope had an encrypted value here until the key was deleted. @throws
+   * InvalidInputError
+   */
   async set(key: string, origin: KeyOrigin, value: KeyValue, wasSecret: boolean): Promise<void> {
     const supplier = suppliersOf(this.keys, origin).at(-1);
     if (typeof value !== 'string' || supplier === undefined)
@@ -73,7 +76,7 @@ export class NativeEdits {
     );
   }
 
-  /** A recursive delete passes over the keys that are only inherited or derived. @throws InvalidInputError */
+  /** Removes a key. A recursive delete skips the keys that are only inherited or derived. @throws InvalidInputError */
   remove(key: string, origin: KeyOrigin, isRecursive: boolean): void {
     const own = this.keys.own.native.filter((each) => each.profile === origin.profile && supplies(each, origin));
     if (isRecursive && (origin.kind === 'file' || own.length === 0)) return;
@@ -111,7 +114,7 @@ export class NativeEdits {
     const literal = needsMark ? undefined : literalOf(text, types);
     const stored = needsMark ? ENCRYPT_MARK + text : (literal ?? text);
     await this.#edit(key, target, format, (content) => {
-      // Each notation of an empty document is continued in its own style, and YAML is easier to read without braces.
+      // An empty document is replaced before the edit. JSON keeps its braces, while YAML is easier to read without them.
       const base = content === '' || content === '{}\n' ? (format === 'json' ? '{}\n' : '') : content;
       const edited = setValue(base, property, literal ?? JSON.stringify(stored), format, 'number');
       if (textsByName(format, edited).get(property) === stored) return edited;

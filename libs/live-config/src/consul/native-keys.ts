@@ -18,7 +18,7 @@ export interface KeyEntry {
   readonly key: string;
   readonly flags: string;
   readonly value: () => KeyValue;
-  /** The value is unchanged for as long as these are. Comparing them spares rendering files that no client reads. */
+  /** The value stays the same for as long as these sources do. Comparing them avoids rendering files that no client reads. */
   readonly sources: readonly KeyValue[];
   /** The origin is absent for a key that came from Consul. */
   readonly origin?: KeyOrigin | undefined;
@@ -57,7 +57,7 @@ export class NativeKeys {
         const entry = keyEntryOf(`${context}/${name}`, content, '0', { kind: 'document', profile, name });
         (format === 'text' ? this.listed : this.unlisted).set(entry.key, entry);
       }
-      const values = layer === effective ? effective.values : restricted(effective.values, layer.values);
+      const values = layer === effective ? effective.values : pickValuesSetBy(effective.values, layer.values);
       this.#addValues({ context, profile, scopes }, values, dataFormat);
     }
   }
@@ -127,7 +127,7 @@ const nested = (key: string): string =>
 const stemOf = (name: string): string => name.replace(/\[\d+\].*/s, '');
 
 /** Returns the part of `values` that `layer` sets. It compares properties, because `a.b: 1` and `a: {b: 1}` are the same one. */
-function restricted(values: ConfigTree, layer: ConfigTree): ConfigTree {
+function pickValuesSetBy(values: ConfigTree, layer: ConfigTree): ConfigTree {
   const stems = new Set([...propertiesOf(layer)].map(([name]) => stemOf(name)));
   const keep = (tree: ConfigTree, above?: string): [string, ConfigValue][] =>
     Object.entries(tree).flatMap(([key, value]): [string, ConfigValue][] => {

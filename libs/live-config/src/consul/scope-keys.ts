@@ -34,7 +34,9 @@ export class ScopeKeys {
     return this.#showsNative && this.native.unlisted.size > 0;
   }
 
-  /** The entry may have another key than the one that was asked for, because a value of a document can be read by two. */
+  /**
+   * Returns the entry of a key. The entry may have a different key, because a value of a document can be read with dots or with slashes.
+   */
   get(key: string): KeyEntry | undefined {
     return this.listed.get(key) ?? (this.#showsNative ? this.native.get(key) : undefined);
   }

@@ -45,7 +45,7 @@ export function suppliersOf({ defaults, own }: ScopeKeys, origin: KeyOrigin): Ke
     ),
   );
   const suppliers = weakestFirst.filter((document) => supplies(document, origin));
-  // A profile's key shows only what the profile sets, so no weaker document than the profile's first one has a part in it.
+  // A profile's key shows only what the profile sets, so documents that are weaker than the profile's first one do not contribute to it.
   return suppliers.slice(suppliers.findIndex(({ profile }) => profile === origin.profile));
 }
 

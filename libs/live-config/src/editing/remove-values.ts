@@ -48,7 +48,7 @@ export function editProperties(content: string, values: ReadonlyMap<string, stri
   return tail === '' || edited === '' || edited.endsWith('\n') ? edited + tail : `${edited}\n${tail}`;
 }
 
-/** JSON is YAML, and the options keep a document in JSON's notation valid as JSON. */
+/** Removes values from a YAML or JSON document. JSON is parsed as YAML, and the output options keep it valid JSON. */
 function withoutYamlValues(content: string, names: ReadonlySet<string>): string {
   const { isMap, isSeq } = yamlPackage();
   const isRemoved = (node: unknown, name: string | undefined): boolean => {

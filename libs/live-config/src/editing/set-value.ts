@@ -1,4 +1,4 @@
-/** Changes one value in the text of a document. Comments, order and layout of all the others stay as they are. */
+/** Changes one value in the text of a document. The comments, order and layout of all other values stay as they are. */
 import { isDeepStrictEqual } from 'node:util';
 import type { DocumentFormat } from '../documents.js';
 import { ENCRYPT_MARK } from '../encryption/encrypted-document.js';
@@ -18,8 +18,9 @@ export type NumberType = 'number' | 'string';
 const EDIT = 'use "corral config edit"';
 
 /**
- * `server.port` with the value 8080; a value that is not JSON is text. Several edits may be plausible, so each is parsed, and the first
- * that changes exactly this value is taken. `type` decides what a number becomes. @throws RangeError if there is none
+ * Sets a value, such as `server.port` to 8080, and returns the new text. A value that is not valid JSON is taken as a string. Several edits
+ * may be plausible, so each is parsed, and the first that changes exactly this value is taken. `type` decides whether a numeral becomes a
+ * number or a string. @throws RangeError if no edit changes exactly this value
  */
 export function setValue(
   content: string,
@@ -47,7 +48,7 @@ export function setValue(
 const isBranch = (value: ConfigValue | undefined): value is ConfigValue & object =>
   typeof value === 'object' && value !== null;
 
-/** `hosts[1].port`, also written `hosts.1.port` where there is such a list. */
+/** Splits a name such as `hosts[1].port` into its steps. `hosts.1.port` means the same if the document has such a list. */
 function stepsOf(name: string, document: ConfigValue): Step[] {
   const steps: Step[] = [];
   for (const part of name.split(/\.|(?=\[\d+\])/u)) {
@@ -59,7 +60,7 @@ function stepsOf(name: string, document: ConfigValue): Step[] {
 
 export const isNumeral = (text: string): boolean => /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[-+]?\d+)?$/iu.test(text.trim());
 
-/** Whether it is a number that a program would get in another spelling, such as the version 1.10 or the commit 12e3. */
+/** Returns whether a program would get this number in another spelling, as with the version 1.10 or the commit 12e3. */
 export const isRespelled = (given: string): boolean =>
   isNumeral(given) && /\.\d*0$|e|^-0$/iu.test(given.trim()) && String(Number(given)) !== given.trim();
 
@@ -69,7 +70,7 @@ function jsonOf(given: string, format: SettableFormat, isSecret: boolean, type: 
   try {
     parsed = JSON.parse(given);
   } catch {
-    // It is a string.
+    // A value that is not valid JSON stays a string.
   }
   const isText =
     typeof parsed === 'string' ||
@@ -85,7 +86,7 @@ function propertyEdits(content: string, steps: readonly Step[], value: string): 
   const text = escapePropertyValue(value);
   const line = [...propertyLines(content, 'the document')].findLast((each) => each.key === key);
   if (line !== undefined) {
-    // A key may stand alone, or with only a blank before a value that begins with "=".
+    // The line may lack a separator, or have only a blank before a new value that begins with "=". Both forms are therefore tried.
     return ['', '='].map(
       (separator) => content.slice(0, line.valueStart) + separator + text + content.slice(line.valueEnd),
     );
@@ -108,7 +109,7 @@ function leavesOf(value: ConfigValue, steps: readonly Step[] = [], leaves: Leave
 
 function leavesWith(document: ConfigValue, steps: readonly Step[], value: ConfigValue): Leaves {
   const leaves = leavesOf(document);
-  // An empty map, an empty list or null above the name is filled.
+  // An empty map, an empty list or null above the name stops being a leaf, because the new value goes into it.
   steps.forEach((_step, i) => {
     const above = JSON.stringify(steps.slice(0, i));
     if (typeof leaves.get(above) === 'object') leaves.delete(above);

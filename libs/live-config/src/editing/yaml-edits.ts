@@ -1,4 +1,4 @@
-/** Ways to write one value into the text of a YAML or JSON document. The caller checks which of them means what it should. */
+/** Proposes ways to write one value into the text of a YAML or JSON document. The caller checks which of them has the intended meaning. */
 import type { ParsedNode, YAMLMap, YAMLSeq } from 'yaml';
 import { yamlPackage } from '../formats/yaml-package.js';
 
@@ -7,12 +7,12 @@ export type Step = string | number;
 
 type Collection = YAMLMap.Parsed | YAMLSeq.Parsed;
 
-/** The edited texts, the most natural first. `json` is the value. */
+/** Returns the possible edited texts, the most natural first. `json` is the new value. */
 export function yamlEdits(content: string, steps: readonly Step[], json: string): string[] {
   const { isMap, parseDocument } = yamlPackage();
   const { contents } = parseDocument(content, { version: '1.2', stringKeys: true, uniqueKeys: false });
   if (isMap(contents)) return editsIn(content, contents, steps, json);
-  // A document without values may still have comments.
+  // The new lines are appended, because a document without values may still have comments.
   return [`${endLine(content)}${blockLines(steps, json, 0)}`, `${flowValue(steps, json)}\n`];
 }
 
@@ -28,7 +28,7 @@ function editsIn(content: string, node: Collection, steps: readonly Step[], json
     const tail = /\r?\n$/u.exec(content.slice(start, end))?.[0] ?? (content[end] === '#' ? ' ' : '');
     return [content.slice(0, start) + lead + text + tail + content.slice(end)];
   });
-  // A second key would hide the one that is there.
+  // If the key exists, no insertion is proposed, because a second key would hide the first.
   return isWritten(node, steps) ? within : [...within, ...insertions(content, node, steps, json)];
 }
 
@@ -39,7 +39,10 @@ function isWritten(node: Collection, steps: readonly Step[]): boolean {
   );
 }
 
-/** The children that the steps may lead into, each with the remaining steps. A key may hold several: `server.port: 80`. */
+/**
+ * Returns the children that the steps may lead into, each with the remaining steps. One key may cover several steps, as in `server.port:
+ * 80`.
+ */
 function childrenAt(node: Collection, steps: readonly Step[]): [ParsedNode, readonly Step[]][] {
   const { isScalar, isSeq } = yamlPackage();
   const [first] = steps;
@@ -89,7 +92,7 @@ function endOfLastLine(content: string, end: number): number {
   return lineEnd === -1 ? content.length : lineEnd + 1;
 }
 
-/** One line for each key, indented below the one before. */
+/** Writes the steps in block style, with each key on its own line and indented below the previous one. */
 function blockLines([key = '', ...rest]: readonly Step[], json: string, indent: number): string {
   const line = `${' '.repeat(indent)}${plainOrQuoted(String(key))}:`;
   if (typeof rest[0] === 'string') return `${line}\n${blockLines(rest, json, indent + 2)}`;

@@ -11,7 +11,7 @@ const KEY_ID = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/u;
 /** One key and the name under which values refer to it. */
 export interface EncryptionKey {
   readonly id: string;
-  /** 32 bytes. */
+  /** The key itself, which has 32 bytes. */
   readonly key: Uint8Array;
 }
 
@@ -70,7 +70,11 @@ export class KeyRing {
     return new KeyRing(keys);
   }
 
-  /** Reads a key file, and again before a key is used if it has changed. While it is missing or invalid, the last keys stay. @throws KeyRingError that names the file */
+  /**
+   * Reads a key file, and reads it again before a key is used if the file has changed. While the file is missing or invalid, the last keys
+   * stay in use.
+   * @throws KeyRingError that names the file
+   */
   static async fromFile(file: string): Promise<KeyRing> {
     const followed = { path: resolve(file), stamp: stampOf(file) };
     let text: string;
@@ -88,7 +92,10 @@ export class KeyRing {
     }
   }
 
-  /** Reads the keys from an environment variable, separated by commas or line ends; none when it is not set. @throws KeyRingError */
+  /**
+   * Reads the keys from an environment variable, separated by commas or line ends. Returns `undefined` if the variable is not set.
+   * @throws KeyRingError
+   */
   static fromEnvironment(
     environment: Readonly<Record<string, string | undefined>>,
     variable = 'CORRAL_CONFIG_KEYS',
@@ -116,13 +123,13 @@ export class KeyRing {
     return this.primary.key;
   }
 
-  /** Changes when its file does. `undefined` if it follows none. */
+  /** A value that changes whenever the key file does, or `undefined` if the ring follows no file. */
   get fileStamp(): string | undefined {
     this.#current();
     return this.#file?.stamp;
   }
 
-  /** Keys are not for logs. */
+  /** Returns only the ids of the keys, so that the keys themselves never appear in a log. */
   toJSON(): unknown {
     const ids = [...this.#current().keys()];
     return { primaryId: ids[0], ids };

@@ -1,10 +1,10 @@
 /** Finds secrets in a text that quotes them whole, in part, or in a form that a filter of a template gives them. */
 
-/** Masking a shorter value would garble the message, and reveal it by where it is masked. */
+/** Shorter values are not masked. That would garble the message, and the places of the masks would reveal the value. */
 const SECRET_LENGTH_MIN = 4;
-/** A secret that was cut is recognized by so many of its first or last characters. Fewer would match `postgres://`. */
+/** A truncated secret is recognized by this many of its first or last characters. Fewer would also match `postgres://`. */
 const EXCERPT_LENGTH_MIN = 12;
-/** A parser of configuration files cuts a password at these, and quotes one piece. */
+/** A parser of configuration files may split a password at these characters, and quote only one piece in its error. */
 const DELIMITERS = /[\s#;,"'`$\\{}]+/;
 const PASSWORD_LENGTH_MAX = 128;
 const URL_PASSWORD = /:\/\/[^/:\s]*:(\S+)@/g;
@@ -16,9 +16,9 @@ const BACKSLASH_ESCAPE = /\\(?:u[\da-fA-F]{4}|[^\da-z]|[nrt])/gi;
 const QUOTED_QUOTE = /'\\''|''/g;
 const XML_ESCAPE = /&(?:amp|apos|gt|lt|quot|#\d{1,5}|#x[\da-f]{1,4});/gi;
 const XML_ENTITIES: Readonly<Record<string, string>> = { amp: '&', apos: "'", gt: '>', lt: '<', quot: '"' };
-/** A shorter piece of base64 could be any word. */
+/** Shorter pieces of base64 are not masked, because they could match an ordinary word. */
 const BASE64_LENGTH_MIN = 6;
-/** One character each. */
+/** Each match is the percent encoding of one character. */
 const PERCENT_ESCAPE = /%[0-7][\da-f]|%[c-f][\da-f](?:%[89ab][\da-f]){1,3}/gi;
 
 /** The text after some decoding. `offsets[i]` is where its character `i` begins in the original; the last one is the original's length. */
@@ -45,21 +45,24 @@ export function maskSecrets(text: string, secrets: readonly string[]): string {
   return masked;
 }
 
-/** A driver quotes only the password of a connection string, and an excerpt of a program's output has single spaces. */
+/**
+ * Returns the parts and forms of a secret to look for. For example, a driver quotes only the password of a connection string, and an
+ * excerpt of a program's output has its whitespace collapsed.
+ */
 function partsOf(secret: string): string[] {
   const passwords = secret.split('\n').flatMap((line) =>
-    // The patterns take quadratic time on a long line, which is no connection string.
+    // Long lines are skipped, because the patterns take quadratic time and a connection string is never that long.
     line.length > 2048
       ? []
       : [...line.matchAll(URL_PASSWORD), ...line.matchAll(NAMED_PASSWORD)].map((match) => match[1]!),
   );
   const decoded = passwords.map((password) => password.replace(PERCENT_ESCAPE, percentDecoded));
   const words = secret.length > PASSWORD_LENGTH_MAX ? [] : secret.split(DELIMITERS);
-  return [secret, secret.replaceAll(/\s+/g, ' ').trim(), ...passwords, ...decoded, ...words, ...filtered(secret)];
+  return [secret, secret.replaceAll(/\s+/g, ' ').trim(), ...passwords, ...decoded, ...words, ...templateFormsOf(secret)];
 }
 
-/** The forms that no decoding of the text can undo. */
-function filtered(secret: string): string[] {
+/** Returns the forms that template filters give a secret, such as upper case and base64. Decoding the text cannot undo these. */
+function templateFormsOf(secret: string): string[] {
   if (secret.length < SECRET_LENGTH_MIN) return [];
   const lower = secret.toLowerCase();
   const slug = lower.replaceAll(/[^\p{L}\p{N}]+/gu, '-').replaceAll(/^-|-$/g, '');
@@ -80,7 +83,7 @@ function filtered(secret: string): string[] {
   ];
 }
 
-/** Where the text has the secret, its beginning or its end. */
+/** Yields the ranges in which the text has the whole secret, its beginning or its end. */
 function* quotesOf(secret: string, text: string): Generator<readonly [start: number, end: number]> {
   const [head, tail] = [secret.slice(0, EXCERPT_LENGTH_MIN), secret.slice(-EXCERPT_LENGTH_MIN)];
   for (let start = text.indexOf(head); start >= 0;) {
@@ -98,7 +101,7 @@ function* quotesOf(secret: string, text: string): Generator<readonly [start: num
   }
 }
 
-/** A secret may itself contain what looks like an escape, so every step of decoding is searched. */
+/** Returns the text at every step of decoding. All steps are searched, because a secret may itself contain what looks like an escape. */
 function viewsOf(text: string): Set<View> {
   const plain: View = { text, offsets: Array.from({ length: text.length + 1 }, (_, i) => i) };
   const unescaped = decode(plain, JSON_ESCAPE, jsonDecoded);

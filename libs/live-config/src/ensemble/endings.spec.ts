@@ -57,7 +57,7 @@ it('ends no hosted subscriber during an outage, nor before it could reconnect', 
   stage.ensemble.heal(client);
   while (client.state !== 'reconnected') await stage.pass(100);
   const count = async () => (await stage.run(store.subscribers(SCOPE))).length;
-  // The outage has used up none of its 30 s.
+  // The outage does not count towards the 30 s that the subscriber has to reconnect.
   await stage.pass(29_000);
   expect(await count()).toBe(1);
   await stage.pass(2000);

@@ -18,7 +18,7 @@ export interface JobRoundsOptions {
   readonly clock: HostClock;
   /** Does one round. The signal aborts when the job ends on this platform. */
   readonly round: (signal: AbortSignal) => Promise<void>;
-  /** Is called when this platform no longer does the rounds. */
+  /** Called when this platform stops running the rounds. */
   readonly onIdle?: (() => void) | undefined;
   readonly onFailed: (error: unknown) => void;
 }
@@ -35,7 +35,7 @@ export class JobRounds {
   constructor(client: ConfigClient, options: JobRoundsOptions) {
     const { election, id, intervalMs, onFailed } = options;
     if (!(intervalMs >= 1)) throw new InvalidInputError('intervalMs', 'must be 1 or more milliseconds');
-    // The public constructors have always named the narrower type, and get a whole client.
+    // The public constructors declare the narrower type for compatibility, but are always given a whole client.
     this.#client = client as Client;
     this.#options = options;
     this.#job = new PlatformJob(this.#client, {
@@ -61,7 +61,7 @@ export class JobRounds {
     this.#job.start();
   }
 
-  /** Stops, and lets another platform go on. */
+  /** Stops the rounds, and lets another platform take over. */
   stop(): Promise<void> {
     return this.#job.stop();
   }

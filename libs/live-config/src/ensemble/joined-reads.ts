@@ -11,8 +11,8 @@ interface WaitingRead {
 }
 
 /**
- * Sends the reads that are asked for while others are under way together afterwards. A thousand subscribers that arrive from a failed
- * platform thus cost a few dozen requests, and a read that is alone is still sent at once.
+ * Batches the reads that are requested while others are under way, and sends them together afterwards. A thousand subscribers that arrive
+ * from a failed platform thus cost a few dozen requests, while a single read is still sent at once.
  */
 export class JoinedReads {
   readonly #client: Client;

@@ -18,7 +18,7 @@ import { recoverCurrentRelease } from './current-release-recovery.js';
 import { recordCache, textCache } from './content-cache.js';
 import { childrenOf } from './ensure-znodes.js';
 
-/** A current release and the version that a write of it must name; no version while the znode is absent. */
+/** A current release, with the znode version that a write must expect. The version is `undefined` while the znode is absent. */
 export interface CurrentZnode {
   readonly current: CurrentRelease;
   readonly version: number | undefined;
@@ -26,7 +26,7 @@ export interface CurrentZnode {
   readonly damage?: IntegrityError;
 }
 
-/** Reads currentReleases, records and contents, and believes none of them before their hashes match. */
+/** Reads the current release, the records and the contents of scopes. Nothing is returned before its hash has been verified. */
 export class ScopeReader {
   readonly #client: ConfigClient;
   readonly root: string;
@@ -40,24 +40,27 @@ export class ScopeReader {
     return scopePaths(this.root, scope);
   }
 
-  /** From here on reads see all that was acknowledged before, also on a member that lags behind. */
+  /** After this call, reads see every write that was acknowledged before it, even on a member that lags behind. */
   async sync(scope: Scope, signal?: AbortSignal): Promise<void> {
     await this.#client.sync(this.paths(scope).current, withSignal(signal));
   }
 
-  /** Where the scope stands now. A damaged current release is recovered from what else there is. @throws NewerFormatError */
+  /**
+   * Reads the current release of a scope. If its znode is damaged, the release is recovered from the other znodes. @throws NewerFormatError
+   */
   async current(scope: Scope, signal?: AbortSignal): Promise<CurrentZnode> {
     const znode = await this.#client.getOrUndefined(this.paths(scope).current, withSignal(signal));
     return this.pointerIn(scope, znode, signal);
   }
 
-  /** The same for a current release's znode that was read already. @throws NewerFormatError */
+  /** Works like `current`, for a znode that has already been read. @throws NewerFormatError */
   async pointerIn(scope: Scope, znode: Znode | undefined, signal?: AbortSignal): Promise<CurrentZnode> {
     const paths = this.paths(scope);
     const read = readCurrentRelease(znode, paths.current);
     if (!(read instanceof IntegrityError)) return read;
     const backup = await recoverCurrentRelease(this.#client, paths, signal);
-    // The first release writes current release and backup in one multi. A second look tells a new scope from a damaged one.
+    // The first release writes the current release and its backup in one multi. Reading again therefore tells a new scope from a damaged
+    // one.
     const again = await this.#client.getOrUndefined(paths.current, withSignal(signal));
     const reread = readCurrentRelease(again, paths.current);
     if (!(reread instanceof IntegrityError)) return reread;
@@ -67,7 +70,10 @@ export class ScopeReader {
     return { current: backup ?? NEVER_RELEASED, version, damage: reread };
   }
 
-  /** The record that a current release names; an empty one for none. @throws IntegrityError when it is missing or was changed. */
+  /**
+   * Reads the record that `ref` names, or returns an empty record without a `ref`. @throws IntegrityError when the record is missing or was
+   * changed.
+   */
   async record(
     scope: Scope,
     ref: ReleaseRef | undefined,
@@ -94,11 +100,11 @@ export class ScopeReader {
     return decodeRecordZnode(znode.data, ref.release, ref, path);
   }
 
-  /** The record of a release by its number; an empty one for 0. @throws NotFoundError | IntegrityError */
+  /** Reads the record of a release by its number. Release 0 has an empty record. @throws NotFoundError | IntegrityError */
   async recordOf(scope: Scope, release: number, signal?: AbortSignal): Promise<ReleaseRecord> {
     let record = await this.recordIfAny(scope, release, signal);
     if (record === undefined) {
-      // A follower that lags may not have it yet.
+      // A follower that lags may not have the record yet.
       await this.sync(scope, signal);
       record = await this.recordIfAny(scope, release, signal);
     }
@@ -125,7 +131,7 @@ export class ScopeReader {
     return intactCurrentRelease(znode, path)?.current.removal === undefined ? 0 : znode!.stat.mzxid;
   }
 
-  /** The record of a release, or nothing when there is none. @throws IntegrityError */
+  /** Reads the record of a release, or returns `undefined` if there is none. @throws IntegrityError */
   async recordIfAny(scope: Scope, release: number, signal?: AbortSignal): Promise<ReleaseRecord | undefined> {
     if (release === 0) return EMPTY_RECORD;
     const path = releasePath(this.paths(scope), release);
@@ -133,7 +139,10 @@ export class ScopeReader {
     return znode === undefined ? undefined : decodeRecordZnode(znode.data, release, undefined, path);
   }
 
-  /** A release as a current release would name it, or nothing when its record is missing or damaged, and for 0. */
+  /**
+   * Returns the reference to a release, as a current release would hold it. It returns `undefined` for release 0, and if the record is
+   * missing or damaged.
+   */
   async refOf(scope: Scope, release: number, signal?: AbortSignal): Promise<ReleaseRef | undefined> {
     if (release === 0) return undefined;
     const path = releasePath(this.paths(scope), release);
@@ -147,7 +156,10 @@ export class ScopeReader {
     }
   }
 
-  /** The transaction that made a release; 0 for none. Unlike their times, these order the releases of different scopes. */
+  /**
+   * Returns the transaction that created a release, or 0 if there is none. Unlike creation times, transactions order the releases of
+   * different scopes.
+   */
   async zxidOf(scope: Scope, release: number, signal?: AbortSignal): Promise<number> {
     if (release === 0) return 0;
     return (await this.#client.exists(releasePath(this.paths(scope), release), withSignal(signal)))?.czxid ?? 0;
@@ -159,7 +171,7 @@ export class ScopeReader {
     return names.flatMap((name) => releaseOfName(name) ?? []).sort((a, b) => b - a);
   }
 
-  /** The record of a release, or nothing when it is missing or damaged. */
+  /** Reads the record of a release, or returns `undefined` if it is missing or damaged. */
   async intactRecord(scope: Scope, release: number, signal?: AbortSignal): Promise<ReleaseRecord | undefined> {
     try {
       return await this.recordIfAny(scope, release, signal);
@@ -169,7 +181,10 @@ export class ScopeReader {
     }
   }
 
-  /** A content, from the current release when it rides along there. @throws IntegrityError when it is missing or was changed. */
+  /**
+   * Reads a content. It needs no request if the content is stored inline in the current release. @throws IntegrityError when it is missing
+   * or was changed.
+   */
   async content(
     scope: Scope,
     ref: ContentRef,
@@ -215,7 +230,7 @@ function readCurrentRelease(znode: Znode | undefined, path: string): CurrentZnod
   }
 }
 
-/** The znode of one part of a content that needs several. */
+/** Returns the path of one part of a content that is split over several znodes. */
 export function partPath(content: string, part: number): string {
   return `${content}/${String(part).padStart(4, '0')}`;
 }

@@ -9,13 +9,16 @@ import type { ConfigClient } from './client-port.js';
 import { JoinedReads } from './joined-reads.js';
 import { type CurrentZnode, ScopeReader } from './scope-reader.js';
 
-/** A member that throttles requests accepts them again soon, while an ACL may deny a read for days. */
+/**
+ * The retry delay has a wide range, because a member that throttles requests accepts them again soon, while an ACL may deny a read for
+ * days.
+ */
 const RETRY = { minMs: 500, maxMs: 30_000 };
 
 export interface Follower<T> {
-  /** Gets the value soon after it has begun to follow, and again after each change. */
+  /** Called with the value soon after the follower was added, and again after each change. */
   onValue(value: T): void;
-  /** The znode could not be read. It is read again later. */
+  /** Called when the znode could not be read. The read is retried later. */
   onError?(error: unknown): void;
 }
 
@@ -32,7 +35,7 @@ interface Followed<T> {
   failuresInARow: number;
   /** Whether a follower has not been given `last` yet. */
   hasNewcomer: boolean;
-  /** Servers without recursive watches need one watch for each znode, which this ends. */
+  /** Servers without recursive watches need one watch for each znode. This controller ends that watch. */
   ownWatch: AbortController | undefined;
 }
 
@@ -72,7 +75,7 @@ export class SharedWatches {
     });
   }
 
-  /** Returns a function that ends the following. */
+  /** Follows the current release of a scope. Returns a function that stops following it. */
   followCurrent(scope: Scope, follower: Follower<CurrentZnode>): () => void {
     const { application, namespace } = scope;
     const decode = (znode: Znode | undefined): Promise<CurrentZnode> =>
@@ -80,12 +83,12 @@ export class SharedWatches {
     return this.#follow(this.#reader.paths(scope).current, decode, follower);
   }
 
-  /** Returns a function that ends the following. */
+  /** Follows the preflight request of a scope. Returns a function that stops following it. */
   followPreflight(scope: Scope, follower: Follower<PreflightRequest | undefined>): () => void {
     return this.#follow(this.#reader.paths(scope).preflight, decodePreflight, follower);
   }
 
-  /** Follows the record of a subscriber, which is `undefined` while it does not exist. Returns a function that ends the following. */
+  /** Follows the record of a subscriber, which is `undefined` while it does not exist. Returns a function that stops following it. */
   followRecord(path: string, follower: Follower<Ack | undefined>): () => void {
     return this.#follow(path, (znode) => znode && decodeAck(nodeName(path), znode.data), follower);
   }
@@ -152,7 +155,7 @@ export class SharedWatches {
       try {
         for await (const event of this.#client.watchEvents(this.#reader.root, { recursive: true, signal })) {
           if (signal.aborted) return;
-          if (event.type === 'resync') this.#watchStands();
+          if (event.type === 'resync') this.#onWatchEstablished();
           else this.#outdate(this.#followed.get(event.path));
         }
         return;
@@ -165,8 +168,8 @@ export class SharedWatches {
     }
   }
 
-  /** Changes may have been missed until now. */
-  #watchStands(): void {
+  /** Reads every followed znode again once the watch is established, because changes may have been missed until then. */
+  #onWatchEstablished(): void {
     this.#isWatching = true;
     for (const followed of this.#followed.values()) this.#outdate(followed);
   }
@@ -195,11 +198,14 @@ export class SharedWatches {
     void this.#update(followed);
   }
 
-  /** A newcomer gets no value that is known to be outdated, so its first one has every write that this client had made before. */
+  /**
+   * Reads a znode if needed, and notifies its followers. A new follower is not given a value that is known to be outdated, so its first
+   * value includes every earlier write of this client.
+   */
   async #update<T>(followed: Followed<T>): Promise<void> {
     if (followed.isReading) return;
     followed.isReading = true;
-    // The follower must not be called before it has got the function that ends it.
+    // A follower must not be called before `#follow` has returned the function that removes it.
     await Promise.resolve();
     while (this.#isWatching && this.#isFollowed(followed) && (followed.isOutdated || followed.hasNewcomer)) {
       try {
@@ -224,7 +230,8 @@ export class SharedWatches {
       const identity = `${znode?.stat.czxid} ${znode?.stat.mzxid} ${znode?.stat.mtimeMs}`;
       if (identity !== followed.last?.identity) followed.last = { identity, value: await followed.decode(znode) };
     }
-    // A znode that has changed again is read once more first, but only for a newcomer, or steady changes would hold back the others.
+    // If the znode has changed again, a new follower waits for one more read. This happens only once, because constant changes would
+    // otherwise hold back the other followers.
     if (followed.isOutdated && followed.hasNewcomer) return void (followed.hasNewcomer = false);
     followed.hasNewcomer = false;
     followed.followers.emit(followed.last!);

@@ -6,7 +6,7 @@ import type { ScalarReading } from './scalars.js';
 import { yamlPackage } from './yaml-package.js';
 import { MERGE_KEY, YamlValues } from './yaml-values.js';
 
-/** The document itself, and the scalar at the bottom. */
+/** The parser's stack has two entries that are not levels of the tree: the document itself, and the scalar at the bottom. */
 const STACK_BESIDE_TREE = 2;
 /** The lexer puts this control character before every scalar without quotes. */
 const SCALAR_START = new RegExp(`^[${String.fromCharCode(0x1f)}"']`, 'u');
@@ -15,8 +15,8 @@ const SCALAR_START = new RegExp(`^[${String.fromCharCode(0x1f)}"']`, 'u');
 export type YamlDocument = Document.Parsed;
 
 /**
- * Reads one YAML 1.2 document, with the merge keys (`<<`) of YAML 1.1. Keys must be unique; dates stay text. A new document must not
- * have tags that the application's own loader would have to know, such as `!vault` and `!Ref`: their values would be other ones.
+ * Reads one YAML 1.2 document, with the merge keys (`<<`) of YAML 1.1. Keys must be unique, and dates stay strings. A new document must not
+ * have custom tags such as `!vault` and `!Ref`, because their values would differ from those that the application's own loader gives.
  * @throws ParseError with line and column | TooLargeError
  */
 export function parseYaml(text: string, document: string, readScalar: ScalarReading, isNew = false): ConfigValue {
@@ -31,7 +31,7 @@ export function parseYaml(text: string, document: string, readScalar: ScalarRead
   return new YamlValues(document, readScalar, fail).of(contents) ?? {};
 }
 
-/** Subscribers of older versions lose the values of these lists, and acknowledge the release. */
+/** Rejects lists with the tags `!!omap` and `!!pairs`, because older subscribers lose their values and still acknowledge the release. */
 function checkListTags(parsed: YamlDocument, fail: (offset: number, reason: string) => never): void {
   yamlPackage().visit(parsed, {
     Seq(_key, { tag = '', range }) {
@@ -44,14 +44,14 @@ function checkListTags(parsed: YamlDocument, fail: (offset: number, reason: stri
 
 /** The nodes of a YAML document. @throws ParseError | TooLargeError */
 export function readYaml(given: string, document: string): YamlDocument {
-  // The library takes a carriage return alone for a character of the line. Offsets stay as they are.
+  // The library does not treat a lone carriage return as a line break. Replacing it keeps all offsets.
   const text = given.replace(/\r(?!\n)/gu, '\n');
   const fail = (offset: number, reason: string): never => {
     const line = text.slice(text.lastIndexOf('\n', offset - 1) + 1).split('\n', 1)[0]!;
     const hint = line.includes('\u00a0') ? '; the line has a no-break space, as text from a web page does' : '';
     throw ParseError.at(document, text, offset, `${reason}${hint}`);
   };
-  // The library finds keys that are there twice by comparing each with each, so that is done below.
+  // The library's own check for duplicate keys takes quadratic time, so `checkKeys` does that below.
   const composer = new (yamlPackage().Composer)({ version: '1.2', stringKeys: true, uniqueKeys: false });
   const all = [...composer.compose(tokensOf(text, document), true, text.length)] as YamlDocument[];
   for (const { errors } of all) if (errors[0] !== undefined) fail(errors[0].pos[0], errors[0].message);
@@ -67,7 +67,7 @@ export function readYaml(given: string, document: string): YamlDocument {
   return parsed;
 }
 
-/** The library ends a block with a line break also where the text ends without one. */
+/** Removes the line break that the library adds to a final block scalar even if the text ends without one. */
 function endLastBlock(parsed: YamlDocument, text: string): void {
   if (text.slice(text.lastIndexOf('\n') + 1).trim() === '') return;
   yamlPackage().visit(parsed, {
@@ -82,13 +82,13 @@ function isEmpty({ contents }: YamlDocument): boolean {
   return contents === null || (yamlPackage().isScalar(contents) && contents.value === null);
 }
 
-/** The tokens of a text. What follows calls itself for what is nested, so what nests deeper than a tree may is refused here. */
+/** Yields the tokens of a text. The later steps are recursive, so a text that nests deeper than the limit is refused here. */
 function* tokensOf(text: string, document: string): ReturnType<Parser['parse']> {
   const { Lexer, Parser } = yamlPackage();
   const parser = new Parser();
   let scalarCount = 0;
   for (const lexeme of new Lexer().lex(text)) {
-    // Stops before the work on a document that cannot be within the limit: a value has at most one key.
+    // A value has at most one key, so a document with this many scalars must exceed the limit. Stopping here saves the work of parsing it.
     if (SCALAR_START.test(lexeme) && (scalarCount += 1) > 3 * limits.treeValuesMax) {
       throw new TooLargeError(`number of values in ${document}`, scalarCount >> 1, limits.treeValuesMax);
     }

@@ -3,7 +3,7 @@ import { ackName, partsOfAckName } from './paths.js';
 
 /** What is stored about the end of one incarnation of a subscriber. */
 export interface EndingData extends Pick<EndedSubscriber, 'endedAtMs' | 'ending' | 'given' | 'host'> {
-  /** The rollouts, as `trialKey` names them, whose release it had been given. */
+  /** The rollouts, as `trialKey` names them, whose release the subscriber had been given. */
   readonly trials: readonly string[];
 }
 
@@ -11,14 +11,14 @@ export interface Ending extends EndedSubscriber, EndingData {}
 
 const ENDINGS: readonly unknown[] = ['left', 'lost', 'replaced', 'revoked'];
 
-/** Whether the process ended without anyone having meant that. */
+/** Whether the process ended unintentionally, as in a crash. */
 export const isAbrupt = ({ ending }: Pick<EndedSubscriber, 'ending'>): boolean =>
   ending === 'lost' || ending === 'replaced';
 
 /** `record` is the name of the subscriber's own znode. */
 export const endingName = (record: string, incarnation: string): string => `${record}@${incarnation}`;
 
-/** The name that the ending of a present subscriber has; `undefined` without an incarnation. */
+/** Returns the name under which the ending of a present subscriber is stored, or `undefined` if it has no incarnation. */
 export function endingNameOf(
   one: Pick<EndedSubscriber, 'instanceId' | 'profiles'> & { incarnation?: string | undefined },
 ): string | undefined {
@@ -29,7 +29,7 @@ export function encodeEnding({ endedAtMs, ending, given, host, trials }: EndingD
   return JSON.stringify({ ending, host, endedAtMs, trials, given });
 }
 
-/** Subscribers write these themselves, so an unreadable one is ignored. */
+/** Decodes an ending. Subscribers write their endings themselves, so an unreadable one is ignored. */
 export function decodeEnding(application: string, name: string, data: Uint8Array): Ending | undefined {
   const at = name.lastIndexOf('@');
   try {

@@ -1,28 +1,28 @@
 import type { Scope } from '../names.js';
 
-/** Where everything is kept unless the options say otherwise. */
+/** The znode below which all configuration is stored, unless an option names another. */
 export const ROOT_DEFAULT = '/corral/config';
 
-/** The application that stands for the namespace itself. No application can be called so. */
+/** The name under which the defaults of a namespace are stored. No application can have this name. */
 const DEFAULTS = '_defaults';
 
-/** The znodes of one scope. The README lists them. */
+/** The znodes of one scope. */
 export interface ScopePaths {
-  /** What is above it. Its version counts the applications that got their first release. */
+  /** The znode of the namespace. Its version counts the applications that have had a first release. */
   readonly namespace: string;
-  /** The scope itself. */
+  /** The znode of the scope itself, which is the parent of those below. */
   readonly home: string;
-  /** The current release: which release is seen by whom. */
+  /** The current release, which says which subscribers see which release. */
   readonly current: string;
   /** Records of releases, by number. */
   readonly releases: string;
   /** Contents, by their SHA-256. */
   readonly contents: string;
-  /** What present subscribers run with. Ephemeral, unless a platform hosts the subscriber. */
+  /** The records in which present subscribers report their release. They are ephemeral, unless a platform hosts the subscriber. */
   readonly acks: string;
   /** How subscribers have ended, by incarnation. */
   readonly endings: string;
-  /** The candidate that subscribers are asked to validate; an ephemeral. */
+  /** The candidate that subscribers are asked to validate. This znode is ephemeral. */
   readonly preflight: string;
 }
 
@@ -42,12 +42,12 @@ export function scopePaths(root: string, { namespace, application }: Scope): Sco
   };
 }
 
-/** Marks of the scopes in which a gradual release is on its way, so that a controller need not look at all. */
+/** The index of the scopes that have a rollout in progress, so that a controller need not read every scope. */
 export function rolloutsPath(root: string): string {
   return `${root}/_rollouts`;
 }
 
-/** Marks of the scopes that were removed, so that lists need not look at all. */
+/** The index of the scopes that were removed, so that a list need not read every scope. */
 export function removedPath(root: string): string {
   return `${root}/_removed`;
 }
@@ -57,7 +57,7 @@ export function controllerElectionPath(root: string): string {
   return `${root}/_controllers`;
 }
 
-/** Held by the controller that acts. */
+/** The active rollout controller holds this znode. */
 export function controllerPath(root: string): string {
   return `${root}/_controller`;
 }
@@ -72,7 +72,7 @@ export function hostsPath(root: string): string {
   return `${root}/_hosts`;
 }
 
-/** Where it is told who writes Spring's layout. */
+/** The parent of the znodes that say which platform writes Spring's layout. */
 export function springWritersPath(root: string): string {
   return `${root}/_spring`;
 }
@@ -82,17 +82,17 @@ export function springElectionPath(root: string, springRoot: string): string {
   return `${springWriterPath(root, springRoot)}@writers`;
 }
 
-/** Held by the one that writes Spring's layout below a root. */
+/** The platform that writes Spring's layout below `springRoot` holds this znode. */
 export function springWriterPath(root: string, springRoot: string): string {
   return `${springWritersPath(root)}/${encodeURIComponent(springRoot)}`;
 }
 
-/** The znode of a release. Ten digits, so that names sort as numbers do. */
+/** The znode of a release. Its name has ten digits, so that names sort in numeric order. */
 export function releasePath(paths: ScopePaths, release: number): string {
   return `${paths.releases}/${String(release).padStart(10, '0')}`;
 }
 
-/** The release that a znode below `releases` holds; nothing when it is none of ours. */
+/** Returns the release number in the name of a znode below `releases`, or `undefined` for any other name. */
 export function releaseOfName(name: string): number | undefined {
   return /^\d{10}$/u.test(name) ? Number(name) : undefined;
 }
@@ -102,7 +102,7 @@ export function indexEntryOf({ namespace, application }: Scope): string {
   return `${namespace},${application ?? DEFAULTS}`;
 }
 
-/** The scope that such a name stands for; nothing when it is none of ours. */
+/** Returns the scope that an index entry stands for, or `undefined` if the name is not such an entry. */
 export function scopeOfIndexEntry(mark: string): Scope | undefined {
   const [, namespace, application] = /^([\w.-]+),([\w.-]+)$/u.exec(mark) ?? [];
   return namespace === undefined || application === undefined ? undefined : scopeOf(namespace, application);
@@ -118,24 +118,26 @@ export function isApplicationNode(name: string): boolean {
   return !name.startsWith('_');
 }
 
-/** The znode in which a subscriber reports: its profiles are in the name, so that one list of children tells all that are in use. */
+/**
+ * The name of the znode in which a subscriber reports. It includes the profiles, so that one list of children shows all profiles in use.
+ */
 export function ackName(profiles: readonly string[], instanceId: string): string {
   return `${profiles.join(',')}:${instanceId}`;
 }
 
-/** The record of a live process whose name another one has taken, as a name or a path. */
+/** Returns the name or path of the second record, which a live process uses when another process has taken its name. */
 export function namesakeRecord(record: string, incarnation: string): string {
   return `${record}@${incarnation}`;
 }
 
-/** The profiles and the id in the name of such a znode. */
+/** Splits the name of a subscriber's znode into its profiles and its id. */
 export function partsOfAckName(name: string): { profiles: readonly string[]; instanceId: string } {
   const colon = name.indexOf(':');
   const profiles = name.slice(0, colon);
   return { profiles: profiles === '' ? [] : profiles.split(','), instanceId: name.slice(colon + 1).split('@')[0]! };
 }
 
-/** The application that the path of such a znode belongs to. */
+/** Returns the application to which the znode of a subscriber belongs. */
 export function applicationOfAck(path: string): string {
   return path.split('/').at(-3)!;
 }

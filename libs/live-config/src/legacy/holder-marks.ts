@@ -33,7 +33,10 @@ export class HolderMarks {
     return this.#othersIn(await childrenOf(this.#parts.client, this.#path));
   }
 
-  /** The session may outlive this host, so the ephemeral is left to another. */
+  /**
+   * Deletes the ephemeral mark, so that another host can take it over. The session may outlive this host, and would otherwise keep the
+   * mark.
+   */
   close(): void {
     const { client, holder } = this.#parts;
     this.#closed.abort();

@@ -10,8 +10,8 @@ import {
 } from '../rollout/state.js';
 
 /**
- * What time and the stage's gate make of it. A gate that fails rolls back at once, soaked or not; a stage is left when it has soaked
- * and its gate passes; a gate that stays undecided too long has failed.
+ * Decides the next step of a rollout from the time and the verdict of the stage's gate. A gate that fails rolls back at once, even during
+ * the soak time. A stage is left when its soak time is over and its gate passes. A gate that stays undecided for too long counts as failed.
  */
 export function stepRollout(state: RolloutState, verdict: GateVerdict, nowMs: number): RolloutStep {
   const stage = stageOf(state);

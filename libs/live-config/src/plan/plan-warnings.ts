@@ -2,7 +2,9 @@ import { hasLabels } from '../rollout/select.js';
 import type { InstanceIdentity, RolloutSpec } from '../rollout/spec.js';
 import type { ScopePlan } from './types.js';
 
-/** Warns of each stage whose labels no instance has. A percentage alone always gets a canary. */
+/**
+ * Adds a warning for each stage whose labels match no instance. A stage with only a percentage needs none, because it always gets a canary.
+ */
 export function withWarnings(
   plan: ScopePlan,
   rollout: RolloutSpec,

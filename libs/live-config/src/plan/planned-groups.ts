@@ -6,7 +6,10 @@ import type { PlannedGroup, ScopePlan } from './types.js';
 
 const NAMES_MAX = 100;
 
-/** Rehearses the stages of a release on the present subscribers. It warns of each affected group that no serving canary would try. */
+/**
+ * Simulates the stages of a release on the present subscribers. It warns of each affected group in which no serving canary would try the
+ * release.
+ */
 export function withGroups(
   plan: ScopePlan,
   release: number,

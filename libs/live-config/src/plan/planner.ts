@@ -27,7 +27,7 @@ import { withGroups } from './planned-groups.js';
 import { compareScope, type Comparison, type ScopeContent } from './scope-comparison.js';
 import type { DesiredScope, NamespacePlan, PlanOptions, PlanRequest, ScopePlan } from './types.js';
 
-/** Scopes that are read at the same time. */
+/** At most this many scopes are read at the same time. */
 const READS_MAX = 32;
 const HASH_LENGTH = 16;
 
@@ -37,7 +37,7 @@ const STEP = { beforeDefaults: 1, defaults: 2, afterDefaults: 3 };
 const NOTHING: ScopeContent = { documents: [], schemas: new Map() };
 const NO_DIFFERENCE = { before: NOTHING, after: NOTHING, documents: [], schemas: [], unmanaged: [], outsideEdits: [] };
 
-interface Found {
+interface StoredScope {
   readonly scope: Scope;
   readonly desired: DesiredScope | undefined;
   /** The newest release: the one being rolled out, if there is one. */
@@ -46,7 +46,7 @@ interface Found {
   readonly subscribers: readonly Ack[];
 }
 
-interface Loaded extends Found, Comparison {
+interface ComparedScope extends StoredScope, Comparison {
   readonly errors: readonly string[];
 }
 
@@ -75,7 +75,7 @@ export class Planner {
       [...stored.filter(isApplicationNode), ...desired.keys()].filter((name) => name !== undefined),
     );
     const all: Scope[] = [{ namespace }, ...[...names].sort().map((application) => ({ namespace, application }))];
-    const found: Found[] = [];
+    const found: StoredScope[] = [];
     for (let i = 0; i < all.length; i += READS_MAX) {
       const reads = all
         .slice(i, i + READS_MAX)
@@ -119,7 +119,7 @@ export class Planner {
     );
   }
 
-  async #read(scope: Scope, desired: DesiredScope | undefined, signal: AbortSignal | undefined): Promise<Found> {
+  async #read(scope: Scope, desired: DesiredScope | undefined, signal: AbortSignal | undefined): Promise<StoredScope> {
     const { reader } = this.#in;
     const { current } = await reader.current(scope, signal);
     const record = await reader.record(scope, current.rollout?.candidate ?? current.stable, current.inline, signal);
@@ -129,10 +129,10 @@ export class Planner {
   }
 
   async #compare(
-    found: Found,
+    found: StoredScope,
     { partial = false, prune = false }: PlanRequest,
     signal: AbortSignal | undefined,
-  ): Promise<Loaded> {
+  ): Promise<ComparedScope> {
     const { keys, reader } = this.#in;
     const { desired, record, scope } = found;
     const isIgnored = partial && desired === undefined;
@@ -146,7 +146,7 @@ export class Planner {
     }
   }
 
-  async #planApplication(application: Loaded, defaults: Loaded): Promise<ScopePlan> {
+  async #planApplication(application: ComparedScope, defaults: ComparedScope): Promise<ScopePlan> {
     const { after, before } = application;
     const isAffected = defaults.errors.length === 0 && (hasChanges(application) || hasChanges(defaults));
     const warnings = [...(application.warnings ?? [])];
@@ -162,9 +162,12 @@ export class Planner {
     return plan(STEP.afterDefaults, [advice]);
   }
 
-  /** As a release is validated: the last of the levels is the scope's own, and has the schemas. Adds to `warnings`. */
+  /**
+   * Validates a scope as a release would be validated. The last of `contents` is the scope's own, and has the schemas. Warnings are added
+   * to `warnings`.
+   */
   async #errorsOf(
-    { record, scope, subscribers }: Loaded,
+    { record, scope, subscribers }: ComparedScope,
     contents: readonly ScopeContent[],
     warnings: string[] = [],
   ): Promise<string[]> {
@@ -190,7 +193,7 @@ export class Planner {
     }
   }
 
-  /** The defaults are parsed once for all applications. */
+  /** Parses the documents of a scope. The result is cached, so that the defaults are parsed once for all applications. */
   async #levelsOf(content: ScopeContent, scope: Scope): Promise<LevelDocument[]> {
     const known = this.#levels.get(content);
     if (known !== undefined) return known;
@@ -216,14 +219,14 @@ export class Planner {
   }
 }
 
-/** Whether applying it makes a release. */
+/** Whether applying the plan of a scope creates a release. */
 export const hasChanges = ({ documents, schemas }: Pick<ScopePlan, 'documents' | 'schemas'>): boolean =>
   documents.length + schemas.length > 0;
 
 const isWorthReporting = (plan: ScopePlan): boolean =>
   hasChanges(plan) || plan.errors.length + plan.unmanaged.length > 0 || plan.rollingOut !== undefined;
 
-function planOf(loaded: Loaded, step: number, invalid: readonly string[]): ScopePlan {
+function planOf(loaded: ComparedScope, step: number, invalid: readonly string[]): ScopePlan {
   const { desired, documents, outsideEdits, record, release, schemas, scope, subscribers, unmanaged } = loaded;
   const isRollingOut = record.release !== release;
   const errors = [...loaded.errors, ...invalid];
@@ -238,8 +241,11 @@ function planOf(loaded: Loaded, step: number, invalid: readonly string[]): Scope
   return { scope, release, step, documents, schemas, unmanaged, outsideEdits, instances, ...notes, errors };
 }
 
-/** Keyed, because the desired state has secrets and the hash is printed: testing a guess against it requires the key. */
-function hashOf(request: PlanRequest, all: readonly Loaded[], keys: KeyRing | undefined): string {
+/**
+ * Returns the hash of a plan. It is an HMAC, because the hash is printed and the desired state has secrets. Testing a guess against it
+ * therefore requires the key.
+ */
+function hashOf(request: PlanRequest, all: readonly ComparedScope[], keys: KeyRing | undefined): string {
   const hmac = createHmac('sha256', keys?.primaryKey ?? '').update(`plan ${request.prune === true}`);
   for (const { desired, record, scope } of all) {
     const base =
@@ -252,7 +258,10 @@ function hashOf(request: PlanRequest, all: readonly Loaded[], keys: KeyRing | un
   return hmac.digest('hex').slice(0, HASH_LENGTH);
 }
 
-/** One after the other: the work may not wait for anything, and a platform has other requests to serve. */
+/**
+ * Runs the work for one item at a time, and yields to the event loop before each. The work may never wait for I/O, and a platform has other
+ * requests to serve.
+ */
 async function inTurns<T, Result>(
   items: readonly T[],
   work: (item: T) => Promise<Result>,

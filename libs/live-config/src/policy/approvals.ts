@@ -18,7 +18,7 @@ type Call = Pick<CallOptions, 'signal'>;
 
 /** An approval with what its reviewer needs to see. Both lists are empty after the decision. */
 export interface ApprovalDetails extends Approval {
-  /** Secrets are masked. */
+  /** The changes to the documents, with secrets masked. */
   readonly documents: readonly DocumentDiff[];
   readonly schemaDiffs: readonly DocumentDiff[];
 }
@@ -47,7 +47,7 @@ export class Approvals {
     this.#in = inputs;
   }
 
-  /** Pending and recently decided ones, newest first. */
+  /** Lists the pending and the recently decided approvals, newest first. */
   async list(namespace: string, { signal }: Call = {}): Promise<Approval[]> {
     return (await this.#in.proposals.list(checkName('namespace', namespace), signal)).map(({ approval }) => approval);
   }
@@ -104,14 +104,14 @@ export class Approvals {
       });
       return approved().approval;
     }
-    // Asked before each attempt, so that a rejection that came first is reported as such.
+    // The approval is read again before each attempt, so that a rejection that came first is reported as such.
     const make = () => this.#pending(namespace, id, signal).then(() => draft);
     const approval = { by: decision.by, writes: (release: number) => proposals.deciding(approved(release)) };
     const options = { ...how, author, comment, expectedRelease, approval, signal };
     return approved((await publisher.make(scope, make, changes.map(documentId), options)).release.release).approval;
   }
 
-  /** The proposer may also withdraw a change this way. @throws NotFoundError | ConflictError | ForbiddenError */
+  /** Rejects a change. The proposer may also withdraw a change this way. @throws NotFoundError | ConflictError | ForbiddenError */
   async reject(namespace: string, id: string, reason: string, call: Call = {}): Promise<Approval> {
     const { client, proposals } = this.#in;
     checkText('reason', reason);

@@ -20,26 +20,29 @@ export class PolicyStore {
     this.#home = `${root}/_policies`;
   }
 
-  /** Never older than the call. A damaged policy stops releases, since it may have required approval. @throws IntegrityError */
+  /** Syncs, and then reads a policy. A damaged policy stops all releases, because it may have required approval. @throws IntegrityError */
   async read(namespace: string, signal?: AbortSignal): Promise<NamespacePolicy> {
     await this.#client.sync(`${this.#home}/${namespace}`, withSignal(signal));
     return this.readLocal(namespace, signal);
   }
 
-  /** As `read`, with the rule about emergencies, which no ordinary release needs. @throws IntegrityError */
+  /** Works like `read`, and also reads `emergencyRequiresAdmin`, which an ordinary release does not need. @throws IntegrityError */
   async readWhole(namespace: string, signal?: AbortSignal): Promise<NamespacePolicy> {
     const policy = await this.read(namespace, signal);
     const mark = await this.#client.exists(`${this.#home}/${namespace}/${EMERGENCY_MARK}`, withSignal(signal));
     return mark === undefined ? policy : { ...policy, emergencyRequiresAdmin: true };
   }
 
-  /** As the connected member has it, for a caller that has synced. @throws IntegrityError */
+  /** Reads a policy as the connected member has it, for a caller that has already synced. @throws IntegrityError */
   async readLocal(namespace: string, signal?: AbortSignal): Promise<NamespacePolicy> {
     const path = `${this.#home}/${namespace}`;
     return policyIn(await this.#client.getOrUndefined(path, withSignal(signal)), path);
   }
 
-  /** As the connected member has it, with operations that make a multi fail if the leader has another. @throws IntegrityError */
+  /**
+   * Reads a policy as the connected member has it. The returned checks make a multi fail if the leader has a different policy. @throws
+   * IntegrityError
+   */
   async readWithChecks(
     namespace: string,
     signal?: AbortSignal,
@@ -70,7 +73,8 @@ export class PolicyStore {
     const path = `${this.#home}/${namespace}`;
     const data = Buffer.from(encodeRecord(withStrategies(policy, encodeStages)));
     await ensureZnode(this.#client, this.#home, signal);
-    // A policy that was deleted by hand starts at version 0 again, so its own version cannot tell it from the old one.
+    // The version of the parent is raised too. A policy that was deleted by hand starts at version 0 again, so its own version cannot tell
+    // it from the old one.
     await this.#client.set(this.#home, Buffer.alloc(0), withSignal(signal));
     if (await createIfAbsent(this.#client, path, data, signal)) return;
     const there = await this.#client.getOrUndefined(path, withSignal(signal));
@@ -80,10 +84,13 @@ export class PolicyStore {
   }
 }
 
-/** No operation checks that a znode is absent. Unlike a placeholder, this leaves no znode with a publisher's ACL behind. */
+/**
+ * ZooKeeper has no operation that checks that a znode is absent, so this creates and deletes it. A placeholder would leave a znode with the
+ * publisher's ACL behind.
+ */
 const checkAbsent = (path: string): MultiOperation[] => [ops.create(path), ops.delete(path)];
 
-/** Passes a damaged record through, for `checkPolicy` to report. */
+/** Converts the strategies of a policy. A damaged record is passed through, so that `checkPolicy` can report it. */
 function withStrategies(policy: NamespacePolicy, convert: (spec: RolloutSpec) => RolloutSpec): NamespacePolicy {
   const entries = Object.entries(policy?.strategies ?? {}).map(([name, spec]) => [name, convert(spec)] as const);
   return entries.length === 0 ? policy : { ...policy, strategies: Object.fromEntries(entries) };

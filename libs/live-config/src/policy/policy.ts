@@ -10,7 +10,7 @@ const STRATEGIES_MAX = 32;
 export interface NamespacePolicy {
   /** Rollouts that a release can ask for by name. */
   readonly strategies: Readonly<Record<string, RolloutSpec>>;
-  /** Every change of documents that has live subscribers is staged with this strategy. */
+  /** The strategy by which every change of documents is staged, provided that it has live subscribers. */
   readonly requiredStrategy?: string | undefined;
   /** A change takes effect only when a second identity approves it. */
   readonly requireApproval: boolean;

@@ -38,15 +38,15 @@ export interface Approval {
   readonly id: string;
   readonly scope: Scope;
   readonly kind: 'release' | 'removal';
-  /** `outdated`: another release was made after `base`, so it can no longer be approved. */
+  /** `outdated` means that another release was made after `base`, so the proposal can no longer be approved. */
   readonly status: 'approved' | 'outdated' | 'pending' | 'rejected';
-  /** The release that it changes. */
+  /** The release that the proposal is based on. */
   readonly base: number;
   readonly author: string;
   readonly comment: string;
   readonly createdAtMs: number;
   readonly changes: readonly DocumentChangeInfo[];
-  /** The names of the schemas that it adds, changes or removes. */
+  /** The names of the schemas that the proposal adds, changes or removes. */
   readonly schemas: readonly string[];
   readonly decision?: Decision;
 }

@@ -7,7 +7,7 @@ import { createGates } from './gates.js';
 import { bucketOf } from './select.js';
 import type { StageSpec } from './spec.js';
 
-/** None of them is within 5 % for release 2. */
+/** None of these instances falls within the first 5 % for release 2. */
 const IDS = ['a', 'b', 'c', 'd', 'e'].filter((id) => bucketOf(2, id) >= 5).slice(0, 3);
 const CANARY: StageSpec = { select: { percent: 5 }, soakMs: 3000, gate: 'applied', gateTimeoutMs: 20_000 };
 

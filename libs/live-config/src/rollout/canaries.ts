@@ -1,10 +1,10 @@
-/** Which subscribers try a release. A gate measures nothing unless one of them runs it. */
+/** Chooses the subscribers that try a release. A gate measures nothing unless one of them runs the release. */
 import type { Ack } from '../layout/ack.js';
 import { DUTY_RANKS, type Group } from './groups.js';
 import { bucketOf, hasLabels, seesCandidate } from './select.js';
 import { type RolloutState, stageOf } from './state.js';
 
-/** The gates that need no specification. Only the first accepts a release that is merely delivered. */
+/** These built-in gates need no specification. Only `applied` accepts a release that is merely delivered. */
 export const APPLIED = 'applied';
 export const CONFIRMED = 'confirmed';
 
@@ -12,8 +12,8 @@ export const selectedOf = (state: RolloutState, { members }: Group): Ack[] =>
   [...members.keys()].filter((one) => seesCandidate(state, one));
 
 /**
- * The groups that must give evidence in the current stage, each with the members that the stage may take as a canary. These are the
- * affected groups that the stage can reach. If there is none, the others stand in, so that a stage never passes on time alone.
+ * Returns the groups that must give evidence in the current stage, each with the members that the stage may take as a canary. These are the
+ * affected groups that the stage can reach. If it reaches none, the unaffected groups are used, so that a stage never passes on time alone.
  */
 export function groupsOnTrial(state: RolloutState, groups: readonly Group[]): Map<Group, Ack[]> {
   const isLabelled = (one: Ack): boolean => hasLabels(stageOf(state).select, one);
@@ -34,8 +34,9 @@ export function groupsOnTrial(state: RolloutState, groups: readonly Group[]): Ma
 /**
  * Makes sure that the stage selects a working subscriber of each group on trial, if it can. Returns the same state if nothing changes.
  *
- * Once the release is out, a canary that is not serving may be its victim, and a second one would be the next. So a canary keeps its
- * place until it is known to be idle for another reason, and a group whose canary could vanish without a recorded ending gets no second.
+ * Once the release is out, it may be the reason why a canary is not serving, and it would then break a second canary too. A canary
+ * therefore keeps its place until it is known to be idle for another reason. A group whose canary could vanish without a recorded ending
+ * gets no second canary.
  */
 export function withCanaries(
   state: RolloutState,
@@ -67,7 +68,10 @@ export function withStandIns(state: RolloutState, groups: readonly Group[]): Rol
     .reduce((next, group) => noteSelected(withOneOf(next, group, [...group.members.keys()]), group), state);
 }
 
-/** The keys of the groups that have had a canary without a recorded ending. Controllers of 263d0b71 note only its application. */
+/**
+ * Returns the keys of the groups that have had a canary without a recorded ending. Controllers of release 263d0b71 note only the
+ * application of such a canary.
+ */
 export function untracedOf({ untraced = [], untracedGroups = [] }: RolloutState, groups: readonly Group[]): string[] {
   return untraced.flatMap((application) => {
     const noted = untracedGroups.filter((key) => key.split(' ')[0] === application);
@@ -95,8 +99,8 @@ function noteSelected(state: RolloutState, group: Group): RolloutState {
 }
 
 /**
- * Selects the fittest of these subscribers by its name, so that the stage keeps its size when the fleet grows. Libraries before
- * 263d0b71 do not know `canaries`, so the percentage is raised instead if only those are eligible.
+ * Selects the most suitable of these subscribers by its name, so that the stage keeps its size when the fleet grows. Libraries before
+ * release 263d0b71 do not know `canaries`, so the percentage is raised instead if only those are eligible.
  */
 function withOneOf(state: RolloutState, { members }: Group, eligible: readonly Ack[]): RolloutState {
   const stage = stageOf(state);

@@ -178,7 +178,7 @@ describe('platforms', () => {
     await stage.publish(store, 'a: 2\n', { rollout });
     await stage.pass(5000);
     expect([first.isActive, second.isActive]).toEqual([true, false]);
-    // Cut off for good: its session expires, and with it its claim.
+    // The first controller is cut off for good, so its session expires, and its claim with it.
     stage.ensemble.cut(one);
     await stage.pass(20_000);
     expect(second.isActive).toBe(true);
@@ -191,7 +191,7 @@ describe('platforms', () => {
     controller(client, { gates: { healthy: slow }, intervalMs: 100 }).start();
     await stage.publish(store, 'a: 2\n', { rollout });
     await stage.pass(1000);
-    // It is asking; meanwhile a hand promotes.
+    // An operator promotes the release while the controller waits for the gate.
     await stage.run(store.promote(SCOPE));
     answer('fail');
     await stage.pass(200);

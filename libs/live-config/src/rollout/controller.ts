@@ -25,11 +25,11 @@ import { clockOf } from '../clock.js';
 import type { Clock } from '../legacy/clock-option.js';
 
 const INTERVAL_MS = 1000;
-/** A gate that does not answer within this is undecided. */
+/** A gate that does not answer within this time is undecided. */
 const GATE_MS_MAX = 10_000;
 /** How often the controller collects what unfinished releases left. */
 const COLLECT_EVERY_MS = 600_000;
-/** How often it looks for znodes that were deleted or changed by hand. */
+/** How often the controller looks for znodes that were deleted or changed by hand. */
 const REPAIR_EVERY_MS = 10_000;
 
 /** What a gate is asked about. */
@@ -39,30 +39,29 @@ export interface GateQuestion {
   readonly stage: StageSpec;
 }
 
-/** Says whether a stage is well: a check of the registry, a metric, whatever it is made of. One that throws is undecided. */
+/** Decides whether a stage is healthy, for example from the registry or from a metric. A gate that throws is undecided. */
 export type Gate = (question: GateQuestion, signal: AbortSignal) => Promise<GateAnswer>;
 
-/** How a `RolloutController` is set up. */
 export interface RolloutControllerOptions {
-  /** By the names that stages use. A stage that names another is rolled back. */
+  /** The gates, by the names that stages use. If a stage names an unknown gate, its rollout is rolled back. */
   readonly gates?: Readonly<Record<string, Gate>>;
   /** Tells which subscribers are serving. Without it, all count as serving. */
   readonly findProcesses?: ProcessFinder | undefined;
-  /** `/corral/config` by default. */
+  /** The znode below which configuration is stored. Default: `/corral/config`. */
   readonly root?: string;
-  /** With them, secrets in a rejection are masked before it becomes the reason of a rollback. */
+  /** With these keys, secrets in a rejection are masked before it becomes the reason of a rollback. */
   readonly keys?: KeyRing | undefined;
-  /** How often it looks. 1 s by default. */
+  /** The interval between two rounds of the controller. Default: 1 s. */
   readonly intervalMs?: number;
-  /** How it is known among platforms. */
+  /** The name of this controller in the election among platforms. */
   readonly id?: string;
   readonly logger?: Logger;
   readonly clock?: Clock;
 }
 
 /**
- * Carries gradual releases on by themselves. Every platform runs one, and the elected one acts. The state of every rollout is in the
- * ensemble, so the next goes on with the same stage. A controller that has been replaced can do no harm, because its steps are fenced.
+ * Advances rollouts automatically. Every platform runs a controller, and the elected one acts. The state of every rollout is in the
+ * ensemble, so a successor continues with the same stage. A controller that has been replaced can do no harm, because its steps are fenced.
  */
 export class RolloutController {
   readonly #store: ConfigStore;
@@ -77,7 +76,7 @@ export class RolloutController {
   readonly #damages: DamageScan;
   readonly #repairs: ScopePasses;
   readonly #collections: ScopePasses;
-  /** By scope, release and stage. */
+  /** The judge of each running stage, by scope, release and stage. */
   #judges = new Map<string, StageJudge>();
   /** When the last round of the gate `requests` began in each stage. */
   readonly #surveyedAtMs = new WeakMap<StageJudge, number>();
@@ -109,7 +108,7 @@ export class RolloutController {
     });
   }
 
-  /** Whether it is this one that acts, as far as it knows. */
+  /** Whether this controller is the one that acts, as far as it knows. */
   get isActive(): boolean {
     return this.#rounds.isActive;
   }
@@ -123,7 +122,7 @@ export class RolloutController {
     this.#rounds.start();
   }
 
-  /** Stops, and lets another act. */
+  /** Stops this controller, and lets another take over. */
   stop(): Promise<void> {
     return this.#rounds.stop();
   }
@@ -137,7 +136,7 @@ export class RolloutController {
     await this.#collect(signal);
   }
 
-  /** Adds the judge of the stage to `judges`. */
+  /** Takes the next step of one rollout, and adds the judge of its stage to `judges`. */
   async #advance(
     scope: Scope,
     active: readonly Scope[],
@@ -155,7 +154,7 @@ export class RolloutController {
     const nowMs = this.#clock.nowMs();
     const key = `${describeScope(scope)}:${state.release}:${state.stage}`;
     const judge = this.#judges.get(key) ?? new StageJudge(nowMs);
-    // In both, because a round that fails halfway must not restart the stage.
+    // The judge is stored in both maps, because a round that fails halfway must not restart the stage.
     for (const each of [judges, this.#judges]) each.set(key, judge);
     const neighbours = active.filter(({ namespace }) => namespace === scope.namespace);
     const rollingApplications = new Set(neighbours.map(({ application }) => application));

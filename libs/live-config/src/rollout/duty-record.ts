@@ -7,7 +7,7 @@ interface Observation {
   readonly lapse: { readonly atMs: number; readonly reason: string } | undefined;
 }
 
-/** Remembers whether the canaries of one stage have been serving. A release that fails only on calls does not show in an idle one. */
+/** Remembers whether the canaries of one stage have been serving. An idle canary cannot reveal a release that fails only on calls. */
 export class DutyRecord {
   readonly #observed = new Map<string, Observation>();
 
@@ -31,7 +31,7 @@ export class DutyRecord {
     return this.#observed.get(key)?.isIdle === true;
   }
 
-  /** Returns nothing if the canary has been serving in every round since that time. */
+  /** Returns why the canary was not serving, or `undefined` if it has been serving in every round since `sinceMs`. */
   whyNotServing(key: string, sinceMs: number): string | undefined {
     const lapse = this.#observed.get(key)?.lapse;
     return lapse !== undefined && lapse.atMs >= sinceMs ? lapse.reason : undefined;

@@ -3,7 +3,7 @@ import { stageOf } from './state.js';
 
 /** A program may answer badly for this long after it has got a release, while it reconnects or fills its caches. */
 export const WARM_UP_MS = 10_000;
-/** Queries of metrics rarely look further back than this, so a repair shows in them by then. */
+/** A gate gets at most this time to recover from an incident, because queries of metrics rarely look further back. */
 const RECOVERY_MS_MAX = 300_000;
 
 /** What a gate has measured. The cause of a bad result may be older than the release. */
@@ -28,7 +28,10 @@ export class GateWatch {
   /** Since when the gate has failed without a good answer in between. */
   #failsSinceMs = Infinity;
 
-  /** A result of `fail` ends the rollout. `seen` is then the whole reason, and otherwise says why the gate is undecided. */
+  /**
+   * Interprets one answer of the gate. A result of `fail` ends the rollout, and `seen` is then the whole reason. Otherwise `seen` says why
+   * the gate is undecided.
+   */
   judge(state: RolloutState, answer: GateAnswer, uptake: Uptake, nowMs: number): GateReading {
     const { gate, soakMs } = stageOf(state);
     if (typeof answer === 'object' && 'failure' in answer) return { result: 'fail', seen: answer.failure };
@@ -43,7 +46,7 @@ export class GateWatch {
     if (result !== 'fail') return { result: hasBegun ? result : 'unknown', seen };
     const failure = `gate ${gate} failed${seen === undefined ? '' : ` (${seen})`}`;
     if (state.status === 'awaiting-promotion') return { result, seen: failure };
-    // A gate that failed from the start shows an incident, which the release gets the time to repair.
+    // If the gate has failed from the start, there is an incident that predates the release, and the release gets time to repair it.
     const countsFromMs = this.#hasAlwaysFailed
       ? this.#allRunSinceMs + Math.min(soakMs, RECOVERY_MS_MAX)
       : // Replicas take turns, and each has a warm-up of its own. Until the last is over, a failure must outlast one.

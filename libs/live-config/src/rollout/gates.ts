@@ -7,7 +7,7 @@ import type { GateReading } from './gate-watch.js';
 import { REQUESTS, requestsGate } from './requests/requests-gate.js';
 import { isRejecting } from './soak-evidence.js';
 
-/** A gate by its specification, as a configuration file names it. */
+/** The specification of a gate, as it is written in a configuration file. */
 export type GateSpec =
   /** Passes while the service has an instance, none fails a health check, and none reports that it is down. */
   | { readonly kind: 'registry'; readonly service: string }
@@ -32,9 +32,9 @@ export interface CheckedInstance {
   readonly checks?: unknown;
 }
 
-/** What gates ask. */
+/** The sources from which gates get their evidence. */
 export interface GateSources {
-  /** Default: the global one. */
+  /** The function that makes HTTP requests. Default: the global `fetch`. */
   readonly fetch?: typeof fetch;
   /** The instances of a service now. */
   readonly instances: (service: string, signal: AbortSignal) => Promise<readonly CheckedInstance[]>;
@@ -46,7 +46,10 @@ export function gateNames(specs: ReadonlyMap<string, GateSpec>): string[] {
   return [...new Set([APPLIED, CONFIRMED, REQUESTS, ...specs.keys()])];
 }
 
-/** A gate for each specification, and the built-in ones that no specification replaces. A request that fails rejects, which leaves the gate undecided. */
+/**
+ * Creates a gate for each specification, and the built-in gates that no specification replaces. A gate rejects if its request fails, which
+ * leaves it undecided.
+ */
 export function createGates(specs: ReadonlyMap<string, GateSpec>, sources: GateSources): Record<string, Gate> {
   const named = Object.fromEntries([...specs].map(([name, spec]) => [name, createGate(spec, sources)]));
   return {
@@ -57,7 +60,7 @@ export function createGates(specs: ReadonlyMap<string, GateSpec>, sources: GateS
   };
 }
 
-/** Fails when an instance rejects the release, and passes once those of the stage have applied it. */
+/** This gate fails when an instance rejects the release, and passes once the instances of the stage have applied it. */
 function subscribersGate({ store }: GateSources, acceptsDelivered: boolean): Gate {
   return async ({ scope, state }, signal) => {
     const rejectionsOfDefaults = async (): Promise<{ instanceId: string; error: string }[]> =>
@@ -107,7 +110,7 @@ async function askRegistry(
   signal: AbortSignal,
   { instances, store }: GateSources,
 ): Promise<GateReading> {
-  // Instances that subscribe under the id they are registered by are known to run the release or not.
+  // If an instance subscribes under the id that it is registered with, its acknowledgement shows whether it runs the release.
   const subscribers = await store.subscribers(scope, { signal });
   const onRelease = subscribers
     .filter((one) => releaseOf(scope, one) === state.release)
@@ -142,7 +145,7 @@ export function prometheusReading(response: unknown, { min = -Infinity, max = In
   const bad = values.find((value) => value < min || value > max);
   if (bad !== undefined)
     return { result: 'fail', seen: `${bad} is ${bad < min ? `below the minimum ${min}` : `above the maximum ${max}`}` };
-  // NaN is 0/0: a series without traffic, which may be that of the canary.
+  // NaN comes from 0/0 in a series without traffic. That series may be the canary's, so the gate stays undecided.
   const isOpen = values.length === 0 || values.some((value) => Number.isNaN(value));
   return isOpen ? { result: 'unknown', seen: 'the query gives no number' } : { result: 'pass' };
 }

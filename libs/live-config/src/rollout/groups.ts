@@ -1,4 +1,4 @@
-/** Sorts subscribers by the effective configuration that they run, because a canary proves something only about its own. */
+/** Groups subscribers by the effective configuration that they run, because a canary proves something only about its own configuration. */
 import type { Ack } from '../layout/ack.js';
 import type { RegisteredProcess } from './registered-process.js';
 
@@ -11,7 +11,7 @@ export interface Duty {
   readonly reason?: string | undefined;
 }
 
-/** What decides which subscribers a release affects, and which of them work. */
+/** The facts that decide which subscribers a release affects, and which of them are serving. */
 export interface Audience {
   /** The profile of each changed document. A document without a profile affects every subscriber. */
   readonly changedProfiles: readonly (string | undefined)[];
@@ -55,7 +55,7 @@ export function groupsOf(fleet: Fleet, { changedProfiles, processes, usedProfile
     }
   }
   for (const { members } of groups.values()) {
-    // Workers and jobs register nothing, and work all the same.
+    // If no member of a group is registered, all count as serving, because workers and jobs do their work without registering.
     if ([...members.values()].some((duty) => duty !== UNREGISTERED)) continue;
     for (const one of members.keys()) members.set(one, SERVING);
   }

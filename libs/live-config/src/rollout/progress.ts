@@ -12,19 +12,19 @@ const POLL_MS = 500;
 /** Where the rollout of a release stands. */
 export interface RolloutProgress {
   readonly release: number;
-  /** `withdrawn`: it was aborted or rolled back, and a later rollout has replaced the record of which. */
+  /** `withdrawn` means that the rollout was aborted or rolled back, and that a later rollout has overwritten the record of which it was. */
   readonly status: 'aborted' | 'awaiting-promotion' | 'completed' | 'rolled-back' | 'soaking' | 'withdrawn';
-  /** From 1; both are 0 once it has ended. */
+  /** The current stage, counted from 1. Both `stage` and `stages` are 0 once the rollout has ended. */
   readonly stage: number;
   readonly stages: number;
-  /** The subscribers that the stages so far select, and those of them that run the release. */
+  /** The number of subscribers that the stages so far select. `applied` counts those of them that run the release. */
   readonly selected: number;
   readonly applied: number;
-  /** Those of `applied` whose programs have given no evidence of loading it. Absent if there are none. */
+  /** How many of `applied` have given no evidence that their program has loaded the release. The field is absent if there are none. */
   readonly delivered?: number | undefined;
   /** What the gate `requests` has counted in this stage, in one sentence for each group. */
   readonly requests?: readonly string[] | undefined;
-  /** Why it ended, or who rejects it. */
+  /** Why the rollout ended, or which subscriber rejects the release. */
   readonly reason: string;
 }
 

@@ -6,7 +6,7 @@ import type { ProcessFinder } from './registered-process.js';
 
 export interface AudienceSources {
   readonly reader: ScopeReader;
-  /** Without it, every subscriber counts as serving. */
+  /** Without this function, every subscriber counts as serving. */
   readonly findProcesses: ProcessFinder | undefined;
 }
 

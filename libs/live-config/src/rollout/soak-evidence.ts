@@ -3,13 +3,16 @@ import { needsRestart } from '../subscription/needs-restart.js';
 import { stageOf } from './state.js';
 import { releaseAt, soakKey, type Trial, trialKey } from './trials.js';
 
-/** `unanswered`: it has run the release for the soak time, if it is still alive. Only a roll call can tell. */
+/**
+ * `unanswered` means that the subscriber has run the release for the soak time, provided that it is still alive. Only a roll call can tell
+ * that.
+ */
 export type Proof = 'none' | 'unanswered' | 'soaked';
 
 interface Observation {
   readonly run: string | undefined;
   readonly sinceMs: number;
-  /** The first roll call that can begin after its soak time. */
+  /** The first roll call that can begin after the subscriber's soak time. */
   rollCall?: number;
 }
 
@@ -74,8 +77,8 @@ export function isEntangled({ level, state }: Trial, { defaultsRelease, failed, 
 }
 
 /**
- * It rejects what it has acknowledged, also together with an earlier release of the other level. A rejection of a newer release of
- * the other level is not about this rollout.
+ * Whether the subscriber rejects the release that it has acknowledged, even if together with an earlier release of the other level. A
+ * rejection of a newer release of the other level is not about this rollout.
  */
 function isRetracting({ level, state }: Trial, { defaultsRelease, failed, release }: Ack): boolean {
   if (failed == null || failed.release > release || failed.defaultsRelease > defaultsRelease) return false;

@@ -4,44 +4,52 @@ import { limits } from '../limits.js';
 import { checkName } from '../names.js';
 import { checkOptionNames } from '../option-names.js';
 
-/** Instances that have all of these labels; for each label, one value or any of several. */
+/** Selects the instances that have all of these labels. Each label has one value, or a list of which any may match. */
 interface ByLabels {
   readonly labels: Readonly<Record<string, string | readonly string[]>>;
 }
 
 interface ByPercent {
-  /** Above 0, at most 100. @fractional */
+  /** The percentage of instances, above 0 and at most 100. @fractional */
   readonly percent: number;
 }
 
 /** The instances of a stage: those with the labels, a percentage of all, or a percentage of those with the labels. @overlapping */
 export type StageSelector = ByLabels | ByPercent | (ByLabels & ByPercent);
 
-/** Reserved for the stored form of a selector. It must be a valid name, or earlier versions report a policy as damaged. */
+/**
+ * This label is reserved for the stored form of a selector. It must be a valid name, or earlier releases would report a policy as damaged.
+ */
 export const PERCENT_LABEL = 'corral.stage-percent';
 
 /** One step of a rollout. Stages are cumulative. */
 export interface StageSpec {
   readonly name?: string | undefined;
   readonly select: StageSelector;
-  /** Set by Corral if it has raised `select.percent` to select a library of an earlier release: the percentage that was asked for. @fractional */
+  /**
+   * The percentage that was asked for. Corral sets this field if it has raised `select.percent` to select a library of an earlier release.
+   * @fractional
+   */
   readonly requestedPercent?: number | undefined;
   /** The minimum duration of the stage. @fractional */
   readonly soakMs: number;
-  /** The name of the gate that must pass; absent: soaking is enough. A gate that fails on the release rolls it back. */
+  /**
+   * The name of the gate that must pass. Without a gate, the soak time is enough. If the gate fails because of the release, the release is
+   * rolled back.
+   */
   readonly gate?: string | undefined;
-  /** How long after soaking an undecided gate is waited for before it counts as failed. 10 minutes by default. @fractional */
+  /** How long a gate may stay undecided after the soak time before it counts as failed. Default: 10 minutes. @fractional */
   readonly gateTimeoutMs?: number | undefined;
-  /** `manual`: soaked and passed, it waits for `promote`. `auto` by default. */
+  /** With `manual`, a stage that has passed waits for an operator to promote it. Default: `auto`. */
   readonly promote?: 'auto' | 'manual' | undefined;
 }
 
-/** A rollout. After the last stage all subscribers have it; that needs no stage of its own. */
+/** The stages of a rollout. After the last stage, all subscribers get the release, so that needs no stage of its own. */
 export interface RolloutSpec {
   readonly stages: readonly StageSpec[];
 }
 
-/** What a subscriber is known by. */
+/** The name and labels by which stages select a subscriber. */
 export interface InstanceIdentity {
   readonly instanceId: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -60,7 +68,7 @@ const STAGE = {
   promote: true,
 } as const;
 
-/** Checks a gradual release, including the names of its keys. @throws InvalidInputError | TooLargeError naming the field. */
+/** Validates a rollout, including the names of its keys. @throws InvalidInputError | TooLargeError naming the field. */
 export function checkRolloutSpec(spec: RolloutSpec, gates?: readonly string[], field = 'rollout'): RolloutSpec {
   const { stages } = checkOptionNames(objectAt(field, spec), { stages: true }, field);
   if (!Array.isArray(stages) || stages.length === 0)

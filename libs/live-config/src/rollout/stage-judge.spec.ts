@@ -42,7 +42,7 @@ class Scene {
     this.state = startRollout(7, 6, [{ select, soakMs: SOAK_MS, gateTimeoutMs: TIMEOUT_MS, ...stage }], 0);
   }
 
-  /** Returns the outcome if the rollout ends within so much time. */
+  /** Lets `ms` pass, and returns the outcome if the rollout ends in that time. */
   pass(ms: number, canaries: readonly Ack[], more: Partial<StageFacts> = {}) {
     for (const untilMs = this.nowMs + ms; this.nowMs < untilMs; this.nowMs += 1000) {
       const step: RolloutStep = this.#judge.step(

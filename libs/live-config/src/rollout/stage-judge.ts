@@ -26,9 +26,9 @@ export interface StageFacts {
   /** The applications of the namespace that have a rollout of their own. */
   readonly rollingApplications: ReadonlySet<string | undefined>;
   readonly verdict: GateAnswer;
-  /** Monotonic. Every duration is measured on it, because the wall clocks of publishers and platforms may differ. */
+  /** The time on a monotonic clock. Every duration is measured on it, because the wall clocks of publishers and platforms may differ. */
   readonly nowMs: number;
-  /** Only for the record. */
+  /** The wall clock is used only for the timestamps that are stored. */
   readonly wallClockMs: number;
 }
 
@@ -48,7 +48,7 @@ export class StageJudge {
   readonly #seenRunning = new Set<string>();
   /** When each group that must give evidence last had a subscriber. */
   readonly #groups = new Map<string, number>();
-  /** The first selected subscribers. Later ones do not prolong the stage, or a fleet that keeps growing would never pass. */
+  /** The subscribers that were selected first. Later ones do not prolong the stage, because a fleet that keeps growing would never pass. */
   #roster: ReadonlySet<string> | undefined;
   #sinceMs: number;
 
@@ -115,7 +115,10 @@ export class StageJudge {
     return !hasNewcomer && awaited.every(([, one]) => runs(one)) ? 'all' : 'some';
   }
 
-  /** Each group on trial needs one subscriber that has soaked while serving, and no subscriber of the roster may be unaccounted for. */
+  /**
+   * Finds the evidence that the stage still lacks. Each group on trial needs one subscriber that has soaked while serving, and every
+   * subscriber of the roster must be accounted for.
+   */
   #weigh(trial: Trial, groups: readonly Group[], nowMs: number): Shortfall {
     const { state } = trial;
     const { soakMs } = stageOf(state);
@@ -161,19 +164,22 @@ export class StageJudge {
     const named = selected.get(slowest ?? open[0] ?? '');
     return {
       missing: named && `${named.instanceId} ${whyUnproven(named)}`,
-      // One roll call for all: each makes the platforms write every selected record.
+      // The roll call waits until all have completed their soak time, because each one makes the platforms write every selected record.
       needsRollCall: slowest === undefined && this.#evidence.needsRollCall(trial, open),
     };
   }
 
-  /** A group stays required while it restarts, and for good if its canary may have crashed unnoticed. */
+  /**
+   * Returns the groups that must give evidence. A group stays among them while it restarts, and permanently if its canary may have crashed
+   * unnoticed.
+   */
   #required(state: RolloutState, groups: readonly Group[], nowMs: number): Set<string> {
     const recent = [...this.#groups].filter(([, seenMs]) => nowMs - seenMs < limits.presenceMs);
     return new Set([...recent.map(([key]) => key), ...untracedOf(state, groups)]);
   }
 }
 
-/** Evidence takes a few rounds to arrive, even with a `gateTimeoutMs` of 0. */
+/** A stage gets at least this timeout even with a `gateTimeoutMs` of 0, because evidence takes a few rounds to arrive. */
 const TIMEOUT_MS_MIN = 3000;
 const RANKS: Readonly<Record<Proof, number>> = { none: 0, unanswered: 1, soaked: 2 };
 
@@ -186,7 +192,7 @@ const selectedByKey = (state: RolloutState, groups: readonly Group[]): Map<strin
 const whyUnproven = ({ failed }: Ack): string =>
   failed != null && needsRestart(failed.error) ? failed.error : 'did not confirm that it runs the release';
 
-/** The outcome of a rollout says whose word it has taken without evidence. */
+/** Adds to the outcome of a rollout the subscribers that gave no evidence of having loaded the release. */
 function namingDelivered(step: RolloutStep, trial: Trial, fleet: Fleet): RolloutStep {
   if (step.kind !== 'end') return step;
   const delivered = [...fleet.values()].flat().filter((one) => one.unconfirmed === true && isRunning(trial, one));
@@ -195,14 +201,19 @@ function namingDelivered(step: RolloutStep, trial: Trial, fleet: Fleet): Rollout
   return { ...step, outcome: { ...step.outcome, reason } };
 }
 
-/** Apart from `applied` and `confirmed`, gates tolerate rejections, and released clients that never acknowledge. */
+/**
+ * Whether the stage waits for this subscriber. Gates other than `applied` and `confirmed` do not wait for one that rejects the release, or
+ * for a client of an earlier release, which may never acknowledge.
+ */
 function isAwaited(trial: Trial, one: Ack): boolean {
   const { gate } = stageOf(trial.state);
   if (gate === APPLIED || gate === CONFIRMED || isRunning(trial, one)) return true;
   return one.incarnation !== undefined && !isRejecting(trial, one);
 }
 
-/** What the canaries hold against the release. `endings` are those of processes that had been given it. */
+/**
+ * Returns the reason if the canaries show that the release has failed. `endings` are those of processes that had been given the release.
+ */
 function failureOf(
   trial: Trial,
   groups: readonly Group[],
@@ -230,7 +241,7 @@ function failureOf(
       .map(({ instanceId }) => instanceId);
     const looping = left.find((name) => left.filter((other) => other === name).length >= DEPARTURES_MAX);
     if (looping !== undefined) return `${looping} restarts in a loop`;
-    // One scale-in may take any number of canaries, but not their successor as well.
+    // One scale-in may remove any number of canaries, so the release is blamed only if their successor leaves as well.
     if (first === undefined && vacancies.note(group.key, left.length) > 1 && left.length > DEPARTURES_MAX)
       return `${left.length} canaries left before the soak time ended`;
   }

@@ -15,7 +15,7 @@ const isStarting = ({ details, failed }: Ack): boolean => details?.isServing ===
 const awaitsRestart = ({ level, state }: Trial, { failed }: Ack): boolean =>
   failed != null && releaseAt(level, failed) === state.release && needsRestart(failed.error);
 
-/** Returns the same state if nothing changes. */
+/** Makes a starting process the canary of each group whose canaries need a restart. Returns the same state if nothing changes. */
 export function withStartingCanaries(
   trial: Trial,
   groups: readonly Group[],

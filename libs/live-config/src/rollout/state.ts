@@ -4,32 +4,32 @@ import type { StageSpec } from './spec.js';
 /** What a gate says of a stage now. */
 export type GateVerdict = 'pass' | 'fail' | 'unknown' | { readonly failure: string };
 
-/** A rollout in progress, as the `current` znode holds it: any platform can continue it. */
+/** A rollout in progress. Its whole state is stored in the `current` znode, so any platform can continue it. */
 export interface RolloutState {
   /** The release that is being rolled out. */
   readonly release: number;
-  /** The release that all other subscribers see, and all of them again if this one fails. */
+  /** The release that all other subscribers see. All subscribers return to it if the rollout fails. */
   readonly base: number;
   readonly stages: readonly StageSpec[];
   /** The current stage, from 0. */
   readonly stage: number;
-  /** `soaking`: under observation. `awaiting-promotion`: soaked, and waiting for an operator. */
+  /** The stage is `soaking` while it is under observation, and `awaiting-promotion` when it has passed and waits for an operator. */
   readonly status: 'soaking' | 'awaiting-promotion';
   /** Set once a stage has selected a subscriber. */
   readonly hasSelected?: boolean | undefined;
   /** Instances that are selected besides those of the stages, so that each effective configuration has a serving canary. */
   readonly canaries?: readonly string[] | undefined;
-  /** Applications with a canary whose ending is not recorded. Such a canary gets no successor. */
+  /** The applications that have had a canary whose ending cannot be recorded. Such a canary gets no successor. */
   readonly untraced?: readonly string[] | undefined;
   /** The groups within those applications that have had such a canary. */
   readonly untracedGroups?: readonly string[] | undefined;
   /** Applications whose canaries need a restart for the release. Their new processes wait for a moment to be named a canary. */
   readonly awaitsStart?: readonly string[] | undefined;
-  /** Raised to ask the platforms which of the selected subscribers are still connected. */
+  /** The controller raises this number to ask the platforms which of the selected subscribers are still connected. */
   readonly rollCall?: number | undefined;
   /** What the gate `requests` has counted. */
   readonly requests?: RequestSurvey | undefined;
-  /** When the stage began, wall clock. */
+  /** When the stage began, by the wall clock. */
   readonly stageStartedAtMs: number;
   readonly startedAtMs: number;
 }
@@ -38,35 +38,39 @@ export interface RolloutState {
 export interface RolloutOutcome {
   readonly release: number;
   readonly base: number;
-  /** `aborted`: by an operator. `rolled-back`: a gate failed. After either, no instance has the release. */
+  /**
+   * `aborted` means that an operator ended the rollout, and `rolled-back` that a gate failed. After either, no instance has the release.
+   */
   readonly outcome: 'completed' | 'aborted' | 'rolled-back';
-  /** The last stage that it reached, from 0. */
+  /** The last stage that the rollout reached, counted from 0. */
   readonly stage: number;
   /** A human-readable reason. */
   readonly reason: string;
   readonly atMs: number;
 }
 
-/** What is to be done with a gradual release. */
+/** The next step of a rollout. */
 export type RolloutStep =
   | { readonly kind: 'stay' }
-  /** Goes on: to the next stage, or to wait for a hand. */
+  /** The rollout continues with a new state, such as the next stage or the wait for an operator. */
   | { readonly kind: 'change'; readonly state: RolloutState }
-  /** Over: all subscribers see `release`. */
+  /** The rollout is over, and all subscribers see `release`. */
   | { readonly kind: 'end'; readonly release: number; readonly outcome: RolloutOutcome };
 
-/** The first state of a gradual release. */
+/** Returns the first state of a rollout. */
 export function startRollout(release: number, base: number, stages: readonly StageSpec[], nowMs: number): RolloutState {
   return { release, base, stages, stage: 0, status: 'soaking', stageStartedAtMs: nowMs, startedAtMs: nowMs };
 }
 
-/** What follows a stage that has passed. */
+/** Returns the step that follows a stage that has passed. */
 export function leaveStage(state: RolloutState, nowMs: number): RolloutStep {
   if (stageOf(state).promote === 'manual') return { kind: 'change', state: { ...state, status: 'awaiting-promotion' } };
   return promoteRollout(state, nowMs);
 }
 
-/** Goes to the next stage without asking anything: what a hand does, and what a passed stage does by itself. */
+/**
+ * Goes to the next stage without asking the gate, or completes the rollout. Both an operator and a stage that has passed take this step.
+ */
 export function promoteRollout(state: RolloutState, nowMs: number): RolloutStep {
   const next = state.stage + 1;
   if (next < state.stages.length) {
@@ -76,12 +80,12 @@ export function promoteRollout(state: RolloutState, nowMs: number): RolloutStep 
   return { kind: 'end', release: state.release, outcome };
 }
 
-/** Ends it by hand: all subscribers go back to the release before. */
+/** Ends a rollout at an operator's request. All subscribers return to the previous release. */
 export function abortRollout(state: RolloutState, reason: string, nowMs: number): RolloutStep & { kind: 'end' } {
   return { kind: 'end', release: state.base, outcome: { ...endOf(state, nowMs), outcome: 'aborted', reason } };
 }
 
-/** Ends it because it has failed: all subscribers go back to the release before. */
+/** Ends a rollout that has failed. All subscribers return to the previous release. */
 export function rollBack(state: RolloutState, why: string, nowMs: number): RolloutStep {
   const reason = `${why} in stage ${state.stage + 1} of ${state.stages.length}`;
   return { kind: 'end', release: state.base, outcome: { ...endOf(state, nowMs), outcome: 'rolled-back', reason } };
@@ -91,7 +95,7 @@ function endOf({ release, base, stage }: RolloutState, atMs: number): Omit<Rollo
   return { release, base, stage, atMs };
 }
 
-/** The stage that is on. */
+/** Returns the current stage. */
 export function stageOf(state: RolloutState): StageSpec {
   const stage = state.stages[state.stage];
   if (stage === undefined) throw new RangeError(`rollout of release ${state.release} has no stage ${state.stage}`);

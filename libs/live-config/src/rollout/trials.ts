@@ -6,7 +6,7 @@ import { seesCandidate } from './select.js';
 import type { InstanceIdentity } from './spec.js';
 import { type RolloutState, stageOf } from './state.js';
 
-/** Whose release: that of the application, or that of its namespace's defaults. */
+/** A release belongs to one of two levels: the application itself, or the defaults of its namespace. */
 export type Level = 'defaults' | 'own';
 
 /** The current stage of one rollout. */
@@ -17,7 +17,7 @@ export interface Trial {
 
 /** A soak time that a subscriber is asked to confirm. */
 export interface Soak {
-  /** What to list under `soaked` in an acknowledgement. */
+  /** The key to list under `soaked` in an acknowledgement. */
   readonly key: string;
   /** Whether `release` is one of the application, or of its namespace's defaults. */
   readonly level: Level;
@@ -34,7 +34,7 @@ export function trialsOf(current: Partial<Record<Level, CurrentRelease>>, instan
   });
 }
 
-/** What the gate `requests` asks of an instance, which need not be a canary. */
+/** Returns the request counts that the gate `requests` asks of an instance, which need not be a canary. */
 export function countQuestionsOf(
   current: Partial<Record<Level, CurrentRelease>>,
   { instanceId }: InstanceIdentity,

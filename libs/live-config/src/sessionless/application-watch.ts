@@ -13,7 +13,7 @@ export interface ApplicationWatchInputs {
   readonly reader: ScopeReader;
 }
 
-/** Follows what the subscribers of one application are asked: its rollouts and its preflight. All of them at a platform share it. */
+/** Follows the rollouts and the preflight of one application. All subscribers of the application at a platform share one watch. */
 export class ApplicationWatch {
   /** A level is set only during its rollout. */
   readonly current: Partial<Record<Level, CurrentRelease>> = {};

@@ -18,13 +18,16 @@ export interface HostingParts {
 }
 
 export interface HowEnded extends Pick<EndingData, 'ending'> {
-  /** If it is not known what the subscriber was given, it counts for every rollout that selects it. */
+  /** The rollouts whose release the subscriber was given. If they are not known, it counts for every rollout that selects it. */
   readonly trials?: readonly string[] | undefined;
-  /** The releases that it was sent last; `current` if it is ending right now. Default: those that it has answered. */
+  /** The releases that the subscriber was sent last, or `current` if it is ending right now. Default: those that it has answered. */
   readonly given?: EndingData['given'] | 'current';
 }
 
-/** Call it before the record is deleted or overwritten. If that fails, the ending does not count, because the record is still there. */
+/**
+ * Writes the ending of a subscriber. Call it before the record is deleted or overwritten. If the deletion then fails, the ending does not
+ * count, because the record is still there.
+ */
 export async function recordEnding(
   { client, clock, reader }: HostingParts,
   scope: Scope,

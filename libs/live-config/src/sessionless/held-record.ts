@@ -13,36 +13,39 @@ import type { Leaseholder } from './subscriber-leases.js';
 
 /** A poll may be answered with a candidate a moment before the watch of the application shows its rollout. */
 const WATCH_LAG_MS = 2000;
-/** A poller that never acknowledges must not spin. */
+/** A poll is answered early at most this often, so that a poller that never acknowledges does not spin. */
 const RESEND_EVERY_MS = 10_000;
 const RETRY_MS = 1000;
 const TRIES_MAX = 8;
 
-/** Whose record is held. */
+/** The subscriber whose record is held. */
 export type Tenant = InstanceIdentity & Leaseholder;
 
-/** What a subscriber that confirms is asked. */
+/** The questions for a subscriber that confirms soak times and answers preflights itself. */
 export interface Questions {
   readonly soaks: readonly Soak[];
   readonly counts: readonly CountQuestion[];
   readonly preflight: PreflightRequest | undefined;
 }
 
-/** The record of one subscriber at a platform that it has connected to: what the subscriber was given, and what it is asked. */
+/**
+ * The state of one subscriber at a platform that it has connected to. It tracks which releases the subscriber was given, and what it is
+ * asked.
+ */
 export class HeldRecord {
   tenant: Tenant;
   readonly session: bigint;
-  /** The lease that its connections here renew. */
+  /** The lease that the subscriber's connections at this platform renew. */
   lease: string | undefined;
-  /** `Hosting.claim` as its last connection here has left it. */
+  /** The value of `Hosting.claim` after the subscriber's last connection at this platform. */
   claim: string | undefined;
-  /** Whether a connection has written the record, or has found it as it should be. */
+  /** Whether a connection has claimed the record, by writing it or by finding it up to date. */
   isClaimed = false;
-  /** How many connections are doing that now. */
+  /** The number of connections that are claiming the record now. */
   claimsUnderWay = 0;
-  /** Whether its last connection was a stream. */
+  /** Whether the subscriber's last connection was a stream. */
   isStreaming = false;
-  /** Whether it could connect to another platform without changing its record. */
+  /** Whether the subscriber could connect to another platform without changing its record. */
   canMoveUnnoticed = false;
   readonly #parts: HostingParts;
   readonly #watch: ApplicationWatch;
@@ -52,11 +55,11 @@ export class HeldRecord {
   #sentAtMs = -Infinity;
   #trials: readonly string[] = [];
   #givenBeforeDisconnect: ReleaseNumbers | undefined;
-  /** Whether this platform answers the roll calls of rollouts for the subscriber, because that does not confirm by itself. */
+  /** Whether this platform answers the roll calls of rollouts for the subscriber, as it does for one that does not confirm by itself. */
   #answersForIt = false;
   #answered = '';
   #listeners: Set<(questions: Questions) => void> | undefined;
-  /** Present once the subscriber has polled in a way that can be ended early. */
+  /** The functions that end the open polls. The set exists once the subscriber has polled in a way that can be ended early. */
   #polls: Set<() => void> | undefined;
   #ending: Promise<unknown> | undefined;
 
@@ -83,17 +86,17 @@ export class HeldRecord {
     return this.#connections > 0;
   }
 
-  /** The rollouts whose release it has been given here. */
+  /** The rollouts whose release the subscriber has been given at this platform. */
   get trials(): readonly string[] {
     return this.#trials;
   }
 
-  /** The releases that it has been given here last. */
+  /** The releases that the subscriber was last given at this platform. */
   get given(): ReleaseNumbers | undefined {
     return this.isConnected ? this.#watch.releasesFor(this.tenant) : this.#givenBeforeDisconnect;
   }
 
-  /** Resolves when no deletion is under way, which a claim would not see. */
+  /** Resolves when no deletion of the record is under way. A claim must wait for that, because it would not see the deletion. */
   get settled(): Promise<unknown> | undefined {
     return this.#ending;
   }
@@ -108,7 +111,7 @@ export class HeldRecord {
     this.#connectedUntilMs = this.#parts.clock.nowMs();
   }
 
-  /** A connection has written the record, or has found it as it should be. */
+  /** Notes that a connection has claimed the record. */
   claimed(tenant: Tenant, { details, hosting }: Ack): void {
     this.tenant = tenant;
     this.isClaimed = true;
@@ -116,10 +119,10 @@ export class HeldRecord {
     this.lease = hosting?.lease;
     this.claim = hosting?.claim;
     this.#answersForIt = details === undefined;
-    this.asked(true);
+    this.refreshQuestions(true);
   }
 
-  /** Returns true at most once in a while. */
+  /** Returns whether a poll may be answered early, which is true at most once in `RESEND_EVERY_MS`. */
   takeResend(): boolean {
     const nowMs = this.#parts.clock.nowMs();
     if (nowMs - this.#sentAtMs < RESEND_EVERY_MS) return false;
@@ -130,7 +133,7 @@ export class HeldRecord {
   /** Returns a function that removes the listener. */
   onQuestions(listener: (questions: Questions) => void): () => void {
     (this.#listeners ??= new Set()).add(listener);
-    this.asked();
+    this.refreshQuestions();
     return () => this.#listeners?.delete(listener);
   }
 
@@ -140,8 +143,11 @@ export class HeldRecord {
     return () => this.#polls?.delete(listener);
   }
 
-  /** The rollouts or the preflight of its application may have changed, or the subscriber has just connected. */
-  asked(hasArrived = false): void {
+  /**
+   * Passes the current questions to the listeners, and answers roll calls. Call it when the rollouts or the preflight of the application
+   * may have changed, or when the subscriber has just connected.
+   */
+  refreshQuestions(hasArrived = false): void {
     const { current, preflight } = this.#watch;
     const trials = trialsOf(current, this.tenant);
     const isReached = this.isConnected || this.#parts.clock.nowMs() - this.#connectedUntilMs < WATCH_LAG_MS;
@@ -152,7 +158,8 @@ export class HeldRecord {
     if (called.length === 0 || !this.isConnected || !this.#answersForIt) return;
     const answers = Object.fromEntries(called.map((trial) => [trialKey(trial), trial.state.rollCall!]));
     if (JSON.stringify(answers) === this.#answered) return;
-    // A poll stays open when its host vanishes. Only a stream has no way to give a better sign of life.
+    // An open poll is no sign of life, because it stays open when its host vanishes. Polls are therefore ended, so that the next one
+    // answers. A stream cannot give a better sign than being open.
     if (hasArrived || this.isStreaming || this.#polls === undefined) void this.#answer(answers);
     else for (const endPoll of [...this.#polls]) endPoll();
   }
@@ -177,7 +184,7 @@ export class HeldRecord {
       const znode = await client.getOrUndefined(path);
       const known = znode && decodeAck(nodeName(path), znode.data);
       const hosting = known?.hosting;
-      // Once the subscriber has moved, this connection is dead but still open.
+      // If the subscriber has moved to another platform, this connection is dead although it is still open, and must not answer.
       if (hosting === undefined || hosting.claim !== claim || hosting.holder !== this.#parts.holder)
         return void (this.#answered = '');
       await client.set(path, encodeAck({ ...known!, hosting: { ...hosting, answers } }), {
@@ -189,7 +196,7 @@ export class HeldRecord {
     } catch {
       await pauseUnlessAborted(clock, RETRY_MS, this.lost);
       this.#answered = '';
-      if (!this.lost.aborted) this.asked();
+      if (!this.lost.aborted) this.refreshQuestions();
     }
   }
 }

@@ -1,16 +1,16 @@
-/** What the record of a hosted subscriber says after each of its requests. */
+/** Computes the record of a hosted subscriber after each of its requests. */
 import { ForeignSubscriberError } from '../errors.js';
 import type { Ack, AckData, AckDetails, Hosting, SubscriberFacts } from '../layout/ack.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
 import { isSame, type ReleaseNumbers } from '../subscription/types.js';
 
-/** Who a subscriber is. */
+/** The identity of a subscriber that has no session. */
 export interface SessionlessSubscriber {
   readonly instanceId: string;
   readonly profiles?: readonly string[];
-  /** With which credentials it came; only the same ones can speak for it while it is known. */
+  /** The credentials with which the subscriber came. While it is known, only the same credentials can speak for it. */
   readonly owner?: string | undefined;
-  /** Replace those of its record at each write. */
+  /** These facts replace those of the record at each write. */
   readonly facts?: SubscriberFacts | undefined;
   readonly incarnation?: string | undefined;
   /**
@@ -23,26 +23,29 @@ export interface SessionlessSubscriber {
 /** A subscriber that connects. */
 export interface Arrival extends SessionlessSubscriber, InstanceIdentity {
   readonly host?: string | undefined;
-  /** Without an incarnation, this is all that tells a restart from a reconnection. Absent: the same process as before. */
+  /**
+   * Without an incarnation, only the kind of request tells a restart from a reconnection. If this is absent, the process counts as the same
+   * as before.
+   */
   readonly request?: { readonly isStream: boolean; readonly isResuming: boolean } | undefined;
-  /** It measures soak times itself, and answers preflights. Requires an incarnation. */
+  /** The subscriber measures soak times itself, and answers preflights. This requires an incarnation. */
   readonly confirms?: boolean | undefined;
-  /** It sends heartbeats, so its open connection alone does not keep it present. */
+  /** The subscriber sends heartbeats, so its open connection alone does not keep it present. */
   readonly heartbeats?: boolean | undefined;
 }
 
-/** What a subscriber makes of a release. */
+/** A subscriber's answer to a release. */
 export interface Acknowledgement
   extends ReleaseNumbers, Pick<AckDetails, 'counts' | 'isHarmed' | 'preflight' | 'soaked'> {
-  /** Why it does not take the release; it goes on with what it had. */
+  /** Why the subscriber rejects the release. It then keeps running what it had. */
   readonly error?: string | undefined;
-  /** Whether what it runs is only delivered to its program. */
+  /** Whether the running release has only been delivered to the subscriber's program, without evidence of a reload. */
   readonly unconfirmed?: boolean | undefined;
-  /** With `error`: what it runs instead. Default: what it has acknowledged last. */
+  /** The releases that the subscriber runs instead, if there is an `error`. Default: those that it has acknowledged last. */
   readonly running?: ReleaseNumbers | undefined;
 }
 
-/** Clients without an incarnation are told apart by their names alone. */
+/** Whether the record belongs to this incarnation. Clients without an incarnation are told apart by their names alone. */
 export function isOwnRecord(known: Ack | undefined, incarnation: string | undefined): boolean {
   return known !== undefined && (known.incarnation ?? incarnation) === (incarnation ?? known.incarnation);
 }
@@ -55,15 +58,17 @@ export function isPredecessor({ hosting, incarnation }: Ack, { request, ...arriv
 }
 
 /**
- * Whether the subscriber may go on under the lease that it had at another platform, which costs no write. That is safe if the connection
- * that it has left behind cannot speak for it: a poll ends by itself, and a subscriber with heartbeats and confirmations speaks for itself.
+ * Whether the subscriber may continue under the lease that it had at another platform, which costs no write. That is safe if its old
+ * connection cannot count as a sign of life: a poll ends by itself, and a subscriber with heartbeats and confirmations gives its own signs.
  * Any other stream stands in for its process while it is open, so a newer stream must take a new lease.
  */
 export function canShareLease({ confirms, heartbeats, request }: Arrival): boolean {
   return request?.isStream === false || (heartbeats === true && confirms === true);
 }
 
-/** `known` is absent for a new run. */
+/**
+ * Returns the record of a subscriber that has just connected. `known` is its previous record, and is absent for a new run of the process.
+ */
 export function arrived(
   known: Ack | undefined,
   arrival: Arrival,

@@ -35,19 +35,19 @@ export interface HostedStartsInputs {
 }
 
 /**
- * Chooses the first configuration of a hosted subscriber. One that starts on a bad release has nothing to keep when it rejects it,
- * so it first gets what the running instances serve.
+ * Chooses the first configuration of a hosted subscriber. A subscriber that rejects its first release has nothing to fall back on, so it
+ * first gets what the running instances serve.
  */
 export class HostedStarts {
   readonly #in: HostedStartsInputs;
-  /** Subscribers that start together share one reading of the records, which would otherwise be quadratic. */
+  /** Subscribers that start together share one read of the records, because the total cost would otherwise be quadratic. */
   readonly #asking = new Map<string, Promise<Objection | undefined>>();
 
   constructor(inputs: HostedStartsInputs) {
     this.#in = inputs;
   }
 
-  /** What to start on instead of `wanted`, if running instances have rejected that and none runs it. */
+  /** Returns the configuration to start on instead of `wanted`, if running instances have rejected `wanted` and none runs it. */
   async fallback(
     instance: HostedInstance,
     wanted: ReleaseNumbers,
@@ -98,7 +98,10 @@ export class HostedStarts {
     });
   }
 
-  /** What was in force `steps` releases ago, for a subscriber whose own validators reject everything newer. @throws NotFoundError */
+  /**
+   * Returns the configuration that was in force `steps` releases ago, for a subscriber whose own validators reject everything newer.
+   * @throws NotFoundError
+   */
   async earlier(instance: HostedInstance, steps: number, reading: Reading): Promise<ConfigSnapshot> {
     const { reader } = this.#in;
     const { chooser, current } = await this.#chooser(instance, reading);

@@ -6,12 +6,12 @@ import type { HostingParts } from './end-record.js';
 const SCOPES_MAX = 10_000;
 
 /**
- * Checks that a release which a subscriber names exists, because a subscriber that claims a future one would be taken for one that has it.
- * The numbers of a scope only rise, so all subscribers that acknowledge one release share one read.
+ * Checks that the release which a subscriber names exists. Otherwise it could claim a future release, and would later be counted as running
+ * it. The numbers of a scope only rise, so all subscribers that acknowledge one release share one read.
  */
 export class KnownReleases {
   readonly #parts: HostingParts;
-  /** By scope: the number of the last release, from the newest read. */
+  /** Maps each scope to the number of its last release, as of the newest read. */
   readonly #lastReleases = new Map<string, Promise<number>>();
 
   constructor(parts: HostingParts) {

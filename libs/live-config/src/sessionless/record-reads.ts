@@ -23,7 +23,7 @@ export class RecordReads {
     return znode === undefined ? { path } : { path, znode, known: decodeAck(nodeName(path), znode.data) };
   }
 
-  /** The record of an incarnation. If it has none, this is whatever stands under its name. */
+  /** Finds the record of an incarnation. If the incarnation has none, this returns whatever is stored under the subscriber's name. */
   async locate(path: string, incarnation: string | undefined, freshness: Freshness): Promise<Located> {
     const usual = await this.read(path, freshness);
     if (incarnation === undefined || usual.known?.incarnation === incarnation) return usual;

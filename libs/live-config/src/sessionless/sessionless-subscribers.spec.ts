@@ -85,7 +85,7 @@ describe('hosted subscribers', () => {
     const host = new SessionlessSubscribers(client, { clock: stage.clock });
     const { end } = await stage.run(host.host(SCOPE, WHO));
     end(5000);
-    // The timers of a process that goes on run before it reads what has arrived.
+    // When a stalled process resumes, its timers run before it reads the messages that have arrived.
     stage.ensemble.stall(8000);
     await stage.run(host.acknowledge(SCOPE, WHO, { release: 0, defaultsRelease: 0 }));
     const count = async (): Promise<number> => (await stage.run(stage.store(client).subscribers(SCOPE))).length;

@@ -41,24 +41,23 @@ import type { Clock } from '../legacy/clock-option.js';
 /** How often a write is repeated when another platform changed the record at the same moment. */
 const TRIES_MAX = 8;
 
-/** How subscribers are hosted. */
 export interface SessionlessSubscribersOptions {
-  /** `/corral/config` by default. */
+  /** The znode below which configuration is stored. Default: `/corral/config`. */
   readonly root?: string;
-  /** For the fallback of a new subscriber, and to mask secrets in rejections. */
+  /** These keys decrypt the fallback configuration of a new subscriber, and mask secrets in rejections. */
   readonly keys?: KeyRing | undefined;
   readonly clock?: Clock;
   readonly logger?: Logger;
   /** @internal A platform passes the list of platforms. Other hosts keep a list of their own. */
   readonly membership?: PlatformMembership;
-  /** @internal Whether requests are waiting for this process, unread. Heartbeats may be among them. */
+  /** @internal Whether this process has a backlog of unread requests, which may include heartbeats. */
   readonly isBehind?: () => boolean;
 }
 
 /**
- * Subscribers that have no session: platforms host them. The record of each is persistent, so it survives its connection and its
- * platform, and is written only when it changes. It belongs to no platform: each accepts connections, heartbeats and acknowledgements, and
- * together they end the record when the subscriber stays away.
+ * Hosts the subscribers that have no session. The record of each is persistent, so it survives its connection and its platform, and it is
+ * written only when it changes. A record belongs to no single platform. Every platform accepts connections, heartbeats and
+ * acknowledgements, and together they end the record when the subscriber stays away.
  */
 export class SessionlessSubscribers {
   readonly starts: HostedStarts;
@@ -88,14 +87,14 @@ export class SessionlessSubscribers {
   }
 
   /**
-   * Makes a subscriber known: releases wait for it from now on.
+   * Registers a subscriber, so that releases wait for it from now on.
    * @throws InvalidInputError | TooLargeError naming the field, ForeignSubscriberError
    */
   async host(scope: Scope | string, arrival: Arrival): Promise<HostedConnection> {
     const { incarnation, instanceId } = arrival;
     const path = this.#path(scope, arrival);
     const tenant = { scope: applicationOf(scope), path, instanceId, labels: checkLabels(arrival.labels), incarnation };
-    // Without a session yet, this waits for one.
+    // If the client has no session yet, this waits for one.
     await this.#records.leases.joined();
     const { end, record } = this.#records.hold(tenant, this.#client.sessionId, arrival.heartbeats === true);
     let known: Ack;
@@ -133,7 +132,7 @@ export class SessionlessSubscribers {
   }
 
   /**
-   * Writes down what a subscriber made of a release.
+   * Records that a subscriber has applied or rejected a release.
    * @throws NotFoundError when it is not registered, ForeignSubscriberError, InvalidInputError for a release that does not exist
    */
   async acknowledge(scope: Scope | string, subscriber: SessionlessSubscriber, said: Acknowledgement): Promise<void> {
@@ -142,7 +141,8 @@ export class SessionlessSubscribers {
       release: Math.max(said.release, said.running?.release ?? 0),
       defaultsRelease: Math.max(said.defaultsRelease, said.running?.defaultsRelease ?? 0),
     };
-    // In one round trip: after a restart all subscribers acknowledge, and each trip waits behind the platform's other work.
+    // Both reads share one round trip, because after a restart all subscribers acknowledge, and each trip waits behind the platform's other
+    // work.
     const [, read] = await Promise.all([
       this.#releases.check(checkScope(scope), newest),
       this.#reads.locate(path, subscriber.incarnation, 'synced'),
@@ -151,20 +151,21 @@ export class SessionlessSubscribers {
     const masked = await maskedAcknowledgement(this.#parts, this.#masker, before, said);
     const change = (known: Ack): AckData => {
       const next = acknowledged(known, masked);
-      // The controller looks only once a second, and would miss a failure that is over by then. A new run starts the soak time again.
+      // A retraction starts a new run, which restarts the soak time. The controller reads only once a second, and would miss a failure that
+      // is over by then.
       if (!takesBack(known, masked) || this.#records.leases.leaseOf(known) === undefined) return next;
       return { ...next, hosting: { ...known.hosting!, run: this.#client.lifetime.host.newId() } };
     };
     await this.#update(path, scope, subscriber, change, read);
   }
 
-  /** Takes a heartbeat at once if that needs no request to the ensemble. Returns false if it requires `heartbeat`. */
+  /** Accepts a heartbeat at once if that needs no request to the ensemble. If it returns false, the caller must use `heartbeat`. */
   renewFromMemory(scope: Scope | string, subscriber: SessionlessSubscriber): boolean {
     return this.#records.renewFromMemory(this.#path(scope, subscriber), subscriber);
   }
 
   /**
-   * A sign of life, at any platform. It is written only if a platform has begun to doubt the subscriber.
+   * Accepts a sign of life at any platform. The record is written only if a platform has begun to doubt that the subscriber is alive.
    * @throws NotFoundError when the subscriber must connect again, ForeignSubscriberError
    */
   async heartbeat(scope: Scope | string, subscriber: SessionlessSubscriber): Promise<void> {
@@ -178,7 +179,7 @@ export class SessionlessSubscribers {
       // A heartbeat without an incarnation says nothing about a process that has one.
       const isOthers = found.known?.incarnation !== incarnation;
       const lease = leases.leaseOf(this.#ownRecord(path, scope, subscriber, isOthers ? { path } : found));
-      // A platform of an earlier release has written the record. A new connection gives it a lease.
+      // The record has no lease if a platform of an earlier release has written it. A new connection gives it one.
       if (lease === undefined) throw new NotFoundError(`subscriber ${instanceId} at this platform`);
       const leaseholder = { scope: applicationOf(scope), path: found.path, incarnation };
       leases.hear(lease, leaseholder, SILENCE_MS, true);
@@ -196,7 +197,7 @@ export class SessionlessSubscribers {
     await this.#update(this.#path(scope, subscriber), scope, subscriber, starting);
   }
 
-  /** Writes the facts of a subscriber alone. @throws NotFoundError when it is not registered, ForeignSubscriberError */
+  /** Writes only the facts of a subscriber. @throws NotFoundError when it is not registered, ForeignSubscriberError */
   async describe(scope: Scope | string, subscriber: SessionlessSubscriber): Promise<void> {
     await this.#update(this.#path(scope, subscriber), scope, subscriber, (known) => known);
   }
@@ -210,7 +211,7 @@ export class SessionlessSubscribers {
     const usualPath = this.#path(scope, subscriber);
     const leave = async (): Promise<void> => {
       const { known, path, znode } = await this.#reads.locate(usualPath, subscriber.incarnation, 'synced');
-      // The record of a subscriber with a session is that session's to end.
+      // An ephemeral record belongs to a subscriber with a session, and only that session may end it.
       if (!known || known.incarnation !== subscriber.incarnation || znode.stat.ephemeralOwner !== 0n) return;
       checkOwner(known, subscriber.owner);
       await recordEnding(this.#parts, applicationOf(scope), known, { ending, given: 'current' });
@@ -249,7 +250,10 @@ export class SessionlessSubscribers {
     this.#records.heard(path, incarnation);
   }
 
-  /** Without its record, the connection of a subscriber is ended, so that it registers again. @throws NotFoundError, ForeignSubscriberError */
+  /**
+   * Returns the subscriber's own record. If there is none, its connection is ended, so that it registers again. @throws NotFoundError,
+   * ForeignSubscriberError
+   */
   #ownRecord(path: string, scope: Scope | string, subscriber: SessionlessSubscriber, { known }: Located): Ack {
     const { incarnation, instanceId, owner } = subscriber;
     if (known !== undefined) checkOwner(known, owner);
@@ -275,7 +279,7 @@ export class SessionlessSubscribers {
     return `${this.#reader.paths(checked).acks}/${name}`;
   }
 
-  /** Gives the record a lease. What it says stays, unless it is that of a predecessor. Resolves with its content and its path. */
+  /** Gives the record a lease, and resolves with its content and its path. The content is kept, unless it is that of a predecessor. */
   #claim(tenant: Tenant, arrival: Arrival, own: HeldRecord): Promise<[Ack, string]> {
     const { labels, scope } = tenant;
     const { client, holder } = this.#parts;
@@ -291,7 +295,8 @@ export class SessionlessSubscribers {
         before !== undefined && here?.claim !== undefined && here.claim === known.hosting?.claim ? here : undefined;
       // A subscriber whose stream has ended may return with another token, as after a rotation.
       const hasStreamEnded = held?.isStreaming === true && held.connections <= (held === own ? 1 : 0);
-      // Another platform cannot see that. It waits until the subscriber is silent, which one that still uses its old token never is.
+      // Another platform cannot see the stream end. It waits until the subscriber is silent, which never happens while the old token is
+      // still in use.
       const isSameProcess = arrival.incarnation !== undefined && arrival.incarnation === known.incarnation;
       const mayRotate = (): boolean =>
         isSameProcess &&
@@ -303,7 +308,7 @@ export class SessionlessSubscribers {
       const goesOn =
         !isNew && before !== undefined && (held === own || canShareLease(arrival)) && leases.mayConfirm(before);
       const lease = goesOn ? before : newId();
-      // The lease is timed first, because a write whose answer is lost may have been done.
+      // The lease's timer starts before the write, because a write whose answer is lost may still have been done.
       leases.hear(lease, { ...tenant, path }, SILENCE_MS, arrival.heartbeats);
       const next = arrived(
         isNew ? undefined : known,
@@ -336,7 +341,10 @@ export class SessionlessSubscribers {
     return compareAndSet(claim, { triesMax: TRIES_MAX });
   }
 
-  /** An incarnation that has been declared ended and returns is no successor of the one that has its name now, so both get a record. */
+  /**
+   * Returns where the subscriber's record belongs. An incarnation that returns after it was declared ended does not replace the one that
+   * has its name now, so each gets its own record.
+   */
   async #placeOf({ incarnation, path, scope }: Tenant, { owner }: Arrival): Promise<Located> {
     const found = await this.#reads.locate(path, incarnation, 'synced');
     if (incarnation === undefined || found.known === undefined || found.known.incarnation === incarnation) return found;

@@ -19,18 +19,21 @@ export const SILENCE_MS = limits.presenceMs + limits.heartbeatMs;
 /** The subscriber that a lease keeps present. */
 export interface Leaseholder {
   readonly scope: Scope;
-  /** The znode of its record. That is another one than its name suggests while a second process has the name. */
+  /** The znode of the subscriber's record. It differs from the usual path while a second process has the same name. */
   readonly path: string;
   readonly incarnation: string | undefined;
 }
 
 /** What the leases need to know about the connections at this platform. */
 export interface Connections {
-  /** What the subscriber was given, if it has connected here. `mayHaveMoved` says that a platform has left whose memory is lost. */
+  /**
+   * Returns what the subscriber was given, if it has connected here. `mayHaveMoved` means that a platform has left, and that its knowledge
+   * of the subscriber is lost.
+   */
   evidenceOf(subscriber: Leaseholder, mayHaveMoved: boolean): Omit<HowEnded, 'ending'> | undefined;
-  /** The record of the subscriber no longer exists. */
+  /** Called when the record of the subscriber no longer exists. */
   onEnded(subscriber: Leaseholder): void;
-  /** Is called as often as subscribers send heartbeats, while this platform works. */
+  /** Called once in each heartbeat interval, while this platform works. */
   onRound(): void;
 }
 
@@ -42,23 +45,23 @@ export interface SubscriberLeasesParts extends HostingParts {
 }
 
 /**
- * What a lease means for a subscriber without a session. `Presence` decides when its time is over; its record is then deleted, and its
- * ending is written for the rollouts that it took part in.
+ * Manages the leases of subscribers without a session. `Presence` decides when a lease has expired. The subscriber's record is then
+ * deleted, and its ending is written for the rollouts that it took part in.
  *
  * Platforms do not watch the records, because every release writes all of them. A renewal that has to be stored therefore gives the record
- * a new lease. The platform that was about to end the old one finds that out when it reads the record, and leaves it alone.
+ * a new lease. The platform that was about to end the old lease finds that out when it reads the record, and leaves the record alone.
  */
 export class SubscriberLeases {
   readonly #parts: SubscriberLeasesParts;
   readonly #connections: Connections;
-  /** By lease. `sendsHeartbeats` is known only where one has arrived. */
+  /** Maps each lease to its subscriber. `sendsHeartbeats` is known only at a platform that has received one. */
   readonly #timed = new Map<string, Leaseholder & { readonly sendsHeartbeats?: boolean }>();
   readonly #closed = new AbortController();
   readonly #marks: HolderMarks;
   readonly #started: Promise<void>;
   #presence: Presence | undefined;
   #roundAtMs = 0;
-  /** The newest search. One that has been overtaken stops. */
+  /** The newest search for leases to adopt. An older search stops when it sees that it has been replaced. */
   #search: LeaseSearch | undefined;
 
   constructor(parts: SubscriberLeasesParts, connections: Connections) {
@@ -70,7 +73,7 @@ export class SubscriberLeases {
     this.#started.catch(() => undefined);
   }
 
-  /** Resolves when the other platforms would go on with the leases of this one if it failed. */
+  /** Resolves when the other platforms would take over the leases of this one if it failed. */
   async joined(): Promise<void> {
     await this.#started;
     await this.#presence?.joined();
@@ -86,7 +89,10 @@ export class SubscriberLeases {
     return this.#presence?.mayConfirm(lease) === true;
   }
 
-  /** Whether no platform has heard the subscriber for three heartbeats. A caller must ask again, because that takes a roll call. */
+  /**
+   * Whether no platform has heard from the subscriber for three heartbeats. Finding that out takes a roll call, so a caller must ask again
+   * later.
+   */
   isSilent(lease: string, subscriber: Leaseholder): boolean {
     if (!this.#timed.has(lease)) this.#timed.set(lease, subscriber);
     return this.#presence?.isSilentFor(lease, SILENCE_MS, 3 * limits.heartbeatMs) === true;
@@ -96,7 +102,7 @@ export class SubscriberLeases {
     return this.#presence?.isTimed(lease) === true;
   }
 
-  /** The subscriber has given a sign of life at this platform. */
+  /** Notes that the subscriber has given a sign of life at this platform. */
   hear(lease: string, subscriber: Leaseholder, ttlMs: number, sendsHeartbeats = false): void {
     const { incarnation, path, scope } = subscriber;
     const known = this.#timed.get(lease);
@@ -121,7 +127,7 @@ export class SubscriberLeases {
     const { known, path, znode } = await reads.read(subscriber.path, 'synced');
     if (known === undefined || this.leaseOf(known) !== lease) return undefined;
     const next = client.lifetime.host.newId();
-    // The new lease is timed first, because a write whose answer is lost may have been done.
+    // The new lease's timer starts before the write, because a write whose answer is lost may still have been done.
     this.hear(next, subscriber, ttlMs, sendsHeartbeats);
     const data = encodeAck({ ...known, hosting: { ...known.hosting!, lease: next } });
     await client.set(path, data, { version: znode.stat.version });
@@ -129,7 +135,7 @@ export class SubscriberLeases {
     return next;
   }
 
-  /** Takes the remaining time from a lease. It goes on if another platform has heard the subscriber later. */
+  /** Makes a lease expire now. It continues if another platform has heard from the subscriber more recently. */
   cutShort(lease: string): void {
     this.#presence?.cutShort(lease);
   }
@@ -144,7 +150,7 @@ export class SubscriberLeases {
     await this.#end(lease, subscriber, { ending: 'left' }, () => true).catch(() => this.cutShort(lease));
   }
 
-  /** The other platforms go on with the leases. */
+  /** Stops timing the leases here. The other platforms take them over. */
   close(): void {
     if (this.#closed.signal.aborted) return;
     this.#closed.abort();
@@ -173,17 +179,20 @@ export class SubscriberLeases {
   #tick(nowMs: number): void {
     if (nowMs < this.#roundAtMs + limits.heartbeatMs) return;
     this.#roundAtMs = nowMs;
-    // Other platforms have vouched for these.
+    // Leases that `Presence` no longer times are forgotten, because other platforms have vouched for them.
     for (const lease of this.#timed.keys()) if (!this.isTimed(lease)) this.#timed.delete(lease);
     this.#connections.onRound();
   }
 
-  /** The id under which a record is timed. One that an earlier release has written names no lease. */
+  /** Returns the id under which a record is timed. A record that an earlier release has written has no lease, so its id is a hash. */
   #timedIdOf(path: string, known: Ack): string {
     return this.leaseOf(known) ?? hash64(`${path} ${known.hosting?.holder} ${known.incarnation}`).join('-');
   }
 
-  /** The search is divided by application, so that the platforms together read each record once. */
+  /**
+   * Adopts the leases that a search assigns to this platform. The search is divided by application, so that the platforms together read
+   * each record once.
+   */
   async #adoptAll(search: LeaseSearch): Promise<void> {
     const { clock, logger } = this.#parts;
     const isWanted = (): boolean => this.#search === search && !this.#closed.signal.aborted;
@@ -252,7 +261,10 @@ export class SubscriberLeases {
   }
 }
 
-/** A subscriber that has answered a newer release than it was given here has been connected elsewhere since. */
+/**
+ * Whether this platform's evidence is out of date. A subscriber that has answered a newer release than it was given here has been connected
+ * elsewhere since.
+ */
 function isOutdated(evidence: Omit<HowEnded, 'ending'> | undefined, known: Ack): boolean {
   const given = evidence?.given;
   const { defaultsRelease, release } = known.failed ?? known;

@@ -9,22 +9,22 @@ import { HeldRecord, type Questions, type Tenant } from './held-record.js';
 import { isOwnRecord, type SessionlessSubscriber } from './hosted-record.js';
 import { type Leaseholder, SILENCE_MS, SubscriberLeases, type SubscriberLeasesParts } from './subscriber-leases.js';
 
-/** How often it looks whether the records are still there: an operator may have deleted them. */
+/** How often a platform checks that its records still exist, because an operator may have deleted them. */
 const CHECK_MS = 60_000;
 const CHECKS_PER_BATCH = 200;
 
 /** One connection of a subscriber. */
 export interface SubscriberRegistration {
-  /** What it had acknowledged by then; release 0 when it is new. */
+  /** What the subscriber had acknowledged when it connected. A new subscriber has release 0. */
   readonly known: SubscriberInfo;
   /** Aborts when this host no longer holds the record, as after the end of its session. The subscriber must connect again. */
   readonly lost: AbortSignal;
-  /** The connection is over. The subscriber is lost `lingerMs` after it was last heard of; with 0, it has left. Default: 30 s. */
+  /** Ends the connection. The subscriber is lost `lingerMs` after it was last heard from, and with 0 it has left. Default: 30 s. */
   end(lingerMs?: number): void;
 }
 
 export interface HostedConnection extends SubscriberRegistration {
-  /** Calls the listener with what a subscriber that confirms is asked, now and after each change, until the connection is over. */
+  /** Calls the listener with the questions for a subscriber that confirms, now and after each change, until the connection is over. */
   onQuestions?(listener: (questions: Questions) => void): void;
   /** Calls the listener when a poll should end without a change, because a rollout needs a new sign of life. */
   onRollCall?(listener: () => void): void;
@@ -35,7 +35,10 @@ export interface HostedConnection extends SubscriberRegistration {
 interface Entry {
   readonly record: HeldRecord;
   readonly application: Application;
-  /** If it has promised heartbeats, its open connection is no sign of life, because that stays open when its host vanishes. */
+  /**
+   * If the subscriber has promised heartbeats, its open connection is no sign of life, because a connection stays open when its host
+   * vanishes.
+   */
   sendsHeartbeats: boolean;
   lingerMs: number;
   isStoring: boolean;
@@ -56,9 +59,12 @@ export class SubscriberRecords {
   readonly leases: SubscriberLeases;
   readonly #parts: SubscriberLeasesParts;
   readonly #watches: SharedWatches;
-  /** By path and incarnation: the connection of a dead process may still look open when its successor arrives. */
+  /**
+   * The entries are indexed by path and incarnation, because the connection of a dead process may still look open when its successor
+   * arrives.
+   */
   readonly #entries = new Map<string, Entry>();
-  /** Those without a connection, the oldest first. */
+  /** The entries without a connection, the oldest first. */
   readonly #lingering = new Set<Entry>();
   readonly #applications = new Map<string, Application>();
   readonly #stops: readonly (() => void)[];
@@ -125,7 +131,7 @@ export class SubscriberRecords {
     stopFollowing?.();
   }
 
-  /** Takes a heartbeat of a subscriber that is connected here, if that needs no request. Returns whether it has. */
+  /** Accepts the heartbeat of a subscriber that is connected here, if that needs no request. Returns whether it was accepted. */
   renewFromMemory(path: string, { incarnation, owner }: SessionlessSubscriber): boolean {
     const record = this.find(path, incarnation);
     const known = record?.isConnected === true ? this.#watches.currentRecord(record.tenant.path) : undefined;
@@ -140,7 +146,10 @@ export class SubscriberRecords {
     return this.#entries.get(keyOf({ path, incarnation }))?.record;
   }
 
-  /** The subscriber has sent something other than a heartbeat. That counts only where it has connected, so that its lease stays with what it was given. */
+  /**
+   * Notes a request other than a heartbeat. It renews the lease only at a platform that the subscriber has connected to, so that the lease
+   * stays at the platform that knows what the subscriber was given.
+   */
   heard(path: string, incarnation: string | undefined): void {
     const entry = this.#entries.get(keyOf({ path, incarnation }));
     if (entry?.sendsHeartbeats === true && hasMoved(entry)) this.#forget(entry);
@@ -152,7 +161,7 @@ export class SubscriberRecords {
     if (entry !== undefined && hasMoved(entry)) this.#forget(entry);
   }
 
-  /** The record is gone. Its connections end, and the subscriber registers again if it is alive. */
+  /** Forgets a subscriber whose record is gone. Its connections end, and it registers again if it is alive. */
   drop(path: string, incarnation: string | undefined): void {
     const entry = this.#entries.get(keyOf({ path, incarnation }));
     if (entry !== undefined) this.#forget(entry);
@@ -163,7 +172,7 @@ export class SubscriberRecords {
     for (const entry of this.#entries.values()) this.#leave(entry);
   }
 
-  /** The records stay, for other platforms to go on with. */
+  /** Stops hosting. The records stay, so that other platforms can take them over. */
   close(): void {
     for (const stop of this.#stops) stop();
     this.leases.close();
@@ -187,7 +196,7 @@ export class SubscriberRecords {
     let application = this.#applications.get(describeScope(scope));
     if (application !== undefined) return application;
     const entries = new Set<Entry>();
-    const watch = new ApplicationWatch(this.#parts, scope, () => entries.forEach(({ record }) => record.asked()));
+    const watch = new ApplicationWatch(this.#parts, scope, () => entries.forEach(({ record }) => record.refreshQuestions()));
     this.#applications.set(describeScope(scope), (application = { watch, entries }));
     return application;
   }
@@ -197,7 +206,7 @@ export class SubscriberRecords {
     this.leases.hear(record.lease, record.tenant, record.isConnected ? SILENCE_MS : lingerMs, sendsHeartbeats);
   }
 
-  /** A client that cannot send heartbeats has no other sign of life than its open connection. */
+  /** Renews the leases of connected clients that send no heartbeats, because their open connection is their only sign of life. */
   #round(): void {
     for (const entry of this.#entries.values()) {
       const { isConnected, lease } = entry.record;
@@ -216,7 +225,7 @@ export class SubscriberRecords {
     try {
       const next = await this.leases.store(lease, record.tenant, SILENCE_MS);
       if (record.lease !== lease) return;
-      // Without its lease, the connection no longer stands for the subscriber. One that is alive connects again.
+      // If the record has another lease, this connection no longer represents the subscriber. A subscriber that is alive connects again.
       if (next === undefined) this.#forget(entry);
       else record.lease = next;
     } catch (error) {
@@ -257,7 +266,10 @@ export class SubscriberRecords {
     this.#applications.delete(describeScope(record.tenant.scope));
   }
 
-  /** In batches, because a round trip for each of thousands of applications costs far more than its answer. */
+  /**
+   * Checks that the records still exist. The requests go in batches, because with thousands of applications the round trips cost far more
+   * than the answers.
+   */
   async #check(): Promise<void> {
     const applications = [...this.#applications.values()];
     while (applications.length > 0) {
@@ -285,9 +297,9 @@ export class SubscriberRecords {
   }
 }
 
-/** A subscriber that is heard of after its stream here has ended has a new one elsewhere, so what it was given here is out of date. */
+/** A subscriber that is heard from after its stream here has ended has a new stream elsewhere, so what it was given here is out of date. */
 const hasMoved = ({ record }: Entry): boolean => record.isStreaming && !record.isConnected;
 
-/** Names one process, in whichever of its two possible znodes its record is. */
+/** Returns the key of one process, which is the same whichever of its two possible znodes holds its record. */
 const keyOf = ({ incarnation, path }: Pick<Tenant, 'incarnation' | 'path'>): string =>
   incarnation === undefined || path.endsWith(`@${incarnation}`) ? path : namesakeRecord(path, incarnation);

@@ -12,43 +12,42 @@ import { clockOf } from '../clock.js';
 import type { Clock } from '../legacy/clock-option.js';
 
 const INTERVAL_MS = 1000;
-/** What could not be written is tried again after this: nothing tells when what was in the way has gone. */
+/** A failed write is retried after this time, because no event says when its obstacle has gone. */
 const RETRY_MS = 10_000;
-/** What was written is compared again after this: another program may have changed it. */
+/** The written znodes are compared again after this time, because another program may have changed them. */
 const CHECK_MS = 60_000;
 
-/** How a `SpringMirror` is set up. */
 export interface SpringMirrorOptions {
-  /** Whose applications are written. Spring's layout knows no namespaces, so each needs a root of its own. */
+  /** The namespace whose applications are written. Spring's layout has no namespaces, so each needs its own root. */
   readonly namespace: string;
-  /** Spring's root. `/config` by default. */
+  /** The root of Spring's layout. Default: `/config`. */
   readonly root?: string | undefined;
-  /** The store's root. `/corral/config` by default. */
+  /** The root of the configuration store. Default: `/corral/config`. */
   readonly configRoot?: string | undefined;
-  /** Writes encrypted values in the clear, for every client to read. They are left out otherwise. */
+  /** If true, encrypted values are written as plain text, which every client can read. By default they are left out. */
   readonly decrypt?: boolean | undefined;
-  /** How often it looks for new applications and for the claim. 1 s by default. */
+  /** How often the mirror looks for new applications, and checks that it is still the writer. Default: 1 s. */
   readonly intervalMs?: number | undefined;
-  /** How it is known among platforms. */
+  /** The name of this mirror in the election among platforms. */
   readonly id?: string;
   readonly logger?: Logger;
   readonly clock?: Clock;
 }
 
-/** What is being done for one scope. */
-interface Kept {
+/** The state of the mirror of one scope. */
+interface MirroredScope {
   task: Promise<void> | undefined;
-  /** Ends the task, so that it can begin anew. */
+  /** Ends the task, so that it can be restarted. */
   stop: AbortController;
-  /** When it is written again: soon after something was in the way, later to undo what others changed. */
+  /** When the scope is written again. That is soon after a failure, and otherwise later, to undo changes by other programs. */
   retryAtMs: number | undefined;
-  /** The last trouble told, so that the same is not told every time. */
-  told: string | undefined;
+  /** The last failure that was logged, so that the same one is not logged at every retry. */
+  loggedFailure: string | undefined;
 }
 
 /**
- * Keeps Spring's layout written from the releases of a namespace. Every platform runs one; the elected one writes, and another goes on when
- * that one dies. A mirror that has been replaced can do no harm, because every write is fenced by the release that it was made from.
+ * Mirrors the releases of a namespace into Spring's layout. Every platform runs a mirror. The elected one writes, and another takes over
+ * when that one dies. A mirror that has been replaced can do no harm, because every write is fenced by the release that it was made from.
  */
 export class SpringMirror {
   readonly #store: ConfigStore;
@@ -57,7 +56,7 @@ export class SpringMirror {
   readonly #logger: Logger;
   readonly #clock: HostClock;
   readonly #rounds: JobRounds;
-  readonly #kept = new Map<string, Kept>();
+  readonly #kept = new Map<string, MirroredScope>();
   #abort = new AbortController();
 
   /** @throws InvalidInputError */
@@ -82,7 +81,7 @@ export class SpringMirror {
     });
   }
 
-  /** Whether it is this one that writes, as far as it knows. */
+  /** Whether this mirror is the one that writes, as far as it knows. */
   get isActive(): boolean {
     return this.#rounds.isActive;
   }
@@ -91,7 +90,7 @@ export class SpringMirror {
     this.#rounds.start();
   }
 
-  /** Stops, and lets another write. */
+  /** Stops this mirror, and lets another take over. */
   async stop(): Promise<void> {
     await this.#rounds.stop();
     this.#abort.abort();
@@ -104,17 +103,17 @@ export class SpringMirror {
     if (this.#abort.signal.aborted) this.#abort = new AbortController();
     for (const scope of [{ namespace }, ...applications.map((application) => ({ namespace, application }))]) {
       const id = describeScope(scope);
-      const kept = this.#kept.get(id) ?? newlyKept();
+      const kept = this.#kept.get(id) ?? newMirroredScope();
       this.#kept.set(id, kept);
-      this.#attend(scope, kept);
+      this.#ensureTask(scope, kept);
     }
   }
 
-  /** Sees to it that a scope is written after each release, and once more when something was in the way. */
-  #attend(scope: Scope, kept: Kept): void {
+  /** Makes sure that a task writes the scope after each release, and restarts that task when a retry is due. */
+  #ensureTask(scope: Scope, kept: MirroredScope): void {
     const isDue = kept.retryAtMs === undefined || kept.retryAtMs <= this.#clock.nowMs();
     if (kept.task !== undefined) {
-      // It waits for a release; the next round begins anew.
+      // The task is waiting for a release, so it is ended, and the next round starts a new one.
       if (kept.retryAtMs !== undefined && isDue) kept.stop.abort();
       return;
     }
@@ -122,40 +121,40 @@ export class SpringMirror {
     kept.retryAtMs = undefined;
     kept.stop = new AbortController();
     const signal = AbortSignal.any([this.#abort.signal, kept.stop.signal]);
-    kept.task = this.#keep(scope, kept, signal).finally(() => (kept.task = undefined));
+    kept.task = this.#mirror(scope, kept, signal).finally(() => (kept.task = undefined));
   }
 
-  /** Writes a scope after each release, until that is not possible. */
-  async #keep(scope: Scope, kept: Kept, signal: AbortSignal): Promise<void> {
+  /** Writes a scope after each release, until the signal aborts or a write throws. */
+  async #mirror(scope: Scope, kept: MirroredScope, signal: AbortSignal): Promise<void> {
     const { decrypt } = this.#options;
     try {
       for await (const result of this.#view.mirror(scope, { decrypt, signal })) {
-        this.#tell(scope, result);
+        this.#logResult(scope, result);
         const [refusal] = result.refused;
         if (refusal !== undefined) this.#retryLater(scope, kept, refusal.join(' '));
-        else Object.assign(kept, { told: undefined, retryAtMs: this.#clock.nowMs() + CHECK_MS });
+        else Object.assign(kept, { loggedFailure: undefined, retryAtMs: this.#clock.nowMs() + CHECK_MS });
       }
     } catch (error) {
-      // Another client changed the same znodes: the next round tries again.
+      // After a race with another client for the same znodes, the next round simply tries again.
       if (!signal.aborted && !isRace(error)) this.#retryLater(scope, kept, String(error));
     }
   }
 
-  #tell(scope: Scope, { release, contexts, changes, skipped }: SpringWriteResult): void {
+  #logResult(scope: Scope, { release, contexts, changes, skipped }: SpringWriteResult): void {
     if (changes === 0) return;
     const left = skipped.size === 0 ? {} : { leftOut: [...skipped.keys()].slice(0, 10).join('; ') };
     const fields = { scope: describeScope(scope), release, contexts: contexts.length, ...left };
     this.#logger('info', "wrote release into Spring's layout", fields);
   }
 
-  #retryLater(scope: Scope, kept: Kept, reason: string): void {
+  #retryLater(scope: Scope, kept: MirroredScope, reason: string): void {
     kept.retryAtMs = this.#clock.nowMs() + RETRY_MS;
-    if (kept.told === reason) return;
-    kept.told = reason;
+    if (kept.loggedFailure === reason) return;
+    kept.loggedFailure = reason;
     this.#logger('warn', "failed to write release into Spring's layout", { scope: describeScope(scope), reason });
   }
 }
 
-function newlyKept(): Kept {
-  return { task: undefined, stop: new AbortController(), retryAtMs: undefined, told: undefined };
+function newMirroredScope(): MirroredScope {
+  return { task: undefined, stop: new AbortController(), retryAtMs: undefined, loggedFailure: undefined };
 }

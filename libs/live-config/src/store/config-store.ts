@@ -153,12 +153,15 @@ export class ConfigStore {
     });
   }
 
-  /** Namespaces that have ever been written to, in order. */
+  /** Lists the namespaces that have ever been written to, sorted by name. */
   async listNamespaces(call: CallOptions = {}): Promise<string[]> {
     return (await childrenOf(this.#client, this.#reader.root, callSignal(call))).filter(isApplicationNode);
   }
 
-  /** Applications of a namespace, in order: those with releases and those with subscribers. Removed ones only when asked for. */
+  /**
+   * Lists the applications of a namespace that have releases or subscribers, sorted by name. Removed ones are included only with
+   * `withRemoved`.
+   */
   async listApplications(namespace: string, call: CallOptions & { withRemoved?: boolean } = {}): Promise<string[]> {
     const home = `${this.#reader.root}/${checkName('namespace', namespace)}`;
     const signal = callSignal(call);
@@ -168,7 +171,7 @@ export class ConfigStore {
     return applications.filter((application) => !removed.has(application));
   }
 
-  /** All scopes, the defaults of namespaces among them. */
+  /** Lists all scopes, including the defaults of namespaces. */
   async listScopes(call: CallOptions = {}): Promise<Scope[]> {
     const scopes: Scope[] = [];
     const signal = callSignal(call);
@@ -179,7 +182,7 @@ export class ConfigStore {
     return scopes;
   }
 
-  /** The status of a scope; release 0 when it was never written to. */
+  /** Returns the status of a scope. If the scope was never written to, its release is 0. */
   async status(scope: Scope | string, call: CallOptions = {}): Promise<ScopeStatus> {
     const checked = checkScope(scope);
     return statusOf(checked, (await this.#reader.current(checked, callSignal(call))).current);
@@ -204,30 +207,33 @@ export class ConfigStore {
     return this.#documents.get(checkScope(scope), checkDocumentKey(key), options);
   }
 
-  /** What an application with these profiles sees now. @throws KeyMissingError */
+  /** Returns the configuration that an application with the given profiles sees now. @throws KeyMissingError */
   async effective(scope: Scope | Target | string, options: EffectiveOptions = {}): Promise<EffectiveConfig> {
     return this.#documents.effective(checkProfiledScope(scope, options.profiles), options);
   }
 
   /**
-   * Makes a release of all changes at once, or of none. Every known combination of profiles is checked first.
+   * Publishes all changes as one release, or none of them. Every known combination of profiles is validated first.
    * @throws InvalidInputError | TooLargeError | ParseError | ValidationError | NotFoundError: nothing was released.
    * @throws ConflictError | RolloutActiveError: another client released first.
-   * @throws ApprovalRequiredError: the policy of the namespace has made it a proposal.
+   * @throws ApprovalRequiredError: the policy of the namespace has turned the change into a proposal.
    */
   async publish(request: ReleaseRequest, options: PublishOptions = {}): Promise<ReleaseResult> {
     return releaseChanges(request, options, this.#releaseMaker(false));
   }
 
   /**
-   * The release that `publish` would make now; nothing is written. During a rollout it tells what the next one would be, after an
+   * Returns the release that `publish` would create now, and writes nothing. During a rollout, it returns the release that would follow an
    * abort. @throws as `publish`
    */
   async check(request: ReleaseRequest, options: Pick<PublishOptions, 'signal'> = {}): Promise<ReleaseInfo> {
     return (await releaseChanges(request, options, this.#releaseMaker(true))).release;
   }
 
-  /** As `check`, and asks the running instances to run their validators on the candidate. They do not apply it. @throws as `publish` */
+  /**
+   * Works like `check`, and also asks the running instances to run their validators on the candidate. They do not apply it. @throws as
+   * `publish`
+   */
   async preflight(request: ReleaseRequest, options: PreflightOptions = {}): Promise<PreflightReport> {
     const {
       defaults,
@@ -285,7 +291,10 @@ export class ConfigStore {
     return { publisher: this.#maker, reader: this.#reader, keys: this.#keys, isRehearsal };
   }
 
-  /** Makes a release with the documents of an old one; release 0 has none. Schemas stay unless asked for. @throws as `publish`; NotFoundError */
+  /**
+   * Publishes the documents of an earlier release as a new one. Release 0 has no documents. The current schemas stay, unless `withSchemas`
+   * is set. @throws as `publish`; NotFoundError
+   */
   async rollback(scope: Scope | string, release: number, options: RollbackOptions = {}): Promise<ReleaseResult> {
     const checked = checkScope(scope);
     const { signal, comment = `back to release ${release}` } = checkRollbackOptions(options);
@@ -297,8 +306,9 @@ export class ConfigStore {
   }
 
   /**
-   * Rolls back at once, without the approval or the strategy that the namespace requires, and aborts a running rollout. The history
-   * marks the release and keeps the reason. Only a release that was in force can be restored, so nothing new gets past the policy. @throws as `rollback`; ForbiddenError
+   * Rolls back at once, without the approval or the strategy that the namespace requires, and aborts a running rollout. The history marks
+   * the release and keeps the reason. Only a release that was in force can be restored, so nothing new gets past the policy.
+   * @throws as `rollback`; ForbiddenError
    */
   async emergencyRollback(
     scope: Scope | string,
@@ -356,8 +366,9 @@ export class ConfigStore {
   }
 
   /**
-   * Binds a JSON Schema to a document, or with `*` to the merged tree of the application; `undefined` removes it. It is a release
-   * like any other: the current documents must satisfy it. @throws as `publish`; NotFoundError when there is none to remove
+   * Binds a JSON Schema to a document, or with `*` to the merged tree of the application. `undefined` removes the schema. This creates a
+   * release like any other, so the current documents must satisfy the schema.
+   * @throws as `publish`; NotFoundError when there is no schema to remove
    */
   async setSchema(
     scope: Scope | string,
@@ -376,7 +387,10 @@ export class ConfigStore {
     return this.#documents.schema(checkScope(scope), name, callSignal(call));
   }
 
-  /** Encrypts with the ring's first key what is encrypted with another: a release in which nothing else changes. */
+  /**
+   * Re-encrypts with the ring's first key all values that are encrypted with another key. This creates a release in which nothing else
+   * changes.
+   */
   async reencrypt(scope: Scope | string, note: ReleaseNote = {}): Promise<ReleaseResult> {
     const checked = checkScope(scope);
     const keys = requireKeys(this.#keys);
@@ -403,17 +417,17 @@ export class ConfigStore {
     return encryptAhead(checkScope(scope), document, this.#keys);
   }
 
-  /** The releases that are kept, newest first. */
+  /** Lists the retained releases, newest first. */
   async history(scope: Scope | string, options: HistoryOptions = {}): Promise<ReleaseInfo[]> {
     return this.#history.list(checkScope(scope), options);
   }
 
-  /** One release. @throws NotFoundError */
+  /** Returns the description of one release. @throws NotFoundError */
   async release(scope: Scope | string, release: number, call: CallOptions = {}): Promise<ReleaseInfo> {
     return this.#history.release(checkScope(scope), release, callSignal(call));
   }
 
-  /** What differs between two releases; 0 is before the first. @throws NotFoundError */
+  /** Returns the differences between two releases. Release 0 stands for the empty state before the first. @throws NotFoundError */
   async diff(scope: Scope | string, from: number, to: number, call: CallOptions = {}): Promise<ReleaseDiff> {
     return this.#history.diff(checkScope(scope), from, to, callSignal(call));
   }
@@ -468,7 +482,7 @@ export class ConfigStore {
     return this.#subscribers.report(checkScope(scope), checkRelease('release', release), 1, callSignal(call));
   }
 
-  /** Waits for subscribers to apply a release; returns what it has when time is up. */
+  /** Waits for subscribers to apply a release. If the timeout passes first, it returns the report as it is then. */
   async waitForAcknowledgement(
     scope: Scope | string,
     release: number,
@@ -480,14 +494,14 @@ export class ConfigStore {
   }
 
   /**
-   * Rebuilds znodes of the scope that were deleted or changed by hand, as far as that is possible, and gives their paths. Platforms do this by
-   * themselves, and every release repairs the current release.
+   * Rebuilds the znodes of a scope that were deleted or changed by hand, as far as that is possible, and returns their paths. Platforms do
+   * this by themselves, and every release repairs the znode of the current release.
    */
   async repair(scope: Scope | string, call: CallOptions = {}): Promise<string[]> {
     return this.#repairer.repair(checkScope(scope), callSignal(call));
   }
 
-  /** Removes releases over the retention and what unfinished releases left. */
+  /** Removes the releases that exceed the retention limit, and the contents that unfinished releases have left behind. */
   async collect(scope: Scope | string, call: CallOptions = {}): Promise<Collected> {
     return this.#collector.collect(checkScope(scope), callSignal(call));
   }

@@ -1,4 +1,4 @@
-/** The options of a `ConfigStore` and its calls, checked. Each function throws an `InvalidInputError` that names the option. */
+/** Validates the options of a `ConfigStore` and its calls. Each function throws an `InvalidInputError` that names the option. */
 import type { OptionNames } from '@corral/primitives';
 import { checkWhole } from '../check-value.js';
 import type { DocumentDelete, DocumentWrite } from '../documents.js';
@@ -49,7 +49,7 @@ export const RELEASE_REQUEST: OptionNames<ReleaseRequest> = {
   emergency: true,
 };
 
-/** Of a change in a release. */
+/** The fields that one change of a release may have. */
 export const CHANGE: OptionNames<DocumentWrite & DocumentDelete> = {
   name: true,
   format: true,
@@ -71,7 +71,7 @@ const REMOVE_OPTIONS: OptionNames<RemoveOptions> = { ...NOTE, force: true, signa
 
 const RELEASES_RETAINED = 200;
 
-/** How a store is set up, with the defaults filled in. */
+/** Validates the options of a store, and fills in the defaults. */
 export function checkStoreOptions(client: ConfigClient, options: ConfigStoreOptions) {
   checkOptionNames(options, STORE_OPTIONS);
   const { author = 'unknown', clock, keys, releasesRetained = RELEASES_RETAINED, root } = options;

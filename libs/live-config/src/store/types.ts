@@ -9,34 +9,37 @@ import type { RolloutSpec } from '../rollout/spec.js';
 import type { RolloutOutcome, RolloutState } from '../rollout/state.js';
 import type { ConfigValidator } from '../validation/validate.js';
 
-/** How a `ConfigStore` is set up. Everything has a default. */
+/** The options of a `ConfigStore`. All of them have a default. */
 export interface ConfigStoreOptions {
-  /** Where everything is kept. `/corral/config` by default. */
+  /** The znode below which configuration is stored. Default: `/corral/config`. */
   readonly root?: string;
-  /** Keys for encrypted values. Without them encrypted values can be carried along, not written or read. */
+  /** The keys for encrypted values. Without keys, a release keeps existing encrypted values, but cannot write or read any. */
   readonly keys?: KeyRing | undefined;
   /** The default author of releases. */
   readonly author?: string;
-  /** Custom validators, run on what every known combination of profiles would see, before anything is written. */
+  /** Custom validators. Before anything is written, they run on the configuration of every known combination of profiles. */
   readonly validators?: readonly ConfigValidator[];
   /** Custom validators by application name, in every namespace. */
   readonly applicationValidators?: ReadonlyMap<string, ConfigValidator>;
-  /** The names of the gates that exist. If given, a rollout that names another is rejected. */
+  /** The names of the gates that exist. If they are given, a rollout that names another gate is rejected. */
   readonly gates?: readonly string[] | undefined;
-  /** Tells which subscribers are serving, so that a rollout begins with such canaries. Without it, a platform corrects the choice. */
+  /**
+   * Tells which subscribers are serving, so that a rollout begins with serving canaries. Without this option, a platform corrects the
+   * choice later.
+   */
   readonly findProcesses?: ProcessFinder | undefined;
-  /** How many releases a scope keeps. The current one and one that is being rolled out are always kept. 200 by default. */
+  /** How many releases a scope keeps. The current release and one that is being rolled out are always kept. Default: 200. */
   readonly releasesRetained?: number;
   readonly logger?: Logger;
-  /** For tests. */
+  /** Tests can replace the clock with this option. */
   readonly clock?: Clock | WallClock;
 }
 
-/** Which step of a gradual release is meant; what is not said may be any. */
+/** The state in which the caller expects the rollout to be. A field that is left out matches any value. */
 export interface PromoteOptions extends Pick<CallOptions, 'signal'> {
   /** The release that is being rolled out. */
   readonly release?: number | undefined;
-  /** The stage that is to be left, from 0. */
+  /** The stage that is to be left, counted from 0. */
   readonly stage?: number | undefined;
 }
 
@@ -44,17 +47,17 @@ export interface PromoteOptions extends Pick<CallOptions, 'signal'> {
 export interface ReleaseRequest {
   readonly scope: Scope | string;
   readonly changes: readonly DocumentChange[];
-  /** JSON Schemas by document, or `*` for the merged tree, that the same release binds; `undefined` removes one. */
+  /** The JSON Schemas that the same release binds, by document name or `*` for the merged tree. `undefined` removes a schema. */
   readonly schemas?: Readonly<Record<string, unknown>> | undefined;
   readonly author?: string | undefined;
   readonly comment?: string | undefined;
-  /** The release that the changes were made from. If another is current, nothing is written: `ConflictError`. */
+  /** The release that the changes are based on. If another release is current, nothing is written and `ConflictError` is thrown. */
   readonly expectedRelease?: number | undefined;
-  /** The fence of a grant, such as a lock. Once it has passed on, nothing is written: `FencedError`. */
+  /** The fence of a grant, such as a lock. Once the grant has ended, nothing is written and `FencedError` is thrown. */
   readonly fence?: Fence | undefined;
-  /** Releases in stages. Default: to all subscribers at once. */
+  /** The stages in which the release is rolled out. By default, all subscribers get it at once. */
   readonly rollout?: RolloutSpec | undefined;
-  /** Releases in stages, by a named strategy of the namespace's policy. */
+  /** The name of a strategy in the namespace's policy, by which the release is rolled out in stages. */
   readonly strategy?: string | undefined;
   readonly source?: ReleaseSource | undefined;
   /** The reason for releasing at once, without the approval or the strategy that the namespace requires. It aborts a running rollout. */
@@ -68,13 +71,13 @@ export interface ReleaseSource {
   readonly commit?: string | undefined;
 }
 
-/** How long to wait for subscribers. `{}` has all defaults. */
+/** How long to wait for subscribers. Pass `{}` to use all defaults. */
 export interface PublishWait {
-  /** The share of the subscribers, present or lost, that must have applied the release, 0 to 1; 0.95. */
+  /** The share of the subscribers, present or lost, that must have applied the release, from 0 to 1. Default: 0.95. */
   readonly share?: number | undefined;
-  /** 30 s. */
+  /** The timeout of the wait. Default: 30 s. */
   readonly timeoutMs?: number | undefined;
-  /** Does not count subscribers to which the release is only delivered, or that run a later one. */
+  /** If true, a subscriber does not count if the release has only been delivered to it, or if it runs a later release. */
   readonly confirmed?: boolean | undefined;
 }
 
@@ -82,19 +85,21 @@ export interface PublishOptions extends Pick<CallOptions, 'signal'> {
   readonly wait?: PublishWait | undefined;
 }
 
-/** Who makes a release, why, and on what. */
+/** The author, the reason and the preconditions of a release. */
 export interface ReleaseNote extends Pick<CallOptions, 'signal'> {
   readonly author?: string | undefined;
   readonly comment?: string | undefined;
-  /** If another release stands now, nothing is written. */
+  /** If another release is current, nothing is written. */
   readonly expectedRelease?: number | undefined;
-  /** The fence of a grant, such as a lock. Once it has passed on, nothing is written: `FencedError`. */
+  /** The fence of a grant, such as a lock. Once the grant has ended, nothing is written and `FencedError` is thrown. */
   readonly fence?: Fence | undefined;
 }
 
-/** How a rollback is made: like a release, gradually if so wished. */
+/** The options of a rollback. Like any release, it can be rolled out in stages. */
 export interface RollbackOptions extends ReleaseNote {
-  /** Also goes back to the schemas of that release. By default the current ones stay, and the old documents must satisfy them. */
+  /**
+   * If true, the schemas of that release are restored too. By default the current schemas stay, and the old documents must satisfy them.
+   */
   readonly withSchemas?: boolean | undefined;
   readonly rollout?: RolloutSpec | undefined;
   readonly strategy?: string | undefined;
@@ -103,11 +108,11 @@ export interface RollbackOptions extends ReleaseNote {
 
 /** How a configuration is removed. */
 export interface RemoveOptions extends ReleaseNote {
-  /** Also while subscribers run with it: they are left with the defaults of the namespace. */
+  /** If true, the configuration is removed even while it has live subscribers. They are left with the defaults of the namespace. */
   readonly force?: boolean | undefined;
 }
 
-/** That a configuration was removed on purpose. */
+/** The record of a configuration that was removed on purpose. */
 export interface Removal {
   /** The last release before the removal. A rollback to it restores the configuration. */
   readonly release: number;
@@ -119,11 +124,11 @@ export interface Removal {
 /** The result of a release. */
 export interface ReleaseResult {
   readonly release: ReleaseInfo;
-  /** Only when `wait` was asked for. */
+  /** The report of the wait. It is present only if `wait` was given. */
   readonly acknowledgement?: AcknowledgementReport | undefined;
   /** Why the release was not staged, although a strategy was named or is required. */
   readonly strategySkipped?: string | undefined;
-  /** What was released, but is probably a mistake. Absent if there is nothing. */
+  /** Warnings about parts of the release that are probably a mistake. The field is absent if there are none. */
   readonly warnings?: readonly string[] | undefined;
 }
 
@@ -132,27 +137,30 @@ export interface AcknowledgementReport {
   /** A human-readable summary: who rejected the release, why, and what to do about it. */
   readonly summary: string;
   readonly release: number;
-  /** Live subscribers that are meant to see it. */
+  /** The number of live subscribers that are meant to see the release. */
   readonly subscribers: number;
-  /** Those that run exactly this release. */
+  /** The number of subscribers that run exactly this release. */
   readonly acknowledged: number;
-  /** Those of `acknowledged` whose programs have given no evidence of loading it. Absent if there are none. */
+  /** How many of `acknowledged` have given no evidence that their program has loaded the release. The field is absent if there are none. */
   readonly delivered?: number | undefined;
-  /** Those that run a later release, which has not been withdrawn. Absent if there are none. */
+  /** The number of subscribers that run a later release, which has not been withdrawn. The field is absent if there are none. */
   readonly superseded?: number | undefined;
-  /** Whether the share that was asked for runs it, or such a later release, in time. The lost subscribers count against it. */
+  /**
+   * Whether the required share of subscribers runs the release, or a later one that has not been withdrawn, in time. Lost subscribers count
+   * against that share.
+   */
   readonly reached: boolean;
   /** Subscribers that have not answered, at most 100 of them. */
   readonly lagging: readonly string[];
-  /** Subscribers that rejected it, with the error, at most 100 of them. */
+  /** Subscribers that rejected the release, each with its error, at most 100 of them. */
   readonly failed: readonly { readonly instanceId: string; readonly error: string }[];
-  /** The newest release that subscribers still have which rejected this one; absent when there are none. */
+  /** The newest earlier release that the rejecting subscribers still run. The field is absent if there is none. */
   readonly rollbackTo?: number | undefined;
   readonly laggingCount: number;
   readonly failedCount: number;
-  /** Subscribers that ended abruptly after they had got the release, at most 100 of them. Absent if there are none. */
+  /** Subscribers that ended abruptly after they had received the release, at most 100 of them. The field is absent if there are none. */
   readonly lost?: readonly string[] | undefined;
-  /** They are not among `subscribers`. Absent if there are none. */
+  /** The number of lost subscribers, which `subscribers` does not include. The field is absent if there are none. */
   readonly lostCount?: number | undefined;
 }
 
@@ -174,26 +182,26 @@ export interface DocumentChangeInfo extends DocumentKey {
 /** How a release came about. */
 export interface ReleaseOrigin {
   readonly source?: ReleaseSource | undefined;
-  /** The second identity, in a namespace that requires approval. */
+  /** The identity that approved the release, in a namespace that requires approval. */
   readonly approvedBy?: string | undefined;
-  /** An emergency release or rollback, which the policy of the namespace does not apply to. */
+  /** Set for an emergency release or rollback, to which the policy of the namespace does not apply. */
   readonly emergency?: true | undefined;
 }
 
 /** A release as history shows it. */
 export interface ReleaseInfo extends ReleaseOrigin {
-  /** Counts from 1 within its scope. */
+  /** The number of the release, which counts from 1 within its scope. */
   readonly release: number;
-  /** The release that it was made from; 0 for the first. */
+  /** The release that this one was made from, or 0 for the first. */
   readonly parent: number;
   readonly author: string;
   readonly comment: string;
   readonly createdAtMs: number;
-  /** The release that it repeats, when it is a rollback. */
+  /** The release that this one repeats, if it is a rollback. */
   readonly rollbackOf?: number | undefined;
-  /** It began as a rollout. */
+  /** Set if the release began as a rollout. */
   readonly staged?: true | undefined;
-  /** Only in the history: why it was taken back, if its rollout failed or was aborted, or a rollback undid it. */
+  /** Why the release was withdrawn, if its rollout failed or was aborted, or if a rollback undid it. Only the history has this field. */
   readonly withdrawn?: string | undefined;
   readonly changes: readonly DocumentChangeInfo[];
   readonly documents: readonly DocumentInfo[];
@@ -204,14 +212,14 @@ export interface ReleaseInfo extends ReleaseOrigin {
 /** The status of a scope. */
 export interface ScopeStatus {
   readonly scope: Scope;
-  /** The release that subscribers see, except those that a rollout has reached; 0 before the first. */
+  /** The release that subscribers see, unless a rollout has reached them. It is 0 before the first release. */
   readonly release: number;
   /** The highest release number so far. */
   readonly lastRelease: number;
   readonly rollout?: RolloutState | undefined;
   /** How the last rollout ended. */
   readonly lastRollout?: RolloutOutcome | undefined;
-  /** Only while the configuration is removed. */
+  /** The record of the removal. It is present only while the configuration is removed. */
   readonly removal?: Removal | undefined;
 }
 
@@ -222,11 +230,17 @@ export interface EndedSubscriber {
   readonly profiles: readonly string[];
   readonly incarnation: string;
   readonly host?: string | undefined;
-  /** `left`: it said so. `lost`: it failed, or its time to live passed. `replaced`: a new incarnation took its name before either. `revoked`: an admin removed it. */
+  /**
+   * `left` means that the process said it was leaving, and `lost` that it failed or its time to live passed. `replaced` means that a new
+   * incarnation took its name before either happened, and `revoked` that an admin removed it.
+   */
   readonly ending: 'left' | 'lost' | 'replaced' | 'revoked';
-  /** The releases that it had been given last. Absent if that is unknown, as after its session with the ensemble has expired. */
+  /**
+   * The releases that the subscriber had been given last. The field is absent if that is unknown, as after its session with the ensemble
+   * has expired.
+   */
   readonly given?: { readonly release: number; readonly defaultsRelease: number } | undefined;
-  /** Absent if its session with the ensemble expired. */
+  /** When the subscriber ended. The field is absent if its session with the ensemble expired. */
   readonly endedAtMs?: number | undefined;
 }
 
@@ -242,10 +256,10 @@ export interface SubscriberInfo {
   /** The release that it runs. */
   readonly release: number;
   readonly defaultsRelease: number;
-  /** That release is only delivered: its program has given no evidence of loading it. */
+  /** If true, the release has only been delivered, and the subscriber's program has given no evidence of loading it. */
   readonly unconfirmed?: boolean | undefined;
-  /** The release that it refused, and why. */
+  /** The release that the subscriber rejected, and why. */
   readonly failed?: { readonly release: number; readonly defaultsRelease: number; readonly error: string } | undefined;
-  /** The token with which it watches through a platform; only the same one can acknowledge for it. */
+  /** The token with which the subscriber watches through a platform. Only the same token can acknowledge for it. */
   readonly owner?: string | undefined;
 }

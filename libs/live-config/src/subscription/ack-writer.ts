@@ -9,21 +9,26 @@ import { namesakeRecord } from '../layout/paths.js';
 import type { OwnEnding } from './own-ending.js';
 
 const RETRY_LIMITS = { minMs: 500, maxMs: 30_000 };
-/** How often it looks whether its znode is still there: an operator may have deleted it, and no release would wait for this subscriber. */
+/**
+ * How often the writer checks that its znode still exists. An operator may have deleted it, and no release would then wait for this
+ * subscriber.
+ */
 const CHECK_MS = 60_000;
-/** A process that takes a name declares its predecessor ended first, and replaces the record a moment later. */
+/**
+ * The record is checked this long after a takeover was declared, because the new process declares its predecessor ended first, and replaces
+ * the record a moment later.
+ */
 const TAKEOVER_MS = 1000;
 const CONNECTED: readonly string[] = ['connected', 'reconnected'];
 
-/** What an `AckWriter` works with. */
 export interface AckWriterInputs {
   readonly client: ConfigClient;
-  /** The znode of all subscribers of the application. */
+  /** The parent of the znodes of all subscribers of the application. */
   readonly acks: string;
-  /** The name of this subscriber's own. */
+  /** The name of this subscriber's own znode. */
   readonly name: string;
   readonly ending: OwnEnding;
-  /** Over how long reports are spread by chance. */
+  /** The maximum random delay of a report. */
   readonly spreadMs: number;
   readonly clock: HostClock;
   readonly random: () => number;
@@ -31,8 +36,8 @@ export interface AckWriterInputs {
 }
 
 /**
- * Keeps one ephemeral znode at what this subscriber last reported, over reconnects and sessions. Reports wait a moment by chance, and
- * only the last of several is written: a release costs the ensemble at most one small write per subscriber.
+ * Keeps the subscriber's last report in one ephemeral znode, across reconnects and sessions. Reports are delayed by a short random time,
+ * and only the last of several is written. A release therefore costs the ensemble at most one small write per subscriber.
  */
 export class AckWriter {
   readonly #in: AckWriterInputs;
@@ -41,14 +46,14 @@ export class AckWriter {
   #stopListening: (() => void) | undefined;
   #wanted: AckData | undefined;
   #written: AckData | undefined;
-  /** The session whose ephemeral the znode is, as far as is known. */
+  /** The session that owns the ephemeral znode, as far as this writer knows. */
   #owner = 0n;
   /** The write under way. It never rejects. */
   #writing: Promise<void> | undefined;
   #cancelTimer: (() => void) | undefined;
   #cancelCheck: (() => void) | undefined;
   readonly #backoff: Backoff;
-  /** Called when the newest report and the ending are written. */
+  /** These functions are called when the newest report and the ending have been written. */
   readonly #waiters: (() => void)[] = [];
   #stopClosing: (() => void) | undefined;
   #isWatchingEnding = false;
@@ -59,9 +64,9 @@ export class AckWriter {
     this.#path = `${inputs.acks}/${inputs.name}`;
   }
 
-  /** Begins to watch over its znode. */
+  /** Starts to keep the znode in place. */
   start(): void {
-    // A new session begins without the old one's ephemerals.
+    // The report is written again in a new session, because the ephemeral of the old one is gone.
     this.#stopListening = this.#in.client.onState(() => {
       if (this.#wanted !== undefined && this.#isLost()) this.#schedule(0);
     });
@@ -70,7 +75,7 @@ export class AckWriter {
     this.#checkLater();
   }
 
-  /** Reports this from now on. The first report is not held back: it is what makes this subscriber known. */
+  /** Sets the report to write. The first report is not delayed, because it makes this subscriber known. */
   report(data: AckData): void {
     this.#wanted = data;
     this.#schedule(this.#written === undefined ? 0 : this.#delayMs());
@@ -94,7 +99,7 @@ export class AckWriter {
     this.#abort.abort();
     this.#stopClosing?.();
     this.#wake();
-    // Before the first `await`: the client may be closed next.
+    // The ending is sent before the first `await`, because the client may be closed next.
     const finished = this.#finish(ending);
     const takenBack = Promise.all([finished, this.#writing]).then(() => this.#takeBack());
     if (CONNECTED.includes(this.#in.client.state)) await takenBack;
@@ -132,7 +137,7 @@ export class AckWriter {
       this.#in.ending.forget();
       this.#schedule(0);
     } catch {
-      // The next check comes in time.
+      // The error is ignored, because the next check will try again.
     }
   }
 
@@ -152,15 +157,19 @@ export class AckWriter {
     const { client } = this.#in;
     if (this.#wanted === undefined || client.sessionId === 0n || client.state === 'closed') return;
     try {
-      // A write that was given up may have been done all the same; and another process may have taken the name over, whose report stays.
+      // The owner is read first. An abandoned write may still have created the znode, and the report of a process that has taken over the
+      // name must stay.
       const there = await client.exists(this.#path);
       if (there?.ephemeralOwner === client.sessionId) await client.delete(this.#path, { version: there.version });
     } catch {
-      // It goes with the session.
+      // The error is ignored, because the znode also ends with the session.
     }
   }
 
-  /** Not at once either: while a release is still on its way to others, reports would only stand in its way. */
+  /**
+   * Returns a random delay that is never near zero, because early reports would slow down a release that is still on its way to other
+   * subscribers.
+   */
   #delayMs(): number {
     return jitteredMs(this.#in.spreadMs, this.#in.random(), 0.4);
   }
@@ -181,7 +190,7 @@ export class AckWriter {
     });
   }
 
-  /** Never rejects; says after how long to write again, if there is a reason already. */
+  /** Writes the wanted report, and never rejects. It returns the delay before the next write, if one is already needed. */
   async #writeWanted(): Promise<number | undefined> {
     const { ending } = this.#in;
     const wanted = this.#wanted;
@@ -231,7 +240,7 @@ export class AckWriter {
     this.#owner = session;
   }
 
-  /** The znode may be one that an earlier session of ours left, which would take it along when it ends. */
+  /** Replaces an existing znode. It may belong to an earlier session of this process, and would then vanish when that session ends. */
   async #replace(data: string, session: bigint): Promise<void> {
     const { client, ending, name } = this.#in;
     const call = withSignal(this.#abort.signal);
@@ -244,7 +253,7 @@ export class AckWriter {
     }
     await ending.replaces(decodeAck(name, there.data));
     if (there.stat.ephemeralOwner === session) return void (await client.set(this.#path, data, call));
-    // In one step: a subscriber without a record counts as lost.
+    // The znode is replaced in one transaction, because a subscriber without a record counts as lost.
     await client.multi([ops.delete(this.#path), ops.create(this.#path, data, { mode: 'ephemeral' })], call);
   }
 }

@@ -15,7 +15,7 @@ export class Applier {
     this.#apply = apply;
   }
 
-  /** The local copy and the ensemble may offer a snapshot at the same time. */
+  /** Runs changes one at a time, because the local copy and the ensemble may offer a snapshot at the same moment. */
   inTurn(change: () => Promise<void>): Promise<void> {
     const done = this.#queue.then(() => {
       this.#superseded = new AbortController();
@@ -34,7 +34,7 @@ export class Applier {
     return this.#delivered.has(snapshot);
   }
 
-  /** Call it in a turn. */
+  /** Applies a snapshot. Call it only from within `inTurn`. */
   async apply(snapshot: ConfigSnapshot): Promise<Application> {
     const { signal } = this.#superseded;
     try {

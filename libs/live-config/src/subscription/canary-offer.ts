@@ -3,7 +3,7 @@ import { seesCandidate } from '../rollout/select.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
 import type { CurrentReleases } from './candidates.js';
 
-/** The controller decides once a second, and a local copy stands in after three. */
+/** A start waits this long to be chosen. The controller decides once a second, and by default a local copy is used after three seconds. */
 const WAIT_MS = 2500;
 
 export interface CanaryOfferInputs {
@@ -29,7 +29,7 @@ export class CanaryOffer {
     return this.#cancelTimer !== undefined;
   }
 
-  /** Call it with each change of the current releases. Only the first can open the offer. */
+  /** Call this with each change of the current releases. Only the first call can open the offer. */
   follow({ defaults, own }: CurrentReleases): void {
     const { announce, application, clock, identity, onOver } = this.#in;
     const isWanted = [defaults, own].some(

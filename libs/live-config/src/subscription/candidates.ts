@@ -15,7 +15,7 @@ export type Candidates = { readonly [Level in keyof CurrentReleases]?: number | 
 
 /** What a platform adds to the `SubscriptionView` of a subscription that its readers share. */
 export interface SharedView {
-  /** These candidates are shown for as long as they are being rolled out, whomever their stages select. */
+  /** These candidates are shown for as long as they are being rolled out, whichever instances their stages select. */
   readonly candidates?: Candidates | undefined;
   /** It is called with the current releases each time that one of them has been read. */
   readonly onCurrent?: ((current: CurrentReleases) => void) | undefined;

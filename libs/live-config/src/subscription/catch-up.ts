@@ -1,7 +1,10 @@
 import type { ConnectionState } from '@corral/client';
 import { type HostClock, isCurrent } from '@corral/client/internal';
 
-/** After an election the restored watches are enough, and thousands of subscriptions need not read again. */
+/**
+ * A shorter outage, such as an election, causes no new read. The restored watches are enough then, and thousands of subscriptions need not
+ * read again.
+ */
 const OUTAGE_MS_MIN = 3000;
 
 /** Whether a subscription may still lack releases that were made while it was disconnected. */

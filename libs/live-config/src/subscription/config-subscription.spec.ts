@@ -235,7 +235,7 @@ describe('acknowledgements', () => {
     let closed: Promise<void> | undefined;
     const hasty = intercept(reader, 'create', (create) => {
       const created = create();
-      // It is sent by then, and not answered.
+      // When this timer fires, the request has been sent but not answered.
       stage.clock.after(0, () => {
         closed = subscription.close();
       });

@@ -18,8 +18,8 @@ import type {
 } from './types.js';
 
 /**
- * Keeps the configuration of an application current. It always shows one release whole, and the last valid one when a newer one cannot be
- * read or is rejected. `subscribe` makes one that is started and has a configuration.
+ * Keeps the configuration of an application current. It always shows one complete release, and keeps the last valid one when a newer one
+ * cannot be read or is rejected. `subscribe` returns a subscription that is started and has a configuration.
  *
  * - If a validator rejects a release or a handler throws, the previous values stay in force. After a handler error, all handlers are
  *   called again with the previous values. The next release is tried as usual.
@@ -77,7 +77,7 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     return this.#machine.stream.first(call.signal);
   }
 
-  /** As `ready`, but does not wait for a better release when none is acceptable. @throws ConfigNotReadyError */
+  /** Works like `ready`, but rejects when no release is acceptable, instead of waiting for a better one. @throws ConfigNotReadyError */
   started(call: { readonly signal?: AbortSignal | undefined } = {}): Promise<ConfigSnapshot> {
     return this.#machine.started(call);
   }
@@ -89,17 +89,22 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     return current;
   }
 
-  /** The value at a dotted path now. @throws Error before `ready` */
+  /** Returns the current value at a dotted path. @throws Error before `ready` */
   get<T extends ConfigValue = ConfigValue>(path: string): T | undefined {
     return this.current.get<T>(path);
   }
 
-  /** Whether what is shown may be out of date: it is a copy, there is no connection to a quorum, an ACL denies reading, or the ensemble has lost the configuration. */
+  /**
+   * Whether the configuration may be out of date. That is so if it comes from a copy, there is no connection to a quorum, an ACL denies
+   * reading, or the ensemble has lost the configuration.
+   */
   get isStale(): boolean {
     return this.#machine.isStale;
   }
 
-  /** Which znode of the configuration is damaged, and how. The last state stays; `undefined` if none is damaged. */
+  /**
+   * Says which znode of the configuration is damaged and how, or is `undefined` if none is. The last good state stays in force meanwhile.
+   */
   get damage(): string | undefined {
     return this.#machine.source.damage;
   }
@@ -109,7 +114,7 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     return this.#machine.lastFailure;
   }
 
-  /** Set while the application's configuration is removed on purpose: only the defaults of the namespace are left. */
+  /** This is set while the application's configuration is removed on purpose. Only the defaults of the namespace are then left. */
   get removal(): Removal | undefined {
     return this.#machine.source.removal;
   }
@@ -119,7 +124,7 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     return this.#instanceId;
   }
 
-  /** Calls the handler after each change, not with the present snapshot. Returns a function that removes the handler. */
+  /** Calls the handler after each change, but not for the present snapshot. Returns a function that removes the handler. */
   onChange(handler: SnapshotHandler): () => void {
     return this.#machine.listeners.addHandler(handler);
   }
@@ -134,7 +139,10 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     return this.#machine.current?.source;
   }
 
-  /** The current snapshot, then each new one; a slow loop skips to the newest. Ends when closed or aborted. */
+  /**
+   * Yields the current snapshot, and then each new one. A slow loop skips to the newest snapshot. The loop ends when the subscription is
+   * closed or the signal aborts.
+   */
   snapshots(call: { readonly signal?: AbortSignal | undefined } = {}): AsyncGenerator<ConfigSnapshot, void, void> {
     return this.#machine.snapshots(call);
   }
@@ -143,20 +151,23 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     return this.snapshots();
   }
 
-  /** Resolves when the releases that the client reads now are shown, or were refused: those that it made itself, too. */
+  /** Resolves when the releases that the client can read now, including those that it has just published, have been applied or rejected. */
   caughtUp(): Promise<void> {
     return this.#machine.source.caughtUp();
   }
 
   /**
-   * Rejects the current release after all, if it is still being rolled out, and resolves when the one before it has been applied. Does
-   * nothing otherwise, or without the option `apply`.
+   * Rejects the current release if it is still being rolled out, and resolves when the previous one has been applied. It does nothing for a
+   * stable release, or without the option `apply`.
    */
   rejectCandidate(error: string): Promise<void> {
     return this.#machine.rejectCandidate(error);
   }
 
-  /** Says whether the process passes its checks, as it does by default. The soak time of a rollout starts from zero after each `false`. */
+  /**
+   * Reports whether the process passes its health checks. It counts as healthy by default. Each `false` restarts the soak time of a rollout
+   * from zero.
+   */
   setHealthy(isHealthy: boolean): void {
     this.#machine.setHealthy(isHealthy);
   }
@@ -166,7 +177,10 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     this.#machine.markUnconfirmed();
   }
 
-  /** Counts a request that the process has served, for the gate `requests`. It only adds to two numbers, so call it for each. */
+  /**
+   * Counts a request that the process has served, for the gate `requests`. It only increments two counters, so it can be called for every
+   * request.
+   */
   countRequest(isFailure: boolean): void {
     this.#machine.countRequest(isFailure);
   }
@@ -176,7 +190,7 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
     this.#machine.retry();
   }
 
-  /** Stops following, as when the client is closed. The last snapshot stays readable. */
+  /** Stops following the releases, which also happens when the client is closed. The last snapshot stays readable. */
   close(options?: CloseOptions): Promise<void> {
     return this.#machine.close(options);
   }

@@ -23,7 +23,7 @@ export function copyIn(directory: string, scope: ProfiledScope): LocalCopyStore 
     },
     write: async (bytes) => {
       await file.write(bytes);
-      // It holds decrypted secrets, and nothing would update it.
+      // The old file is deleted, because it holds decrypted secrets and nothing would update it.
       await rm(legacy, { force: true });
     },
   };

@@ -9,7 +9,10 @@ export interface EffectiveState extends Omit<EffectiveConfig, 'documents'> {
   readonly documents: readonly ConfigDocument[];
 }
 
-/** A platform does not say whether a release is a candidate. */
+/**
+ * Builds a snapshot from a platform's state. `isCandidate` is always false, because a platform does not say whether a release is a
+ * candidate.
+ */
 export function effectiveSnapshot(state: EffectiveState, origin: Origin): ConfigSnapshot {
   const { defaultsRelease, release, values } = state;
   return {

@@ -52,9 +52,9 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   readonly #chooser: ReleaseChooser;
   readonly #catchUp: CatchUp;
   readonly #damage: DamageTracker;
-  /** The znodes that it has read before, and may no longer read. */
+  /** The levels whose znode this subscriber has read before, and which an ACL now denies it. */
   readonly #denied = new Set<Which>();
-  /** All four are absent if the subscriber does not acknowledge. */
+  /** The following four fields are absent if the subscriber does not acknowledge. */
   readonly #acks: AckWriter | undefined;
   readonly #ending: OwnEnding | undefined;
   readonly #soaks: SoakTimers | undefined;
@@ -126,7 +126,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     return this.#currentReleases.own?.removal;
   }
 
-  /** What the stages of a rollout select by; nothing if only the stable release is wanted. */
+  /** The identity by which the stages of a rollout select this subscriber, or `undefined` if it follows only the stable release. */
   get #selectable(): InstanceIdentity | undefined {
     return this.#view?.isStableOnly === true ? undefined : this.#settings.identity;
   }
@@ -155,9 +155,10 @@ export class EnsembleSource implements ReleaseSource<Releases> {
 
   async choose(wanted: Releases, hasNothingToKeep: boolean): Promise<Choice<Releases>> {
     const current = this.#currentReleases as CurrentReleases;
-    // A start must first see the record of its predecessor, which its own replaces.
+    // A start records its trials only after choosing, because it must first see the record of its predecessor, which its own replaces.
     const isNew = !hasNothingToKeep && this.#beginTrials(current);
-    // The option `apply` may take long, so it can wait for one more write. Handlers must not, so their crash leaves a doubt.
+    // With the option `apply`, the release is recorded before it is applied, because `apply` may take long anyway. Handlers must not wait
+    // for that write, so after a crash in one it is unknown which release the process had.
     const isAnnounced = this.#settings.apply !== undefined && this.#ending !== undefined;
     if (isAnnounced) this.#ending.setGiven(numbersOf(wanted));
     if (isNew) await this.#recordTrials();
@@ -212,13 +213,13 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     else this.report();
   }
 
-  /** A follower that lags may not have the newest release yet. */
+  /** Syncs and catches up, because a follower that lags may not have the newest release yet. */
   async sync(): Promise<void> {
     await this.#reader.sync(this.#settings.scope, this.#subscriber.closed).catch(() => undefined);
     await this.caughtUp();
   }
 
-  /** Resolves when the releases that the client reads now are shown, or were refused. */
+  /** Resolves when the releases that the client can read now have been applied or rejected. */
   async caughtUp(): Promise<void> {
     for (const which of ['defaults', 'own'] as const) {
       this.#currentReleaseRead(which, await this.#reader.current(this.#scopeOf(which), this.#subscriber.closed));
@@ -238,7 +239,9 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     return which === 'own' ? scope : { namespace: scope.namespace };
   }
 
-  /** Follows one current release for good. The client re-arms the watch and reads again after every loss. */
+  /**
+   * Follows one current release until the subscription is closed. The client sets the watch again and rereads after every lost connection.
+   */
   async #follow(which: Which): Promise<void> {
     const signal = this.#subscriber.closed;
     const { clock } = this.#settings;
@@ -255,7 +258,10 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     }
   }
 
-  /** A platform has thousands of views, which share their watches. It checks its own access as part of its readiness. */
+  /**
+   * Follows a current release through the shared watches, because a platform has thousands of views. The platform checks its own access as
+   * part of its readiness.
+   */
   #followShared(which: Which): void {
     const stop = SharedWatches.of(this.#client, this.#reader.root).followCurrent(this.#scopeOf(which), {
       onValue: (read) => this.#followed(which, read),
@@ -274,7 +280,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     else if (!isConnectionLost(error)) this.#subscriber.unreadable(error);
   }
 
-  /** No release was rejected, so it reports no failure, which would outlast its cause. */
+  /** Logs that access was lost. No failure is reported, because no release was rejected, and the report would outlast its cause. */
   #accessLost(which: Which): void {
     if (this.#denied.has(which)) return;
     this.#denied.add(which);
@@ -314,12 +320,12 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     this.#soaks.follow(trials.map(soakOf), this.#subscriber.status);
   }
 
-  /** Whether a rollout selects this subscriber that its ending does not name yet. */
+  /** Notes the rollouts that select this subscriber. Returns whether its ending does not name one of them yet. */
   #beginTrials(current: CurrentReleases): boolean {
     return this.#ending?.setTrials(trialsOf(current, this.#settings.identity).map(trialKey)) === true;
   }
 
-  /** Before the process gets a candidate, so that a crash counts against it however soon that comes. */
+  /** Stores the trials before the process gets a candidate, so that a crash counts against that candidate however soon it happens. */
   async #recordTrials(): Promise<void> {
     this.report();
     await this.#awaitRecord(this.#acks!.flush());
@@ -340,7 +346,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
       validate: (state) => this.#chooser.snapshot(state, { source: 'ensemble' }),
       answer: (id, error) => {
         this.#preflight = { id, error: error === undefined || needsRestart(error) ? undefined : cutError(error) };
-        // A first report would make an instance known that has not chosen its release yet.
+        // The answer must not be the first report, which would make an instance known before it has chosen its release.
         if (this.#subscriber.status.hasJudged) this.report();
       },
     });

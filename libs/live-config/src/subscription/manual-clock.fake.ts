@@ -19,7 +19,7 @@ export class ManualClock implements Clock {
     return new Promise((resolve) => this.after(ms, resolve));
   }
 
-  /** Lets time pass, timer by timer, with what each of them sets going done before the next. */
+  /** Lets time pass, timer by timer. The work that one timer starts is finished before the next timer fires. */
   async pass(ms: number): Promise<void> {
     const endMs = this.#nowMs + ms;
     for (;;) {
@@ -35,7 +35,7 @@ export class ManualClock implements Clock {
   }
 }
 
-/** Everything that only waits for promises is done. */
+/** Resolves when all work that only waits for promises is done. */
 async function settled(): Promise<void> {
   for (let i = 0; i < 20; i += 1) await new Promise((resolve) => setImmediate(resolve));
 }

@@ -7,7 +7,7 @@ import { decodeEnding, encodeEnding, type EndingData, endingName } from '../layo
 import type { ScopePaths } from '../layout/paths.js';
 import type { ReleaseNumbers } from './types.js';
 
-/** Without a platform nothing else prunes, so about one start in this many does. */
+/** About one start in this many prunes old endings, because without a platform nothing else does. */
 const PRUNE_EVERY = 32;
 
 export interface OwnEndingInputs {
@@ -23,16 +23,18 @@ export interface OwnEndingInputs {
   readonly random: () => number;
 }
 
-/** The ending of a subscriber with a session. It says `lost` from the start, until the subscriber leaves. */
+/** Writes the ending of a subscriber with a session. The ending says `lost` from the start, until the subscriber leaves. */
 export class OwnEnding {
   readonly #in: OwnEndingInputs;
   readonly #name: string;
   #trials: readonly string[] = [];
-  /** The session and the trials of the last write. An ending may be pruned between two sessions. */
+  /**
+   * What the last write has stored, and in which session. A new session writes again, because the ending may have been pruned in between.
+   */
   #written:
     | { readonly session: bigint; readonly trials: readonly string[]; readonly given: ReleaseNumbers | undefined }
     | undefined;
-  /** What the ending names in advance. */
+  /** The releases that the ending names before they are applied. */
   #given: ReleaseNumbers | undefined;
   #isDenied = false;
   #isFinal = false;
@@ -42,12 +44,12 @@ export class OwnEnding {
     this.#name = endingName(inputs.name, inputs.incarnation);
   }
 
-  /** Whether ACLs prevent it, as those of a release without endings do. */
+  /** Whether ACLs prevent writing the ending, as ACLs from an earlier release without endings do. */
   get isDenied(): boolean {
     return this.#isDenied;
   }
 
-  /** Returns whether that is new, and so needs a write. */
+  /** Sets the rollouts that select the subscriber. Returns whether one of them is new, which requires a write. */
   setTrials(trials: readonly string[]): boolean {
     if (trials.every((key) => this.#trials.includes(key))) return false;
     this.#trials = trials;
@@ -59,7 +61,7 @@ export class OwnEnding {
     this.#given = numbers;
   }
 
-  /** Call it only while the subscriber's record exists: without that, the ending counts. */
+  /** Writes the ending. Call it only while the subscriber's record exists, because an ending without a record counts as real. */
   async write(signal: AbortSignal): Promise<void> {
     const { client, host, paths, random } = this.#in;
     const [before, session, trials, given] = [this.#written, client.sessionId, this.#trials, this.#given];
@@ -89,11 +91,14 @@ export class OwnEnding {
         if (znode !== undefined && decodeEnding('', this.#name, znode.data)?.endedAtMs !== undefined) listener();
       }
     } catch {
-      // The writer of the record also looks for itself, once a minute.
+      // The error is ignored, because the writer of the record also checks once a minute.
     }
   }
 
-  /** One request, sent at once, so that it precedes the end of a session that is being closed. It never rejects. */
+  /**
+   * Writes the final ending, and never rejects. It sends one request at once, so that the write precedes the end of a session that is being
+   * closed.
+   */
   async finish(ending: EndingData['ending']): Promise<void> {
     const { client, clock, given, host, paths } = this.#in;
     if (this.#isFinal) return;
@@ -102,7 +107,7 @@ export class OwnEnding {
     await client.set(`${paths.endings}/${this.#name}`, data).catch(() => undefined);
   }
 
-  /** Notes that this incarnation has taken the record of another. It never rejects: that one is shown as lost otherwise. */
+  /** Notes that this incarnation has taken the record of another. It never rejects, and after a failure the other one is shown as lost. */
   async replaces({ incarnation }: Ack): Promise<void> {
     const { client, clock, name, paths } = this.#in;
     if (incarnation === undefined || incarnation === this.#in.incarnation) return;
@@ -113,7 +118,7 @@ export class OwnEnding {
       const data = encodeEnding({ ...known, ending: 'replaced', endedAtMs: clock.wallClockMs() });
       if (known.endedAtMs === undefined) await client.set(path, data, { version: znode!.stat.version });
     } catch {
-      // It has no ending, or has just written its own.
+      // The predecessor has no ending, or has just written its own.
     }
   }
 }

@@ -7,18 +7,21 @@ import { ackName, partsOfAckName } from '../layout/paths.js';
 import { needsRestart } from './needs-restart.js';
 import { isSame, type ReleaseNumbers } from './types.js';
 
-/** Usually the first subscribers that are read run the release, so a start costs one small read however many there are. */
+/**
+ * Peers are read in batches of this size. Usually the first batch has one that runs the release, so a start costs one small read however
+ * many peers there are.
+ */
 const READS_MAX = 16;
 
 /** Why a starting instance must not take a release. */
 export interface Objection {
   readonly error: string;
-  /** What the objecting instances run instead; absent: whatever was in force before. */
+  /** The releases that the objecting instances run instead. If this is absent, the instance falls back to what was in force before. */
   readonly running?: ReleaseNumbers | undefined;
 }
 
 /**
- * What the other instances of an application made of a release. Handlers are not called for the first configuration, so a
+ * Reads how the other instances of an application have answered a release. Handlers are not called for the first configuration, so a
  * starting instance cannot find out by itself that they fail on it.
  */
 export class Peers {
@@ -61,13 +64,19 @@ export class Peers {
     return (await this.#rejecting(wanted)).some(isFirstHand);
   }
 
-  /** Whether another session holds this instance's report. A process that shuts down gracefully deletes it. */
+  /**
+   * Whether another session still holds this instance's report. That indicates a crash, because a process that shuts down gracefully
+   * deletes it.
+   */
   async hasPredecessorDied(): Promise<boolean> {
     const stat = await unlessForbidden(this.#client.exists(this.#ownPath, withSignal(this.#signal)));
     return stat !== undefined && stat.ephemeralOwner !== this.#client.sessionId;
   }
 
-  /** None as soon as one instance runs the releases. Instances with the same profiles decide, if there are any. */
+  /**
+   * Returns the instances that reject these releases, or none as soon as one instance runs them. If some instances have the same profiles,
+   * only those are asked.
+   */
   async #rejecting(wanted: ReleaseNumbers): Promise<Ack[]> {
     const all = (await unlessForbidden(childrenOf(this.#client, this.#acks, this.#signal))) ?? [];
     const alike = all.filter((name) => partsOfAckName(name).profiles.join() === this.#profiles);

@@ -46,7 +46,7 @@ export async function answerPreflights(inputs: PreflightAnswerInputs): Promise<v
   }
 }
 
-/** What this subscriber would hold after the release. */
+/** Returns the state that this subscriber would have if the candidate were released. */
 export async function stateWith(
   request: PreflightRequest,
   {

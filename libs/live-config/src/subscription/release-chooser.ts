@@ -12,17 +12,16 @@ import type { Choice as SourceChoice, Subscriber } from './release-source.js';
 import { maskedSnapshotOf, type Origin, snapshotOf, type SubscriberState, withSecretsAhead } from './snapshot.js';
 import type { ConfigSnapshot, ReleaseNumbers, SnapshotSource, SubscriptionFailure } from './types.js';
 
-/** What a `ReleaseChooser` works with. */
 export interface ReleaseChooserInputs {
   readonly reader: ScopeReader;
   readonly scope: ProfiledScope;
   readonly keys: KeyRing | undefined;
   readonly listeners: Subscriber['listeners'];
-  /** Absent: a start does not consult other instances. */
+  /** Without `peers`, a start does not consult other instances. */
   readonly peers: Peers | undefined;
   readonly masksSecrets: boolean;
   readonly signal: AbortSignal;
-  /** Where the reader reads; `ensemble` by default. */
+  /** The source that snapshots from this reader report. Default: `ensemble`. */
   readonly source?: SnapshotSource;
 }
 
@@ -33,7 +32,7 @@ const CRASH = 'the previous process with this instance id ended abruptly during 
 /** Decides which releases a subscriber takes: those that it can decrypt, and that its validators accept. */
 export class ReleaseChooser {
   readonly #in: ReleaseChooserInputs;
-  /** What the start has skipped, because the previous process with this name died during its rollout. */
+  /** The releases that the start has skipped, because the previous process with this name died during their rollout. */
   #crashedOn: Releases | undefined;
 
   constructor(inputs: ReleaseChooserInputs) {
@@ -41,8 +40,9 @@ export class ReleaseChooser {
   }
 
   /**
-   * Reads the releases and judges them. A start, which has nothing to keep, goes on with what was in force before: a restart must not end what
-   * ran. @throws IntegrityError | errors of the client, when the current releases cannot be read
+   * Reads and validates the releases. A starting process has no configuration to keep, so it falls back to what was in force before.
+   * Otherwise a restart would stop a process that was running.
+   * @throws IntegrityError | errors of the client, when the current releases cannot be read
    */
   async choose(current: CurrentReleases, releases: Releases, isStart: boolean): Promise<Choice> {
     if (!isStart && this.#hasCrashedOn(current, releases))
@@ -55,7 +55,10 @@ export class ReleaseChooser {
     return accepted === undefined ? this.#earlier(current, releases, rejections) : { accepted, rejections };
   }
 
-  /** What to start on if other instances have shown these releases to be bad. Nothing if they have not, or if there is no alternative. */
+  /**
+   * Returns what to start on if other instances have shown these releases to be bad. It returns `undefined` if they have not, or if there
+   * is no alternative.
+   */
   async #insteadOf(
     current: CurrentReleases,
     releases: Releases,
@@ -86,7 +89,10 @@ export class ReleaseChooser {
     return accepted && { ...verdict, accepted };
   }
 
-  /** Instances that reject a rollback stay on what it took back. A new one must not join them. */
+  /**
+   * Whether these releases were withdrawn. Instances that reject a rollback stay on the withdrawn release, and a new instance must not join
+   * them.
+   */
   async #isWithdrawn({ defaults, own }: CurrentReleases, running: ReleaseNumbers): Promise<boolean> {
     const { reader, scope, signal } = this.#in;
     const levels = [
@@ -99,7 +105,10 @@ export class ReleaseChooser {
     return false;
   }
 
-  /** A canary that is restarted after a crash would start on the candidate without its handlers, and vouch for it. */
+  /**
+   * Objects to a candidate if the previous process has crashed. The restarted canary would otherwise start on the candidate without running
+   * its handlers, and vouch for it.
+   */
   async #crashOn({ defaults, own }: CurrentReleases, releases: Releases, peers: Peers): Promise<Objection | undefined> {
     const stable = numbersOf({ defaults: defaults.stable, own: own.stable });
     if (isDeepStrictEqual(numbersOf(releases), stable) || !(await peers.hasPredecessorDied())) return undefined;
@@ -172,7 +181,7 @@ export class ReleaseChooser {
   }
 }
 
-/** How people name a pair of releases; 0 for none. */
+/** Returns the numbers of a pair of releases, with 0 for a level that has none. */
 export function numbersOf({ own, defaults }: Releases): Omit<SubscriptionFailure, 'error'> {
   return { release: own?.release ?? 0, defaultsRelease: defaults?.release ?? 0 };
 }

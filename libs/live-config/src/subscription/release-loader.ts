@@ -17,7 +17,7 @@ export interface Releases {
   readonly own: ReleaseRef | undefined;
 }
 
-/** The releases for this instance: decided here, by the instance itself, from the currentReleases. */
+/** Returns the releases that an instance is to see. The instance decides this itself, from the current releases. */
 export function releasesFor(currentReleases: CurrentReleases, instance: InstanceIdentity | undefined): Releases {
   return { defaults: releaseFor(currentReleases.defaults, instance), own: releaseFor(currentReleases.own, instance) };
 }
@@ -29,7 +29,10 @@ export function sameReleases(one: Releases | undefined, other: Releases): boolea
   return one !== undefined && same(one.defaults, other.defaults) && same(one.own, other.own);
 }
 
-/** States that subscriptions of this process have loaded: the hashes of two records and the profiles say all that is in one. */
+/**
+ * The states that subscriptions of this process have loaded. The hashes of the two records and the profiles identify the content of a
+ * state.
+ */
 const shared = new BoundedCache<SubscriberState>(limits.statesBytesMax);
 
 function keyOf({ profiles }: ProfiledScope, currentReleases: CurrentReleases, releases: Releases): string {
@@ -51,8 +54,9 @@ export function knownState(
 }
 
 /**
- * Reads both releases whole. They are named by number and hash, so what is read belongs together however often the current release moves
- * meanwhile. @throws IntegrityError when something is missing or was changed
+ * Reads both releases completely. They are identified by number and hash, so the result is consistent even if the current release changes
+ * meanwhile.
+ * @throws IntegrityError when something is missing or was changed
  */
 export async function loadState(
   reader: ScopeReader,
@@ -76,7 +80,7 @@ export async function loadState(
   return state;
 }
 
-/** Bytes, and something for each document beside them. */
+/** Estimates the size of a state in bytes, with a fixed overhead for each document. */
 function sizeOf({ documents }: ScopeState): number {
   return documents.reduce((sum, { sizeBytes }) => sum + sizeBytes + 256, 256);
 }

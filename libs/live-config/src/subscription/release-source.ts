@@ -1,29 +1,32 @@
-/** The port between the rules of a subscription and where its releases come from: the ensemble, or platforms. */
+/** The interface between the rules of a subscription and the source of its releases, which is the ensemble or the platforms. */
 import type { RequestCounter } from '../rollout/requests/request-counter.js';
 import type { SubscriberCallbacks } from './subscriber-callbacks.js';
 import type { SavedState } from './local-copy.js';
 import type { Origin, SubscriberState } from './snapshot.js';
 import type { ConfigSnapshot, ReleaseNumbers, SubscriptionFailure } from './types.js';
 
-/** The releases to take, if any is acceptable, and what was rejected before them: the wanted ones first. */
+/**
+ * The releases to take, if any are acceptable, and those that were rejected on the way. The wanted releases come first among the
+ * rejections.
+ */
 export interface Choice<Releases> {
   readonly accepted:
     { readonly releases: Releases; readonly state: SavedState; readonly snapshot: ConfigSnapshot } | undefined;
   readonly rejections: readonly SubscriptionFailure[];
-  /** `false` if the wanted releases were rejected for what became of other processes, not by the validators. */
+  /** This is `false` if the wanted releases were rejected because of what happened to other processes, and not by the validators. */
   readonly isRetriable?: boolean | undefined;
   /** Set when the wanted releases were not tried, because other instances reject them. Resolves with whether they still do. */
   readonly isStillRejected?: (() => Promise<boolean>) | undefined;
 }
 
 export interface SubscriberStatus {
-  /** Absent before the first snapshot. */
+  /** The releases that the process runs. They are absent before the first snapshot. */
   readonly running: ReleaseNumbers | undefined;
   /** Whether `running` was only delivered to a program. */
   readonly isUnconfirmed: boolean;
   /** The newest release, if it was not taken. */
   readonly failure: SubscriptionFailure | undefined;
-  /** Set while the running release is rejected after all, and the one before it is not in force yet. */
+  /** This is set when the running release has been rejected after it was applied, until the previous one is in force again. */
   readonly retracted: SubscriptionFailure | undefined;
   /** The last release before the running one that did no harm. It is absent if the process has started on the running one. */
   readonly replaced: ReleaseNumbers | undefined;
@@ -44,7 +47,7 @@ export interface ReleaseSource<Releases> {
   readonly wanted: Releases | undefined;
   /** Whether `wanted` may be out of date. */
   readonly isStale: boolean;
-  /** Why the servers cannot be followed, while that is so. */
+  /** Why the source cannot follow the servers, or `undefined` while it can. */
   readonly outage: string | undefined;
   start(): void;
   isSame(one: Releases | undefined, other: Releases): boolean;
@@ -60,13 +63,16 @@ export interface ReleaseSource<Releases> {
   stable(): Promise<ReleaseNumbers | undefined>;
   /** Decrypts and merges the documents of a local copy. @throws Error saying why that failed */
   open(state: SubscriberState, origin: Origin): Promise<ConfigSnapshot>;
-  /** The text without the secrets of the snapshot: every viewer can read a rejection. A platform masks those of `running` itself. It never rejects. */
+  /**
+   * Masks the secrets of the snapshot in a text, because every viewer can read a rejection. A platform masks the secrets of `running`
+   * itself. It never rejects.
+   */
   conceal(text: string, snapshot: ConfigSnapshot, running: ConfigSnapshot | undefined): string | Promise<string>;
-  /** Makes `Subscriber.status` known in the background, and keeps it known over outages. */
+  /** Reports `Subscriber.status` in the background, and keeps the report in place through outages. */
   report(): void;
-  /** `status.isHealthy` has changed. */
+  /** Called when `status.isHealthy` has changed. */
   healthChanged(): void;
-  /** Resolves when `wanted` is not behind a release that has been made. Absent if a source cannot tell. */
+  /** Resolves when `wanted` includes every release that has been made. A source that cannot tell does not have this method. */
   sync?(): Promise<void>;
   /** Ends the presence of the subscriber. */
   close(ending: 'left' | 'lost'): Promise<void>;
@@ -79,13 +85,13 @@ export interface Subscriber {
   readonly requests: Pick<RequestCounter, 'answers' | 'ask'>;
   /** Aborts when the subscription is closed. */
   readonly closed: AbortSignal;
-  /** Aborts when there is a first configuration, or none is wanted any more. */
+  /** Aborts when the subscription has its first configuration, or no longer wants one. */
   readonly starting: AbortSignal;
-  /** `wanted` may have changed, or a rollout may have ended. */
+  /** The source calls this when `wanted` may have changed, or a rollout may have ended. */
   changed(): void;
-  /** The source cannot tell what is wanted, for another reason than an outage. A cause is reported as a failure. */
+  /** The source calls this when it cannot tell what is wanted, for a reason other than an outage. A `cause` is reported as a failure. */
   unreadable(cause?: unknown): void;
-  /** Fails a start that waiting cannot help, and that the local copy would only hide. */
+  /** Fails the start with an error that waiting would not resolve, and that the local copy would only hide. */
   denied(error: Error): void;
   /** Offers a possibly outdated snapshot for the start. @throws Error if it cannot be applied */
   offerStale(snapshot: ConfigSnapshot): Promise<void>;

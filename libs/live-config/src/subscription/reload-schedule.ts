@@ -1,8 +1,8 @@
 import type { HostClock } from '@corral/client/internal';
 
 /**
- * When to reload: at once after a quiet time, so that a single release is applied without delay; then not before `debounceMs` have
- * passed, with all that changed meanwhile; and never twice at a time.
+ * Decides when to reload. After a quiet period it reloads at once, so that a single release is applied without delay. The next reload waits
+ * for `debounceMs`, and covers all changes since. Reloads never overlap.
  */
 export class ReloadSchedule {
   readonly #reload: () => Promise<void>;
@@ -11,10 +11,10 @@ export class ReloadSchedule {
   #isWanted = false;
   #isReloading = false;
   #isClosed = false;
-  /** Before this the next reload has to wait. A time and no timer: most reloads are followed by nothing. */
+  /** The next reload must wait until this time. It is a timestamp instead of a timer, because most reloads are not followed by another. */
   #quietFromMs = -Infinity;
   #cancelTimer: (() => void) | undefined;
-  /** Called when no change waits to be loaded. */
+  /** These functions are called when no change is waiting to be loaded. */
   readonly #waiters: (() => void)[] = [];
 
   constructor(reload: () => Promise<void>, debounceMs: number, clock: HostClock) {
@@ -23,7 +23,7 @@ export class ReloadSchedule {
     this.#clock = clock;
   }
 
-  /** Something has changed. It does not wait for a retry, only for the end of a quiet time. */
+  /** Requests a reload after a change. The reload waits for the debounce time, but not for a pending retry. */
   want(): void {
     this.#isWanted = true;
     if (this.#isReloading || this.#isClosed) return;
@@ -33,13 +33,13 @@ export class ReloadSchedule {
     else this.#start();
   }
 
-  /** Resolves when every change so far was loaded, or has failed to load; at once when there is none. */
+  /** Resolves when every change so far has been loaded or has failed to load. It resolves at once if there is none. */
   settled(): Promise<void> {
     if (this.#isClosed || !(this.#isWanted || this.#isReloading)) return Promise.resolve();
     return new Promise((resolve) => this.#waiters.push(resolve));
   }
 
-  /** A reload failed: wants another after so long, or as soon as something changes. */
+  /** Schedules a retry of a failed reload. A change triggers the reload sooner. */
   retryAfter(ms: number): void {
     this.#wantAfter(ms);
   }

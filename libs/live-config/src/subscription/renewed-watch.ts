@@ -21,7 +21,7 @@ export async function* watchRenewed(
     const stopListening = onAbort(signal, () => round.abort());
     try {
       for await (const znode of client.watchData(path, { signal: round.signal })) {
-        // After a restore, a zxid can repeat with another time.
+        // The time is compared too, because a zxid can repeat after a restore.
         const version = `${znode?.stat.mzxid} ${znode?.stat.mtimeMs}`;
         if (version !== last) yield znode;
         last = version;

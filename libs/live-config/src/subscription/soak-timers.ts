@@ -18,7 +18,7 @@ export class SoakTimers {
     this.#onSoaked = onSoaked;
   }
 
-  /** The keys of the stages that it has survived, if any. */
+  /** The keys of the stages whose soak time the process has completed, if any. */
   get soaked(): string[] | undefined {
     const keys = [...this.#timers].flatMap(([key, { isSoaked }]) => (isSoaked ? [key] : []));
     return keys.length === 0 ? undefined : keys;
@@ -40,7 +40,7 @@ export class SoakTimers {
     for (const { cancel } of this.#timers.values()) cancel();
   }
 
-  /** A soak time may be longer than one timer can wait. */
+  /** Starts a timer in several steps, because a soak time may be longer than one timer can wait. */
   #start(soakMs: number): Timer {
     const timer: Timer = { cancel: () => undefined, isSoaked: false };
     const wait = (leftMs: number): void => {

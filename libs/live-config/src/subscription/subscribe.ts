@@ -9,9 +9,9 @@ import { clockOf } from '../clock.js';
 const TIMEOUT_MS_DEFAULT = 30_000;
 
 /**
- * Subscribes to the configuration of an application, `shop/cart`. Resolves with the configuration in place; from then on reads are local and
- * follow each release. An application without a release has the defaults of its namespace, or no values. If the validators reject the current
- * release, the newest earlier one that they accept is taken, and `lastFailure` has the reason.
+ * Subscribes to the configuration of an application, such as `shop/cart`, and resolves once that configuration is loaded. From then on,
+ * reads are local and follow each release. An application without a release has the defaults of its namespace, or no values. If the
+ * validators reject the current release, the newest earlier one that they accept is taken, and `lastFailure` has the reason.
  * @throws InvalidInputError | TooLargeError naming the option
  * @throws ConfigNotReadyError when no release is acceptable, or none can be read in time
  */

@@ -1,7 +1,7 @@
 import { type HostClock, withDeadline } from '@corral/client/internal';
 import type { ConfigSnapshot, SnapshotHandler, SnapshotValidator } from './types.js';
 
-/** How long one validator or handler may take before the release counts as failed with it. */
+/** How long one validator or handler may take before the release counts as failed. */
 const CALLBACK_MS_MAX = 30_000;
 
 type Conceal = (text: string, snapshot: ConfigSnapshot) => string | Promise<string>;
@@ -37,12 +37,11 @@ export class SubscriberCallbacks {
     return () => this.#handlers.delete(handler);
   }
 
-  /** Whether there are validators. */
   get hasValidators(): boolean {
     return this.#validators.size > 0;
   }
 
-  /** What is wrong with a snapshot; nothing when all validators let it pass. */
+  /** Runs the validators, and returns why one rejects the snapshot. It returns `undefined` if all accept it. */
   async refusal(snapshot: ConfigSnapshot): Promise<string | undefined> {
     for (const validator of this.#validators) {
       const outcome = this.#outcome(() => validator(snapshot));
@@ -56,7 +55,7 @@ export class SubscriberCallbacks {
     return undefined;
   }
 
-  /** Tells every handler, one after another. One that fails does not keep the others from being told. Returns the errors. */
+  /** Calls every handler, one after another, and returns their errors. A handler that fails does not keep the others from being called. */
   async tell(snapshot: ConfigSnapshot, previous: ConfigSnapshot | undefined): Promise<string | undefined> {
     const errors: string[] = [];
     for (const handler of [...this.#handlers]) {
@@ -67,7 +66,7 @@ export class SubscriberCallbacks {
     return errors.length === 0 ? undefined : errors.join('; ');
   }
 
-  /** What a callback returns, or its error as text. Only one that takes time is timed, and waited for. */
+  /** Returns the result of a callback, or its error as text. Only a callback that returns a promise gets a timeout and is awaited. */
   #outcome<T>(callback: () => T | Promise<T>): T | string | Promise<T | string> {
     try {
       const returned = callback();
@@ -88,7 +87,7 @@ export class SubscriberCallbacks {
 /** What was thrown, as text. */
 export const errorText = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** Whether a callback takes time. Not every promise is this program's own `Promise`. */
+/** Whether a callback has returned a promise. The check looks for `then`, because not every promise is a native `Promise`. */
 function isThenable<T>(value: T | PromiseLike<T>): value is PromiseLike<T> {
   return typeof value === 'object' && value !== null && 'then' in value;
 }

@@ -41,7 +41,7 @@ export const SUBSCRIBE_OPTIONS: OptionNames<SubscribeOptions> = {
 
 const LOCAL_COPY_OPTIONS: OptionNames<LocalCopyOptions> = { store: true, afterMs: true, encrypt: true };
 
-/** Options checked, defaults filled in. */
+/** The options of a subscription after validation, with the defaults filled in. */
 export interface SubscriptionSettings extends SubscriptionHost {
   readonly scope: ProfiledScope;
   readonly identity: InstanceIdentity;
@@ -110,7 +110,7 @@ export function subscriptionSettings(
   };
 }
 
-/** A time to wait. @throws InvalidInputError */
+/** Validates a duration in milliseconds. @throws InvalidInputError */
 export function checkMs(field: string, ms: number): number {
   if (!(ms >= 0 && ms <= 3_600_000)) throw new InvalidInputError(field, 'must be from 0 to 3600000 milliseconds');
   return ms;

@@ -6,15 +6,15 @@ import { limits } from '../limits.js';
 import { checkSchemas } from './check-schemas.js';
 import { APPLICATION_SCHEMA, type SchemaCheck } from './schema-check.js';
 
-/** Something that a check of one's own rejects. */
+/** A violation that a custom validator reports. */
 export interface ValidatorIssue {
-  /** The merged tree of the application by default. */
+  /** The document that has the violation. Default: the merged tree of the application. */
   readonly document?: string;
-  /** JSON pointer. */
+  /** The JSON pointer to the invalid value. */
   readonly path: string;
   /** The constraint that the field violates. */
   readonly message: string;
-  /** The release is made all the same, and its result has this in `warnings`. */
+  /** If true, the release is made all the same, and its result lists this issue in `warnings`. */
   readonly isWarning?: boolean;
 }
 
@@ -22,7 +22,7 @@ export interface ValidatorIssue {
 export type ConfigValidator = (
   config: EffectiveConfig,
   profiles: readonly string[],
-  /** Before they are merged, and of all profiles: the defaults of the namespace, then the application's own. */
+  /** The documents of all profiles before they are merged, first those of the namespace's defaults and then the application's own. */
   unmerged?: readonly (readonly LevelDocument[])[],
 ) => readonly ValidatorIssue[] | Promise<readonly ValidatorIssue[]>;
 

@@ -4,7 +4,7 @@ import { limits } from '../limits.js';
 /** A configuration value: any JSON value. */
 export type ConfigValue = string | number | boolean | null | readonly ConfigValue[] | ConfigTree;
 
-/** Values by name. Read with `valueAt`: a key may hold dots, or be called `constructor`. */
+/** Configuration values by name. Read them with `valueAt`, because a key may contain dots, or be called `constructor`. */
 export interface ConfigTree {
   readonly [key: string]: ConfigValue;
 }

@@ -12,24 +12,36 @@ export interface RequestCounts {
 export interface Evidence {
   /** For each of `WORSE_ODDS`, the logarithm of how much better it explains the failures than `TOLERATED_ODDS` does. */
   readonly logRatios: readonly number[];
-  /** How many requests the canaries would have answered well with the share of their peers, and how many they have. */
+  /**
+   * `expected` is the number of requests that the canaries would have answered successfully at the rate of their peers, and `succeeded` is
+   * the actual number.
+   */
   readonly expected: number;
   readonly succeeded: number;
   /** The variance of the difference between those two. */
   readonly variance: number;
 }
 
-/** Replicas are never quite alike, and with enough requests any difference is significant. So odds of failing may be this much higher. */
+/**
+ * A canary's odds of failing may be higher by this factor, because replicas are never quite alike, and with enough requests any difference
+ * is significant.
+ */
 const TOLERATED_ODDS = 1.25;
 const WORSE_ODDS = [2, 4, 16];
-/** The chance that tolerated odds ever reach this likelihood ratio is at most its reciprocal, however often the gate looks. */
+/**
+ * The gate fails at this likelihood ratio. The chance that a canary with tolerated odds ever reaches it is at most its reciprocal, however
+ * often the gate is evaluated.
+ */
 const RATIO_MIN = 2000;
 /**
  * The periods of two processes never end at quite the same moment, so the first failures of an outage may fall into the period of
  * only one. A period therefore adds at most this to a logarithm, and it takes three to fail a release.
  */
 const PERIOD_LOG_RATIO_MAX = 3.5;
-/** Canaries pass when they have answered so many requests well, and lose less than this share of them by this many standard errors. */
+/**
+ * Canaries pass when they have answered `REQUESTS_MIN` requests successfully, and lose less than the share `LOSS_MAX` of them with a margin
+ * of `STANDARD_ERRORS`.
+ */
 export const REQUESTS_MIN = 200;
 const LOSS_MAX = 0.05;
 const STANDARD_ERRORS = 3;
@@ -40,7 +52,10 @@ export const NO_REQUESTS: RequestCounts = { total: 0, failed: 0 };
 export const sumOf = (counts: readonly RequestCounts[]): RequestCounts =>
   counts.reduce((a, b) => ({ total: a.total + b.total, failed: a.failed + b.failed }), NO_REQUESTS);
 
-/** Adds one period. Without requests of `others`, the canaries are measured against no failures at all, which can only pass them. */
+/**
+ * Adds one period to the evidence. If `others` had no requests, the canaries are compared with a failure rate of zero, which can pass them
+ * but never fail them.
+ */
 export function withPeriod(
   evidence: Evidence,
   canaries: RequestCounts,
@@ -50,7 +65,8 @@ export function withPeriod(
   if (canaries.total === 0) return evidence;
   const isCompared = others.total > 0;
   const share = (canaries.failed + others.failed) / (canaries.total + others.total);
-  // The canaries' own share counts if it is nearer to a half: the common one would understate how much a bad release varies.
+  // The canaries' own failure share is used if it is nearer to a half, because the common share would understate the variance of a bad
+  // release.
   const own = canaries.failed / canaries.total;
   const spread = Math.max(share * (1 - share), own * (1 - own));
   const tolerated = isCompared ? logLikelihood(TOLERATED_ODDS, canaries, others) : 0;
@@ -75,8 +91,8 @@ export function resultOf({ expected, logRatios, succeeded, variance }: Evidence)
 }
 
 /**
- * How likely it is that so many of a period's failures have fallen on the canaries, if their odds are higher by this factor. That is
- * Fisher's noncentral hypergeometric distribution, in which the failure rate of the period itself cancels out.
+ * Returns the log likelihood that the observed number of a period's failures fell on the canaries, if their odds are higher by this factor.
+ * That is Fisher's noncentral hypergeometric distribution, in which the failure rate of the period itself cancels out.
  */
 function logLikelihood(odds: number, canaries: RequestCounts, others: RequestCounts): number {
   const failed = canaries.failed + others.failed;

@@ -3,12 +3,12 @@ import type { Evidence, RequestCounts } from './comparison.js';
 
 /** Asks a subscriber for the requests that it has served since the round before. */
 export interface CountQuestion {
-  /** Names the rollout. */
+  /** Identifies the rollout. */
   readonly key: string;
   readonly round: number;
 }
 
-/** The requests of the period that has ended with a round. */
+/** The requests that a subscriber has served in the period that ended with this round. */
 export interface CountAnswer extends CountQuestion, RequestCounts {
   /** The requests that the process has served on its previous release. */
   readonly before?: RequestCounts | undefined;
@@ -19,16 +19,16 @@ export interface RequestComparison {
   readonly group: string;
   readonly canaries: RequestCounts;
   readonly others: RequestCounts;
-  /** Set if no other member has served a request: what the canaries had served on their previous release. */
+  /** The requests that the canaries had served on their previous release. The field is set only if no other member has served a request. */
   readonly before?: RequestCounts | undefined;
-  /** `idle`: the canaries report counts, but the group has had no request. */
+  /** The outcome of the comparison. `idle` means that the canaries report counts, but the group has had no request. */
   readonly result: 'fail' | 'idle' | 'pass' | 'unknown';
   /** @hidden */
   readonly evidence: Evidence;
 }
 
 export interface RequestSurvey {
-  /** The stage that it is about, from 0. */
+  /** The stage that the survey is about, counted from 0. */
   readonly stage: number;
   readonly groups: readonly RequestComparison[];
   /** Each new round ends a period. @hidden */

@@ -38,7 +38,10 @@ export class RequestCounter {
     this.#answers = [];
   }
 
-  /** Takes all open questions. Returns whether there is a new answer. A period counts only if it began after the warm-up. */
+  /**
+   * Answers the open questions, all of which must be passed. Returns whether there is a new answer. A period counts only if it began after
+   * the warm-up.
+   */
   ask(questions: readonly CountQuestion[]): boolean {
     const [before, marks] = [this.#answers, this.#marks];
     this.#marks = new Map();

@@ -22,7 +22,7 @@ export function requestsGate({ state }: { readonly state: RolloutState }): Promi
   });
 }
 
-/** Both sides of a comparison, or why there is none. */
+/** Describes both sides of a comparison, or says why there is none. */
 export function comparisonInWords({
   before,
   canaries,

@@ -17,18 +17,23 @@ import {
 } from './comparison.js';
 import type { CountAnswer, RequestComparison, RequestSurvey } from './records.js';
 
-/** So many subscribers are asked on each side, over all groups. Each answer is a write, so a large fleet is only sampled. */
+/** This many canaries and this many peers are asked, over all groups. Each answer is a write, so a large fleet is only sampled. */
 const ASKED_MAX = 24;
 const ASKED_PER_GROUP_MIN = 2;
-/** Each round wakes every subscriber of the scope. */
+/** The period grows with the fleet, because each round wakes every subscriber of the scope. */
 const PERIOD_MS_PER_SUBSCRIBER = 10;
 const PERIOD_MS_MIN = 2000;
 const PERIOD_MS_MAX = 15_000;
 const PERIODS_PER_SOAK = 12;
-/** The work of a comparison grows with the failures, and subscribers report their counts themselves. */
+/**
+ * Larger counts are scaled down to this, because the work of a comparison grows with the failures, and subscribers can report any count.
+ */
 const PERIOD_REQUESTS_MAX = 100_000;
 
-/** A survey of an earlier stage stays in the state until the next one replaces it. */
+/**
+ * Returns the survey of the current stage. One of an earlier stage is ignored, because it stays in the state until the next one replaces
+ * it.
+ */
 export const surveyOf = ({ requests, stage }: Pick<RolloutState, 'requests' | 'stage'>): RequestSurvey | undefined =>
   requests?.stage === stage ? requests : undefined;
 
@@ -66,7 +71,7 @@ export function nextSurvey(trial: Trial, all: readonly Group[]): RequestSurvey {
       others!,
     );
   });
-  // The canary of a group may be restarting, and what it has shown must not be forgotten.
+  // A group without a canary keeps its comparison, because the canary may only be restarting.
   const absent = last?.groups.filter(
     ({ group }) => all.some(({ key }) => key === group) && !groups.some(({ key }) => key === group),
   );
@@ -99,7 +104,7 @@ function answerOf(trial: Trial, { details }: Ack, round: number | undefined): Co
   return answers.filter((each) => isCounts(each) && each.key === trialKey(trial) && each.round === round).slice(0, 1);
 }
 
-/** Keeps the share of failures. */
+/** Scales the counts down to `totalMax`, and keeps the share of failures. */
 function scaledTo(totalMax: number, counts: RequestCounts): RequestCounts {
   return counts.total <= totalMax
     ? counts
@@ -120,7 +125,8 @@ function withAnswers(
   let evidence = known.others.total === 0 ? NO_EVIDENCE : known.evidence;
   if (others.total > 0)
     evidence = withPeriod(evidence, scaledTo(PERIOD_REQUESTS_MAX, canaries), scaledTo(PERIOD_REQUESTS_MAX, others));
-  // Without peers, all that the canaries have served is one period, because their past must not be counted again in each.
+  // Without peers, all requests of the canaries form one period, because their counts from before the release must not be used again in
+  // each period.
   else if (sums.others.total === 0)
     evidence = withPeriod(
       evidence,

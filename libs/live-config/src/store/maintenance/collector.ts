@@ -9,23 +9,23 @@ import type { CurrentRelease } from '../../layout/current-release.js';
 import type { Scope } from '../../names.js';
 import { isRace } from '../publishing/release-writer.js';
 
-/** How old a content must be before it counts as left over: its publisher may be about to release it. */
+/** An unused content is kept until it is this old, because its publisher may be about to release it. */
 const GRACE_MS = 3_600_000;
 const DELETES_MAX = 100;
 const READS_MAX = 100;
 /** How long the releases of a removed configuration are kept. */
 const REMOVED_RETAINED_MS = 30 * 86_400_000;
 
-/** What was removed. */
+/** The numbers of releases and contents that were removed. */
 export interface Collected {
   readonly releases: number;
   readonly contents: number;
 }
 
 /**
- * Removes releases over the retention, and contents that no release has: those of removed releases, and those whose publisher
- * died before releasing. Every removal checks the current release's version, so a release that is made meanwhile makes it fail, not the release:
- * what is left over is collected the next time.
+ * Removes the releases that exceed the retention limit, and the contents that no release uses. Such contents belong to removed releases, or
+ * to a publisher that died before releasing. Every removal checks the version of the current release. A concurrent release therefore
+ * succeeds, the removal fails, and the next collection removes what is left.
  */
 export class Collector {
   readonly #client: ConfigClient;
@@ -40,7 +40,7 @@ export class Collector {
     this.#retained = releasesRetained;
   }
 
-  /** Collects in one scope. */
+  /** Removes what one scope no longer needs. */
   async collect(scope: Scope, signal?: AbortSignal): Promise<Collected> {
     await pruneEndings(this.#client, this.#reader.paths(scope), signal);
     const { current, version, damage } = await this.#reader.current(scope, signal);
@@ -59,7 +59,7 @@ export class Collector {
     return { releases, contents: await this.#delete(guard, leftovers, signal) };
   }
 
-  /** The deletions of each content that no release has, parts first. */
+  /** Returns the operations that delete each unused content, with its parts first. */
   async #leftovers(
     scope: Scope,
     releases: readonly number[],
@@ -68,7 +68,7 @@ export class Collector {
     const used = new Set<string>();
     for (const release of releases) {
       const record = await this.#reader.intactRecord(scope, release, signal);
-      // Which contents a damaged record has is not known: all stay until it goes over the retention.
+      // It is not known which contents a damaged record uses, so all contents stay until that record has expired.
       if (record === undefined) return [];
       for (const { content } of record.documents) used.add(content.hash);
       for (const { hash } of Object.values(record.schemas)) used.add(hash);
@@ -76,7 +76,7 @@ export class Collector {
     const { contents } = this.#reader.paths(scope);
     const deletions: MultiOperation[][] = [];
     const unused = (await childrenOf(this.#client, contents, signal)).filter((hash) => !used.has(hash));
-    // A burst of releases leaves thousands of young contents, and a publisher waits for each look at them.
+    // The contents are checked in batches, because a burst of releases leaves thousands of young ones, and a publisher waits for this.
     for (let from = 0; from < unused.length; from += READS_MAX) {
       const batch = unused.slice(from, from + READS_MAX).map((hash) => `${contents}/${hash}`);
       const stats = await Promise.all(batch.map((path) => this.#client.exists(path, withSignal(signal))));
@@ -90,7 +90,10 @@ export class Collector {
     return deletions;
   }
 
-  /** Deletes in groups, each in one multi with the guard. Says how many; fewer than all when the world moved on. */
+  /**
+   * Deletes the groups in batches, each in one multi with the guard. Returns how many groups were deleted, which is fewer than all after a
+   * concurrent change.
+   */
   async #delete(guard: MultiOperation, groups: readonly MultiOperation[][], signal?: AbortSignal): Promise<number> {
     let deleted = 0;
     let at = 0;
@@ -113,7 +116,7 @@ export class Collector {
   }
 }
 
-/** The oldest, as many as are too many, but never one that subscribers see. */
+/** Returns the oldest releases beyond the number to retain, except for those that subscribers see. */
 export function expiredReleases(names: readonly string[], current: CurrentRelease, retained: number): string[] {
   const seen = [current.stable?.release, current.rollout?.candidate.release];
   const sorted = [...names].sort();

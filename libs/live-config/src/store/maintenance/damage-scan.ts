@@ -7,23 +7,23 @@ import type { ConfigStore } from '../config-store.js';
 import { ScopeIndex } from './scope-index.js';
 import type { ScopeSlice } from './scope-passes.js';
 
-/** Every so many passes each scope is looked at. */
-const PASSES_PER_FULL_LOOK = 12;
+/** A scope is due for a full inspection after this many passes, even if nothing suggests damage. */
+const PASSES_PER_INSPECTION = 12;
 /**
- * A look takes about 17 requests, so only so many scopes of a slice get one that their stats do not call for. Otherwise a controller that
- * takes over would read every application just when the platforms are busiest.
+ * An inspection takes about 17 requests, so at most this many scopes of a slice get one without a sign of change. Otherwise a controller
+ * that takes over would read every application just when the platforms are busiest.
  */
-const ROUTINE_LOOKS_MAX = 10;
+const ROUTINE_INSPECTIONS_MAX = 10;
 
 /** What the last pass has found out about a scope. */
-interface Seen {
+interface ScanResult {
   readonly state: string;
   readonly lookedAtPass: number;
 }
 
 /**
- * Finds damaged scopes without reading them: three stats and the indexes say whether a znode of the scope was written, created or deleted since the last pass.
- * Only then is the scope looked at and repaired.
+ * Finds damaged scopes without reading them. Three stats and the indexes show whether a znode of the scope was written, created or deleted
+ * since the last pass. Only then, or when a routine inspection is due, is the scope inspected and repaired.
  */
 export class DamageScan {
   readonly #client: ConfigClient;
@@ -32,9 +32,9 @@ export class DamageScan {
   readonly #rollouts: ScopeIndex;
   readonly #removed: ScopeIndex;
   #pass = 0;
-  /** By scope: what the last pass has seen, and what this one has. */
-  #before = new Map<string, Seen>();
-  #seen = new Map<string, Seen>();
+  /** `#before` has what the last pass has seen of each scope, and `#seen` what the current pass has. */
+  #before = new Map<string, ScanResult>();
+  #seen = new Map<string, ScanResult>();
 
   constructor(client: ConfigClient, reader: ScopeReader, store: ConfigStore) {
     this.#client = client;
@@ -44,7 +44,7 @@ export class DamageScan {
     this.#removed = new ScopeIndex(client, removedPath(reader.root));
   }
 
-  /** Gives how many znodes were rebuilt. */
+  /** Scans a slice of the scopes, and returns how many znodes were rebuilt. */
   async run({ beginsPass, scopes }: ScopeSlice, signal: AbortSignal): Promise<number> {
     if (beginsPass) {
       this.#pass += 1;
@@ -55,14 +55,15 @@ export class DamageScan {
     const marked = new Set(indexes.flat().map(describeScope));
     const stats = await unlessAborted(Promise.all(scopes.map((scope) => this.#statsOf(scope))), signal);
     let repaired = 0;
-    let routineLeft = ROUTINE_LOOKS_MAX;
+    let routineLeft = ROUTINE_INSPECTIONS_MAX;
     for (const [index, scope] of scopes.entries()) {
       const id = describeScope(scope);
       const state = `${stats[index]},${marked.has(id)}`;
       const { lookedAtPass = -Infinity, state: before = state } = this.#before.get(id) ?? {};
       const isSuspect = before !== state || (lookedAtPass === -Infinity && state.includes('undefined'));
-      // What was changed in place, or further below, shows in none of the stats.
-      const isDue = this.#pass - lookedAtPass >= PASSES_PER_FULL_LOOK;
+      // Routine inspections are needed, because a change to the data of a record or a content, or further below, shows in none of the
+      // stats.
+      const isDue = this.#pass - lookedAtPass >= PASSES_PER_INSPECTION;
       const looks = isSuspect || (isDue && (routineLeft -= 1) >= 0);
       if (looks) repaired += (await this.#store.repair(scope, { signal })).length;
       this.#seen.set(id, { state, lookedAtPass: looks ? this.#pass : lookedAtPass });

@@ -3,7 +3,7 @@ import type { Scope } from '../../names.js';
 /** Rollouts advance between two slices, so their pace does not depend on the number of applications. */
 export const SLICE_SCOPES_MAX = 100;
 
-/** Part of a pass. */
+/** The scopes that one step of a pass covers. */
 export interface ScopeSlice {
   readonly scopes: readonly Scope[];
   readonly beginsPass: boolean;
@@ -21,7 +21,7 @@ export class ScopePasses {
     this.#intervalMs = intervalMs;
   }
 
-  /** `undefined` between passes. */
+  /** Returns the next slice, or `undefined` between passes. */
   async next(nowMs: number, signal: AbortSignal): Promise<ScopeSlice | undefined> {
     const beginsPass = this.#remaining.length === 0;
     if (beginsPass) {

@@ -16,9 +16,9 @@ export interface UnpublishedDocument extends DocumentKey {
 }
 
 export interface EncryptedContent {
-  /** As it was given, with ciphertext in the place of each marked value. */
+  /** The content as it was given, with ciphertext in place of each marked value. */
   readonly content: string;
-  /** Absent if there are none. */
+  /** Warnings about the document. The field is absent if there are none. */
   readonly warnings?: readonly string[] | undefined;
 }
 

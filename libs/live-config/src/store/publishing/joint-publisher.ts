@@ -14,7 +14,9 @@ import type { Precondition } from './precondition.js';
 import { ReleaseCheck } from './release-check.js';
 import { type Commit, ReleaseWriter } from './release-writer.js';
 
-/** A part without changes makes no release, and only requires that its scope is still at the expected one. */
+/**
+ * One scope of a joint release. A part without changes creates no release, and only requires that its scope is still at `expectedRelease`.
+ */
 export interface JointPart {
   readonly scope: Scope;
   readonly expectedRelease: number;

@@ -20,7 +20,7 @@ export interface PublishDocumentOptions
   readonly document?: string | undefined;
   /** Only subscribers with this profile see the document. */
   readonly profile?: string | undefined;
-  /** How a text is read. `yaml` by default, which reads JSON as well. */
+  /** The format of `values` if that is a string. Default: `yaml`, which also reads JSON. */
   readonly format?: SourceFormat | undefined;
 }
 

@@ -17,10 +17,9 @@ import { checkRelease } from '../reading/release-history.js';
 import { checkWait, type Subscribers } from '../subscribers/subscribers.js';
 import type { ReleaseResult, ReleaseSource, RollbackOptions } from '../types.js';
 
-/** Every so many releases the publisher collects, so that a scope stays bounded where no controller runs. */
+/** The publisher runs the collector once in this many releases, so that a scope stays bounded even where no controller runs. */
 const COLLECT_EVERY = 20;
 
-/** What a `Publisher` works with. */
 export interface PublisherInputs extends ReadAheadSources, AudienceSources {
   readonly publisher: ReleaseWriter;
   readonly check: ReleaseCheck;
@@ -41,22 +40,22 @@ export interface ReleaseOptions extends RollbackOptions {
   readonly repeats?: ReleaseRecord | undefined;
   /** The contents that the draft will probably have. With them, the release does not wait for a sync. */
   readonly contentHashes?: readonly string[];
-  /** What is left of the time for checks. */
+  /** The remaining time for parsing and validation. */
   readonly budget?: TimeBudget;
-  /** Checks everything and writes nothing. */
+  /** If true, everything is checked and nothing is written. */
   readonly isRehearsal?: boolean;
-  /** For a rehearsal of one half of a change. A real release is always validated. */
+  /** Skips validation in the rehearsal of one half of a change. A real release is always validated. */
   readonly skipsValidation?: boolean | undefined;
   readonly source?: ReleaseSource | undefined;
   /** Exempts the release from the policy of the namespace. */
   readonly isEmergency?: boolean;
-  /** Who has approved it, and the writes that record that. */
+  /** The identity that has approved the release, and the writes that record the approval. */
   readonly approval?: { readonly by: string; readonly writes: (release: number) => readonly MultiOperation[] };
 }
 
 type Made = { readonly record: ReleaseRecord } & Pick<ReleaseResult, 'strategySkipped'>;
 
-/** What every release goes through, whatever it is made from: its options are checked, it is committed, and subscribers are waited for. */
+/** Runs the steps that every release goes through: it checks the options, commits the release, and waits for the subscribers. */
 export class Publisher {
   readonly #in: PublisherInputs;
 
@@ -64,7 +63,10 @@ export class Publisher {
     this.#in = inputs;
   }
 
-  /** `touches` are the documents that it means to change. @throws as `ConfigStore.publish` */
+  /**
+   * Creates a release from the draft that `make` builds. `touches` are the documents that it intends to change. @throws as
+   * `ConfigStore.publish`
+   */
   async make(
     scope: Scope,
     make: DraftBuilder,
@@ -89,7 +91,7 @@ export class Publisher {
     };
   }
 
-  /** The release, before the policy has decided on its stages. */
+  /** Builds the commit of a release. It has no rollout yet, because the policy decides on the stages later. */
   #commitOf(
     scope: Scope,
     make: DraftBuilder,
@@ -126,7 +128,10 @@ export class Publisher {
     };
   }
 
-  /** Tries what the connected member knows first. Only a release is ever reported from that; any other outcome comes after a sync. */
+  /**
+   * Tries first with the state that the connected member has. That state may be outdated, so only a success is taken from it, and any other
+   * outcome is decided after a sync.
+   */
   async #release(commit: Commit, options: ReleaseOptions, call: CheckCall): Promise<Made> {
     const { check, policies, publisher } = this.#in;
     const { scope, signal } = commit;
@@ -138,7 +143,7 @@ export class Publisher {
     const ahead = readAhead(this.#in, scope, options.contentHashes, signal);
     const view = await ahead.view;
     if (view !== undefined && !view.policy.requireApproval && view.policy.requiredStrategy === undefined) {
-      // A copy of the budget: if this attempt fails, the next must have the time to reach its own verdict.
+      // This attempt gets a copy of the budget, because if it fails, the next one needs the whole time to reach its own verdict.
       const validate: LocalValidation = (record, draft) =>
         check.checkAgainst(view.defaults, { scope, record, draft }, { ...call, budget: { ...call.budget } });
       const record = await publisher.commitFrom(view, commit, validate, attempts);
@@ -166,7 +171,10 @@ export class Publisher {
     return { record: await this.#in.publisher.commit(commit, attempts), ...(strategySkipped && { strategySkipped }) };
   }
 
-  /** Only what could be released now is proposed. @throws ApprovalRequiredError */
+  /**
+   * Stores the change as a proposal. It is rehearsed first, so that only what could be released now is proposed. @throws
+   * ApprovalRequiredError
+   */
   async #propose(commit: Commit, options: ReleaseOptions): Promise<never> {
     let built!: { readonly base: ReleaseRecord; readonly draft: Draft };
     const make: DraftBuilder = async (base) => (built = { base, draft: await commit.make(base) }).draft;
@@ -201,7 +209,7 @@ export class Publisher {
     return this.#in.proposals.propose(summary, { draft: proposed, rollout, source, strategy }, options);
   }
 
-  /** The release is made; that the collector failed is no failure of the release. */
+  /** Runs the collector. An error is only logged, because the release has already been made. */
   async #collect(scope: Scope, signal: AbortSignal | undefined): Promise<void> {
     try {
       await this.#in.collector.collect(scope, signal);
@@ -212,7 +220,10 @@ export class Publisher {
   }
 }
 
-/** A stage without subscribers never passes, and a schema alone changes nothing that they see. */
+/**
+ * Returns why a strategy is skipped, if it is. A stage without subscribers never passes, and a schema alone changes nothing that
+ * subscribers see.
+ */
 async function whySkipped({ repeats, scope, subscribers, touches }: Commit): Promise<string | undefined> {
   if (touches.length === 0 && repeats === undefined) return 'the release changes no document';
   if ((await subscribers()).size > 0) return undefined;
@@ -220,8 +231,8 @@ async function whySkipped({ repeats, scope, subscribers, touches }: Commit): Pro
 }
 
 /**
- * A rehearsal has no transaction that could check its reads. Stages depend on the list of subscribers, and the defaults on the list of
- * applications, which no transaction can check.
+ * Whether a release can be tried without a sync, which requires that its transaction checks all its reads. A rehearsal has no transaction.
+ * Stages depend on the list of subscribers, and the defaults on the list of applications, and no transaction can check those.
  */
 function canReadAhead(
   { application }: Scope,

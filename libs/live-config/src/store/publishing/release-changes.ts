@@ -21,9 +21,9 @@ export interface ReleaseMaker {
   readonly publisher: Publisher;
   readonly reader: ScopeReader;
   readonly keys: KeyRing | undefined;
-  /** Checks everything and writes nothing. */
+  /** If true, everything is checked and nothing is written. */
   readonly isRehearsal: boolean;
-  /** With `isRehearsal`: neither schemas nor validators are asked. */
+  /** If true, a rehearsal checks neither schemas nor validators. */
   readonly skipsValidation?: boolean;
   /** Gets each draft that is built. */
   readonly onDraft?: (draft: Draft) => void;
@@ -38,7 +38,7 @@ export async function releaseChanges(
   checkRequest(request, options);
   const { signal, wait } = options;
   const scope = checkScope(request.scope);
-  // Before any document is parsed, as a platform does.
+  // The options are validated before any document is parsed, in the same order as at a platform.
   if (request.rollout !== undefined) checkRolloutSpec(request.rollout);
   if (request.expectedRelease !== undefined)
     checkWhole('expectedRelease', request.expectedRelease, 0, limits.releaseMax);

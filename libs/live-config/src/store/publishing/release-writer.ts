@@ -30,7 +30,10 @@ import type { LocalView } from './read-ahead.js';
 import { ScopeIndex } from '../maintenance/scope-index.js';
 import type { ReleaseOrigin } from '../types.js';
 
-/** How often a release is tried again after another client released other documents first. A busy rival wins over half of the races. */
+/**
+ * How often a release is retried after another client has released other documents first. The limit is high, because a busy rival wins over
+ * half of the races.
+ */
 const ATTEMPTS_MAX = 32;
 
 /** A release to be committed. Everything in it has been checked. */
@@ -50,13 +53,19 @@ export interface Commit {
   readonly alsoWrite?: ((release: number) => readonly MultiOperation[]) | undefined;
   /** The release that a rollback repeats. */
   readonly repeats?: ReleaseRecord | undefined;
-  /** The documents that it means to change: if another release changes one of them meanwhile, that is a conflict. */
+  /** The documents that the release intends to change. If another release changes one of them meanwhile, that is a conflict. */
   readonly touches: readonly string[];
-  /** Looks at the release before anything is written, and throws if it must not be. Says what must be unchanged when it is made. */
+  /**
+   * Validates the release before anything is written, and throws to reject it. Returns the znodes that must be unchanged when it is
+   * committed.
+   */
   readonly validate: (record: ReleaseRecord, draft: Draft) => Promise<readonly Precondition[]>;
-  /** Everything but the writing: for a look at what would come of it. */
+  /** If true, everything is done except for the write, to show what the release would be. */
   readonly isRehearsal?: boolean;
-  /** The member has caught up since the call began, as when the policy was read. Each sync is a round trip to a quorum. */
+  /**
+   * If true, the member has caught up since the call began, as when the policy was read. That saves a sync, which is a round trip to a
+   * quorum.
+   */
   readonly isSynced?: boolean;
   readonly signal: AbortSignal | undefined;
 }
@@ -65,9 +74,9 @@ export interface Commit {
 export interface Attempts {
   readonly id: string;
   readonly createdAtMs: number;
-  /** The numbers with which a multi was sent. */
+  /** The release numbers with which a multi has been sent. */
   readonly tried: Set<number>;
-  /** The release that stood when this one began. Never from a member that lagged, which would invent a conflict. */
+  /** The release that was current when this one began. It never comes from a lagging member, because that would cause a false conflict. */
   firstBase?: ReleaseRecord;
 }
 
@@ -81,12 +90,16 @@ interface CheckedRelease {
   readonly isJoint?: true;
 }
 
-/** As `Commit.validate`, without a read that the preconditions leave unchecked; `undefined` if that is impossible. */
+/**
+ * Works like `Commit.validate`, but reads nothing that the preconditions would leave unchecked. It returns `undefined` if that is
+ * impossible.
+ */
 export type LocalValidation = (record: ReleaseRecord, draft: Draft) => Promise<readonly Precondition[] | undefined>;
 
 /**
- * Makes releases. The order of writes is what keeps them whole: first large contents, which nothing refers to yet, then, in one multi,
- * small contents, the record and the current release. A publisher that dies in between leaves the old release, and some contents for the collector.
+ * Writes releases. The order of the writes makes a release atomic. Large contents come first, while nothing refers to them. Then one multi
+ * writes the small contents, the record and the current release. A publisher that dies in between leaves the old release in force, and some
+ * unused contents for the collector.
  */
 export class ReleaseWriter {
   readonly #client: ConfigClient;
@@ -108,8 +121,9 @@ export class ReleaseWriter {
   }
 
   /**
-   * One attempt from a view that may be outdated, whose multi checks all that it relied on. Returns `undefined` if nothing was released,
-   * without the reason, which may be outdated too: `commit` finds the true one. @throws FencedError; or if the outcome is unknown
+   * Makes one attempt from a view that may be outdated, with a multi that checks everything the attempt relied on. If nothing was released,
+   * it returns `undefined` without a reason, because the reason may be outdated too. `commit` then finds the true one.
+   * @throws FencedError; or if the outcome is unknown
    */
   async commitFrom(
     view: LocalView,
@@ -126,12 +140,13 @@ export class ReleaseWriter {
       await this.#client.multi(operations, { ...withSignal(signal), fence: commit.fence });
       return record;
     } catch (error) {
-      // A denial lands here too: ACLs may confine a publisher to its namespace, where the policy is not.
+      // A multi that was denied also falls back to `commit`, because ACLs may confine a publisher to its namespace, and the policy is
+      // outside of it.
       if (!(error instanceof MultiError) && !isConnectionLost(error)) throw error;
       if (await view.wasCurrent()) attempts.firstBase = base;
       if (!isConnectionLost(error)) return undefined;
     }
-    // Before the policy is read again: a release that was made must not become a proposal as well.
+    // The outcome is settled before the policy is read again, because a release that was made must not become a proposal as well.
     await this.#reader.sync(scope, signal);
     return this.#findMade(scope, attempts, signal);
   }
@@ -156,11 +171,12 @@ export class ReleaseWriter {
   async commit(commit: Commit, attempts = this.begin()): Promise<ReleaseRecord> {
     const { scope, signal } = commit;
     for (let attempt = 0; ; attempt += 1) {
-      // The member at hand may lag behind, and would show another release than the one that stands.
+      // The connected member may lag behind, and would then show an outdated current release.
       if (attempt > 0 || commit.isSynced !== true) await this.#reader.sync(scope, signal);
       const from = await this.#reader.current(scope, signal);
       const { current } = from;
-      // After the current release was read: a write that goes through in between would be taken for another publisher's.
+      // This must follow the read of the current release. Otherwise an earlier attempt that succeeds in between would be mistaken for
+      // another publisher's release.
       const made = await this.#findMade(scope, attempts, signal);
       if (made !== undefined) return made;
       if (attempt === ATTEMPTS_MAX) {
@@ -204,7 +220,10 @@ export class ReleaseWriter {
     }
   }
 
-  /** Names each znode once, and none that the multi writes with its version anyway. @throws InvalidInputError */
+  /**
+   * Merges the preconditions so that each znode is checked once. It leaves out the znodes that the multi writes with their version anyway.
+   * @throws InvalidInputError
+   */
   #sharedPreconditions(
     commits: readonly Commit[],
     releases: readonly CheckedRelease[],
@@ -241,8 +260,8 @@ export class ReleaseWriter {
   }
 
   /**
-   * The release that an earlier attempt made after all: its answer was lost, or a broken connection carried it late. Another release may
-   * stand on top of it already.
+   * Finds the release that an earlier attempt has made after all, because its answer was lost or a broken connection delivered it late.
+   * Another release may already have followed it.
    */
   async #findMade(
     scope: Scope,
@@ -256,13 +275,16 @@ export class ReleaseWriter {
     return undefined;
   }
 
-  /** The release that stands. A rollback does not build on it, so it may be lost. @throws IntegrityError */
+  /**
+   * Returns the record of the current release. A rollback does not build on that record, so it also works if the record is lost. @throws
+   * IntegrityError
+   */
   async #baseOf(
     { scope, repeats, signal }: Commit,
     { stable, inline, removal }: CurrentRelease,
   ): Promise<ReleaseRecord> {
     if (removal !== undefined && repeats !== undefined) {
-      // What brings a removed configuration back brings back the schemas that it had.
+      // A rollback that restores a removed configuration also restores the schemas that it had.
       const last = await this.#reader.intactRecord(scope, removal.release, signal);
       return { ...EMPTY_RECORD, schemas: (last ?? repeats).schemas };
     }
@@ -274,7 +296,10 @@ export class ReleaseWriter {
     }
   }
 
-  /** One more than the last. A current release that was set back by hand names a number that is taken. */
+  /**
+   * Returns the next release number. A retry also looks at the stored records, because the number may be taken if the current release was
+   * set back by hand.
+   */
   async #nextRelease(
     scope: Scope,
     current: CurrentRelease,
@@ -287,7 +312,9 @@ export class ReleaseWriter {
     return Math.max(lastRelease, newest) + 1;
   }
 
-  /** A restore may have lost this scope with all its releases; their numbers are below the counter of the root. */
+  /**
+   * Reads the release counter of the root. A restore may have lost this scope with all its releases, whose numbers are below that counter.
+   */
   async #lastReleaseOfRoot(signal: AbortSignal | undefined): Promise<number> {
     try {
       const root = await this.#client.getOrUndefined(this.#reader.root, withSignal(signal));
@@ -313,7 +340,10 @@ export class ReleaseWriter {
     }
   }
 
-  /** Writes what must precede the multi, and returns its operations; nothing when the collector or another publisher changed a content. */
+  /**
+   * Writes what must precede the multi, and returns the operations of the multi. It returns `undefined` if the collector or another
+   * publisher has changed a content.
+   */
   async #operations(
     commit: Commit,
     { draft, from, isJoint, preconditions, record }: CheckedRelease,
@@ -337,13 +367,13 @@ export class ReleaseWriter {
     );
     if (contents === undefined) return undefined;
     return [
-      // The writes below fail without the other znodes of the scope.
+      // Only the znode of the acknowledgements needs a check, because the writes below fail if another znode of the scope is missing.
       ...(view === undefined ? [] : [...view.policyChecks, ops.check(paths.acks, -1)]),
-      // Contents that the collector took meanwhile, and releases that went over the retention, must not be built on.
+      // These operations fail if the collector has meanwhile removed a content or a release that this one builds on.
       ...contents,
       ...(draft.sources ?? []).map((release) => ops.check(releasePath(paths, release), 0)),
       ...preconditions.map(operationOf),
-      // A release of the defaults that did not know of this application is checked anew.
+      // This write makes a concurrent release of the defaults fail and validate again, because it did not know of this application.
       ...(isFirstOfApplication(scope, from.current) ? [ops.set(paths.namespace, Buffer.alloc(0), -1)] : []),
       ops.create(releasePath(paths, record.release), encodeRecordZnode(encoded)),
       ...writes,
@@ -368,7 +398,10 @@ function isFirstOfApplication({ application }: Scope, { lastRelease }: CurrentRe
   return application !== undefined && lastRelease === 0;
 }
 
-/** The current release is written together with the record. What it holds beside bounded contents is the stages of a gradual release. */
+/**
+ * Checks that the current release and the record fit into one request. Its inline contents are bounded, so the error blames the stages of
+ * the rollout.
+ */
 function checkedSize(writes: readonly MultiOperation[], { bytes }: EncodedContent): number {
   const sizesBytes = writes.map((write) => ('data' in write ? (write.data?.length ?? 0) : 0));
   const sizeBytes = sizesBytes.reduce((sum, size) => sum + size, bytes.length);
@@ -380,7 +413,7 @@ function checkedSize(writes: readonly MultiOperation[], { bytes }: EncodedConten
 const DENIALS: readonly ErrorCode[] = [ErrorCode.noAuth, ErrorCode.quotaExceeded];
 const RACES = [ErrorCode.badVersion, ErrorCode.nodeExists, ErrorCode.noNode, ErrorCode.notEmpty];
 
-/** Whether a multi was refused because the world had changed since it was read. */
+/** Whether a multi was refused because a znode had changed since it was read. */
 export function isRace(error: unknown): boolean {
   return RACES.some((code) => hasCode(error, code));
 }
@@ -392,7 +425,7 @@ function checkBase(
   base: ReleaseRecord,
 ): void {
   const { expectedRelease, touches } = commit;
-  // What would be wrong with a release can be told while it has to wait.
+  // A rehearsal need not wait for a rollout, so that the faults of a release can be reported meanwhile.
   const mustWait = current.rollout !== undefined && commit.isRehearsal !== true && commit.origin?.emergency !== true;
   if (mustWait) throw new RolloutActiveError(base.release, current.rollout.state.release);
   if (expectedRelease !== undefined && expectedRelease !== base.release) throw new ConflictError(base.release);
@@ -428,7 +461,10 @@ function recordOf(
   };
 }
 
-/** Only an emergency is released during a rollout, and ends it in the same write. */
+/**
+ * Returns the outcome of the last rollout after this release. Only an emergency is released during a rollout, and it aborts that rollout in
+ * the same write.
+ */
 function lastRolloutAfter(
   { lastRollout, rollout }: CurrentRelease,
   { comment, createdAtMs, rollbackOf }: Pick<ReleaseRecord, 'comment' | 'createdAtMs' | 'rollbackOf'>,

@@ -13,14 +13,14 @@ import { ScopeIndex } from '../maintenance/scope-index.js';
 import type { Subscribers } from '../subscribers/subscribers.js';
 import type { RemoveOptions } from '../types.js';
 
-/** How often a removal is tried again after the current release changed under it. */
+/** How often a removal is retried after a concurrent change of the current release. */
 const ATTEMPTS_MAX = 8;
 
 /** `alsoWrite` happens together with the removal, or not at all. */
 type RemovalWithWrites = RemoveOptions & { readonly alsoWrite?: readonly MultiOperation[] };
 
 /**
- * Removes the configuration of an application on purpose. The current release says so from then on, which tells subscribers a removal from damage. The
+ * Removes the configuration of an application. The current release records the removal, so that subscribers can tell it from damage. The
  * releases stay for a while, so that a rollback can bring the application back.
  */
 export class Remover {
@@ -45,7 +45,7 @@ export class Remover {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
       await this.#reader.sync(scope, signal);
       const from = await this.#reader.current(scope, signal);
-      // The answer of an earlier attempt was lost.
+      // An earlier attempt has succeeded, although its answer was lost.
       if (from.current.removal?.id === removal.id) return from.current;
       await this.check(scope, from.current, options);
       const { lastRelease, lastRollout, stable } = from.current;

@@ -14,12 +14,12 @@ import { isRace } from './release-writer.js';
 import { ScopeIndex } from '../maintenance/scope-index.js';
 import type { PromoteOptions } from '../types.js';
 
-/** How often a step is decided anew after the current release changed under it. */
+/** How often a step is decided again after a concurrent change of the current release. */
 const ATTEMPTS_MAX = 8;
 
 /**
- * Executes the steps of gradual releases. Their state is part of the current release, and a step is a write that expects the current release's
- * version. So a platform that decided on an older state, because it was paused, changes nothing.
+ * Executes the steps of rollouts. Their state is part of the current release, and each step is a write that expects the version of that
+ * znode. A platform that has decided on an older state, for example because it was paused, therefore changes nothing.
  */
 export class Rollouts {
   readonly #client: ConfigClient;
@@ -47,7 +47,10 @@ export class Rollouts {
     return this.#marks.scopes(signal);
   }
 
-  /** Goes to the next stage, whatever the gate says, unless a strategy is required. @throws NotFoundError | ConflictError when that one is not, or no longer, on */
+  /**
+   * Goes to the next stage whatever the gate says. If a strategy is required, only a stage that awaits promotion can be left.
+   * @throws NotFoundError | ConflictError when the expected release or stage is not the current one
+   */
   promote(scope: Scope, { signal, ...meant }: PromoteOptions, requiredStrategy?: string): Promise<CurrentRelease> {
     const decide = (state: RolloutState): RolloutStep => {
       checkIsOn(state, meant);
@@ -61,12 +64,12 @@ export class Rollouts {
     return this.#change(scope, decide, signal);
   }
 
-  /** Ends it by hand. @throws NotFoundError when there is no rollout */
+  /** Ends a rollout at an operator's request. @throws NotFoundError when there is no rollout */
   abort(scope: Scope, reason: string, signal?: AbortSignal): Promise<CurrentRelease> {
     return this.#change(scope, (state) => abortRollout(state, reason, this.#clock.wallClockMs()), signal);
   }
 
-  /** Decides and carries out, and decides again if the current release changed meanwhile. */
+  /** Decides on a step and carries it out. If the current release has changed meanwhile, it decides again. */
   async #change(
     scope: Scope,
     decide: (state: RolloutState) => RolloutStep,
@@ -82,7 +85,9 @@ export class Rollouts {
     throw new ConflictError(0, [], '; the rollout kept changing');
   }
 
-  /** Carries one step out on the current release that it was decided on. Nothing when the current release has changed since. */
+  /**
+   * Carries out one step on the current release that it was decided on. It returns `undefined` if the current release has changed since.
+   */
   async carryOut(
     scope: Scope,
     { current, version }: CurrentZnode,
@@ -91,7 +96,7 @@ export class Rollouts {
   ): Promise<CurrentRelease | undefined> {
     const { rollout } = current;
     if (rollout === undefined || step.kind === 'stay') return current;
-    const next = pointerAfter(current, rollout, step);
+    const next = currentReleaseAfter(current, rollout, step);
     const paths = this.#reader.paths(scope);
     await ensureScope(this.#client, paths, signal);
     const operations = currentReleaseWrites(paths, next, version);
@@ -111,7 +116,7 @@ function checkIsOn({ release, base, stage }: RolloutState, meant: Omit<PromoteOp
   throw new ConflictError(base, [], `; the gradual release of ${release} is in its stage ${stage}, counted from 0`);
 }
 
-function pointerAfter(
+function currentReleaseAfter(
   current: CurrentRelease,
   rollout: NonNullable<CurrentRelease['rollout']>,
   step: Exclude<RolloutStep, { kind: 'stay' }>,

@@ -5,28 +5,28 @@ import { needsRestart } from '../../subscription/needs-restart.js';
 import type { Withdrawals } from '../reading/withdrawals.js';
 import type { AcknowledgementReport, SubscriberInfo } from '../types.js';
 
-/** Names listed in one report; the counts tell of all. */
+/** A report lists at most this many names. Its counts include all subscribers. */
 export const NAMES_MAX = 100;
 
-/** Names in the summary. */
+/** The summary of a report lists at most this many names. */
 const SUMMARY_NAMES_MAX = 3;
 
-/** What a subscriber made of a release. */
+/** A subscriber's answer to a release. */
 export type Answer = 'acknowledged' | 'failed' | 'lagging' | 'superseded';
 
-/** What a subscriber says of a release of a scope. A newer release supersedes it, unless that one was withdrawn. */
+/** Returns a subscriber's answer to a release of a scope. A newer release supersedes that release, unless the newer one was withdrawn. */
 export function answerOf(subscriber: Ack, scope: Scope, release: number, withdrawals?: Withdrawals): Answer {
   const running = releaseOf(scope, subscriber);
   const rejected = subscriber.failed && releaseOf(scope, subscriber.failed);
   const standsForIt = (other: number): boolean => other === release || (other > release && !withdrawals?.has(other));
-  // It could not return from a later release.
+  // The subscriber runs a later release, and has failed to roll back to this one.
   if (running > release && rejected === release) return 'failed';
   if (standsForIt(running) && subscriber.details?.isStarting === true) return 'lagging';
   if (standsForIt(running)) return running === release ? 'acknowledged' : 'superseded';
   return rejected !== undefined && standsForIt(rejected) ? 'failed' : 'lagging';
 }
 
-/** The number that counts for a scope: that of the application, or of the defaults. */
+/** Returns the release number that concerns the scope, which is that of the application or that of the defaults. */
 export function releaseOf(
   { application }: Scope,
   at: { readonly release: number; readonly defaultsRelease: number },
@@ -34,7 +34,7 @@ export function releaseOf(
   return application === undefined ? at.defaultsRelease : at.release;
 }
 
-/** Sums the states up. Without subscribers, every share is reached. */
+/** Summarizes the answers of the subscribers. Without subscribers, every share counts as reached. */
 export function reportOf(
   scope: Scope,
   release: number,
@@ -90,7 +90,7 @@ export function reportOf(
   };
 }
 
-/** The report of a withdrawn release: no subscriber is meant to run it. */
+/** Returns the report of a withdrawn release. It counts no subscriber, because none is meant to run that release. */
 export function withdrawnReport(scope: Scope, release: number, reason: string): AcknowledgementReport {
   const summary = `release ${release} of ${describeScope(scope)} was ${reason}`;
   return { ...reportOf(scope, release, [], 1), summary, reached: false };

@@ -1,4 +1,7 @@
-/** The rules by which every wait judges a release. Survivors alone would make a release look best when it has killed the rest. */
+/**
+ * The rules by which every wait judges a release. Lost subscribers count too, because the survivors alone would make a release look best
+ * when it has killed the rest.
+ */
 import { isAbrupt } from '../../layout/ending.js';
 import type { Scope } from '../../names.js';
 import type { AcknowledgementReport, EndedSubscriber, PublishWait } from '../types.js';
@@ -44,7 +47,7 @@ export function isReached(
   { confirmed, share = WAIT_SHARE }: Omit<PublishWait, 'timeoutMs'>,
 ): boolean {
   const { acknowledged, delivered = 0, lostCount = 0, reached, subscribers, superseded = 0 } = report;
-  // No report has evidence of a reload for later releases.
+  // A confirmed wait leaves out subscribers on later releases, because the report has no evidence of a reload for them.
   const count = confirmed === true ? acknowledged - delivered : acknowledged + superseded;
   return subscribers + lostCount === 0 ? reached : count >= share * (subscribers + lostCount);
 }

@@ -33,7 +33,7 @@ export interface PreflightInstance {
   readonly instanceId: string;
 }
 
-/** Whether the running instances would accept a release. Each is in exactly one list. */
+/** Whether the running instances would accept a release. Each instance is in exactly one list. */
 export interface PreflightReport {
   readonly summary: string;
   readonly accepted: readonly PreflightInstance[];
@@ -47,7 +47,7 @@ export interface Candidate {
   readonly scope: Scope;
   readonly release: number;
   readonly draft: Draft;
-  /** The defaults that it goes with, if those change too. */
+  /** The candidate of the namespace's defaults that goes with this one, if the defaults change too. */
   readonly defaults?: Candidate | undefined;
 }
 
@@ -80,7 +80,7 @@ export class Preflight {
     const acks = await this.#subscribers.acks(scope, signal);
     const pending = new Set([...acks].flatMap(([path, { details }]) => (details === undefined ? [] : [path])));
     if (pending.size > 0) {
-      // No release refers to these contents, so the collector removes them.
+      // The contents are stored so that the instances can read them. No release refers to them, so the collector removes them later.
       for (const one of [candidate, candidate.defaults].filter((each) => each !== undefined)) {
         await ensureScope(this.#client, this.#reader.paths(one.scope), signal);
         await writeContents(this.#client, this.#reader.paths(one.scope), one.draft.contents, signal);
@@ -128,17 +128,17 @@ export class Preflight {
     return masked;
   }
 
-  /** Returns false while another preflight has its turn. */
+  /** Publishes the question for one application. Returns false while another preflight has its turn. */
   async #post(path: string, request: Buffer, signal: AbortSignal | undefined): Promise<boolean> {
     try {
-      // Without the signal: a create that is abandoned may still be done, and would block others for the whole session.
+      // The create gets no signal, because an abandoned create may still be done, and would block other preflights for the whole session.
       await this.#client.create(path, request, { mode: 'ephemeral' });
       return true;
     } catch (error) {
       if (!hasCode(error, ErrorCode.nodeExists) && !isConnectionLost(error)) throw error;
     }
     const there = await this.#client.getOrUndefined(path, withSignal(signal));
-    // Only a question that was created by hand outlives its session.
+    // A persistent question was created by hand, and is deleted because it would never end with a session.
     if (there?.stat.ephemeralOwner === 0n) await this.#withdraw(path, there.data);
     return there?.data.equals(request) === true;
   }
@@ -150,7 +150,7 @@ export class Preflight {
         if (there?.data.equals(request) === true) await this.#client.delete(path);
         return;
       } catch (error) {
-        // Otherwise it is gone, or goes with the session.
+        // Only a lost connection is retried. After any other error the question is gone, or will end with the session.
         if (!hasCode(error, ErrorCode.connectionLoss) || this.#client.state === 'closed') return;
       }
     }

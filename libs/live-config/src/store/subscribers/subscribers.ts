@@ -21,7 +21,7 @@ import { lostInDoubt, lostOn, WAIT_SHARE, withLosses } from './losses.js';
 import { ReportMasker } from './report-masker.js';
 import type { AcknowledgementReport, EndedSubscriber, PublishWait, SubscriberInfo } from '../types.js';
 
-/** Between two looks: most answer within some tenths of a second. */
+/** The pause between two polls of a wait is short, because most subscribers answer within a few tenths of a second. */
 const POLL_MS_MIN = 100;
 const POLL_MS_MAX = 500;
 
@@ -33,8 +33,8 @@ interface Question {
 }
 
 /**
- * Knows the present subscribers and what they run with. Each has one znode; who wants to know asks, and asks again only
- * those that have not answered, so a thousand of them cost a handful of requests and no watch.
+ * Reads the present subscribers and the releases that they run. Each has one znode. A wait polls those znodes, and reads again only those
+ * that have not answered, so a thousand subscribers cost a handful of requests and no watch.
  */
 export class Subscribers {
   readonly #client: ConfigClient;
@@ -50,12 +50,12 @@ export class Subscribers {
     this.#clock = clock;
   }
 
-  /** The live subscribers of an application; of all applications of the namespace, when the scope is its defaults. */
+  /** Lists the live subscribers of an application. For the defaults of a namespace, it lists those of all its applications. */
   async list(scope: Scope, signal?: AbortSignal): Promise<SubscriberInfo[]> {
     return [...(await this.acks(scope, signal)).values()].map(withoutDetails);
   }
 
-  /** The same with all that they report, by the paths of their znodes. */
+  /** Works like `list`, but returns the complete records by the paths of their znodes. */
   async acks(scope: Scope, signal?: AbortSignal): Promise<Map<string, Ack>> {
     return this.#masked(scope, await readAcks(this.#client, await this.#names(scope, signal), signal), signal);
   }
@@ -70,7 +70,7 @@ export class Subscribers {
     return fleet;
   }
 
-  /** The same, and the subscribers that have ended, for each application the latest first. */
+  /** Returns the present subscribers by application, and the endings of each application with the latest first. */
   async census(scope: Scope, signal?: AbortSignal): Promise<{ fleet: Fleet; endings: Ending[] }> {
     const fleet = new Map<string, Ack[]>();
     let endings: Ending[] = [];
@@ -92,7 +92,7 @@ export class Subscribers {
     });
   }
 
-  /** Who of those that are meant to see a release has applied it. */
+  /** Reports which of the subscribers that are meant to see a release have applied it. */
   async report(scope: Scope, release: number, share: number, signal?: AbortSignal): Promise<AcknowledgementReport> {
     return this.#fullReport({ scope, release, share }, new Set(), signal);
   }
@@ -113,7 +113,7 @@ export class Subscribers {
     return named.map(([, one]) => withoutDetails(one));
   }
 
-  /** Waits until the share has applied the release, until so many have refused it that it cannot be reached, or until time is up. */
+  /** Waits until the required share of subscribers has applied the release, until all of them have answered, or until the timeout. */
   async waitFor(
     scope: Scope,
     release: number,
@@ -136,7 +136,7 @@ export class Subscribers {
       const isOver = ({ laggingCount, reached }: AcknowledgementReport): boolean =>
         reached || laggingCount === 0 || leftMs <= 0;
       if (isOver(survivors)) {
-        // One that had answered may have ended since, or may have taken its answer back.
+        // All records are read once more, because a subscriber that had answered may have ended since, or may have retracted its answer.
         const report = await this.#fullReport(question, seen, signal);
         if (isOver(report)) return report;
         settled.clear();
@@ -187,7 +187,7 @@ export class Subscribers {
     return masked;
   }
 
-  /** The znodes of the subscribers. */
+  /** Returns the paths of the subscribers' znodes. */
   async #names(scope: Scope, signal: AbortSignal | undefined): Promise<string[]> {
     const names: string[] = [];
     for (const application of await this.#applications(scope, signal)) {
@@ -203,7 +203,10 @@ export class Subscribers {
   }
 }
 
-/** During a rollout only the subscribers that its stages have reached count. None is waited for once it is withdrawn. */
+/**
+ * Builds the report of a release. During a rollout, only the subscribers that its stages have reached count. A withdrawn release waits for
+ * no subscriber.
+ */
 function reportAt(
   current: CurrentRelease,
   withdrawals: Withdrawals,
@@ -240,6 +243,6 @@ export function checkWait(wait: PublishWait): CheckedWait {
   } = checkOptionNames(wait, { share: true, timeoutMs: true, confirmed: true }, 'wait');
   if (!(share >= 0 && share <= 1)) throw new InvalidInputError('wait.share', 'must be a number from 0 to 1');
   if (!(timeoutMs >= 0)) throw new InvalidInputError('wait.timeoutMs', 'must be a number of milliseconds, 0 or more');
-  // Text, as from an environment variable, would be appended to the time instead of added to it.
+  // The timeout is converted, because a string from an environment variable would be appended to the time instead of added to it.
   return { share, timeoutMs: Number(timeoutMs), ...(confirmed === true && { confirmed }) };
 }
