@@ -4,7 +4,7 @@ import { CallTimeoutError, type UnreachedServer } from './errors/connection-erro
 import { type LinkedSignal, linkSignals, onAbort } from './on-abort.js';
 import { systemTimers, type Timers } from './ports/timers.js';
 
-/** How long a call may wait. What was sent before the wait ended may still be done by the server. */
+/** Limits how long a call may wait. The server may still carry out a request that was sent before the wait ended. */
 export interface CallOptions {
   /** Ends the wait; the call then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
@@ -12,7 +12,9 @@ export interface CallOptions {
   readonly timeoutMs?: number | undefined;
 }
 
-/** Identifies a grant: a lock, a permit, leadership. A server rejects writes that carry it once the grant has passed on. */
+/**
+ * Identifies a grant, such as a lock, a permit or a leadership. A server rejects writes that carry the fence once the grant has passed on.
+ */
 export interface Fence {
   /** The fencing token: the czxid of the holder's znode. It increases with each grant. */
   readonly token: number;

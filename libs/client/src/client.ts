@@ -122,13 +122,13 @@ export class Client {
     return this.#driver.states.current;
   }
 
-  /** 0 without a session. */
+  /** The id of the current session, or 0 without a session. */
   get sessionId(): SessionId {
     const { session } = this.#driver;
     return session.isRetired ? NO_SESSION : session.id;
   }
 
-  /** Granted by the server; 0 without a session. */
+  /** The session timeout that the server has granted, or 0 without a session. */
   get sessionTimeoutMs(): number {
     return this.#driver.session.timeoutMs;
   }
@@ -153,7 +153,7 @@ export class Client {
     return (await this.#create(path, data, options, false)).path;
   }
 
-  /** As `create`, with the stat of the new znode. */
+  /** Works like `create`, and also returns the stat of the new znode. */
   async createWithStat(path: string, data?: ZnodeData, options: CreateOptions = {}): Promise<operations.CreatedZnode> {
     const { path: created, stat } = await this.#create(path, data, options, true);
     return { path: created, stat: stat! };
@@ -169,7 +169,7 @@ export class Client {
     return withinTimeout(this.#context, `create ${path}`, options, run, CREATE_OPTIONS);
   }
 
-  /** Creates the znode and its missing parents, including the chroot; by default as containers. Existing znodes stay unchanged. */
+  /** Creates the znode and its missing parents, including the chroot. By default they are containers. Existing znodes stay unchanged. */
   async ensurePath(path: string, options: EnsurePathOptions = {}): Promise<void> {
     this.#context.full(path);
     const run = (call: EnsurePathOptions): Promise<void> => ensurePath(this.#context, path, call);
@@ -181,7 +181,7 @@ export class Client {
     return this.#context.read(operations.getData, path, checkCall(call));
   }
 
-  /** As `get`; `undefined` if the znode does not exist. */
+  /** Works like `get`, but returns `undefined` if the znode does not exist. */
   async getOrUndefined(path: string, call?: CallOptions): Promise<operations.Znode | undefined> {
     return this.#context.read(operations.getDataIfAny, path, checkCall(call));
   }
@@ -224,7 +224,9 @@ export class Client {
     return this.#ask(operations.getAcl, path, call);
   }
 
-  /** `version` is that of the ACL (`aversion`). @throws NoNodeError, BadVersionError, InvalidAclError */
+  /**
+   * Replaces the ACL of a znode. `version` is the version of the ACL (`aversion`). @throws NoNodeError, BadVersionError, InvalidAclError
+   */
   async setAcl(path: string, acl: readonly Acl[], options: VersionOptions = {}): Promise<Stat> {
     return setZnodeAcl(this.#context, path, acl, options);
   }
@@ -240,7 +242,7 @@ export class Client {
     return this.#ask(operations.getAllChildrenNumber, path, call);
   }
 
-  /** Afterwards, reads see everything that was acknowledged to any client before the call. */
+  /** Lets the connected server catch up. Afterwards, reads see every write that was acknowledged to any client before the call. */
   async sync(path = '/', call?: CallOptions): Promise<void> {
     return this.#ask(operations.sync, path, call);
   }
@@ -262,7 +264,7 @@ export class Client {
     return this.#context.ask(operations.whoAmI, undefined, undefined, checkCall(call));
   }
 
-  /** Sends credentials now and on every later connection. @throws AuthFailedError; then they are not sent again */
+  /** Sends credentials now and on every later connection. @throws AuthFailedError, after which the credentials are not sent again */
   addAuth(scheme: string, data: AuthInfo['data']): Promise<void> {
     return addAuth(this.#driver, { scheme, data });
   }
@@ -283,22 +285,25 @@ export class Client {
     return multi(this.#context, changes, call);
   }
 
-  /** Many reads in one request; each has its own result. */
+  /** Sends many reads in one request. Each read has its own result. */
   async multiRead(reads: readonly MultiReadOperation[], call: CallOptions = {}): Promise<MultiReadResult[]> {
     return withinTimeout(this.#context, 'multiRead', call, (limited) => multiRead(this.#context, reads, limited));
   }
 
-  /** As `get`; calls the watcher once, at the next change. @throws NoNodeError; then no watch is set */
+  /** Works like `get`, and calls the watcher once, at the next change. @throws NoNodeError, in which case no watch is set */
   async getWithWatch(path: string, watcher: Watcher, call?: CallOptions): Promise<operations.Znode> {
     return this.#context.read(operations.getData, path, checkCall(call), { kind: 'data', watcher });
   }
 
-  /** As `exists`; calls the watcher once, when the znode is created, changed or deleted. */
+  /** Works like `exists`, and calls the watcher once, when the znode is created, changed or deleted. */
   async existsWithWatch(path: string, watcher: Watcher, call?: CallOptions): Promise<Stat | undefined> {
     return this.#context.read(operations.exists, path, checkCall(call), { kind: 'exists', watcher });
   }
 
-  /** As `childrenWithStat`; calls the watcher once, when a child is created or deleted. @throws NoNodeError; then no watch is set */
+  /**
+   * Works like `childrenWithStat`, and calls the watcher once, when a child is created or deleted.
+   * @throws NoNodeError, in which case no watch is set
+   */
   async childrenWithWatch(path: string, watcher: Watcher, call?: CallOptions): Promise<operations.ChildList> {
     return this.#context.read(operations.getChildren2, path, checkCall(call), { kind: 'children', watcher });
   }
@@ -317,12 +322,15 @@ export class Client {
     return watchEvents(this.#context, path, options);
   }
 
-  /** Yields the znode's data now, then the newest after each change, across reconnects and sessions; `undefined` while it does not exist. */
+  /**
+   * Yields the znode's data now, and then the newest data after each change, across reconnects and sessions. It yields `undefined` while
+   * the znode does not exist.
+   */
   watchData(path: string, call?: Pick<CallOptions, 'signal'>): AsyncIterable<operations.Znode | undefined> {
     return watchData(this.#context, path, call);
   }
 
-  /** Yields the znode's children, likewise. */
+  /** Yields the znode's children now and after each change, in the same way as `watchData` yields its data. */
   watchChildren(path: string, call?: Pick<CallOptions, 'signal'>): AsyncIterable<operations.ChildList | undefined> {
     return watchChildren(this.#context, path, call);
   }

@@ -10,13 +10,18 @@ const SERVER_DEFAULT = '127.0.0.1:2181';
 /** How to reach an ensemble, and to authenticate to it. */
 export interface ConnectOptions extends ClientOptions {
   readonly auth: readonly AuthInfo[];
-  /** Reads the files at each connection, so that renewed certificates are used. */
+  /** Returns the TLS options. It reads the files at each connection, so that renewed certificates are used. */
   readonly tls?: () => ConnectionOptions;
 }
 
 /**
- * Reads the variables that `corral init --production` writes for each program: `CORRAL_SERVER`, `127.0.0.1:2181` by default, `CORRAL_AUTH` with the
- * credentials, `CORRAL_CA_FILE` to connect by TLS, and `CORRAL_CERT_FILE`, a client certificate with its key. Empty ones count as absent.
+ * Reads the variables that `corral init --production` writes for each program. An empty variable counts as absent.
+ *
+ * - `CORRAL_SERVER` is the connect string. Default: `127.0.0.1:2181`.
+ * - `CORRAL_AUTH` has the credentials.
+ * - `CORRAL_CA_FILE` names the CA of the servers, and turns on TLS.
+ * - `CORRAL_CERT_FILE` names a client certificate with its key.
+ *
  * @throws InvalidOptionError that names the variable
  */
 export function connectOptionsFromEnvironment(

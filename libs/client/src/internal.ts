@@ -1,4 +1,4 @@
-/** For Corral's own packages: it may change in any release. */
+/** These exports are for Corral's own packages, and may change in any release. */
 
 export { ACL_POLICY_PATH, AclPolicy, type AclRule, decodeAclPolicy, encodeAclPolicy } from './acl/acl-policy.js';
 export type { OptionNames } from '@corral/primitives';

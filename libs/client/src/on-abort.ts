@@ -46,7 +46,9 @@ export async function pause(timers: Timers, delayMs: number, signal: AbortSignal
   }
 }
 
-/** Like `pause`, for a caller that looks at its signals afterwards: it resolves early when one of them aborts, and never throws. */
+/**
+ * Works like `pause`, but resolves early when one of the signals aborts, and never throws. The caller must check its signals afterwards.
+ */
 export async function pauseUnlessAborted(
   timers: Timers,
   delayMs: number,
@@ -70,7 +72,10 @@ export interface LinkedSignal {
   readonly release: () => void;
 }
 
-/** Aborts with the first of the signals. Unlike `AbortSignal.any` of Node.js 20, it leaves nothing behind in a long-lived source once released. */
+/**
+ * Returns a signal that aborts as soon as any of these does. Unlike `AbortSignal.any` of Node.js 20, it leaves nothing behind in a
+ * long-lived source once it is released.
+ */
 export function linkSignals(first: AbortSignal, ...others: readonly (AbortSignal | undefined)[]): LinkedSignal {
   if (others.every((other) => other === undefined)) return { signal: first, release: nothing };
   const linked = new AbortController();

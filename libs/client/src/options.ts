@@ -22,19 +22,19 @@ import { parseCredentials } from './session/parse-credentials.js';
 
 /** The options of a client. Only `connect` is required. */
 export interface ClientOptions {
-  /** `host:port,host:port/chroot`, as for every ZooKeeper client. */
+  /** The connect string, `host:port,host:port/chroot`, as for every ZooKeeper client. */
   readonly connect: string;
   /** How long the session outlives the connection; 10,000 by default. The servers may grant less or more. */
   readonly sessionTimeoutMs?: number;
   /**
-   * How long one server may take to answer the handshake; by default a quarter of the session timeout, 1 to 5 seconds. For a new session it doubles
-   * with each miss, up to the session timeout.
+   * How long one server may take to answer the handshake. The default is a quarter of the session timeout, within 1 to 5 seconds. For a new
+   * session, the timeout doubles after each miss, up to the session timeout.
    */
   readonly connectTimeoutMs?: number;
   /**
-   * Whether to accept a server without a quorum, which serves reads only. The client moves to one that accepts writes as soon as there is one.
-   * Apache serves so with `readonlymode.enabled` and `localSessionsEnabled`, and rejects sessions that began before: the client gets there when its
-   * session is lost.
+   * Whether to accept a server without a quorum, which serves reads only. The client moves to a server that accepts writes as soon as there
+   * is one. Apache ZooKeeper serves such clients with `readonlymode.enabled` and `localSessionsEnabled`. It rejects sessions that began
+   * earlier, so the client connects to it only once its session is lost.
    */
   readonly readOnly?: boolean;
   /**
@@ -43,13 +43,13 @@ export interface ClientOptions {
    */
   readonly staleReads?: boolean;
   /**
-   * Credentials that are sent first on every connection: a list, or the text of a file or an environment variable with a line such as
-   * `digest:user:password` for each.
+   * The credentials that are sent first on every connection. They are either a list, or a text with one line for each, such as
+   * `digest:user:password`. The text can come from a file or an environment variable.
    */
   readonly auth?: readonly AuthInfo[] | string | undefined;
   /**
-   * The ACL of znodes that are created without one. By default, a client with `auth` takes the ACLs that `corral acl close` has put in force; without
-   * these, or without `auth`, znodes are open to all clients.
+   * The ACL of znodes that are created without one. By default, a client with `auth` uses the ACLs that `corral acl close` has put in
+   * force. Without those ACLs, or without `auth`, znodes are open to all clients.
    */
   readonly defaultAcl?: readonly Acl[];
   /**
@@ -57,26 +57,32 @@ export interface ClientOptions {
    * certificate. A function is asked at each connection, so that renewed certificates are used.
    */
   readonly tls?: ConnectionOptions | (() => ConnectionOptions);
-  /** Requests without a reply; 100,000 by default. Further ones fail with `TooManyRequestsError`. */
+  /** How many requests may wait for a reply. Further ones fail with `TooManyRequestsError`. Default: 100,000. */
   readonly requestsOutstandingMax?: number;
   /**
-   * One-shot and persistent watches; 100,000 by default. Further ones fail with `TooManyWatchesError`. A stream of values has one or two, a
-   * `TreeCache` one, but two for each znode on servers before 3.6.
+   * How many one-shot and persistent watches the client may have. Further ones fail with `TooManyWatchesError`. A stream of values uses one
+   * or two. A `TreeCache` uses one, or two for each znode on servers before 3.6. Default: 100,000.
    */
   readonly watchesMax?: number;
-  /** The largest request; 1 MiB less one byte by default, the default `jute.maxbuffer` of servers. */
+  /** The size of the largest request. Default: 1 MiB less one byte, which is the default `jute.maxbuffer` of servers. */
   readonly requestSizeBytesMax?: number;
-  /** The largest reply; 64 MiB by default. A request with a larger one fails with `ReplyTooLargeError`. */
+  /** The size of the largest reply. A request with a larger reply fails with `ReplyTooLargeError`. Default: 64 MiB. */
   readonly replySizeBytesMax?: number;
   /** Gets log lines; by default, warnings go to standard error. */
   readonly logger?: Logger;
-  /** Gives each request a span: `trace.getTracer('shop')` of `@opentelemetry/api`. None by default, which costs nothing. */
+  /**
+   * A tracer that gives each request a span, such as `trace.getTracer('shop')` of `@opentelemetry/api`. By default there is none, and
+   * tracing costs nothing.
+   */
   readonly tracer?: RequestTracer | undefined;
-  /** For tests and simulators; sockets otherwise. */
+  /** Tests and simulators can replace the transport. Default: sockets. */
   readonly transport?: Transport;
-  /** For tests and simulators; the process's clock and timers otherwise. */
+  /** Tests and simulators can replace the clock and the timers. Default: those of the process. */
   readonly timers?: Timers;
-  /** For tests and simulators: random numbers from 0 to 1 (exclusive). Names of protected znodes depend on them; cryptographically strong by default. */
+  /**
+   * Tests and simulators can replace the source of random numbers from 0 to 1 (exclusive). The names of protected znodes depend on it. The
+   * default is cryptographically strong.
+   */
   readonly random?: () => number;
 }
 

@@ -14,7 +14,7 @@ import { VirtualTimers } from './virtual-timers.js';
 
 /** An ensemble that never settles is a bug; this fails the test instead of blocking it. */
 const STEPS_MAX = 1_000_000;
-/** How often, and how long each time, a result is waited for that needs more than the ensemble: 30 s in all. */
+/** A result that needs a worker thread is waited for this often, and for `WORKER_WAIT_MS` each time, which is 30 s in all. */
 const WORKER_WAITS_MAX = 6_000;
 const WORKER_WAIT_MS = 5;
 
@@ -24,22 +24,22 @@ interface Path {
   readonly connections: Set<MemoryConnection>;
 }
 
-/** How an ensemble differs from one of three members of today. */
+/** The ways in which a test ensemble differs from the default, which is three members of the current release. */
 export interface TestEnsembleOptions extends Partial<ServerTraits> {
   /** With three members, clients are connected to followers, and the first client's follower lags behind the others. */
   readonly memberCount?: 1 | 3;
   /** The machines that three members report, in the order of their ids. By default they report none, as Apache ZooKeeper does. */
   readonly memberHosts?: readonly MemberOptions['host'][] | undefined;
-  /** Of the random numbers of all hosts. Default: 1. */
+  /** The seed for the random numbers of all hosts. Default: 1. */
   readonly seed?: number;
 }
 
 /**
- * Real members on storage in memory, behind connections in memory, in a time that passes when the test says so. Its clients are
- * the production client.
+ * Runs real members with storage and connections in memory, and with a clock that moves only when the test says so. Its clients are the
+ * production client.
  *
- * Nothing happens by itself. After a call of a client, `await ensemble.settle()` lets everything happen that is due now; waiting for the
- * client's promise needs that too, unless `automatic` is on. `await ensemble.pass(5000)` moves time, and all that it brings with it.
+ * Nothing happens by itself. After a call of a client, `await ensemble.settle()` runs everything that is due now. The client's promise also
+ * needs that to resolve, unless `automatic` is on. `await ensemble.pass(5000)` moves time, and runs all that becomes due.
  */
 export class TestEnsemble {
   readonly timers = new VirtualTimers();
@@ -54,12 +54,12 @@ export class TestEnsemble {
   #nextPort = 40_001;
   #nextAttempt = 0;
   #nextTickMs: number;
-  /** The drive that runs by itself. */
+  /** The scheduled next step while `automatic` is on. */
   #drive: NodeJS.Immediate | undefined;
-  /** Whether `pass` is moving time: it lets each event have its consequences by itself. */
+  /** Whether `pass` is moving time. It then settles the ensemble after each event by itself. */
   #isPassing = false;
 
-  /** `member`: what differs from members that grant any session timeout. */
+  /** `member` overrides options of the members, which by default grant any session timeout. */
   constructor(
     member: Partial<MemberOptions> = {},
     { memberCount = 3, memberHosts, seed = 1, ...traits }: TestEnsembleOptions = {},
@@ -80,7 +80,7 @@ export class TestEnsemble {
     this.#nextTickMs = this.timers.nowMs() + TEST_TICK_MS;
   }
 
-  /** A host with its own clocks and its own path to the members. Every fault that takes a client takes a host too. */
+  /** Creates a host with its own clocks and its own path to the members. Every fault that takes a client also accepts a host. */
   host(options: TestHostOptions = {}): TestHost {
     const path: Path = { state: 'open', connections: new Set() };
     const transport = this.#transport(path, () => host.openDelayLine());
@@ -89,7 +89,7 @@ export class TestEnsemble {
     return host;
   }
 
-  /** A client on the ensemble, by default on a new host. It has begun to connect, and gets further when the ensemble settles. */
+  /** Creates a client, by default on a new host. It has begun to connect, and continues when the ensemble settles. */
   client(options: Partial<ClientOptions> = {}, host: TestHost = this.host()): Client {
     const client = new Client({
       connect: 'test-ensemble:2181',
@@ -166,7 +166,7 @@ export class TestEnsemble {
     this.#hostOf(client).freeze();
   }
 
-  /** The client's process goes on: first with the timers that are due, then with what has arrived. */
+  /** Resumes the client's process. Its due timers run first, and then the input that has arrived. */
   resume(client: Client | TestHost): void {
     this.#hostOf(client).resume();
   }
@@ -229,14 +229,14 @@ export class TestEnsemble {
     connection.write(Buffer.from(writer.buffer.subarray(0, writer.length)));
   }
 
-  /** All servers end. What they acknowledged is kept. */
+  /** Stops all servers. What they have acknowledged is kept. */
   stop(): void {
     this.#servers.stop(false);
   }
 
   /**
-   * Starts all servers that were stopped. If all run, the leader ends and comes back behind a new one: every client loses its connection.
-   * `empty`: all servers end, and start with nothing of what they had.
+   * Starts all servers that were stopped. If all are running, the leader stops and returns as a follower, and every client loses its
+   * connection. With `empty`, all servers stop and start again without their data.
    */
   restart({ empty = false }: { readonly empty?: boolean } = {}): void {
     if (empty) this.#servers.stop(true);
@@ -264,7 +264,7 @@ export class TestEnsemble {
     return this.#servers.statuses.reduce((count, source) => count + source.status().watchCount, 0);
   }
 
-  /** Lets everything happen that is due now, until nothing more does. */
+  /** Runs everything that is due now, until nothing more happens. */
   async settle(): Promise<void> {
     for (let quietTurns = 0, steps = 0; quietTurns < 2; steps += 1) {
       if (steps > STEPS_MAX) throw new Error('the ensemble never settles: something keeps itself busy');
@@ -272,19 +272,19 @@ export class TestEnsemble {
     }
   }
 
-  /** Lets so many turns of the event loop happen: requests and answers may still be on their way then. */
+  /** Runs this many turns of the event loop. Requests and answers may still be on their way afterwards. */
   async turns(count: number): Promise<void> {
     for (let turn = 0; turn < count; turn += 1) await this.#turn();
   }
 
-  /** A step, and a turn of the real loop for the promises. */
+  /** Runs one step, and then one turn of the real event loop, so that promises can settle. */
   async #turn(): Promise<boolean> {
     const happened = this.step();
     await new Promise((resolve) => setImmediate(resolve));
     return happened;
   }
 
-  /** Does everything that waits now, for a driver of its own. Says whether there was anything. */
+  /** Runs everything that is waiting now, and returns whether there was anything. This is for tests that drive the ensemble themselves. */
   step(): boolean {
     const deliveries = this.#posted;
     this.#posted = [];
@@ -295,7 +295,7 @@ export class TestEnsemble {
     return deliveries.length > 0 || between || deferred || due;
   }
 
-  /** Goes on until a request of this type has arrived at the server, and not a step further: its answer is still on the way. */
+  /** Runs steps until a request of this type has arrived at the server, and stops while its answer is still on the way. */
   untilRequest(type: OpCode): void {
     for (let steps = 0; steps < STEPS_MAX; steps += 1) {
       const before = this.#arrived.get(type) ?? 0;
@@ -305,7 +305,7 @@ export class TestEnsemble {
     throw new Error(`no request of type ${type} arrives`);
   }
 
-  /** Moves time, from one event to the next, and lets each have its consequences. */
+  /** Moves time from one event to the next, and settles the ensemble after each. */
   async pass(durationMs: number): Promise<void> {
     const untilMs = this.timers.nowMs() + durationMs;
     this.#isPassing = true;
@@ -329,17 +329,17 @@ export class TestEnsemble {
     }
   }
 
-  /** All processes stand still for so long; then their due timers run, each once, before anything that has arrived is read. */
+  /** Freezes all processes for this time. Their due timers then run, each once, before any input that has arrived is read. */
   stall(durationMs: number): void {
     this.timers.moveTo(this.timers.nowMs() + durationMs);
     this.timers.runDue();
   }
 
-  /** Settles and gives what the promise gives: for a call that needs nothing but the answer of the server. */
+  /** Settles the ensemble, and returns the result of the promise. Use it for a call that needs only the answer of the server. */
   async result<T>(promise: Promise<T>): Promise<T> {
     let isPending = true;
     const end = (): void => void (isPending = false);
-    // It may reject while the ensemble settles; the caller gets the rejection.
+    // The promise may reject while the ensemble settles. It is handled here, and the caller still gets the rejection.
     promise.then(end, end);
     await this.settle();
     // The client may wait for a worker thread, and sends its next request after that.
@@ -350,7 +350,7 @@ export class TestEnsemble {
     return promise;
   }
 
-  /** From now on settles by itself, turn by turn of the real loop; time still moves by `pass` only. `stopAutomatic` ends it. */
+  /** Makes the ensemble take a step in every turn of the real event loop, until `stopAutomatic`. Time still moves only by `pass`. */
   automatic(): void {
     const run = (): void => {
       this.step();

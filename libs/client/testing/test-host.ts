@@ -9,9 +9,12 @@ interface HostTimer {
 
 /** How the clocks of a host differ from those of the members. */
 export interface TestHostOptions {
-  /** Real hosts count from their own start, so code that compares the monotonic clocks of two hosts is wrong. Default: 0. */
+  /**
+   * The offset of the monotonic clock. Real hosts count from their own start, so an offset exposes code that compares the clocks of two
+   * hosts. Default: 0.
+   */
   readonly monotonicOffsetMs?: number | undefined;
-  /** Default: 0. */
+  /** The offset of the wall clock. Default: 0. */
   readonly wallClockOffsetMs?: number | undefined;
   /** How fast both clocks of the host run. With 1.001, they gain a millisecond in every second. Default: 1. */
   readonly clockRate?: number | undefined;
@@ -25,7 +28,7 @@ export interface TestHostOptions {
  */
 export class TestHost {
   readonly clock: HostClock;
-  /** Reaches the members. */
+  /** The transport by which clients on this host reach the members. */
   readonly transport: Transport;
   /** Seeded numbers from 0 to 1. */
   readonly random: () => number;
@@ -100,7 +103,7 @@ export class TestHost {
     if (this.#state === 'running') this.#state = 'frozen';
   }
 
-  /** Goes on as Node does: first the timers that are due, then what has arrived. */
+  /** Resumes the process as Node.js does, first with the timers that are due and then with the input that has arrived. */
   resume(): void {
     if (this.#state !== 'frozen') return;
     this.#state = 'running';

@@ -4,7 +4,10 @@ import type { MemoryConnection } from './memory-connection.js';
 import { ANY_SESSION_TIMEOUT, TEST_TICK_MS, type TestServers } from './test-servers.js';
 import type { VirtualTimers } from './virtual-timers.js';
 
-/** An ensemble of three whose clients are connected to followers. One of them lags; clients take turns, and the first one is connected to that. */
+/**
+ * An ensemble of three members whose clients are connected to the followers in turn. One follower lags, and the first client is connected
+ * to that one.
+ */
 export class ThreeMembers implements TestServers {
   readonly #ensemble: MemoryEnsemble;
   readonly #connections = new Map<MemoryConnection, MemoryMember>();

@@ -53,7 +53,7 @@ export class VirtualTimers implements Timers {
     this.#deferred.push(run);
   }
 
-  /** Runs what was put off to the end of the turn. Says whether there was anything. */
+  /** Runs what was deferred to the end of the turn, and returns whether there was anything. */
   runDeferred(): boolean {
     const runs = this.#deferred;
     this.#deferred = [];
@@ -61,7 +61,7 @@ export class VirtualTimers implements Timers {
     return runs.length > 0;
   }
 
-  /** Runs the timers whose time has come, in order. Says whether there were any. */
+  /** Runs the due timers in order, and returns whether there were any. */
   runDue(): boolean {
     if (this.#earliestMs > this.#nowMs) return false;
     const due = [...this.#timers].filter(({ atMs }) => atMs <= this.#nowMs).sort((a, b) => a.atMs - b.atMs);

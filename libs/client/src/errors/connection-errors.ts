@@ -1,6 +1,9 @@
 import { ErrorCode } from '@corral/model';
 
-/** The connection was lost before the reply arrived: the outcome of the write is unknown. (The client sends reads again.) */
+/**
+ * The connection was lost before the reply arrived, so the outcome of the write is unknown. Reads never fail with this error, because the
+ * client sends them again.
+ */
 export class ConnectionLossError extends Error {
   override readonly name = 'ConnectionLossError';
   readonly code = ErrorCode.connectionLoss;
@@ -28,7 +31,7 @@ export class SessionExpiredError extends Error {
   }
 }
 
-/** A server has not answered the handshake in time. The client tries again, and gives this server twice the time then. */
+/** A server has not answered the handshake in time. The client tries again, and then gives this server twice as long. */
 export class ConnectTimeoutError extends Error {
   override readonly name = 'ConnectTimeoutError';
 
@@ -48,7 +51,7 @@ export class ClientClosedError extends Error {
 
 /** A server to which there is no connection. */
 export interface UnreachedServer {
-  /** `host:port` */
+  /** The address of the server, as `host:port`. */
   readonly server: string;
   /** Why the last attempt failed; `undefined` if none has ended yet. */
   readonly cause: Error | undefined;
@@ -65,7 +68,7 @@ export class CallTimeoutError extends Error {
     /** The operation, and the path if it has one. */
     readonly call: string,
     readonly timeoutMs: number,
-    /** All servers, if the client was not connected. The last attempt is that of the last one. */
+    /** All servers, if the client was not connected. The server that was tried last comes last. */
     readonly unreached: readonly UnreachedServer[] = [],
   ) {
     const attempts = unreached.map(({ cause, server }) => `${server} (${cause?.message ?? 'no answer yet'})`);

@@ -7,9 +7,9 @@ export class ServerError extends Error {
   constructor(
     /** The error code of the protocol. */
     readonly code: ErrorCode,
-    /** `create`, `get`, … */
+    /** The name of the operation, such as `create` or `get`. */
     readonly operation: string,
-    /** As the caller named it; `undefined` if the request has none. */
+    /** The path as the caller gave it, or `undefined` if the request has none. */
     readonly path: string | undefined,
     reason: string,
     options?: ErrorOptions,
@@ -31,7 +31,7 @@ function refusal(name: string, code: ErrorCode, reason: string, reasonOfCreate =
   };
 }
 
-/** In a multi: not applied, because another operation failed. */
+/** An operation of a multi was not applied, because another operation failed. */
 export class RuntimeInconsistencyError extends refusal(
   'RuntimeInconsistencyError',
   ErrorCode.runtimeInconsistency,
@@ -85,7 +85,7 @@ export class UnknownSessionError extends refusal(
   ErrorCode.unknownSession,
   'the server does not know the session',
 ) {}
-/** The znode does not exist; for a create, its parent. */
+/** The znode does not exist. For a create, it is the parent that does not exist. */
 export class NoNodeError extends refusal(
   'NoNodeError',
   ErrorCode.noNode,

@@ -1,7 +1,12 @@
 /**
- * Why client and server cannot agree on TLS. `untrusted`: the client does not trust the CA of the server's certificate. `expired`: the certificate is
- * not valid now. `wrong-name`: it is for another host. `plain-server`: the server does not use TLS. `client-certificate`: the server rejects the
- * client's certificate, or requires one. `handshake`: anything else.
+ * The reason why client and server cannot agree on TLS.
+ *
+ * - `untrusted`: the client does not trust the CA of the server's certificate.
+ * - `expired`: the certificate is not valid now.
+ * - `wrong-name`: the certificate is for another host.
+ * - `plain-server`: the server does not use TLS.
+ * - `client-certificate`: the server rejects the client's certificate, or requires one.
+ * - `handshake`: the handshake failed for any other reason.
  */
 export type TlsFault = 'untrusted' | 'expired' | 'wrong-name' | 'plain-server' | 'client-certificate' | 'handshake';
 
@@ -36,7 +41,7 @@ export class TlsError extends Error {
   override readonly name = 'TlsError';
 
   constructor(
-    /** Host and port. */
+    /** The host and port of the server. */
     readonly server: string,
     readonly fault: TlsFault,
     /** OpenSSL's code or reason. */

@@ -19,18 +19,18 @@ import { exists, getDataIfAny, sync } from './operations.js';
 import { findProtected, isOwnCreation, protectedPath } from './protection.js';
 
 export interface CreateOptions extends FencedCallOptions {
-  /** `persistent` by default. */
+  /** The mode of the znode. Default: `persistent`. */
   readonly mode?: CreateMode;
-  /** For the TTL modes: the znode is deleted this long after its last change, if it has no children. */
+  /** In the TTL modes, the znode is deleted this long after its last change, if it has no children. */
   readonly ttlMs?: number;
-  /** By default the one of the ensemble's policy, or the client's `defaultAcl`. */
+  /** The ACL of the znode. Default: the one from the ensemble's policy, or the client's `defaultAcl`. */
   readonly acl?: readonly Acl[];
   /** Creates missing parents as containers, which the servers delete after their last child. */
   readonly createParents?: boolean;
   /**
-   * After a lost connection, the client finds out whether the znode was created, and tries again only if not. The name of a sequential znode then
-   * begins with `_c_<uuid>-`, as with Curator. Another znode is recognized by its owner if it is ephemeral, otherwise by its data, and by a
-   * creation after this call.
+   * If true, the client finds out after a lost connection whether the znode was created, and tries again only if it was not. The name of a
+   * sequential znode then begins with `_c_<uuid>-`, as with Curator. Any other znode is recognized by its owner if it is ephemeral, and
+   * otherwise by having the same data and having been created after this call.
    */
   readonly protect?: boolean;
 }

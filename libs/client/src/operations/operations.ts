@@ -32,7 +32,7 @@ export interface ChildList {
 
 /** A created znode. */
 export interface CreatedZnode {
-  /** Including the sequence number. */
+  /** The path of the new znode, including its sequence number. */
   readonly path: string;
   readonly stat: Stat;
 }

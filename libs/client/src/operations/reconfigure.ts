@@ -6,7 +6,7 @@ import { reconfig, type Znode } from './operations.js';
 
 /** A change of the ensemble's members: those that join and leave, or the complete new list. */
 export interface ReconfigureRequest {
-  /** `server.3=host:2888:3888;2181`, one for each member that joins. */
+  /** One entry for each member that joins, such as `server.3=host:2888:3888;2181`. */
   readonly joining?: readonly string[];
   /** The ids of the members that leave. */
   readonly leaving?: readonly string[];

@@ -3,15 +3,15 @@ import { systemTimers, type Timers } from './timers.js';
 
 /** The clocks and timers of one host: the operating system's, or a simulator's. */
 export interface TimeSource extends Timers {
-  /** Milliseconds since 1970. It can step in both directions, so it dates things and never measures a duration. */
+  /** Returns the milliseconds since 1970. This clock can jump in both directions, so use it for timestamps and never for durations. */
   wallClockMs(): number;
   /** Lets the process exit although this timer is pending. */
   unref(timer: unknown): void;
 }
 
 /**
- * Time for the platform, the agent and the CLI. They take it as a dependency, so that their rules run in virtual time.
- * `nowMs` is monotonic, and its values mean nothing on another host.
+ * The clock of the platform, the agent and the CLI. They take it as a dependency, so that their rules can run in virtual time. `nowMs` is
+ * monotonic, and its values mean nothing on another host.
  */
 export class HostClock implements Timers {
   /** The clock of this process. Only composition roots and adapters refer to it. */
@@ -24,7 +24,7 @@ export class HostClock implements Timers {
   readonly #source: TimeSource;
   #background: HostClock | undefined;
 
-  // Properties, so that they can be passed on as functions.
+  // These two are properties instead of methods, so that they can be passed on as functions.
   readonly nowMs: () => number;
   readonly wallClockMs: () => number;
 
@@ -84,7 +84,7 @@ export class HostClock implements Timers {
     return pause(this, delayMs, signal);
   }
 
-  /** Resolves after everything that has arrived is processed. */
+  /** Resolves in the next turn of the event loop, after the input that has already arrived is processed. */
   nextTurn(): Promise<void> {
     return new Promise((resolve) => this.#source.defer(resolve));
   }

@@ -4,15 +4,15 @@ export interface HostAddress {
   readonly port: number;
 }
 
-/** Receives the events of a channel. None comes from within `connect`, `write`, `end` or `destroy`. */
+/** Receives the events of a channel. No event is delivered from within `connect`, `write`, `end` or `destroy`. */
 export interface ChannelListener {
   /** The connection is established. */
   onOpened(): void;
-  /** The listener owns the chunk. */
+  /** Bytes have arrived. The listener owns the chunk. */
   onBytes(chunk: Buffer): void;
   /** The buffer is empty again, after `write` returned `false`. */
   onDrained(): void;
-  /** The connection has ended, or could not be established. The last event. */
+  /** The connection has ended, or could not be established. This is the last event. */
   onClosed(error: Error | undefined): void;
 }
 

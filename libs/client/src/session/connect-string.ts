@@ -14,8 +14,8 @@ export interface ConnectString {
 }
 
 /**
- * Parses `host:port,host:port/chroot`. IPv6 addresses need brackets, the port is optional. Empty parts, as in `host:port,`, are ignored.
- * Every host may have the chroot behind it, if all have the same.
+ * Parses `host:port,host:port/chroot`. IPv6 addresses need brackets, and the port is optional. Empty parts, as in `host:port,`, are
+ * ignored. The chroot may also follow every host, provided that it is the same for all.
  * @throws InvalidOptionError that names the invalid part
  */
 export function parseConnectString(text: string): ConnectString {

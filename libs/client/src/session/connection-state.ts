@@ -3,9 +3,14 @@ import { onAbort } from '../on-abort.js';
 import { AsyncQueue } from '../streams/async-queue.js';
 
 /**
- * The states of a client, with Curator's names. `connecting`: not connected yet. `connected`: on the first connection of a session.
- * `suspended`: the connection is lost, the session may live. `reconnected`: on a later connection of the same session. `lost`: the session has
- * ended, or must be presumed so; the client asks for a new one. `read-only`: connected to a server without a quorum.
+ * The states of a client, with Curator's names.
+ *
+ * - `connecting`: the client has not connected yet.
+ * - `connected`: it is on the first connection of a session.
+ * - `suspended`: the connection is lost, but the session may still be alive.
+ * - `reconnected`: it is on a later connection of the same session.
+ * - `lost`: the session has ended, or must be presumed to have ended. The client asks for a new one.
+ * - `read-only`: it is connected to a server without a quorum.
  */
 export type ConnectionState =
   'connecting' | 'connected' | 'suspended' | 'reconnected' | 'lost' | 'read-only' | 'closed';
@@ -15,7 +20,7 @@ export function isConnected(state: ConnectionState): boolean {
   return state === 'connected' || state === 'reconnected' || state === 'read-only';
 }
 
-/** Whether the client hears of changes in this state: a read-only server answers, but its data may be old. */
+/** Whether the client learns of changes in this state. A read-only server does not count, because its data may be old. */
 export function isCurrent(state: ConnectionState): boolean {
   return state === 'connected' || state === 'reconnected';
 }
@@ -42,7 +47,7 @@ export class ConnectionStates {
     return this.#current;
   }
 
-  /** Tells all listeners. A listener may change the state again: then all hear of this change first. */
+  /** Changes the state, and notifies all listeners. If a listener changes the state again, all listeners still get this change first. */
   set(state: ConnectionState): void {
     if (state === this.#current) return;
     this.#current = state;

@@ -1,8 +1,8 @@
 /** Credentials that are sent on every connection. */
 export interface AuthInfo {
-  /** `digest`, `token`, `sasl` (DIGEST-MD5), `scram-sha-256` (only on Corral), … */
+  /** The authentication scheme, such as `digest`, `token`, `sasl` (DIGEST-MD5) or `scram-sha-256` (only on Corral). */
   readonly scheme: string;
-  /** `user:password` for `digest`, `sasl` and `scram-sha-256`. */
+  /** The credentials. For `digest`, `sasl` and `scram-sha-256`, they are `user:password`. */
   readonly data: string | Uint8Array;
 }
 

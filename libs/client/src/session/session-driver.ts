@@ -42,7 +42,7 @@ export class SessionDriver {
   readonly #replyHandlers: ReplyHandlers;
   readonly #search: ReadWriteSearch;
   readonly #closing = new Closing();
-  /** When the last connection that was lost had its last reply. */
+  /** The time of the last reply on the connection that was lost most recently. */
   lostContactAtMs = -Infinity;
   #phase: 'idle' | 'waiting' | 'connecting' | 'retiring' | 'restoring' | 'ready' | 'closed' = 'idle';
   #connection: ServerConnection | undefined;
@@ -84,7 +84,7 @@ export class SessionDriver {
     return this.#phase === 'ready';
   }
 
-  /** All servers while there is no connection. */
+  /** All servers while there is no connection, and none while there is one. */
   get unreached(): UnreachedServer[] {
     return isConnected(this.states.current) ? [] : this.#dialer.unreached;
   }
@@ -94,7 +94,7 @@ export class SessionDriver {
     return this.#capabilities.lacks(type);
   }
 
-  /** The error for a new request; `undefined` if requests are accepted. */
+  /** Returns the error with which a new request must fail, or `undefined` if requests are accepted. */
   refusal(operation: string): Error | undefined {
     if (this.#closing.isRequested || this.#phase === 'closed') return this.#closing.errorFor(operation);
     const { requestsOutstandingMax } = this.settings;
@@ -166,7 +166,7 @@ export class SessionDriver {
     if (response.timeoutMs <= 0) {
       this.#sessionRefused(connection, response);
     } else if (this.session.isRetired) {
-      // The client gave this session up while it was disconnected. It ends before a new one begins.
+      // The client gave this session up while it was disconnected, so it closes the session before it begins a new one.
       this.#phase = 'retiring';
       connection.keepAlive(response.timeoutMs);
       this.#pipeline.writeClose(connection, () => this.#beginAnew(connection));
@@ -178,7 +178,7 @@ export class SessionDriver {
     }
   }
 
-  /** The session has expired; or the server rejects a new one. */
+  /** Handles a refused handshake. Either the session has expired, or the server rejects a new one. */
   #sessionRefused(connection: ServerConnection, { readOnly }: ConnectResponse): void {
     // A server without a quorum does not know the sessions of the ensemble.
     const isFinal = this.session.isKnown && (readOnly !== true || this.session.isRetired);
@@ -239,7 +239,10 @@ export class SessionDriver {
     this.#finish();
   }
 
-  /** The server disconnects after an unknown operation. The replacement is sent on a new connection. */
+  /**
+   * Notes that the server lacks an operation. A server disconnects after an unknown operation, so the replacement is sent on a new
+   * connection.
+   */
   #serverLacks(type: OpCode): void {
     if (this.#capabilities.markMissing(type)) this.#dropConnection(`server lacks operation ${type}`);
   }
@@ -293,7 +296,7 @@ export class SessionDriver {
     this.settings.logger('warn', 'lost session', { session: formatSessionId(this.session.id), reason });
     this.session.retire(this.settings.readOnly);
     this.#pipeline.failAll(({ operation, path }) => new SessionExpiredError(operation.name, path));
-    // Before the listeners are called, so that their requests belong to the next session.
+    // The requests above fail before the listeners are called, so that requests from listeners belong to the next session.
     this.states.set('lost');
   }
 }

@@ -9,7 +9,10 @@ import { submit } from '../requests/submit.js';
 import { reportDelayMs } from './sent-marks.js';
 import type { SessionDriver } from './session-driver.js';
 
-/** A lower bound on the session's lifetime. The holder of a lock has to stop before that, so that no other client holds it at the same time. */
+/**
+ * Gives a lower bound on the session's lifetime. The holder of a lock must stop before that time, so that no other client holds the lock at
+ * the same time.
+ */
 export class SessionLifetime implements CallClient {
   readonly #driver: SessionDriver;
   readonly #closingListeners = new Listeners();
@@ -23,35 +26,38 @@ export class SessionLifetime implements CallClient {
     return this.#driver.settings.timers;
   }
 
-  /** For Corral's own modules: the wall clock, random numbers and ids of the host that the client runs on. */
+  /** The wall clock, random numbers and ids of the host that the client runs on. This is meant for Corral's own modules. */
   get host(): ClientHost {
     return this.#driver.settings.host;
   }
 
-  /** All servers while there is no connection. */
+  /** All servers while there is no connection, and none while there is one. */
   get unreached(): readonly UnreachedServer[] {
     return this.#driver.unreached;
   }
 
-  /** Before this moment of `timers.nowMs()` no server ends the session, as far as the handshake of the current connection shows. */
+  /** No server ends the session before this time of `timers.nowMs()`, as far as the handshake of the current connection shows. */
   get resumedUntilMs(): number {
     const { marks, timeoutMs } = this.#driver.session;
     return marks.handshakeMs + timeoutMs;
   }
 
-  /** @internal The moment of `timers.nowMs()` at which the last outage really began. A silent loss of the network is noticed seconds later. */
+  /**
+   * @internal The time of `timers.nowMs()` at which the last outage really began. The client notices a silent loss of the network only
+   * seconds later.
+   */
   get lostContactAtMs(): number {
     return this.#driver.lostContactAtMs;
   }
 
-  /** Confirming more often does not prolong the result. */
+  /** The shortest useful interval between calls of `confirm`. Confirming more often does not extend the lifetime. */
   get confirmIntervalMs(): number {
     return reportDelayMs(this.#driver.session.timeoutMs);
   }
 
   /**
-   * Asks the leader, and resolves with the moment of `timers.nowMs()` before which no server ends the session. Waits for a connection.
-   * A follower's answer is not enough: a follower that has lost its leader still answers.
+   * Asks the leader, and resolves with the time of `timers.nowMs()` before which no server ends the session. It waits for a connection. A
+   * follower's answer would not be enough, because a follower that has lost its leader still answers.
    * @throws SessionExpiredError, ClientClosedError, the signal's reason
    */
   async confirm(call?: Pick<CallOptions, 'signal'>): Promise<number> {
@@ -60,7 +66,7 @@ export class SessionLifetime implements CallClient {
       const { marks } = session;
       const heardMs = marks.heardMs(this.timers.nowMs(), session.timeoutMs);
       await submit(this.#driver, { operation: sync, body: { path: ROOT_PATH }, path: ROOT_PATH }, call?.signal);
-      // The request was sent again on another connection, and proves nothing about the marks of this one.
+      // If the marks have changed, the request was resent on another connection and proves nothing about `heardMs`, so it is repeated.
       if (marks === session.marks) return heardMs + session.timeoutMs;
     }
   }

@@ -25,20 +25,20 @@ export interface LinkedMember {
 
 export interface LinkedMembers {
   readonly members: readonly LinkedMember[];
-  /** Why some are missing. `unsupported`: a server is Apache ZooKeeper, or of an earlier release. */
+  /** Why some members are missing. `unsupported` means that a server is Apache ZooKeeper, or of an earlier release. */
   readonly gap: 'unreachable' | 'unsupported' | undefined;
 }
 
 const linksByClient = new WeakMap<Client, MemberLinks>();
 
 /**
- * A further session with each member, for what only that member knows. A server disconnects a client that sends an unknown request,
- * so these never use the client's own session. They end with the client, or when they are idle.
+ * Keeps an extra session with each member, to ask for what only that member knows. These requests never use the client's own session,
+ * because a server disconnects a client that sends an unknown request. The sessions end with the client, or when they are idle.
  */
 export class MemberLinks {
   readonly #client: Client;
   readonly #links = new Map<string, Client>();
-  /** By address: when to try again. */
+  /** Maps the address of each server that does not support surveys to the time at which it is tried again. */
   readonly #unsupported = new Map<string, number>();
   #idleTimer: unknown;
 
@@ -114,7 +114,7 @@ export class MemberLinks {
   }
 }
 
-/** Several addresses may lead to one member. */
+/** Counts each member once, because several addresses may lead to the same one, and says why any are missing. */
 function summarize(found: readonly (LinkedMember | LinkedMembers['gap'])[]): LinkedMembers {
   const members = [
     ...new Map(found.filter((each) => typeof each === 'object').map((each) => [each.serverId, each])).values(),

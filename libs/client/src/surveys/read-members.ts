@@ -10,14 +10,14 @@ import { type LinkedMember, MEMBER_MS_MAX, MemberLinks } from './member-links.js
 const REPORT_BYTES_MAX = 4096;
 
 export interface MemberRole {
-  /** 0 for a standalone server. */
+  /** The id of the member. A standalone server has 0. */
   readonly id: number;
-  /** Its addresses for peers and for clients. */
+  /** The member's addresses for peers and for clients. */
   readonly hosts: readonly string[];
-  /** The machine that it says it runs on. Absent if it does not answer, and from Apache ZooKeeper and earlier releases. */
+  /** The machine that the member says it runs on. This is absent if it does not answer, and for Apache ZooKeeper and earlier releases. */
   readonly host?: LinkedMember['host'];
   readonly votes: boolean;
-  /** Set if it has answered a survey. */
+  /** This is set if the member has answered a survey. */
   readonly isCurrentRelease?: true;
   readonly state: 'leading' | 'following' | 'unknown';
 }

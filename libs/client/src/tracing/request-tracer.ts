@@ -1,6 +1,9 @@
 /** The part of a tracer that the client uses. `trace.getTracer('shop')` of `@opentelemetry/api` is one. */
 export interface RequestTracer {
-  /** Begins the span of a request, below the span that is active when the request is made. `undefined`: the request is not traced. */
+  /**
+   * Begins the span of a request, below the span that is active when the request is made. If it returns `undefined`, the request is not
+   * traced.
+   */
   startSpan(name: string, options: RequestSpanOptions): RequestSpan | undefined;
 }
 
@@ -14,9 +17,9 @@ export interface RequestSpanOptions {
 /** The part of a span that the client uses. */
 export interface RequestSpan {
   setAttributes(attributes: Readonly<Record<string, string | number>>): unknown;
-  /** `code`: `SpanStatusCode` of OpenTelemetry. */
+  /** Sets the status of the span. `code` is a `SpanStatusCode` of OpenTelemetry. */
   setStatus(status: { readonly code: number; readonly message: string }): unknown;
-  /** Absent in versions of OpenTelemetry's API before 1.9. */
+  /** This method is optional, because OpenTelemetry's API has it only since version 1.9. */
   addLink?(link: SpanLink): unknown;
   end(): void;
 }

@@ -5,11 +5,11 @@ import type { Zxid } from '@corral/primitives';
 export interface WatchEvent {
   readonly type: 'created' | 'deleted' | 'changed' | 'children';
   readonly path: string;
-  /** The transaction of the change, from Corral and from ZooKeeper 3.9 on. */
+  /** The transaction of the change. Corral sends it, and so does ZooKeeper since 3.9. */
   readonly zxid?: Zxid;
 }
 
-/** Events may have been missed: read the state again. Also the first item of every stream of events. */
+/** Events may have been missed, so the state must be read again. This is also the first item of every stream of events. */
 export interface Resync {
   readonly type: 'resync';
 }
