@@ -1,4 +1,4 @@
-/** For Corral's own packages: it may change in any release. */
+/** These exports are for Corral's own packages, and may change in any release. */
 
 export { compareAndSet, isOvertaken } from './compare-and-set.js';
 export { leave } from './contenders/contender.js';

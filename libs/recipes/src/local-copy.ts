@@ -7,18 +7,21 @@ export interface LocalCopyParts<T> {
   /** What is copied, for the log. */
   readonly subject: string;
   readonly encode: (value: T) => Uint8Array | string;
-  /** @throws Error saying why the bytes are not usable */
+  /** Decodes the stored bytes. @throws Error saying why the bytes are not usable */
   readonly decode: (bytes: Buffer) => T;
   /** A value with the fingerprint of the one that was written last is not written again. */
   readonly fingerprint?: (value: T) => string;
-  /** With them, a value that changes all the time is written once a second. */
+  /** With timers, a value that changes all the time is written at most once a second. */
   readonly timers?: Timers;
   readonly logger: Logger;
 }
 
 const WRITE_INTERVAL_MS = 1000;
 
-/** The last known state of something, for a start during an outage. Failures are logged, never thrown: a process works without its copy. */
+/**
+ * Stores the last known state of something, so that a process can start during an outage. Failures are logged and never thrown, because a
+ * process also works without its copy.
+ */
 export class LocalCopy<T> {
   readonly #parts: LocalCopyParts<T>;
   #wanted: (() => T) | undefined;
@@ -38,7 +41,7 @@ export class LocalCopy<T> {
     return this.#isFailing;
   }
 
-  /** `undefined` if it is missing or damaged. */
+  /** Reads the copy. It returns `undefined` if the copy is missing or damaged. */
   async read(): Promise<T | undefined> {
     const { decode, logger, store, subject } = this.#parts;
     try {
@@ -50,7 +53,9 @@ export class LocalCopy<T> {
     }
   }
 
-  /** Writes in the background. The function is called only when its turn comes, so that a change costs no copy of a large list. */
+  /**
+   * Writes the value in the background. `value` is called only when the write begins, so that not every change has to copy a large list.
+   */
   save(value: () => T): void {
     this.#wanted = value;
     if (this.#timer !== undefined || this.#writing !== undefined) return;

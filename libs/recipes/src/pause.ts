@@ -1,7 +1,10 @@
 import type { Client } from '@corral/client';
 import { pauseUnlessAborted } from '@corral/client/internal';
 
-/** Resolves after `delayMs`, or when the client is closed: its timers must not keep the process alive then. @throws the signal's reason */
+/**
+ * Resolves after `delayMs`, or as soon as the client is closed, so that the timer does not keep the process alive. @throws the signal's
+ * reason
+ */
 export async function pauseWhileOpen(client: Client, delayMs: number, signal?: AbortSignal): Promise<void> {
   const closed = new AbortController();
   const stop = client.onState((state) => {

@@ -14,9 +14,11 @@ import type { TreeChange } from '../tree-cache/cached-tree.js';
 import { TreeCache } from '../tree-cache/tree-cache.js';
 
 export interface CollectionOptions<V> {
-  /** JSON by default, without validation. */
+  /** The codec of the values. Default: JSON, without validation. */
   readonly codec?: Codec<V>;
-  /** Called with data that the codec rejects. The last valid value stays in force; one that was never valid is left out. */
+  /**
+   * Called when the codec rejects the data of a znode. The last valid value stays in force, and an entry that was never valid is left out.
+   */
   readonly onInvalid?: (error: InvalidValueError) => void;
 }
 
@@ -73,8 +75,8 @@ export abstract class SharedCollection<V> implements Disposable {
   }
 
   /**
-   * Yields every value as `added`, then each change, across reconnects and sessions. Quick changes of one value may be coalesced; the last is never missed.
-   * Ends when the signal aborts, and with the collection.
+   * Yields every value as `added`, and then each change, across reconnects and sessions. Quick changes of one value may be coalesced, but
+   * the last is never missed. The loop ends when the signal aborts or the collection is closed.
    */
   async *changes(options: Pick<CallOptions, 'signal'> = {}): AsyncIterable<CollectionChange<V>> {
     const { signal } = checkOptionNames(options, SIGNAL_OPTION);

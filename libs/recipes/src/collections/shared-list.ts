@@ -15,7 +15,10 @@ export class SharedList<V> extends SharedCollection<V> implements Iterable<[stri
     for (const id of inOrder([...this.values.keys()])) yield [id, this.values.get(id)!];
   }
 
-  /** Adds a value at the end, once also when the reply is lost. Resolves with its id. @throws InvalidValueError, ForeignZnodeError, CallTimeoutError */
+  /**
+   * Adds a value at the end exactly once, even if the reply is lost. Resolves with the id of the item.
+   * @throws InvalidValueError, ForeignZnodeError, CallTimeoutError
+   */
   async push(value: V, call: CallOptions = {}): Promise<string> {
     const mark = `${randomUUID()}-`;
     const created = await this.write(mark, call, async (path, { signal }) => {

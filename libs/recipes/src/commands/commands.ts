@@ -44,7 +44,9 @@ export interface CommandsOptions {
 }
 
 export interface SendOptions extends CallOptions {
-  /** Names the command. Sending it again with the same id does nothing, so a process that has died may repeat it. A random one by default. */
+  /**
+   * The id of the command. Sending it again with the same id does nothing, so a process may repeat it after a crash. Default: a random id.
+   */
   readonly id?: string;
 }
 
@@ -81,8 +83,8 @@ export class Commands<Command, Answer = void> {
   }
 
   /**
-   * Sends a command to all that are members of a group now, or to members by their ids. Resolves with the id of the command when it is
-   * safe; disconnected members get it when they reconnect.
+   * Sends a command to the present members of a group, or to the members with the given ids. Resolves with the id of the command once it is
+   * stored. Disconnected members get the command when they reconnect.
    * @throws InvalidPathError, InvalidValueError, ForeignZnodeError, CallTimeoutError, the signal's reason
    */
   async send(command: Command, to: Group | readonly string[], options: SendOptions = {}): Promise<string> {
@@ -118,7 +120,9 @@ export class Commands<Command, Answer = void> {
     });
   }
 
-  /** The outcomes of a command now, then after each change, across reconnects and sessions. Empty if there is no such command. */
+  /**
+   * Yields the outcomes of a command now and after each change, across reconnects and sessions. They are empty if there is no such command.
+   */
   watch(id: string, call?: Pick<CallOptions, 'signal'>): AsyncIterable<CommandOutcomes<Answer>> {
     const root = pathOfId(this.#commandsPath, id);
     return watchCache(this.#client, root, call, (cache) => {
@@ -127,7 +131,10 @@ export class Commands<Command, Answer = void> {
     });
   }
 
-  /** Deletes a command with its answers. Members that have not begun it never do. Succeeds even if there is none with this id. */
+  /**
+   * Deletes a command with its answers. Members that have not begun the command will not run it. It succeeds even if there is no command
+   * with this id.
+   */
   async delete(id: string, call?: CallOptions): Promise<void> {
     const path = pathOfId(this.#commandsPath, id);
     for (;;) {

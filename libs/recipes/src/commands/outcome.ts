@@ -3,7 +3,7 @@ import { readRecord } from '../read-record.js';
 
 /** The outcome of a command at one member. */
 export type CommandOutcome<Answer> =
-  /** The member has not begun, or will try again; `error` says why. `attempt` is 0 before the first one. */
+  /** The member has not begun, or will try again after the failure in `error`. `attempt` is 0 before the first attempt. */
   | { readonly status: 'waiting'; readonly attempt: number; readonly error?: string }
   | { readonly status: 'running'; readonly attempt: number }
   | { readonly status: 'answered'; readonly attempt: number; readonly answer: Answer }

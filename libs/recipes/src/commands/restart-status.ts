@@ -2,15 +2,15 @@
 
 /** A rolling restart as its operator sees it. Each member is in one of the three lists. */
 export interface RestartStatus {
-  /** `idle`: there was none yet. */
+  /** The state is `idle` if there has been no restart yet. */
   readonly state: 'idle' | 'running' | 'paused' | 'aborted' | 'completed';
-  /** Why the coordinator has paused it. */
+  /** Why the coordinator has paused the restart. */
   readonly reason?: string;
   readonly batchSize: number;
   /** The id of the last batch, which is that of its command. */
   readonly batch?: string;
   readonly waiting: readonly string[];
-  /** The members of the batch in progress, restarted or not, until all are healthy. */
+  /** The members of the batch in progress. They stay in this list, whether restarted or not, until all of them are healthy. */
   readonly restarting: readonly string[];
   readonly restarted: readonly string[];
 }

@@ -28,13 +28,13 @@ import { changeRestart, IDLE, type RestartEvent, type RestartStatus } from './re
 
 const BATCH_TIMEOUT_MS = 600_000;
 const HEALTH_INTERVAL_MS = 1000;
-/** Every transition has the lists of all members. */
+/** Only a few transitions are kept, because each holds the lists of all members. */
 const HISTORY_MAX = 10;
 
 export interface RollingRestartOptions {
   /**
-   * Whether these members are healthy; polled every second until true. Then the next batch begins. An error counts as no. By default a member
-   * counts as healthy when its new process serves.
+   * Says whether the members of a batch are healthy. It is polled every second until it returns true, and then the next batch begins. An
+   * error counts as false. By default, a member counts as healthy when its new process serves.
    */
   readonly isHealthy?: (members: readonly string[], signal: AbortSignal) => Promise<boolean> | boolean;
   /** The restart pauses if a batch is not restarted and healthy after this long; 10 minutes by default. */
@@ -50,8 +50,8 @@ const OPTIONS: OptionNames<RollingRestartOptions> = { isHealthy: true, batchTime
 const START_OPTIONS: OptionNames<StartOptions> = { ...CALL_OPTIONS, batchSize: true };
 
 /**
- * Restarts the members of a group, some at a time. Its state is on the servers: one of the processes that call `coordinate` goes through the batches, and
- * another one continues when it dies.
+ * Restarts the members of a group, some at a time. The state of the restart is stored on the servers. One of the processes that call
+ * `coordinate` goes through the batches, and another one continues if it dies.
  *
  * ```ts
  * const restart = new RollingRestart(client, '/restarts/indexers');
@@ -73,7 +73,7 @@ export class RollingRestart {
     const { batchTimeoutMs = BATCH_TIMEOUT_MS, isHealthy = () => true } = checkOptionNames(options, OPTIONS);
     this.path = path;
     this.#client = client;
-    // One batch at a time: an older command is what a coordinator has left that died.
+    // Only one command is kept, because batches run one at a time. An older command can only be the leftover of a coordinator that died.
     this.#commands = new Commands(client, path, { commandsMax: 1 });
     this.#machine = new StateMachine<RestartStatus, RestartEvent>(client, childPath(path, 'status'), {
       initial: IDLE,
@@ -85,8 +85,9 @@ export class RollingRestart {
   }
 
   /**
-   * Begins to restart all that are members of a group now, or members by their ids.
-   * @throws InvalidEventError while another restart is in progress; InvalidOptionError, ForeignZnodeError, CallTimeoutError, the signal's reason
+   * Begins to restart the present members of a group, or the members with the given ids.
+   * @throws InvalidEventError while another restart is in progress; InvalidOptionError, ForeignZnodeError, CallTimeoutError, the signal's
+   * reason
    */
   async start(to: Group | readonly string[], options: StartOptions = {}): Promise<void> {
     const { batchSize = 1, ...call } = checkOptionNames(options, START_OPTIONS);
@@ -106,7 +107,7 @@ export class RollingRestart {
     await this.#machine.send({ type: 'resume' }, call);
   }
 
-  /** Ends it. Members that have not begun to restart do not. */
+  /** Aborts the restart. Members that have not begun to restart keep running. */
   async abort(call?: CallOptions): Promise<void> {
     const { batch } = await this.#machine.send({ type: 'abort' }, call);
     if (batch !== undefined) await this.#commands.delete(batch, call);
@@ -117,14 +118,16 @@ export class RollingRestart {
     return this.#machine.state(call);
   }
 
-  /** The status now, unless it is idle, then after each change, across reconnects and sessions. */
+  /**
+   * Yields the present status unless it is idle, and then the status after each change. The watch continues across reconnects and sessions.
+   */
   async *watch(call?: Pick<CallOptions, 'signal'>): AsyncIterable<RestartStatus> {
     for await (const { state } of this.#machine.watch(call)) yield state;
   }
 
   /**
-   * Restarts this member when its turn comes: `restart` has to end the process. The next process that serves the member thereby confirms the restart,
-   * so it has to call this when it is ready to work.
+   * Restarts this member when its turn comes, by calling `restart`, which must end the process. The next process confirms the restart by
+   * serving the same member, so it must call this method once it is ready to work.
    * @throws the signal's reason; ForeignZnodeError, ClientClosedError
    */
   async serve(member: string, restart: () => unknown, options?: Pick<CallOptions, 'signal'>): Promise<never> {
@@ -134,7 +137,7 @@ export class RollingRestart {
       async (_, { isTakeover, signal }) => {
         if (isTakeover) return;
         await restart();
-        // The answer is that of the next process.
+        // This process never answers, because the answer must come from its successor.
         await aborted(signal);
       },
       options,
@@ -142,7 +145,7 @@ export class RollingRestart {
   }
 
   /**
-   * Goes through the batches of every restart while no other process does. Let several processes call it; members can, too.
+   * Runs the batches of every restart, while no other process does. Several processes should call it, and the members themselves can.
    * @throws the signal's reason; ForeignZnodeError, ClientClosedError
    */
   coordinate(options?: Pick<CallOptions, 'signal'>): Promise<never> {
@@ -154,7 +157,7 @@ export class RollingRestart {
     }, options);
   }
 
-  /** One batch after the other, until the restart is paused or ends. */
+  /** Restarts one batch after the other, until the restart is paused or ends. */
   async #restartAll({ fence, signal }: Grant): Promise<void> {
     const send = (event: RestartEvent): Promise<RestartStatus> => this.#machine.send(event, { fence, signal });
     for (;;) {
@@ -166,7 +169,7 @@ export class RollingRestart {
         await send(event);
         if (event.type === 'end-batch') await this.#commands.delete(event.batch, { signal });
       } catch (error) {
-        // An operator was faster, and has aborted the restart.
+        // These errors mean that an operator has aborted the restart meanwhile.
         if (!(error instanceof InvalidEventError || error instanceof NoNodeError)) throw error;
       }
     }
@@ -196,7 +199,7 @@ export class RollingRestart {
     }
   }
 
-  /** Empty if the members are healthy. */
+  /** Describes what is wrong with the members, or returns an empty string if they are healthy. */
   async #findProblem(members: readonly string[], signal: AbortSignal): Promise<string> {
     try {
       return (await this.#isHealthy(members, signal)) ? '' : 'not healthy';

@@ -7,20 +7,20 @@ import { pauseWhileOpen } from '../pause.js';
 import { untilAnswered } from '../session-trouble.js';
 import { type CommandOutcome, isSettled, readOutcome } from './outcome.js';
 
-/** Before a member tries a command again; twice as long before the third attempt, and so on. */
+/** The delay before a member retries a command. It doubles with each further attempt. */
 const RETRY_MS = 1000;
 
 /** The context of one attempt at a command. */
 export interface CommandAttempt {
-  /** The id of the command: the same in each attempt. */
+  /** The id of the command, which is the same in each attempt. */
   readonly id: string;
-  /** 1 at first, and one more each time the handler has thrown, or its process has died. */
+  /** The number of this attempt. It is 1 at first, and grows each time the handler has thrown or its process has died. */
   readonly attempt: number;
   /** Whether the process that had begun the last attempt is gone, and this one has taken its place. */
   readonly isTakeover: boolean;
-  /** Aborts before another process can begin the next attempt, and when `serve` is told to end. */
+  /** This signal aborts before another process can begin the next attempt, and when `serve` is told to end. */
   readonly signal: AbortSignal;
-  /** A write that carries it fails with `FencedError` once another process serves the member. */
+  /** A write that carries this fence fails with `FencedError` once another process serves the member. */
   readonly fence: Fence;
 }
 
@@ -45,7 +45,7 @@ interface OpenCommand<Answer> {
   readonly outcome: CommandOutcome<Answer>;
 }
 
-/** Handles the commands to one member while this process holds the member's grant: no other process writes the outcomes then. */
+/** Handles the commands to one member while this process holds the member's grant, so that no other process writes the outcomes. */
 export async function serveCommands<Command, Answer>(
   client: Client,
   options: ServeOptions<Command, Answer>,
@@ -84,7 +84,7 @@ async function findOpen<Answer>(
   znodes.forEach((znode, at) => {
     const path = paths[at]!;
     if (znode.type === 'get') open.push({ path, czxid: znode.stat.czxid, outcome: readOutcome(path, znode) });
-    // Otherwise the command is for other members.
+    // A missing znode only means that the command is for other members.
     else if (znode.type === 'error' && !(znode.error instanceof NoNodeError)) throw znode.error;
   });
   return open.filter(({ outcome }) => !isSettled(outcome)).sort((a, b) => a.czxid - b.czxid);
@@ -103,7 +103,7 @@ async function handle<Command, Answer>(
   const write = (next: CommandOutcome<Answer>): Promise<boolean> => writeOutcome(client, path, next, fence);
   const id = nodeName(commandPath);
   const isTakeover = outcome.status === 'running' && !begun.has(id);
-  // Before the claim: its reply may be lost together with the session.
+  // The command is noted before it is claimed, because the reply to the claim may be lost together with the session.
   begun.add(id);
   let { attempt } = outcome;
   let error = 'error' in outcome ? outcome.error : undefined;
@@ -136,7 +136,7 @@ async function writeOutcome<Answer>(
 ): Promise<boolean> {
   const data = encodeRecord(outcome);
   try {
-    // The holder of the fence is alone, so it can write the same again.
+    // The write is safe to repeat, because only the holder of the fence writes this znode.
     await untilAnswered(() => client.set(path, data, { fence }));
     return true;
   } catch (error) {

@@ -19,12 +19,14 @@ export type Contender = Awaited<ReturnType<Client['createWithStat']>>;
 export interface ContenderPlace {
   /** The parent, a container that is created when it is missing. */
   readonly path: string;
-  /** What the name begins with, after the mark of a protected create. */
+  /** The prefix of the znode's name, which follows the mark of a protected create. */
   readonly prefix: string;
   readonly data?: ZnodeData;
 }
 
-/** Creates the znode, once, over lost connections. If the signal aborts the wait, the znode is deleted as soon as it is known. */
+/**
+ * Creates the znode exactly once, even if connections are lost. If the signal aborts the wait, the znode is deleted as soon as it is known.
+ */
 export function enter(client: Client, place: ContenderPlace, signal: AbortSignal | undefined): Promise<Contender> {
   const entering = create(client, place);
   if (signal === undefined) return entering;
@@ -49,12 +51,12 @@ async function create(client: Client, { data, path, prefix }: ContenderPlace): P
   }
 }
 
-/** Before a request is tried again that the client had no room for. */
+/** The delay before a request is retried that the client refused because it had too many outstanding. */
 const RETRY_DELAY_MS = 100;
 
 /**
- * Deletes the znode, over any number of lost connections. Resolves when it is gone, or is sure to go with its session.
- * @throws ServerError if the server rejects the request: NoAuthError, for one
+ * Deletes the znode, and retries after lost connections. Resolves when the znode is gone, or is sure to go with its session.
+ * @throws ServerError if the server rejects the request, for example NoAuthError
  */
 export async function leave(client: Client, { path }: Pick<Contender, 'path'>): Promise<void> {
   for (;;) {

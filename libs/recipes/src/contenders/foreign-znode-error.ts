@@ -1,7 +1,7 @@
 import { MultiError, NoChildrenForEphemeralsError } from '@corral/client';
 import { parentPath } from '@corral/model';
 
-/** A znode that this recipe has not made stands where the recipe keeps its own. Use another path, or delete it. */
+/** A znode that this recipe has not created is in a place where the recipe keeps its own. Use another path, or delete that znode. */
 export class ForeignZnodeError extends Error {
   override readonly name = 'ForeignZnodeError';
 

@@ -18,8 +18,9 @@ const MARKS_MAX = 16;
 
 export interface CounterOptions {
   /**
-   * For a counter that Java processes change with Curator: `atomic-long` (`DistributedAtomicLong`) or `shared-count` (`SharedCount`, 32 bits). All
-   * processes need the same. Then a change whose reply was lost can fail with `ConnectionLossError`, since Curator's data has no room for marks.
+   * The layout of a counter that Java processes also change with Curator: `atomic-long` (`DistributedAtomicLong`) or `shared-count`
+   * (`SharedCount`, 32 bits). All processes must use the same layout. With a layout, a change whose reply was lost can fail with
+   * `ConnectionLossError`, because Curator's data has no room for the marks by which a client recognizes its own write.
    */
   readonly layout?: keyof typeof LAYOUTS;
 }
@@ -63,7 +64,10 @@ export class Counter {
     if (this.#sizeBytes === undefined) checkOneOf('layout', layout, Object.keys(LAYOUTS));
   }
 
-  /** The number now, with all changes that were acknowledged to any process. @throws ForeignZnodeError, CallTimeoutError, the signal's reason */
+  /**
+   * Returns the current number, including all changes that were acknowledged to any process.
+   * @throws ForeignZnodeError, CallTimeoutError, the signal's reason
+   */
   get(call: CallOptions = {}): Promise<number> {
     return withinTimeout(this.#client.lifetime, `get ${this.path}`, call, async (limited) =>
       this.#decode(await readLatest(this.#client, this.path, limited)),
@@ -82,9 +86,10 @@ export class Counter {
   }
 
   /**
-   * Replaces the number by what `change` makes of it, and resolves with that. `change` is called again when another process was faster.
-   * @throws RangeError if the result is no whole number or too large; ForeignZnodeError, CallTimeoutError, the signal's reason; ConnectionLossError
-   * and SessionExpiredError if the outcome is unknown, which takes many changes by other processes while the connection was lost
+   * Replaces the number with the result of `change`, and resolves with that result. `change` is called again if another process was faster.
+   * @throws RangeError if the result is not a whole number or is too large; ForeignZnodeError, CallTimeoutError, the signal's reason;
+   * ConnectionLossError and SessionExpiredError if the outcome is unknown, which takes many changes by other processes while the connection
+   * was lost
    */
   update(change: (value: number) => number, call: CallOptions = {}): Promise<number> {
     return withinTimeout(this.#client.lifetime, `update ${this.path}`, call, async (limited) => {
@@ -107,7 +112,7 @@ export class Counter {
     });
   }
 
-  /** The number now, then the newest after each change, across reconnects and sessions. Quick changes may be coalesced. */
+  /** Yields the current number, and then the newest after each change, across reconnects and sessions. Quick changes may be coalesced. */
   async *watch(call?: Pick<CallOptions, 'signal'>): AsyncIterable<number> {
     let known: number | undefined;
     for await (const znode of this.#client.watchData(this.path, call)) {

@@ -11,17 +11,17 @@ import { Counter } from './counter.js';
 const BLOCK_SIZE = 1000;
 
 export interface IdBlocksOptions {
-  /** How many ids a process takes at once, 1000 by default: this many ids cost one write. What a process has not used when it ends is lost. */
+  /** How many ids a process takes with one write. The ids that it has not used when it ends are lost. Default: 1000. */
   readonly blockSize?: number;
 }
 
 const ID_BLOCKS_OPTIONS: OptionNames<IdBlocksOptions> = { blockSize: true };
 
 /**
- * Hands out ids from 1 on, each once among all processes. Every process takes whole blocks and hands them out in order, without asking the servers
- * for each. The last id taken is in a `Counter`.
+ * Hands out ids from 1 on that are unique among all processes. Every process takes a whole block and hands its ids out in order, without
+ * asking the servers for each. A `Counter` holds the last id that was taken.
  *
- * Limits: leaves gaps. Deleting the znode restarts the sequence.
+ * Limits: the sequence has gaps. Deleting the znode restarts the sequence.
  */
 export class IdBlocks {
   readonly #client: Client;

@@ -44,8 +44,8 @@ interface Lease {
 }
 
 /**
- * Makes 64-bit ids that are unique among all processes and roughly in the order of time, without asking the servers for each. Every process leases a
- * worker number. What time the number was used for is written down first, so that a clock that goes back cannot repeat an id.
+ * Makes 64-bit ids that are unique among all processes and roughly ordered by time, without asking the servers for each. Every process
+ * leases a worker number. It stores in advance up to which time it uses that number, so that a clock that goes back cannot repeat an id.
  *
  * Limits: 1,024 processes; years 2020 to 2089.
  *
@@ -80,7 +80,10 @@ export class IdGenerator implements AsyncDisposable {
     this.#preferredWorker = checkWhole('preferredWorker', preferredWorker, 0, WORKER_COUNT - 1);
   }
 
-  /** A new id. Waits for the servers once in 10 s, and when the session was lost. @throws CallTimeoutError, the signal's reason, ClientClosedError */
+  /**
+   * Returns a new id. It waits for the servers only once in 10 s, and after the session was lost.
+   * @throws CallTimeoutError, the signal's reason, ClientClosedError
+   */
   next(call: CallOptions = {}): Promise<bigint> {
     return withinTimeout(this.#client.lifetime, `make an id of ${this.path}`, call, async ({ signal }) => {
       for (;;) {

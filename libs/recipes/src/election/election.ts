@@ -22,8 +22,8 @@ const PREFIXES = { 'leader-latch': 'latch-', 'leader-selector': 'lock-' } as con
 
 export interface ElectionOptions extends ContenderOptions {
   /**
-   * The recipe of Curator's whose candidates take part, `leader-latch` by default. All candidates of an election need the same. The candidates of
-   * kazoo's `Election` understand `leader-selector`.
+   * The Curator recipe whose znode layout is used, so that its candidates can take part. All candidates of an election must use the same
+   * layout. The candidates of kazoo's `Election` understand `leader-selector`. Default: `leader-latch`.
    */
   readonly layout?: keyof typeof PREFIXES;
 }
@@ -55,7 +55,7 @@ export type Candidate = ContenderView;
  * ```
  */
 export class Election {
-  /** The znode below which the candidates are. */
+  /** The parent of the candidates' znodes. */
   readonly path: string;
   /** How other processes see this candidate. */
   readonly id: string;
@@ -74,7 +74,7 @@ export class Election {
   }
 
   /**
-   * Campaigns, and resolves when this process leads. Releasing the grant is resigning.
+   * Campaigns, and resolves when this process leads. To resign, release the grant.
    * @throws CallTimeoutError, the signal's reason, ForeignZnodeError, ClientClosedError
    */
   async campaign(call?: CallOptions): Promise<Grant> {
@@ -114,7 +114,10 @@ export class Election {
     return undefined;
   }
 
-  /** The leader now, then each next one, across reconnects and sessions; `undefined` while there is none. Ends when the signal aborts. */
+  /**
+   * Yields the present leader and then each next one, or `undefined` while there is none. The watch continues across reconnects and
+   * sessions, and ends when the signal aborts.
+   */
   async *watchLeader(call?: Pick<CallOptions, 'signal'>): AsyncIterable<Candidate | undefined> {
     let known: string | undefined | null = null;
     let token: number | undefined;
@@ -122,10 +125,10 @@ export class Election {
       const [name] = inOrder(list?.children ?? []);
       if (name === known) continue;
       const leader = name === undefined ? undefined : await this.#candidate(name, call);
-      // It has gone already; the next list is on the way.
+      // The candidate has already gone, so the next list is on its way.
       if (name !== undefined && leader === undefined) continue;
       known = name;
-      // The leader goes on with another znode, by a lease.
+      // The same token means the same leader, which has moved to another znode to continue under a lease.
       if (leader !== undefined && leader.token === token) continue;
       token = leader?.token;
       yield leader;

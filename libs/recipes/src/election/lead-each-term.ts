@@ -17,7 +17,7 @@ export async function leadEachTerm<T>(
   }
 }
 
-/** Runs the action once. Nothing is returned if the leadership was lost. */
+/** Runs the action once. It returns `undefined` if the leadership was lost. */
 async function lead<T>(
   grant: Grant,
   action: (grant: Grant) => Promise<T> | T,
@@ -29,7 +29,8 @@ async function lead<T>(
     return grant.isHeld ? { result } : undefined;
   } catch (error) {
     signal?.throwIfAborted();
-    // An action fails when its signal aborts, or when a server knows first that the leadership is lost: that is not worth an error.
+    // An action also fails when its signal aborts, or when a server is the first to know that the leadership is lost. Neither is reported
+    // as an error.
     const isFenced = error instanceof FencedError && error.fence.path === grant.fence.path;
     if (grant.isHeld && !isFenced) throw error;
     return undefined;

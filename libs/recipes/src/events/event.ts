@@ -53,7 +53,7 @@ export const SUBJECT_KINDS = [
 /** What an event is about. It decides who may read the event. */
 export interface EventSubject {
   readonly kind: (typeof SUBJECT_KINDS)[number];
-  /** An application is `namespace/application`. `*` in a summary of several subjects. */
+  /** The name of the subject. An application is named `namespace/application`, and a summary of several subjects has `*`. */
   readonly name: string;
 }
 
@@ -72,7 +72,7 @@ export interface EventDraft {
   readonly address?: string | undefined;
   readonly reason?: string | undefined;
   readonly release?: number | undefined;
-  /** The registered instances of the service that were up and not failing before the event. */
+  /** The number of the service's registered instances that were up and not failing before the event. */
   readonly healthyBefore?: number | undefined;
   /** The number of healthy instances after the event. */
   readonly healthy?: number | undefined;
@@ -80,11 +80,11 @@ export interface EventDraft {
 
 /** One entry of the timeline. */
 export interface TimelineEvent extends EventDraft {
-  /** Its position, which is the same on every platform. Use it as a cursor. */
+  /** The position of the event in the timeline, which is the same on every platform. Use it as a cursor. */
   readonly id: number;
-  /** Milliseconds since 1970. Clocks differ, so only `id` gives the order. */
+  /** When the event happened, in milliseconds since 1970. Clocks differ, so only `id` gives the order. */
   readonly atMs: number;
-  /** In the summary of a storm: how many events it stands for. */
+  /** The number of events that this entry stands for, if it summarizes a storm of similar events. */
   readonly count?: number | undefined;
 }
 

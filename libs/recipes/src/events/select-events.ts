@@ -1,7 +1,7 @@
 import { type EventKind, isOfKind, type TimelineEvent } from './event.js';
 import type { EventBatch } from './log-format.js';
 
-/** So many events of one kind in one batch are a storm. */
+/** This many events of one kind in one batch count as a storm, and are summarized. */
 export const STORM_EVENTS_MIN = 20;
 
 export interface EventFilter {
@@ -14,7 +14,7 @@ export interface EventFilter {
   readonly kinds?: readonly string[] | undefined;
   /** Lists the events of a storm instead of its summary. */
   readonly expand?: boolean | undefined;
-  /** Applies before storms are summarized, so that a summary counts nothing that its reader may not see. */
+  /** This filter applies before storms are summarized, so that a summary counts nothing that its reader may not see. */
   readonly mayRead?: ((event: TimelineEvent) => boolean) | undefined;
 }
 
@@ -55,7 +55,7 @@ export function selectEvents(batch: EventBatch, filter: EventFilter): TimelineEv
 
 function matches(event: TimelineEvent, { host, kinds, mayRead, service, sinceMs = 0 }: EventFilter): boolean {
   if (event.atMs < sinceMs) return false;
-  // What is missing might have matched any filter.
+  // A gap is always included, because the missing events might have matched any filter.
   if (event.kind === 'timeline.gap') return true;
   if (service !== undefined && !isAbout(event, service)) return false;
   if (host !== undefined && event.host !== host && event.address !== host) return false;

@@ -3,19 +3,23 @@ import type { Fence } from '@corral/client';
 /** Something that one process holds and others wait for: a lock, a permit, leadership. */
 export interface Grant extends AsyncDisposable {
   /**
-   * Aborts before the servers can give the grant to another process, with a `GrantLostError` as its reason: when the session could end soon,
-   * when the holder's znode was deleted, and on `release()`. A process that was stopped finds `aborted` true when it reads it.
+   * This signal aborts before the servers can give the grant to another process, with a `GrantLostError` as its reason. That happens when
+   * the session could end soon, when the holder's znode was deleted, and on `release()`. A process that was paused for too long finds
+   * `aborted` true as soon as it reads it.
    */
   readonly signal: AbortSignal;
-  /** Increases with each grant. A write that carries it fails with `FencedError` once the grant has passed on. */
+  /**
+   * The token of this fence increases with each grant. A write that carries the fence fails with `FencedError` once the grant has passed
+   * on.
+   */
   readonly fence: Fence;
-  /** Whether the process still holds it, by the clock and not by the last event. */
+  /** Whether the process still holds the grant. This is decided by the clock, so it does not depend on an event having arrived. */
   readonly isHeld: boolean;
   /** @throws GrantLostError unless the process still holds it */
   throwIfLost(): void;
   /**
-   * Releases the grant, and resolves when the next process in line can have it. Idempotent. A caller that does not wait for it can
-   * acquire again at once: the client sends both in order.
+   * Releases the grant, and resolves when the next process in line can have it. It is idempotent. A caller may acquire again without
+   * awaiting the release, because the client sends both in order.
    * @throws ServerError if the server does not let the client delete its znode; then the grant ends with the session
    */
   release(): Promise<void>;

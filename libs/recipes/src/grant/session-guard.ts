@@ -3,9 +3,12 @@ import { pauseWhileOpen } from '../pause.js';
 import type { GrantEnd } from './grant.js';
 import { LazyTimer } from './lazy-timer.js';
 
-/** This part of the session timeout is kept back: clocks differ, and a timer on a busy machine is late. */
+/** Grants end earlier by this share of the session timeout, because clocks differ and a timer on a busy machine fires late. */
 const SAFETY_MARGIN = 0.05;
-/** A grant outlasts an outage by what is left of its last confirmation: with two per interval, at least 57 % of the session timeout. */
+/**
+ * A grant survives an outage for as long as its last confirmation lasts. With two confirmations per interval, that is at least 57 % of the
+ * session timeout.
+ */
 export const CONFIRMATIONS_PER_INTERVAL = 2;
 
 /** What the guard needs of a grant. */
@@ -17,8 +20,9 @@ interface GuardedGrant {
 const guards = new WeakMap<Client, SessionGuard>();
 
 /**
- * Ends the grants of one client before its session can end. While there are any, or waits for one, it asks the leader to confirm the session,
- * twice in each `confirmIntervalMs`. It relies on the monotonic clock and the last confirmation, and on no event.
+ * Ends the grants of one client before its session can end. While the client holds or waits for a grant, the guard asks the leader to
+ * confirm the session, twice in each `confirmIntervalMs`. It relies only on the monotonic clock and the last confirmation, and not on
+ * events.
  */
 export class SessionGuard {
   readonly #client: Client;
@@ -27,11 +31,14 @@ export class SessionGuard {
   #waiterCount = 0;
   #safeUntilMs = -Infinity;
   #isClosed = false;
-  /** The timers stay when the last grant ends: most locks are held for a moment, and two timers for each would take as long as a request. */
+  /**
+   * The timers keep running when the last grant ends. Most locks are held for only a moment, and setting two timers for each would take as
+   * long as a request.
+   */
   readonly #deadline: LazyTimer;
   readonly #nextConfirmation: LazyTimer;
 
-  /** The one guard of a client. */
+  /** Returns the guard of a client. Each client has only one. */
   static of(client: Client): SessionGuard {
     let guard = guards.get(client);
     if (guard === undefined) guards.set(client, (guard = new SessionGuard(client)));
@@ -70,7 +77,8 @@ export class SessionGuard {
     if (this.#isSafe) return;
     await this.#confirm(signal);
     while (!this.#isSafe) {
-      // The process was silent for long, and the session has survived: only what is sent from now on shows that it lives on.
+      // The session has survived a long silence of the process. Only requests that are sent from now on can prove how much longer it will
+      // live.
       if (!this.#isClosed) await pauseWhileOpen(this.#client, this.#lifetime.confirmIntervalMs, signal);
       await this.#confirm(signal);
     }
@@ -82,7 +90,7 @@ export class SessionGuard {
 
   async #confirm(signal?: AbortSignal): Promise<void> {
     const aliveUntilMs = await this.#lifetime.confirm({ signal });
-    // The answer may arrive together with that to the end of the session.
+    // The confirmation may arrive together with the reply to closing the session, and must not count then.
     if (!this.#isClosed) this.#safeUntilMs = Math.max(this.#safeUntilMs, this.#safely(aliveUntilMs));
   }
 
@@ -90,7 +98,7 @@ export class SessionGuard {
     return aliveUntilMs - SAFETY_MARGIN * this.#client.sessionTimeoutMs;
   }
 
-  /** The server may have granted a shorter timeout than the last one. */
+  /** Shortens the deadline after a reconnect, because the server may have granted a shorter timeout than before. */
   #resumed(): void {
     this.#safeUntilMs = Math.min(this.#safeUntilMs, this.#safely(this.#lifetime.resumedUntilMs));
     if (this.#isIdle) return;
@@ -125,7 +133,7 @@ export class SessionGuard {
     return this.#grants.size === 0 && this.#waiterCount === 0;
   }
 
-  /** Ends all grants if it is time to. */
+  /** Ends all grants if the deadline has passed. */
   check(): void {
     if (this.#nowMs >= this.#safeUntilMs) this.#endAll('session-ended');
   }
@@ -152,17 +160,17 @@ export class SessionGuard {
     const intervalMs = this.#lifetime.confirmIntervalMs / CONFIRMATIONS_PER_INTERVAL;
     const nowMs = this.#nowMs;
     const safeMs = this.#safeUntilMs - nowMs;
-    // Early enough for the answer to arrive in time.
+    // The confirmation is sent early enough for its answer to arrive before the deadline.
     this.#nextConfirmation.startBy(nowMs + (safeMs > 0 ? Math.min(intervalMs, safeMs / 2) : intervalMs));
   }
 
   async #confirmAgain(): Promise<void> {
     try {
       await this.#confirm();
-      // Not before: of a grant that is held for a moment only, it would cost more than it is worth.
+      // The holder's znode is watched only from now on, because a watch is not worth its cost for a grant that is held for a moment.
       for (const grant of this.#grants) grant.watchZnode(this.#client);
     } catch {
-      // The session has ended, and the grants with it; or there were too many requests, and the next confirmation is soon.
+      // Either the session has ended, and the grants with it, or there were too many requests, and the next confirmation follows soon.
     }
     if (!this.#isIdle) this.#confirmLater();
   }

@@ -7,7 +7,7 @@ import { thenRelease } from '../grant/then-release.js';
 /** The base class of `Mutex`, `MultiLock`, `Semaphore` and both sides of a `ReadWriteLock`. */
 export abstract class Lock<Held extends Grant = Grant, Options extends CallOptions = CallOptions> {
   protected readonly client: Client;
-  /** The znode below which the contenders are. */
+  /** The parent of the contenders' znodes. */
   readonly path: string;
 
   /** @throws InvalidPathError */
@@ -20,7 +20,7 @@ export abstract class Lock<Held extends Grant = Grant, Options extends CallOptio
   protected abstract obtain(options: Options, mayWait: boolean): Promise<Held | undefined>;
 
   /**
-   * Waits in line and resolves with the grant. When the session is lost meanwhile, waits on at the end of the line.
+   * Waits in line and resolves with the grant. If the session is lost meanwhile, the wait continues at the end of the line.
    * @throws CallTimeoutError, the signal's reason, ForeignZnodeError, ClientClosedError
    */
   async acquire(options?: Options): Promise<Held> {
@@ -33,8 +33,8 @@ export abstract class Lock<Held extends Grant = Grant, Options extends CallOptio
   }
 
   /**
-   * Acquires, runs the action and releases. Resolves when the next process can have the grant: one that hears of it from the caller succeeds with
-   * `tryAcquire`. The options limit the wait, not the action: the action has to heed `grant.signal`.
+   * Acquires the lock, runs the action and releases the lock. It resolves only when the next process can have the grant, so a process that
+   * the caller then notifies succeeds with `tryAcquire`. The options limit only the wait. The action must watch `grant.signal` itself.
    * @throws GrantLostError if the grant was lost before the action ended; and what `acquire` and the action throw
    */
   async run<T>(action: (grant: Held) => Promise<T> | T, options?: Options): Promise<T> {

@@ -7,13 +7,13 @@ import { Mutex } from './mutex.js';
 
 /** Several locks, held together. `fence` is that of the first path in alphabetical order. */
 export interface MultiGrant extends Grant {
-  /** One for each lock, in the order of the paths. */
+  /** The fence of each lock, in the order of the paths. */
   readonly fences: readonly Fence[];
 }
 
 /**
- * Several mutexes as one: held when all of them are. They are acquired in the order of their paths, whatever order was given, so that processes
- * whose sets overlap do not wait for each other.
+ * Combines several mutexes into one lock, which is held when all of them are. They are acquired in the order of their paths, whatever order
+ * was given, so that processes with overlapping sets cannot deadlock.
  */
 export class MultiLock extends Lock<MultiGrant> {
   readonly #mutexes: readonly Mutex[];

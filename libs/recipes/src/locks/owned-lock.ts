@@ -7,8 +7,8 @@ import { Lock } from './lock.js';
 /** How to wait for a lock that an owner can take more than once. */
 export interface OwnerOptions extends CallOptions {
   /**
-   * Identifies the owner: any value. An owner that holds the lock gets it again at once, and releases it as often. Without an owner, each call waits for
-   * all others, also for those of its own process.
+   * Any value that identifies the owner. An owner that holds the lock gets it again at once, and must release it as often as it has
+   * acquired it. Without an owner, each call waits for all others, even for those of its own process.
    */
   readonly owner?: unknown;
 }
@@ -44,7 +44,7 @@ export abstract class OwnedLock extends Lock<Grant, OwnerOptions> {
     return OWNER_OPTIONS;
   }
 
-  /** What the owner holds, if it does. */
+  /** Returns the grant that the owner holds, if any. */
   heldBy(owner: unknown): Grant | undefined {
     const grant = this.#holdings.get(owner)?.grant;
     return grant?.isHeld === true ? grant : undefined;

@@ -13,7 +13,7 @@ const PERMITS_MAX = 0x7fff_ffff;
 const PERMITS_SIZE_BYTES = 4;
 
 export interface SemaphoreOptions extends ContenderOptions {
-  /** How many processes may hold a permit at once, until `resize` has said otherwise. Give every process the same number. */
+  /** How many processes may hold a permit at once, unless `resize` changes that. Give every process the same number. */
   readonly permits: number;
 }
 
@@ -26,9 +26,9 @@ export const permitted =
     contenders.length <= permits ? 'holds' : {};
 
 /**
- * A number of permits: as many processes hold one at a time, the others wait in line. Its znodes are those of Curator's
- * `InterProcessSemaphoreV2`: a process waits for its turn at `locks`, and then for a permit at `leases`. So a permit that becomes free wakes one
- * process only.
+ * Lets a limited number of processes hold a permit at the same time, while the others wait in line. Its znodes are those of Curator's
+ * `InterProcessSemaphoreV2`. A process waits for its turn at `locks`, and then for a permit at `leases`, so a permit that becomes free
+ * wakes only one process.
  *
  * @example
  * ```ts
@@ -76,8 +76,8 @@ export class Semaphore extends Lock {
   }
 
   /**
-   * Changes the number of permits. Processes that hold one keep it. The number is in force as long as the semaphore is in use;
-   * afterwards it is again the one that processes begin with.
+   * Changes the number of permits. Processes that hold one keep it. The new number applies as long as the semaphore is in use. Afterwards
+   * the option `permits` applies again.
    * @throws InvalidOptionError
    */
   async resize(permits: number, call?: CallOptions): Promise<void> {

@@ -41,8 +41,8 @@ export class Group {
   }
 
   /**
-   * Joins, and resolves when the others can see this member. `set` of the result changes its data, `close` leaves. A process that joins with the id of
-   * another one takes its place.
+   * Joins the group, and resolves when the others can see this member. On the result, `set` changes the member's data and `close` leaves
+   * the group. A process that joins with the id of another one takes its place.
    * @throws InvalidPathError if the id cannot be the name of a znode; CallTimeoutError, the signal's reason, ForeignZnodeError, ServerError
    */
   async join(id: string, data?: ZnodeData, call?: CallOptions): Promise<PersistentNode> {
@@ -73,8 +73,9 @@ export class Group {
   }
 
   /**
-   * The members now, then the newest list after each change of members or data, across reconnects and sessions. While no server is connected, the last list
-   * stands. Quick changes may be coalesced. @throws ForeignZnodeError
+   * Yields the present members, and then the newest list after each change of members or data, across reconnects and sessions. While no
+   * server is connected, the last list stays in force. Quick changes may be coalesced.
+   * @throws ForeignZnodeError
    */
   watch(call?: Pick<CallOptions, 'signal'>): AsyncIterable<GroupMembers> {
     return watchCache(this.#client, this.path, call, (cache) => {

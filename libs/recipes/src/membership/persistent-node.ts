@@ -27,8 +27,9 @@ interface Waiter {
 }
 
 /**
- * An ephemeral znode that is there as long as this object: it is created again when the session was lost, or an operator has deleted it. Another
- * process that keeps a znode at the same path takes it over, as with Curator's `PersistentNode`; this one waits then until that has gone.
+ * Keeps an ephemeral znode in place until this object is closed. The znode is created again when the session was lost, or an operator has
+ * deleted it. Another process that keeps a znode at the same path takes it over, as with Curator's `PersistentNode`. This object then waits
+ * until that process has gone.
  */
 export class PersistentNode implements AsyncDisposable {
   readonly path: string;
@@ -50,8 +51,9 @@ export class PersistentNode implements AsyncDisposable {
   }
 
   /**
-   * Begins to keep the znode, and resolves when it is there. A call that ends early does not end the keeping: `close` does.
-   * @throws ForeignZnodeError, ServerError; then it is tried again every 5 s. CallTimeoutError, the signal's reason, ClientClosedError
+   * Begins to keep the znode, and resolves when it exists. If the call times out or is aborted, the znode is still kept until `close`.
+   * @throws ForeignZnodeError or ServerError, after which it is tried again every 5 s; CallTimeoutError, the signal's reason,
+   * ClientClosedError
    */
   start(call: CallOptions = {}): Promise<void> {
     return withinTimeout(this.#client.lifetime, `create ${this.path}`, call, ({ signal }) => {
@@ -69,7 +71,7 @@ export class PersistentNode implements AsyncDisposable {
     return this.start(call);
   }
 
-  /** Deletes the znode, unless another process has taken it over. Without a connection, that is done after the next one. */
+  /** Deletes the znode, unless another process has taken it over. Without a connection, it is deleted after the next reconnect. */
   async close(): Promise<void> {
     if (this.#closing.signal.aborted) return;
     this.#closing.abort(new ClientClosedError(`keep ${this.path}`));

@@ -3,13 +3,13 @@ import { hostname, networkInterfaces } from 'node:os';
 
 /** One running process. Its registrations, subscriptions, shards, candidacies and proxy all carry this name and incarnation. */
 export interface ProcessIdentity {
-  /** Unique among running processes. A restarted process may have the same name. */
+  /** The name is unique among running processes. A restarted process may have the same name. */
   readonly name: string;
   /** Identifies one run of the process, and is never reused. */
   readonly incarnation: string;
   /** The name of the machine or container. */
   readonly host: string;
-  /** Rollout stages select processes by these. */
+  /** The labels by which rollout stages select processes. */
   readonly labels: Readonly<Record<string, string>>;
 }
 
@@ -19,18 +19,21 @@ export interface ProcessPlace {
   readonly host?: string | undefined;
   /** Default: the id of this process. */
   readonly pid?: number | undefined;
-  /** Give it only if no other running process of the host can have this port at `address`. 0 counts as none. */
+  /** A port of the process. Give it only if no other running process of the host can have this port at `address`. 0 counts as no port. */
   readonly port?: number | undefined;
   /** The address of `port`, if it is not open on all addresses. */
   readonly address?: string | undefined;
 }
 
-/** Keeps a name within the 128 characters of a subscriber's id. */
+/** The parts of a name are cut to this length, so that the name fits the 128 characters of a subscriber's id. */
 const PART_LENGTH_MAX = 56;
 const SUFFIX_LENGTH = 6;
 const HOST_ADDRESSES_MAX = 16;
 
-/** The host that this process names, and that `corral evacuate` finds it by. In a container, set the variable to the node's name. */
+/**
+ * Returns the host name that this process reports, by which `corral evacuate` finds it. In a container, set `CORRAL_HOST_NAME` to the
+ * node's name.
+ */
 export function ownHostName(): string {
   return process.env['CORRAL_HOST_NAME'] || hostname();
 }

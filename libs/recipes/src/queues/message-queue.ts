@@ -88,7 +88,7 @@ export abstract class MessageQueue<PutOptions extends CallOptions = CallOptions>
   protected abstract delayMsOf(name: string): number | undefined;
 
   /**
-   * Adds a message, and resolves when it is safe. When a reply is lost, adds it again: it may be there twice.
+   * Adds a message, and resolves once it is stored. If a reply is lost, the message is added again, so it may be in the queue twice.
    * @throws QueueFullError, InvalidOptionError, CallTimeoutError, the signal's reason
    */
   async put(data: ZnodeData, options?: PutOptions): Promise<void> {
@@ -110,7 +110,7 @@ export abstract class MessageQueue<PutOptions extends CallOptions = CallOptions>
     await withinTimeout(this.#client.lifetime, `put into ${this.path}`, call, run, this.putOptionNames);
   }
 
-  /** How many messages there are, with those that consumers have, and without dead letters. */
+  /** Returns the number of messages, including those that consumers hold, and excluding dead letters. */
   async size(call?: CallOptions): Promise<number> {
     return (await readLatest(this.#client, this.#entriesPath, call))?.stat.numChildren ?? 0;
   }
@@ -132,8 +132,8 @@ export abstract class MessageQueue<PutOptions extends CallOptions = CallOptions>
   }
 
   /**
-   * Hands each message to the handler, one after the other, and acknowledges it when the handler is done. When the handler throws, the message is
-   * delivered again. For several at once, call it several times.
+   * Hands each message to the handler, one after the other, and acknowledges it when the handler is done. If the handler throws, the
+   * message is delivered again. To handle several messages at once, call this method several times.
    * @throws the signal's reason, after the present message; ForeignZnodeError, ClientClosedError
    */
   async consume(handler: (message: Message) => Promise<void> | void, options: ConsumeOptions = {}): Promise<never> {

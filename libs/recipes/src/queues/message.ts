@@ -17,7 +17,7 @@ export interface Claim {
   readonly zxid: number;
 }
 
-/** A message that this consumer has alone, until it acknowledges it or gives it back. */
+/** A message that only this consumer holds, until it acknowledges the message or gives it back. */
 export class Message implements AsyncDisposable {
   readonly data: Buffer;
   readonly #client: Client;
@@ -38,18 +38,21 @@ export class Message implements AsyncDisposable {
     return this.#claim.path;
   }
 
-  /** How often it was delivered, this time included. Deliveries to kazoo's consumers do not count. */
+  /** How often the message has been delivered, including this time. Deliveries to kazoo's consumers do not count. */
   get deliveryCount(): number {
     return this.#claim.version;
   }
 
-  /** Aborts before another consumer can get the message: when the session could end soon, and when it is released or acknowledged. */
+  /**
+   * This signal aborts before another consumer can get the message. That happens when the session could end soon, and when the message is
+   * released or acknowledged.
+   */
   get signal(): AbortSignal {
     return this.#grant.signal;
   }
 
   /**
-   * Removes the message from the queue: it is done. Idempotent.
+   * Marks the message as done, which removes it from the queue. The call is idempotent.
    * @throws GrantLostError if another consumer may have got the message; ClientClosedError
    */
   async acknowledge(): Promise<void> {

@@ -22,13 +22,13 @@ const PRIORITY_NAME = /^entry-\d{3}-\d{10}$/;
 const DUE_NAME = /^entry-(\d{15})-\d{10}$/;
 
 export interface PriorityOptions extends CallOptions {
-  /** From 0, which is delivered first, to 999; 100 by default. */
+  /** The priority of the message, from 0 to 999. Lower numbers are delivered first. Default: 100. */
   readonly priority?: number;
 }
 
 const PRIORITY_OPTIONS: OptionNames<PriorityOptions> = { ...CALL_OPTIONS, priority: true };
 
-/** Delivers the message with the lowest `priority` first, and of several the oldest. */
+/** Delivers the message with the lowest `priority` first. Among messages with the same priority, the oldest comes first. */
 export class PriorityQueue extends MessageQueue<PriorityOptions> {
   protected override get putOptionNames(): OptionNames<PriorityOptions> {
     return PRIORITY_OPTIONS;
@@ -93,8 +93,8 @@ export interface DelayQueueOptions extends QueueOptions {
 const DELAY_QUEUE_OPTIONS: OptionNames<DelayQueueOptions> = { ...QUEUE_OPTIONS, clock: true };
 
 /**
- * Delivers a message when its delay has passed, by the clocks of producer and consumer. No program but Corral understands its names: those of Curator's
- * `DistributedDelayQueue` have no place for a consumer that acknowledges.
+ * Delivers a message when its delay has passed, by the clocks of producer and consumer. Only Corral understands the names of its znodes,
+ * because the layout of Curator's `DistributedDelayQueue` does not support acknowledgements.
  */
 export class DelayQueue extends MessageQueue<DelayOptions> {
   readonly #clock: () => number;

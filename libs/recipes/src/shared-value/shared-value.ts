@@ -11,12 +11,12 @@ import { type Codec, type InvalidValueError, ZnodeCodec } from './codec.js';
 import { deleteIfAny, type FindWrite, readLatest, updateZnode } from '../update-znode.js';
 
 export interface SharedValueOptions<T> {
-  /** JSON by default, without validation. */
+  /** The codec of the value. Default: JSON, without validation. */
   readonly codec?: Codec<T>;
 }
 
 export interface WatchValueOptions extends Pick<CallOptions, 'signal'> {
-  /** Called with data that the codec rejects; the last value stays in force. Without it, the watch ends with the error. */
+  /** Called when the codec rejects the data, and the last value then stays in force. Without this option, the watch ends with the error. */
   readonly onInvalid?: (error: InvalidValueError) => void;
 }
 
@@ -54,22 +54,23 @@ export class SharedValue<T> {
   }
 
   /**
-   * Replaces the value by what `change` makes of it, and resolves with that. No change of another process is lost: `change` is called again when one
-   * was faster. With a `fence`, only the holder of a grant can write.
-   * @throws InvalidValueError, FencedError, CallTimeoutError, the signal's reason, what `change` throws; ConnectionLossError if the reply was lost
-   * and the znode has this value, since another process may have written the same
+   * Replaces the value with the result of `change`, and resolves with that result. No change of another process is lost, because `change`
+   * is called again if one was faster. With a `fence`, only the holder of a grant can write.
+   * @throws InvalidValueError, FencedError, CallTimeoutError, the signal's reason, what `change` throws; ConnectionLossError if the reply
+   * was lost and the znode has this value, since another process may have written the same
    */
   update(change: (value: T | undefined) => T, call?: FencedCallOptions): Promise<T> {
     return this.#write((znode) => change(this.#decode(znode)), undefined, call);
   }
 
-  /** Replaces the value, whatever it is, also an invalid one. @throws what `update` does */
+  /** Replaces the value unconditionally, even if the stored one is invalid. @throws what `update` does */
   async set(value: T, call?: FencedCallOptions): Promise<void> {
     await this.#write(() => value, true, call);
   }
 
   /**
-   * Deletes the value. Succeeds even if there is none. When the reply is lost it deletes again: also what another process has written meanwhile.
+   * Deletes the value, and succeeds even if there is none. If the reply is lost, it deletes again, which also deletes a value that another
+   * process has written meanwhile.
    * @throws NotEmptyError, FencedError, CallTimeoutError, the signal's reason
    */
   async delete(call?: FencedCallOptions): Promise<void> {
@@ -77,7 +78,8 @@ export class SharedValue<T> {
   }
 
   /**
-   * The value now, then the newest after each change, across reconnects and sessions; `undefined` while there is none. Quick changes may be coalesced.
+   * Yields the current value, and then the newest after each change, across reconnects and sessions. It yields `undefined` while there is
+   * no value. Quick changes may be coalesced.
    * @throws InvalidValueError without `onInvalid`
    */
   async *watch(options: WatchValueOptions = {}): AsyncIterable<T | undefined> {

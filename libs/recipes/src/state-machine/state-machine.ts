@@ -18,9 +18,12 @@ const HISTORY_MAX = 100;
 export interface StateMachineOptions<State, Event> {
   /** The state before the first event. */
   readonly initial: State;
-  /** The state that an event leads to; `undefined` if the event is not allowed in this state. It may be called again, so it has to have no effects. */
+  /**
+   * Returns the state that an event leads to, or `undefined` if the event is not allowed in this state. The function may be called several
+   * times for one event, so it must have no side effects.
+   */
   readonly transition: (state: State, event: Event) => State | undefined;
-  /** How many transitions are kept, 100 by default. All of them have to fit into one znode, 1 MiB by default. */
+  /** How many transitions are kept. All of them must fit into one znode, whose default limit is 1 MiB. Default: 100. */
   readonly historyMax?: number;
 }
 
@@ -32,7 +35,7 @@ const OPTIONS: OptionNames<StateMachineOptions<unknown, unknown>> = {
 
 /** One step of a state machine. */
 export interface Transition<State, Event> {
-  /** 1 for the first transition, and one more for each next one. */
+  /** The number of the transition, counted from 1. */
   readonly number: number;
   readonly event: Event;
   /** The state that the event led to. */
@@ -101,9 +104,10 @@ export class StateMachine<State, Event> {
   }
 
   /**
-   * Makes the transition for this event, once, and resolves with the new state. With a `fence`, only the holder of a grant can.
-   * @throws InvalidEventError if the event is not allowed in the state that the machine is in; FencedError, ForeignZnodeError, CallTimeoutError, the
-   * signal's reason; ConnectionLossError and SessionExpiredError if the outcome is unknown, which takes `historyMax` events of other processes meanwhile
+   * Applies the event exactly once, and resolves with the new state. With a `fence`, only the holder of a grant can do so.
+   * @throws InvalidEventError if the event is not allowed in the current state; FencedError, ForeignZnodeError, CallTimeoutError, the
+   * signal's reason; ConnectionLossError and SessionExpiredError if the outcome is unknown, which takes `historyMax` events of other
+   * processes meanwhile
    */
   send(event: Event, call: FencedCallOptions = {}): Promise<State> {
     const run = async (limited: FencedCallOptions): Promise<State> => {
@@ -130,8 +134,9 @@ export class StateMachine<State, Event> {
   }
 
   /**
-   * The last transition, if there was one, then each next one in order, across reconnects and sessions. None is left out, unless there were more than
-   * `historyMax` at once; then `number` shows it. @throws ForeignZnodeError
+   * Yields the last transition, if there was one, and then each next one in order, across reconnects and sessions. None is left out, unless
+   * more than `historyMax` happen at once, and `number` then shows the gap.
+   * @throws ForeignZnodeError
    */
   async *watch(call?: Pick<CallOptions, 'signal'>): AsyncIterable<Transition<State, Event>> {
     let seen: { readonly czxid: number; readonly number: number } | undefined;

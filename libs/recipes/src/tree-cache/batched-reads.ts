@@ -1,6 +1,6 @@
 import { BadArgumentsError, type Client, NoNodeError, type Znode } from '@corral/client';
 
-/** A znode has up to 1 MB, and a reply must stay below the client's limit of 64 MiB. */
+/** A batch has at most this many reads, because a znode has up to 1 MB, and a reply must stay below the client's limit of 64 MiB. */
 const BATCH_MAX = 50;
 
 interface WaitingRead {
@@ -9,7 +9,7 @@ interface WaitingRead {
   reject(error: unknown): void;
 }
 
-/** Joins the reads that begin together into one request, as those of a cache that fills itself. */
+/** Joins reads that begin together, such as those of a cache that is filling, into one request. */
 export class BatchedReads {
   readonly #client: Client;
   #waiting: WaitingRead[] = [];

@@ -11,7 +11,7 @@ export type TreeChange =
 const NO_NAMES: ReadonlySet<string> = new Set();
 const NO_DATA = Buffer.alloc(0);
 
-/** Znodes by path, and the names below each. Every change of it says exactly what has changed. */
+/** Holds znodes by path, with the names of their children. Each method that changes the tree returns exactly what has changed. */
 export class CachedTree {
   readonly #nodes = new Map<string, Znode>();
   readonly #names = new Map<string, Set<string>>();
@@ -30,7 +30,10 @@ export class CachedTree {
     return this.#nodes.get(path);
   }
 
-  /** Whether a znode with this stat has no children, and is kept exactly as it is. The time tells it from one of a rebuilt ensemble. */
+  /**
+   * Whether a znode with this stat has no children, and is unchanged since it was cached. The time is compared too, because a rebuilt
+   * ensemble can repeat a zxid.
+   */
   isUnchangedLeaf(path: string, stat: Stat | undefined): boolean {
     const kept = this.#nodes.get(path)?.stat;
     if (kept === undefined || stat?.numChildren !== 0 || this.names(path).size > 0) return false;
@@ -46,7 +49,7 @@ export class CachedTree {
     return this.#nodes.keys();
   }
 
-  /** A znode was read. Another one of the same name takes the place of what is there, and of all below it. */
+  /** Stores a znode that was read. If it is a new znode under the same name, it replaces the old one and all below that. */
   put(path: string, read: Znode): TreeChange[] {
     const node = this.#keepsData ? { data: unpooled(read.data), stat: read.stat } : read;
     const previous = this.#nodes.get(path);
@@ -60,7 +63,7 @@ export class CachedTree {
     return previous.stat.mzxid === node.stat.mzxid ? [] : [{ type: 'updated', path, node, previous }];
   }
 
-  /** A znode is gone, with all that was below it; the deepest go first. */
+  /** Removes a znode and all below it, the deepest first. */
   remove(path: string): TreeChange[] {
     const changes: TreeChange[] = [];
     for (const name of [...this.names(path)]) {
@@ -93,7 +96,7 @@ export class CachedTree {
   }
 }
 
-/** Whether two readings are of one znode: one that was deleted and created anew is another. */
+/** Whether two reads are of the same znode. One that was deleted and created again counts as another. */
 function isSameZnode({ stat: a }: Znode, { stat: b }: Znode): boolean {
   return a.czxid === b.czxid && a.ctimeMs === b.ctimeMs;
 }

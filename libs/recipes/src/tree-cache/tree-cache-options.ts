@@ -1,8 +1,9 @@
 import type { Logger, OptionNames } from '@corral/primitives';
 
-/** How a tree cache is made. */
 export interface TreeCacheOptions {
-  /** How far below the root znodes are kept: 0 keeps the root alone, 1 its children too; everything by default. */
+  /**
+   * How many levels below the root are cached. 0 caches only the root, and 1 also its children. By default, the whole subtree is cached.
+   */
   readonly maxDepth?: number;
   /**
    * Whether the data of znodes is kept; `true` by default. With `false` a listener finds the data in `node` when a znode is added or updated.

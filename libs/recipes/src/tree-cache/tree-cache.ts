@@ -22,16 +22,21 @@ import { ReadQueue } from './read-queue.js';
 import { TREE_CACHE_OPTIONS, type TreeCacheOptions } from './tree-cache-options.js';
 import { whenCaughtUp, whenReady } from './when-ready.js';
 
-/** `filling`: the initial load is in progress. `current`: all reads are done; see also `isStale`. `stale`: possibly out of date. */
+/**
+ * A cache is `filling` during the initial load, `current` when all reads are done, and `stale` while it may be out of date. See also
+ * `isStale`.
+ */
 export type TreeCacheState = 'filling' | 'current' | 'stale' | 'closed';
 
 /**
- * A copy of a subtree, kept current by one recursive watch; by one-shot watches on every znode, from servers before 3.6. While no server
- * is reachable it keeps what it knows, and says that it is stale; afterwards it compares all znodes again, and reports what has changed.
+ * A copy of a subtree that one recursive watch keeps current. With servers before ZooKeeper 3.6, it uses a one-shot watch on every znode
+ * instead. While no server is reachable, the cache keeps what it knows and reports that it is stale. Afterwards it compares all znodes
+ * again, and reports what has changed.
  *
- * Of a znode's stat, what counts its children is as old as the last reading of its data; `children` is always current.
+ * The fields of a znode's stat that count its children are only as new as the last read of its data. `children` is always current.
  *
- * While an ACL denies reading the root, it keeps what it knows and `isStale` is true. A client checks up to 200 caches a minute for that.
+ * While an ACL denies reading the root, the cache keeps what it knows and `isStale` is true. A client checks up to 200 caches a minute for
+ * that.
  *
  * Limits: rapid changes may be merged; unreadable znodes are omitted.
  *
@@ -61,9 +66,12 @@ export class TreeCache {
   #revision: Zxid = ZXID_ZERO;
   #failure: Error | undefined;
   #reads: ReadQueue;
-  /** Whether every znode is watched by itself. */
+  /** Whether every znode has its own one-shot watch, because the server lacks recursive watches. */
   #isOneShot = false;
-  /** Paths whose lists of children have to be read too. Where the recursive watch tells of every child, that is when all is read anew. */
+  /**
+   * The paths whose lists of children must be read too. A recursive watch reports every child, so it needs these lists only during a
+   * refill.
+   */
   readonly #deep = new Set<string>();
   /** The version of the root's ACL under which the tree was read. Under any other, events may have been dropped. */
   #aclVersion: number | undefined;
@@ -84,7 +92,8 @@ export class TreeCache {
     this.#stopListening = client.onState((state) => {
       if (state === 'closed') this.#close(new ClientClosedError('TreeCache'));
       else if (!isConnected(state) && this.#state === 'current') this.#become('stale');
-      // With one-shot watches the client sets them anew; what they tell is read, and what they do not tell has not changed.
+      // The client restores one-shot watches by itself, and they fire for whatever has changed. The cache is therefore current once its
+      // reads are done.
       else if (isConnected(state) && this.#isOneShot && this.#reads.isIdle) this.#become('current');
     });
     void this.#follow(events);
@@ -94,7 +103,7 @@ export class TreeCache {
     return this.#state;
   }
 
-  /** Whether what is kept may be older than what the ensemble has. */
+  /** Whether the cached znodes may be older than those of the ensemble. */
   get isStale(): boolean {
     return this.#state !== 'current' || this.#client.state === 'read-only' || this.#isDenied;
   }
@@ -104,7 +113,7 @@ export class TreeCache {
     return this.#revision;
   }
 
-  /** How many znodes are kept. */
+  /** The number of cached znodes. */
   get size(): number {
     return this.#tree.size;
   }
@@ -115,8 +124,9 @@ export class TreeCache {
   }
 
   /**
-   * Resolves when the copy of a znode is as new as the last reply that the client got: events come before replies, so the client's own
-   * writes can be read back here. While no server is connected this waits. (Servers before 3.6 have no such order for new znodes.)
+   * Resolves when the cached znode is as new as the last reply that the client has received. Events arrive before replies, so the client's
+   * own writes can then be read from the cache. While no server is connected, this waits. Servers before ZooKeeper 3.6 do not guarantee
+   * that order for new znodes.
    */
   caughtUp(path: string): Promise<void> {
     return whenCaughtUp(this, () => this.#reads, path);
@@ -127,7 +137,10 @@ export class TreeCache {
     return this.#state === 'closed' || (this.#state === 'current' && !this.#reads.isPending(path));
   }
 
-  /** This client is creating the znode: what `written` gives needs no reading. @returns whether the cache can do without */
+  /**
+   * Tells the cache that this client is creating the znode, so that it can take the result of `written` instead of reading it.
+   * @returns whether the cache accepts the offer
+   */
   expect(path: string, written: Promise<Znode | undefined>): boolean {
     if (this.#isOneShot || this.#state !== 'current') return false;
     const read = written.then((node) => node && (() => this.#put(path, node)));
@@ -135,22 +148,22 @@ export class TreeCache {
     return true;
   }
 
-  /** Why the cache was closed, when it was not by its owner. */
+  /** Why the cache was closed, if its owner did not close it. */
   get failure(): Error | undefined {
     return this.#failure;
   }
 
-  /** A znode as it was last read; nothing when there is none, or none is kept. */
+  /** Returns a znode as it was last read, or `undefined` if it does not exist or is not cached. */
   get(path: string): Znode | undefined {
     return this.#tree.get(path);
   }
 
-  /** The names of the children that are kept, sorted. */
+  /** Returns the names of the cached children, sorted. */
   children(path: string): string[] {
     return [...this.#tree.names(path)].sort();
   }
 
-  /** The paths of all znodes that are kept, in no order. */
+  /** Returns the paths of all cached znodes, in no order. */
   paths(): Iterable<string> {
     return this.#tree.paths();
   }
@@ -165,7 +178,7 @@ export class TreeCache {
     return this.#stateListeners.add(listener);
   }
 
-  /** Ends the watch. What is kept can still be read. */
+  /** Ends the watch. The cached znodes can still be read. */
   close(): void {
     this.#close(undefined);
   }
@@ -204,7 +217,7 @@ export class TreeCache {
     }
   }
 
-  /** Reads everything, from the root down. Readings from before this tell nothing any more. */
+  /** Reads everything again, from the root down. The results of earlier reads that are still under way are discarded. */
   #refill(): void {
     if (this.#state === 'closed') return;
     if (this.#state === 'current') this.#become('stale');
@@ -250,7 +263,7 @@ export class TreeCache {
 
   #happened(type: string, path: string, zxid: Zxid | undefined): void {
     if (!this.#isKept(path)) return;
-    // The parent of this znode may be among what the cache has missed.
+    // After a denial everything is read again, because the cache may also have missed the parent of this znode.
     if (this.#isDenied) return this.#refill();
     this.#saw(zxid);
     if (type === 'deleted') {
@@ -258,7 +271,7 @@ export class TreeCache {
       this.#reads.outdate(path);
       this.#emit(this.#tree.remove(path));
     } else if (type === 'created' && this.#isOneShot) {
-      // What is below it is told by its own list alone.
+      // With one-shot watches, only the list of its children shows what is below a new znode.
       this.#readDeep(path);
     } else this.#reads.ask(path);
   }
@@ -267,7 +280,7 @@ export class TreeCache {
     return isSameOrBelow(path, this.root) && depthBelow(this.root, path) <= this.#maxDepth;
   }
 
-  /** Reads a znode, and its list of children where that is needed; what comes back puts both into the tree. */
+  /** Reads a znode, and its children where that is needed. It returns a function that puts both into the tree. */
   async #read(path: string): Promise<() => void> {
     const node = await this.#readData(path);
     if (node === undefined) {
@@ -299,13 +312,13 @@ export class TreeCache {
     for (;;) {
       const found = await this.#client.existsWithWatch(path, this.#watcher);
       if (found === undefined) return undefined;
-      // It may go between the two requests; then the watch has been used up, and the next round sets another.
+      // The znode may be deleted between the two requests. The watch has then fired, and the next round sets another.
       const node = await this.#client.getOrUndefined(path);
       if (node !== undefined) return node;
     }
   }
 
-  /** The names of the children. If some are kept from before, each comes with its stat where the server can send that. */
+  /** Reads the names of the children. If some are already cached, each name comes with its stat, provided that the server can send that. */
   async #readChildren(path: string, { stat }: Znode): Promise<Map<string, Stat | undefined>> {
     const withoutStats = (names: readonly string[]): Map<string, undefined> =>
       new Map(names.map((name) => [name, undefined]));
@@ -318,7 +331,8 @@ export class TreeCache {
 
   readonly #watcher: Watcher = ({ path, type, zxid }) => {
     this.#happened(type, path, zxid);
-    // A znode of whose deletion we hear may come again; only its parent's list would tell, and the root has no parent here.
+    // A deleted root is read again, which sets a watch for its return. Other znodes are found in their parent's list, but the root's parent
+    // is not watched.
     if (type === 'deleted' && path === this.root) this.#reads.ask(path);
   };
 
@@ -330,7 +344,7 @@ export class TreeCache {
     }
     for (const [name, stat] of list) {
       const child = childPath(path, name);
-      // A znode that is watched by itself tells of its own changes.
+      // With one-shot watches, a cached znode need not be read, because its own watch reports its changes.
       const isKnown = this.#isOneShot ? this.#tree.get(child) !== undefined : this.#tree.isUnchangedLeaf(child, stat);
       if (!isKnown) this.#readDeep(child);
     }
@@ -339,7 +353,7 @@ export class TreeCache {
   #readFailed(error: unknown, path: string): void {
     if (error instanceof ClientClosedError) return;
     if (error instanceof SessionExpiredError || error instanceof ConnectionLossError) {
-      // The watch says `resync` when it stands again. One-shot watches say nothing, so the reading goes on by itself.
+      // A recursive watch reports `resync` when it is restored. One-shot watches do not, so the read is repeated here.
       if (this.#isOneShot) this.#reads.ask(path);
       return;
     }
