@@ -26,7 +26,7 @@ export class PlatformProblemError extends PlatformError {
   constructor(
     readonly url: string,
     readonly problem: Problem,
-    /** From the `Retry-After` header. */
+    /** The pause that the platform asks for in its `Retry-After` header. */
     readonly retryAfterMs?: number,
   ) {
     super(problem.detail);
@@ -34,7 +34,7 @@ export class PlatformProblemError extends PlatformError {
   }
 }
 
-/** No platform answered. A request that is not idempotent has reached none of them. */
+/** No platform answered. If the request was not idempotent, it has reached none of them. */
 export class PlatformUnreachableError extends PlatformError {
   override readonly name = 'PlatformUnreachableError';
 

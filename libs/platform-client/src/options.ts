@@ -8,7 +8,10 @@ type TlsFiles = Pick<SecureContextOptions, 'ca' | 'cert' | 'key'>;
 export interface PlatformClientOptions {
   /** Platforms of one ensemble, such as `https://corral-1:8181`. They are tried in order. */
   readonly urls: readonly string[];
-  /** A function is called for every request and every reconnection of a stream; see `tokenFromFile`. */
+  /**
+   * The bearer token, or a function that returns it. A function is called for every request and every reconnection of a stream; see
+   * `tokenFromFile`.
+   */
   readonly token?: string | (() => string) | undefined;
   /** A private CA, and a client certificate if the platforms require one. A function is called for every request, so that they can be rotated. */
   readonly tls?: TlsFiles | (() => TlsFiles) | undefined;
@@ -34,7 +37,10 @@ export function checkToken(text: string): string {
   throw new InvalidPlatformOptionError('token', 'must be one word of printable ASCII characters');
 }
 
-/** Returns the URLs without a trailing slash. Invalid values are not quoted: they may hold a secret. */
+/**
+ * Validates the options, and returns the URLs without a trailing slash. Errors do not quote invalid values, because those may hold a
+ * secret.
+ */
 export function checkOptions({ token, urls }: PlatformClientOptions): string[] {
   if (typeof token === 'string') checkToken(token);
   if (urls.length === 0) throw new InvalidPlatformOptionError('urls', 'must name a platform');

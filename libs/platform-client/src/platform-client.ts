@@ -14,9 +14,15 @@ const RETRY_MS = 10_000;
 const RETRY_PAUSE_MS = 500;
 /** Platforms send a comment every 25 s. Behind a load balancer, its absence may be the only sign that the platform of a stream hangs. */
 const STREAM_SILENCE_MS = 35_000;
-/** A load balancer keeps a hanging platform for about this long. Streams that have been opened again meanwhile are at another one. */
+/**
+ * Streams are reopened at most this often. A load balancer keeps a hanging platform for about this long, and streams that were reopened
+ * meanwhile are at another platform.
+ */
 const RECONNECT_EVERY_MS = 30_000;
-/** A new connection may lead to the hanging platform again. Only the first attempts are short, because all platforms may just be slow. */
+/**
+ * After a reconnection, a stream is first opened with short timeouts, because the new connection may lead to the hanging platform again.
+ * Later attempts wait longer, because all platforms may just be slow.
+ */
 const QUICK_OPENING = { attempts: 5, headMs: 2000 };
 
 /** Another platform, or the same one later, may not have these problems. */
@@ -32,7 +38,9 @@ export interface RequestOptions {
   readonly timeoutMs?: number | undefined;
   /** Whether the request may be repeated after a lost answer. Default: only for `get`. */
   readonly idempotent?: boolean | undefined;
-  /** Called before the request resolves: whether the response is only the last known state, which requires `acceptStale`. */
+  /**
+   * Called before the request resolves, with `true` if the response is only the last known state. Such a response requires `acceptStale`.
+   */
   readonly onStale?: ((isStale: boolean) => void) | undefined;
 }
 
@@ -41,7 +49,10 @@ export interface WatchOptions {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Called whenever the stream has been opened or resumed. */
   readonly onOpen?: (() => void) | undefined;
-  /** Called before each event, and when the platform loses or regains the ensemble: whether the last event may be out of date. */
+  /**
+   * Called before each event, and when the platform loses or regains the ensemble. The argument says whether the last event may be out of
+   * date.
+   */
   readonly onStale?: ((isStale: boolean) => void) | undefined;
 }
 
@@ -87,7 +98,7 @@ export class PlatformClient {
     return this.#options.acceptStale === true;
   }
 
-  /** With `acceptStale`: whether any response so far was only the last known state. */
+  /** Whether any response so far was only the last known state, which can happen only with `acceptStale`. */
   get hasAcceptedStale(): boolean {
     return this.#hasAcceptedStale;
   }
@@ -118,7 +129,7 @@ export class PlatformClient {
   }
 
   /**
-   * The events of a watch, until the signal aborts. A broken stream is resumed after its last event, at any platform.
+   * Yields the events of a watch until the signal aborts. A broken stream is resumed after its last event, at any platform.
    * @throws PlatformProblemError | PlatformUnreachableError if it cannot be opened or resumed
    */
   async *events<P extends PathWith<'get'>>(
@@ -214,7 +225,10 @@ export class PlatformClient {
     }
   }
 
-  /** A stream would notice only after half a minute that its platform hangs, and another platform has just answered. */
+  /**
+   * Ends the streams at platforms that have just failed to answer, while another one did. By itself, a stream would notice only after half
+   * a minute that its platform hangs.
+   */
   #leaveSilent(failures: readonly { readonly url: string; readonly cause: Error }[]): void {
     for (const { cause, url } of failures) {
       if (cause instanceof PlatformProblemError) continue;
@@ -230,12 +244,12 @@ export class PlatformClient {
     for (const stream of this.#streams.keys()) stream.destroy();
   }
 
-  /** With jitter: clients that failed together must not return together. */
+  /** Pauses with jitter, so that clients that failed together do not retry together. */
   #pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
     return sleep(this.#timers, ms * (1 + this.#random() / 4), signal);
   }
 
-  /** At random, so that the clients of one platform do not all go to the same other one. */
+  /** Prefers another platform. It is chosen at random, so that the clients of one platform do not all move to the same other one. */
   #moveFrom(index: number): void {
     const { length } = this.#urls;
     this.#preferred = (index + 1 + Math.floor(this.#random() * (length - 1))) % length;
@@ -271,16 +285,16 @@ function pauseAfter({ kind, retryAfterMs = RETRY_PAUSE_MS }: PlatformProblemErro
 
 function mayRepeat(error: Error, isIdempotent: boolean): boolean {
   if (!(error instanceof PlatformProblemError)) return isIdempotent || error instanceof NotSentError;
-  // These two are raised before the operation runs.
+  // These two problems are raised before the operation runs, so even a write may be repeated.
   if (error.kind === 'too-many-requests' || error.kind === 'provider-unavailable') return true;
   return isIdempotent && TRANSIENT.has(error.kind);
 }
 
-/** The transport wraps the error of a connection that has not been made yet. */
+/** The cause is checked too, because the transport wraps an error that occurs before the connection is made. */
 const isLate = ({ cause }: { readonly cause: Error }): boolean =>
   cause instanceof LateHeadError || cause.cause instanceof LateHeadError;
 
-/** The body is left out: a proxy's error page may quote the request. */
+/** The error leaves out the body, because a proxy's error page may quote the request. */
 const notAPlatform = ({ statusCode }: IncomingMessage): Error =>
   new Error(`HTTP ${statusCode}, but not from a Corral platform`);
 
@@ -292,7 +306,7 @@ const staleProblem = (url: string): Schemas['Problem'] => ({
   detail: `${url} cannot reach the ensemble, and has only the last known state`,
 });
 
-/** Ends when the stream ends or breaks. */
+/** Yields the messages of a stream until it ends or breaks. */
 async function* messagesIn(
   stream: IncomingMessage,
   onRebalance: () => void,

@@ -32,7 +32,7 @@ export class LateHeadError extends Error {}
 type Scheme = 'http' | 'https';
 type TransportOptions = Pick<PlatformClientOptions, 'createConnection' | 'tls'>;
 
-/** One HTTP request to one platform. Redirects are not followed, so the token goes nowhere else. */
+/** Sends one HTTP request to one platform. Redirects are not followed, so the token goes nowhere else. */
 export class Transport {
   readonly #options: TransportOptions;
   readonly #timers: PlatformTimers;
@@ -51,7 +51,8 @@ export class Transport {
     const tls = typeof given === 'function' ? given() : given;
     const timers = this.#timers;
     const scheme = url.startsWith('https:') ? 'https' : 'http';
-    // A server may close an idle connection just as it is reused, which would leave the outcome of a write unknown.
+    // A request that must not be repeated gets a new connection. A server may close an idle one just as it is reused, which would leave the
+    // outcome unknown.
     const agent = isIdempotent ? this.#pools[scheme] : this.#agent(scheme, false);
     return new Promise((resolve, reject) => {
       const request = { http, https }[scheme].request(url + target, { ...tls, agent, method, headers, signal });
@@ -69,7 +70,7 @@ export class Transport {
         const connected = (): void => {
           isConnected = true;
           timers.clearTimeout(connecting);
-          // Finds a vanished host during a long wait.
+          // TCP keepalive detects a vanished host during a long wait.
           socket.setKeepAlive(true, KEEPALIVE_MS);
           this.#onSilence(request, socket, timeoutMs, () =>
             giveUp(new NoAnswerError(`no answer within ${timeoutMs} ms`)),
@@ -89,7 +90,7 @@ export class Transport {
     });
   }
 
-  /** The next requests then use new connections, which a load balancer may give to another platform. */
+  /** Closes the idle connections. The next requests then use new ones, which a load balancer may give to another platform. */
   closeIdle(): void {
     for (const { freeSockets } of Object.values(this.#pools)) {
       for (const socket of Object.values(freeSockets).flat()) socket?.destroy();
@@ -128,7 +129,7 @@ export class Transport {
   }
 }
 
-/** Node's agent calls these methods of a socket on the connections that it keeps. */
+/** Adds the socket methods that a custom stream lacks, because Node's agent calls them on the connections that it keeps. */
 function asSocket(stream: Duplex): Duplex {
   for (const name of ['ref', 'unref', 'setKeepAlive', 'setTimeout']) {
     if (!(name in stream)) Object.assign(stream, { [name]: () => stream });
