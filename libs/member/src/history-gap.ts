@@ -8,7 +8,7 @@ export class HistoryGapError extends Error {
   constructor(
     /** The newest transaction that the tree holds. */
     readonly treeZxid: Zxid,
-    /** The oldest one after it that the log holds. */
+    /** The oldest transaction after `treeZxid` that the log holds. */
     readonly logZxid: Zxid,
   ) {
     super(

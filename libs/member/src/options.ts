@@ -5,14 +5,14 @@ import { type AuthenticationOptions, DEFAULT_AUTHENTICATION } from './authentica
 /** Settings of a member, validated by the caller. */
 export interface MemberOptions {
   readonly serverId: ServerId;
-  /** The machine that it runs on, by which an evacuation finds it. */
+  /** The machine that the member runs on, by which an evacuation finds it. */
   readonly host?: SurveyResponse['host'];
   readonly sessionTimeoutMsMin: number;
   readonly sessionTimeoutMsMax: number;
   readonly ttlEnabled: boolean;
   readonly enforceQuota: boolean;
   readonly skipAcl: boolean;
-  /** `user:base64(sha1(user:password))` of the superuser. */
+  /** The credentials of the superuser, as `user:base64(sha1(user:password))`. */
   readonly superDigest: string | undefined;
   readonly authentication: AuthenticationOptions;
   /** The schemes that ACLs may name beside `world`, `auth`, `ip` and `digest`. */
@@ -22,15 +22,17 @@ export interface MemberOptions {
   readonly containerDeletesPerMinuteMax: number;
   /** The longest time between two flushes of the tree. */
   readonly treeFlushIntervalMs: number;
-  /** Requests of one caller at this member; 0: no limit. Those over it are answered with `throttledOp`. */
+  /**
+   * The requests per second that one caller may send to this member. Further requests are answered with `throttledOp`. 0 means no limit.
+   */
   readonly requestsPerSecondMax: number;
-  /** Bytes of one caller's requests and of the answers to its reads; 0: no limit. */
+  /** The bytes per second of one caller's requests and of the answers to its reads. 0 means no limit. */
   readonly bytesPerSecondMax: number;
   /** Approximate memory for the watches of one connection. Requests for more are answered with `throttledOp`. */
   readonly watchBytesPerConnectionMax: number;
   /** Requests of one connection that may wait for an answer before no more are read from it. */
   readonly outstandingRequestsMax: number;
-  /** Bytes of outstanding transactions from which on no more is read from clients that write. */
+  /** When the outstanding transactions reach this many bytes, the member stops reading from clients that write. */
   readonly outstandingBytesMax: number;
 }
 

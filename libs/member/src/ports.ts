@@ -18,11 +18,14 @@ export interface Clock {
 export interface ClientChannel {
   readonly remoteAddress: string;
   readonly remotePort: number;
-  /** Of the client's certificate, verified against the trusted CAs, in the form of RFC 2253; undefined if the client has sent none. */
+  /**
+   * The subject of the client's certificate in the form of RFC 2253, verified against the trusted CAs. It is `undefined` if the client has
+   * sent no certificate.
+   */
   readonly certificateSubject?: string | undefined;
   /** Whether the connection has TLS. */
   readonly isSecure?: boolean;
-  /** Replies and events for the client. They are sent in one piece at the end of the turn. */
+  /** Returns the writer for replies and events to the client. Its bytes are sent in one piece at the end of the turn. */
   outgoing(): RecordWriter;
   /** Whether too many bytes are unsent to append the answer to a read. `onDrained` follows when they are sent. */
   readonly isFull: boolean;
@@ -36,7 +39,7 @@ export interface ClientChannel {
 
 /** Receives the events of a client connection. */
 export interface ClientHandler {
-  /** One whole frame without its length. @throws ProtocolViolationError when the connection must be closed. */
+  /** Receives one whole frame without its length. @throws ProtocolViolationError when the connection must be closed. */
   onFrame(buffer: Buffer, start: number, end: number): void;
   /** All frames of a chunk were passed on. */
   onTurnEnd(): void;
@@ -64,13 +67,13 @@ export interface MemberPorts {
   readonly sessionIds: SessionIds;
   readonly logger: Logger;
   readonly metrics?: Metrics;
-  /** Absent: writes are not traced. */
+  /** Without this port, writes are not traced. */
   readonly stages?: WriteStages;
-  /** Absent: no audit log. */
+  /** Without this port, there is no audit log. */
   readonly audit?: AuditTrail;
-  /** Absent: the requests of backups are unknown. */
+  /** Without this port, the member treats the requests of backups as unknown operations. */
   readonly backups?: BackupSource;
-  /** Runs a function after all input that has arrived so far: `setImmediate` in a process. */
+  /** Runs a function after all input that has arrived so far. A real process uses `setImmediate`. */
   readonly defer: (run: () => void) => void;
   readonly traffic: TrafficCounters;
   /** Sends the outgoing bytes of all connections. */

@@ -17,14 +17,12 @@ const STEPS_PER_TICK_MAX = 10_000;
 /** A follower that lags gets everything so many steps later than the others. */
 const LAG_STEPS = 10;
 
-/** What an ensemble in memory works with. */
 export interface MemoryEnsemblePorts {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly flushConnections: () => void;
 }
 
-/** How the members are set up. */
 export interface MemoryEnsembleOptions {
   /** How much time the owner lets pass between two calls of `tick`. */
   readonly tickMs: number;
@@ -34,14 +32,14 @@ export interface MemoryEnsembleOptions {
 }
 
 /**
- * Three members in memory, of which one follower lags: it hears of everything later than the others. Nothing happens by itself: `tick` lets
- * time pass for all of them, `step` delivers what they send to each other.
+ * Three members in memory, of which one follower lags and receives everything later than the others. Nothing happens by itself: `tick` lets
+ * time pass for all members, and `step` delivers what they send to each other.
  */
 export class MemoryEnsemble {
   readonly #members: readonly MemoryMember[];
   readonly #network = new MemoryNetwork();
 
-  /** When it returns, clients are served. */
+  /** The members serve clients as soon as the constructor returns. */
   constructor(
     { hosts, member, tickMs }: MemoryEnsembleOptions,
     { clock, flushConnections, logger }: MemoryEnsemblePorts,
@@ -89,7 +87,7 @@ export class MemoryEnsemble {
     return this.#members.find((member) => member.isLeading);
   }
 
-  /** Of the members that run. */
+  /** The status of each running member. */
   get statuses(): StatusSource[] {
     return this.#members.filter((member) => member.isRunning).map((member) => member.status);
   }
@@ -124,7 +122,7 @@ export class MemoryEnsemble {
     else member.crash(this.#othersThan(member));
   }
 
-  /** Cuts one member off from the others, or none. Its clients stay connected until it notices. */
+  /** Cuts one member off from the others, or with `undefined` ends the isolation. The member's clients stay connected until it notices. */
   isolate(member: MemoryMember | undefined): void {
     this.#network.isolate(member?.serverId);
   }

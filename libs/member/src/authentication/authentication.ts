@@ -106,7 +106,7 @@ export function loginOf({ auth, scheme }: AuthRequest): string {
   return `${scheme ?? ''}:${scheme === 'digest' && auth !== null ? textOf(auth).replace(/:.*/su, '') : ''}`;
 }
 
-/** `user:base64(hash(user:password))`, ZooKeeper's form of a digest id. */
+/** Returns ZooKeeper's form of a digest id, which is `user:base64(hash(user:password))`. */
 export function digestOf(userAndPassword: string, algorithm = 'sha1'): string {
   const colon = userAndPassword.indexOf(':');
   const user = colon === -1 ? userAndPassword : userAndPassword.slice(0, colon);

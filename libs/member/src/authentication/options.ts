@@ -18,9 +18,9 @@ export interface TokenGrant {
 
 /** The entries of the platform's token file. */
 export interface TokenHolders {
-  /** Undefined for an unknown token. */
+  /** Returns the holder of a token, or `undefined` for an unknown token. */
   ofToken(token: string): TokenHolder | undefined;
-  /** Whom a certificate stands for, by its subject; undefined if the file does not name it. */
+  /** Returns the holder that a certificate's subject stands for, or `undefined` if the file does not name that subject. */
   ofCertificate(subject: string): TokenHolder | undefined;
   /** Whether the holder is still in the file, with the same roles. */
   isCurrent(holder: TokenHolder): boolean;
@@ -28,22 +28,25 @@ export interface TokenHolders {
 
 /** How clients authenticate. */
 export interface AuthenticationOptions {
-  /** The hash in the ids of the scheme `digest`, by its name in Node. */
+  /** The hash algorithm of the ids in the scheme `digest`, by its name in Node.js. */
   readonly digestAlgorithm: string;
   readonly digestEnabled: boolean;
   /** The users of DIGEST-MD5 and SCRAM. */
   readonly saslUsers: SaslUsers | undefined;
-  /** Begins a login by Kerberos. Without it and without users, clients that try SASL get an empty answer, as from ZooKeeper without a JAAS file. */
+  /**
+   * Begins a Kerberos login. If neither this nor `saslUsers` is set, a client that tries SASL gets an empty answer, as it does from
+   * ZooKeeper without a JAAS file.
+   */
   readonly beginKerberos: (() => KerberosContext) | undefined;
   /** Users of SASL who may do everything. */
   readonly saslSuperUsers: readonly string[];
-  /** Keep the connection when SASL fails; the client then has no identity. */
+  /** Whether a connection stays open when SASL fails. The client then has no identity. */
   readonly failedSaslAllowed: boolean;
   /** The subject of the certificate that may do everything. */
   readonly x509SuperUser: string | undefined;
-  /** Who has tokens of the platform, and roles; undefined without a token file. */
+  /** The holders of the platform's tokens, with their roles. It is `undefined` without a token file. */
   readonly tokenHolders: TokenHolders | undefined;
-  /** Every client needs an identity of one of these schemes; empty: it needs none. */
+  /** Every client needs an identity in one of these schemes. If the list is empty, no identity is required. */
   readonly requiredSchemes: readonly string[];
 }
 

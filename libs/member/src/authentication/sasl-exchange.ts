@@ -1,6 +1,6 @@
 /** The users who can log in by SASL. */
 export interface SaslUsers {
-  /** Undefined for an unknown user. */
+  /** Returns the password of a user, or `undefined` for an unknown user. */
   passwordOf(user: string): string | undefined;
 }
 

@@ -5,7 +5,7 @@ import type { LogEntry } from '@corral/zab';
 
 /** What backups are read from: the files of a member. */
 export interface BackupSource {
-  /** The tree as of the last flush. */
+  /** Opens a snapshot of the tree as of the last flush. */
   openSnapshot(): BackupSnapshot;
   /** The transactions after a zxid. Each is valid until the next one is read. */
   readLog(after: Zxid): Iterable<LogEntry>;
@@ -13,11 +13,12 @@ export interface BackupSource {
 
 /** The tree at one moment. */
 export interface BackupSnapshot {
-  /** The last transaction in it. */
+  /** The last transaction in the snapshot. */
   readonly zxid: Zxid;
   /**
-   * The pieces of a snapshot, as a leader streams it, or as a file has it, without its header and what follows the tree. Each is valid until the next one is
-   * read. Some are empty: the member may do something else in between. `onAcl` receives each ACL of the tree before the first piece with bytes.
+   * Yields the snapshot in pieces, in the form in which a leader streams it or in that of a file. The header, and what follows the tree,
+   * are left out. Each piece is valid until the next one is read. Some pieces are empty, so that the member can do other work in between.
+   * `onAcl` receives each ACL of the tree before the first piece with bytes.
    */
   pieces(form: SnapshotForm, onAcl?: (acl: readonly Acl[]) => void): Iterable<Buffer>;
   close(): void;

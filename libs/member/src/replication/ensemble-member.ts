@@ -24,8 +24,8 @@ import { CurrentService } from './current-service.js';
 import { TreeFlushes } from './tree-flushes.js';
 
 /**
- * One member of an ensemble: a replica of the tree that serves clients as leader, follower or observer. It owns all ordering and knows ports
- * only. The tree has committed transactions only; the log may have more.
+ * One member of an ensemble. It is a replica of the tree that serves clients as leader, follower or observer. It decides the order of all
+ * work, and reaches its surroundings only through ports. The tree has only committed transactions, while the log may have more.
  */
 export class EnsembleMember {
   readonly #options: EnsembleOptions;
@@ -44,7 +44,7 @@ export class EnsembleMember {
   readonly #current: CurrentService;
   #failure: Error | undefined;
 
-  /** For four-letter words, admin pages and metrics. */
+  /** The status that four-letter words, admin pages and metrics read. */
   readonly status: StatusSource;
   readonly peers: PeerInputs;
 

@@ -5,7 +5,7 @@ export interface EnsembleLimits {
   /** How long transactions are applied without a pause, and how many between two reads of the clock. */
   readonly applySliceMs: number;
   readonly transactionsPerClockRead: number;
-  /** Messages that are queued until a learner is synchronized. The leader disconnects a learner that needs more. */
+  /** The bytes of messages that may be queued until a learner is synchronized. The leader disconnects a learner that needs more. */
   readonly queuedDuringSyncBytesMax: number;
   /** How long the leader synchronizes a learner without a pause, and about how much of the log it reads at once. */
   readonly syncSliceMs: number;

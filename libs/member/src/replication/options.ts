@@ -9,7 +9,9 @@ import type { PeerNetwork, ReplicaStorage } from './ports.js';
 /** Settings of a member of an ensemble. */
 export interface EnsembleOptions extends MemberOptions {
   readonly replica: ReplicaOptions;
-  /** The members at the start: the data of `/zookeeper/config`, unless the tree has newer ones and `reconfigEnabled` is on. */
+  /**
+   * The members at the start, as the data of `/zookeeper/config`. If `reconfigEnabled` is on, a newer list in the tree takes precedence.
+   */
   readonly configText: string;
   /** Whether clients may change the members. */
   readonly reconfigEnabled: boolean;
@@ -19,20 +21,20 @@ export interface EnsembleOptions extends MemberOptions {
   readonly leaderServes: boolean;
   /** How long after the loss of the quorum the read-only mode starts; undefined turns it off. */
   readonly readOnlyGraceMs: number | undefined;
-  /** `DEFAULT_ENSEMBLE_LIMITS` when absent. */
+  /** The limits of the member. Default: `DEFAULT_ENSEMBLE_LIMITS`. */
   readonly limits?: EnsembleLimits;
 }
 
 export interface EnsemblePorts extends Omit<MemberPorts, 'log' | 'store'> {
-  /** What the members compare their trees by, and how often. Absent: they do not. */
+  /** How, and how often, the members compare their trees. Without this port, they do not compare them. */
   readonly treeChecks?: TreeChecks | undefined;
   readonly storage: ReplicaStorage;
   readonly network: PeerNetwork;
-  /** The members have changed, or are about to: both texts are data of `/zookeeper/config`. */
+  /** Called when the members have changed, or are about to. Both arguments have the form of the data of `/zookeeper/config`. */
   readonly configured?: (committed: string, proposed: string | undefined) => void;
   /**
-   * Where this member keeps the key that all members derive session passwords from. `passwords` are then those of Apache members, and used only as long as
-   * there are some. Absent: `passwords` are always used.
+   * Where this member keeps the key from which all members derive session passwords. With a store, `passwords` are those of Apache members,
+   * and are used only as long as the ensemble has such members. Without a store, `passwords` are always used.
    */
   readonly sessionKeyStore?: SessionKeyStore;
 }

@@ -5,7 +5,7 @@ import type { TreeStore } from '@corral/znode';
 
 /** One connection on the quorum port, as the member sees it. `libs/net` implements it over a socket. */
 export interface PeerLink {
-  /** For log lines. */
+  /** The name of the other end, for log lines. */
   readonly remote: string;
   append(message: QuorumMessage): void;
   /** The bytes that the next `flush` sends. */
@@ -27,10 +27,10 @@ export interface PeerLink {
 /** Receives the events of a link. */
 export interface PeerLinkHandler {
   onMessage(message: QuorumMessage): void;
-  /** All of a chunk was handed over. */
+  /** All messages of a chunk have been passed on. */
   onTurnEnd(): void;
   onDrained(): void;
-  /** `fault` is set when the peer broke the protocol. */
+  /** Called when the link has closed. `fault` is set if the peer broke the protocol. */
   onClosed(fault: string | undefined): void;
 }
 
@@ -44,9 +44,9 @@ export interface PeerNetwork {
 
 /** A snapshot that is sent to a learner. */
 export interface OutgoingTree {
-  /** The last transaction in it. */
+  /** The last transaction in the snapshot. */
   readonly zxid: Zxid;
-  /** Each piece is valid until the next one is read. */
+  /** Yields the snapshot in pieces. Each is valid until the next one is read. */
   pieces(): Iterable<Buffer>;
   close(): void;
 }
@@ -71,11 +71,11 @@ export interface ReplicaStorage {
   readonly store: TreeStore;
   readonly acceptedEpoch: number;
   readonly currentEpoch: number;
-  /** Both are on disk when it returns. */
+  /** Stores both epochs. They are on disk when the call returns. */
   storeEpochs(acceptedEpoch: number, currentEpoch: number): void;
-  /** The tree as of the last flush. */
+  /** Opens a snapshot of the tree as of the last flush. */
   openSnapshot(): OutgoingTree;
-  /** The tree is installed as fuzzy: it may show transactions after `announcedZxid`. */
+  /** Begins to receive a snapshot. It is installed as fuzzy, which means that it may include transactions after `announcedZxid`. */
   receiveSnapshot(announcedZxid: Zxid): IncomingTree;
   /** Replaces the tree by the completed snapshot, and the log by an empty one. Must not be called during a sync of the log. */
   install(): PromiseLike<void>;

@@ -25,7 +25,7 @@ export interface ReadContext {
   readonly audit: AuditTrail | undefined;
 }
 
-/** Answers a read: appends the body to the writer and returns ok, or returns an error, and the caller discards the body. */
+/** Answers a read. It appends the body to the writer and returns ok, or returns an error, in which case the caller discards the body. */
 export type ReadHandler = (
   context: ReadContext,
   connection: Connection,
@@ -50,7 +50,10 @@ export const answerGetData: ReadHandler = (context, connection, reader, writer) 
   return ErrorCode.ok;
 };
 
-/** Where there is no znode yet, the watch waits for one. Since ZooKeeper 3.8.4 the client has to be allowed to read a znode that exists. */
+/**
+ * The watch of `exists` is set even if the znode is missing. If the znode exists, the client must be allowed to read it, as since ZooKeeper
+ * 3.8.4.
+ */
 export const answerExists: ReadHandler = (context, connection, reader, writer) => {
   const path = reader.readString();
   const watch = reader.readBool();
@@ -64,10 +67,13 @@ export const answerExists: ReadHandler = (context, connection, reader, writer) =
   return ErrorCode.ok;
 };
 
-/** More stats than this would hold up the member's other clients. The client then reads the children themselves, a few at a time. */
+/**
+ * A reply has no stats for more children than this, because that would hold up the member's other clients. The client then reads the
+ * children itself, a few at a time.
+ */
 const CHILDREN_STATS_MAX = 20_000;
 
-/** getChildren, and getChildren2, which adds the stat, and those of the children for a client that asks for them. */
+/** Answers getChildren and getChildren2. The latter adds the stat of the znode, and those of its children if the client asks for them. */
 const childrenAnswer =
   (withStat: boolean): ReadHandler =>
   (context, connection, reader, writer) => {
@@ -137,13 +143,13 @@ export const answerWhoAmI: ReadHandler = (_context, connection, _reader, writer)
   return ErrorCode.ok;
 };
 
-/** A small request can name a large znode thousands of times. */
+/** The reply of a multi-read is limited, because a small request can name a large znode thousands of times. */
 const MULTI_READ_REPLY_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Several reads at one moment; each has its own result. The watch flags in them are not looked at, as in ZooKeeper. */
+/** Answers several reads at one moment, each with its own result. Their watch flags are ignored, as in ZooKeeper. */
 export const answerMultiRead: ReadHandler = (context, connection, reader, writer) => {
   const startedAt = writer.length;
-  // A request can name a znode with a long ACL thousands of times.
+  // The permission check is cached by path, because a request can name a znode with a long ACL thousands of times.
   const codes = new Map<string, ErrorCode>();
   for (const operation of readMultiReadRequest(reader)) {
     const { path } = operation;

@@ -51,7 +51,7 @@ export class ReadRequests {
     return this.#backups?.snapshots.has(connection) === true || this.#usage.snapshots.has(connection);
   }
 
-  /** The connection is closed. */
+  /** Frees what a closed connection had open. */
   forget(connection: Connection): void {
     this.#backups?.snapshots.forget(connection);
     this.#usage.snapshots.forget(connection);
@@ -62,7 +62,7 @@ export class ReadRequests {
     return type === OpCode.ping || this.#table[type] !== undefined;
   }
 
-  /** Appends the reply to the request whose body the reader stands at. */
+  /** Appends the reply to a request. The reader must be positioned at the body of that request. */
   answer(connection: Connection, reader: RecordReader, xid: number, type: number): void {
     this.#turn.noteRead();
     const writer = connection.channel.outgoing();

@@ -2,9 +2,9 @@ import { firstSessionId, nextSessionId, type ServerId, type SessionId } from '@c
 
 /** Remembers over restarts which session ids this member may have issued. */
 export interface SessionIdStore {
-  /** The id after all that are reserved; undefined if none ever was. */
+  /** Returns the first id after all reserved ones, or `undefined` if none was ever reserved. */
   read(): SessionId | undefined;
-  /** Durable when it returns. */
+  /** Reserves the ids below `next`. The reservation is durable when the call returns. */
   write(next: SessionId): void;
 }
 
@@ -12,8 +12,8 @@ export interface SessionIdStore {
 const RESERVED_IDS = 2 ** 24;
 
 /**
- * Issues session ids, each only once: a later session with the same id could be taken for the earlier one. The clock gives the first id, as in
- * ZooKeeper. After a quick restart, or one with the clock set back, the reserved ids do.
+ * Issues each session id only once, because a later session with the same id could be mistaken for the earlier one. The first id comes from
+ * the clock, as in ZooKeeper. After a quick restart, or one with the clock set back, it follows the reserved ids instead.
  */
 export class SessionIds {
   readonly #store: SessionIdStore;
@@ -37,7 +37,7 @@ export class SessionIds {
     this.#reserved = this.#reservedMax;
   }
 
-  /** Skips ids in use: the data directory may be new, and the clock set back. */
+  /** Returns the next id. It skips ids that are in use, because the data directory may be new, and the clock may have been set back. */
   take(isInUse: (id: SessionId) => boolean): SessionId {
     for (;;) {
       if (this.#reserved === 0) this.#reserve();

@@ -18,8 +18,8 @@ import type { StatusSource } from '../status/status.js';
 import { WatchEvents } from '../requests/watch-events.js';
 
 /**
- * A standalone server: decides writes, makes them durable in its own log, applies and answers them. It owns all ordering and knows ports only.
- * The caller calls `open` for every connection, and `tick` periodically.
+ * A standalone server. It decides writes, makes them durable in its own log, and then applies and answers them. It decides the order of all
+ * work, and reaches its surroundings only through ports. The caller calls `open` for every connection, and `tick` periodically.
  */
 export class StandaloneMember {
   readonly #options: MemberOptions;
@@ -36,7 +36,7 @@ export class StandaloneMember {
   #nextFlushAtMs = 0;
   #failure: Error | undefined;
 
-  /** For four-letter words, admin pages and metrics. */
+  /** The status that four-letter words, admin pages and metrics read. */
   readonly status: StatusSource;
 
   /**

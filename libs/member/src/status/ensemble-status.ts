@@ -3,7 +3,7 @@ import type { ReplicaState } from '@corral/zab';
 
 /** A learner as its leader sees it. */
 export interface LearnerStatus {
-  /** Undefined for old members that do not send it. */
+  /** The id of the learner. It is `undefined` for old members that do not send it. */
   readonly serverId: ServerId | undefined;
   readonly remote: string;
   readonly role: 'follower' | 'observer';
@@ -22,7 +22,7 @@ export interface LearnerStatus {
 export interface EnsembleStatus {
   readonly serverId: ServerId;
   readonly state: ReplicaState;
-  /** It has no data in an ensemble that has some. */
+  /** Whether the member has no data, while its ensemble has some. */
   readonly isWaitingForData?: boolean;
   /** How many members vote. */
   readonly voterCount: number;
@@ -33,6 +33,6 @@ export interface EnsembleStatus {
   readonly currentEpoch: number;
   /** Syncs of this learner's clients that the leader has not answered. */
   readonly pendingSyncs: number;
-  /** Of a leader. */
+  /** The learners of this member, if it is the leader. */
   readonly learners: readonly LearnerStatus[];
 }

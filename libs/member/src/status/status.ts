@@ -3,13 +3,16 @@ import type { ReadHotPathsResponse } from '@corral/wire';
 import type { ServerState } from '@corral/zab';
 import type { EnsembleStatus } from './ensemble-status.js';
 
-/** The role of a member. `read-only`: it answers reads only, because its disk has failed or it has no quorum. `looking`: it has no leader. */
+/**
+ * The role of a member. A `read-only` member answers only reads, because its disk has failed or it has no quorum. A `looking` member has no
+ * leader.
+ */
 export type MemberMode = 'standalone' | 'leader' | 'follower' | 'observer' | 'looking' | 'read-only';
 
 /** Current figures of a member. Counters start at the start of the process or the last reset. */
 export interface MemberStatus {
   readonly mode: MemberMode;
-  /** Absent on a standalone member. */
+  /** The member's place in its ensemble. A standalone member has none. */
   readonly ensemble: EnsembleStatus | undefined;
   /** Why the member is read-only. */
   readonly failure: Error | undefined;
@@ -54,7 +57,7 @@ export interface ConnectionStatus {
   readonly remotePort: number;
   /** Whether it has TLS. */
   readonly isSecure: boolean;
-  /** 0 before the handshake. */
+  /** The id of the session, or 0 before the handshake. */
   readonly sessionId: SessionId;
   readonly timeoutMs: number;
   readonly establishedAtMs: number;
@@ -106,9 +109,9 @@ export interface TrafficCounters {
 
 /** Receives durations and events for metrics. */
 export interface Metrics {
-  /** One sync of the log, and the transactions that shared it. */
+  /** Reports one sync of the log, and the transactions that shared it. */
   logSynced(durationMs: number, transactions: number, sizeBytes: number): void;
-  /** One turn's replies: `count` requests of one kind that took `latencyMs`. */
+  /** Reports the replies of one turn, which are `count` requests of one kind that took `latencyMs`. */
   requestsAnswered(kind: 'read' | 'write', latencyMs: number, count: number): void;
   /** The tree was flushed. */
   treeFlushed(durationMs: number, records: number): void;

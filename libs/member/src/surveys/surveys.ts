@@ -17,7 +17,7 @@ import type { ReadContext, ReadHandler } from '../requests/read-handlers.js';
 
 const SURVEYS_MAX = 2000;
 const REQUEST_LENGTH_MAX = 16_384;
-/** Of the answers that no asker has collected yet. */
+/** The total length of the uncollected answers is limited, so that an asker that never collects them cannot exhaust the member's memory. */
 const HELD_LENGTH_MAX = 32_000_000;
 const IDLE_MS = 3000;
 const OTHERS_MAX = 100;
@@ -25,7 +25,10 @@ const OTHERS_MAX = 100;
 interface Survey {
   readonly asker: Connection;
   readonly subject: string;
-  /** `asked`: it owes an answer, and is not asked again, so that questions do not pile up for a frozen client. */
+  /**
+   * The state of each client. One that is `asked` still owes an answer and is not asked again, so that questions do not pile up for a
+   * frozen client.
+   */
   readonly clients: Map<Connection, 'asked' | 'done' | NonNullable<SurveyedSession['answer']>>;
   usedAtMs: number;
 }
@@ -97,7 +100,7 @@ export class Surveys {
     let roomLength = SURVEY_ANSWER_BYTES_MAX;
     for (const [client, channel] of audienceOf(context, request)) {
       const state = clients.get(client);
-      // An event for the asker would land in the middle of its reply.
+      // The asker itself is skipped, because an event for it would land in the middle of its reply.
       if (client === asker || state === 'done' || !mayRead(context, acl, client)) continue;
       const session = { session: formatSessionId(client.sessionId), address: client.channel.remoteAddress };
       if (channel === undefined) {
@@ -132,7 +135,7 @@ function audienceOf({ tree }: ReadContext, { root, subject }: SurveyRequest): Ma
   return audience;
 }
 
-/** A znode that does not exist can be watched too; its nearest ancestor decides. */
+/** Returns the ACL of a znode. A missing znode can be watched too, and the ACL of its nearest ancestor then applies. */
 function aclAt({ tree }: ReadContext, path: string): readonly Acl[] {
   for (let at = path; at !== ''; at = parentPath(at)) {
     const record = tree.get(at);

@@ -21,9 +21,9 @@ export interface SessionKey {
 
 /** Keeps the key of a member over restarts. */
 export interface SessionKeyStore {
-  /** Undefined before the first `write`. */
+  /** Returns the stored key, or `undefined` before the first `write`. */
   read(): SessionKey | undefined;
-  /** Durable when it returns. */
+  /** Stores the key. It is durable when the call returns. */
   write(key: SessionKey): void;
   /** A new random key. */
   generate(): Uint8Array;
