@@ -79,12 +79,12 @@ export function isOpenAcl(acl: readonly Acl[]): boolean {
 
 const shared = new JuteAclCodec();
 
-/** `JuteAclCodec.encode` of a shared codec. */
+/** Encodes an ACL with a shared `JuteAclCodec`. */
 export function encodeAcl(acl: readonly Acl[]): Buffer {
   return shared.encode(acl);
 }
 
-/** `JuteAclCodec.decode` of a shared codec. */
+/** Decodes an ACL with a shared `JuteAclCodec`. */
 export function decodeAcl(bytes: Uint8Array): readonly Acl[] {
   return shared.decode(bytes);
 }

@@ -1,6 +1,6 @@
 /**
- * Malformed bytes: a record that ends too early, a length beyond the frame, a number out of range.
- * The sender's fault. The receiver answers with a marshalling error or closes the connection.
+ * The bytes are malformed, as with a record that ends too early, a length beyond the frame or a number out of range. This is the sender's
+ * fault. The receiver answers with a marshalling error, or closes the connection.
  */
 export class MalformedRecordError extends Error {
   override readonly name: string = 'MalformedRecordError';

@@ -39,7 +39,7 @@ export class RecordReader {
     return (buffer[at]! << 24) | (buffer[at + 1]! << 16) | (buffer[at + 2]! << 8) | buffer[at + 3]!;
   }
 
-  /** A 64-bit integer that must be a safe number: zxids, times. */
+  /** Reads a 64-bit integer that must be a safe number, such as a zxid or a time. */
   readLong(): number {
     const at = this.offset;
     if (at + 8 > this.end) this.#tooShort('long', 8);
@@ -51,7 +51,7 @@ export class RecordReader {
     return upper * UPPER_UNIT + (lower >>> 0);
   }
 
-  /** As `readLong`, but clamped to the safe range, for numbers that are only compared. */
+  /** Works like `readLong`, but clamps the value to the safe range. It is for numbers that are only compared. */
   readLongSaturated(): number {
     if (this.offset + 8 > this.end) this.#tooShort('long', 8);
     const upper = this.readInt();
@@ -61,7 +61,7 @@ export class RecordReader {
     return Math.max(upper * UPPER_UNIT + (lower >>> 0), Number.MIN_SAFE_INTEGER);
   }
 
-  /** Any 64-bit integer: session ids. */
+  /** Reads any 64-bit integer, such as a session id. */
   readLongBig(): bigint {
     if (this.offset + 8 > this.end) this.#tooShort('long', 8);
     const upper = this.readInt();
@@ -85,7 +85,7 @@ export class RecordReader {
     return decodeText(this.buffer, at, at + length);
   }
 
-  /** A view, not a copy: valid as long as the buffer. */
+  /** Returns a view instead of a copy, so the result is valid only as long as the buffer is. */
   readBuffer(): Buffer | null {
     const length = this.#readLength('buffer length');
     if (length < 0) return null;
@@ -142,7 +142,7 @@ export class RecordReader {
     return acl;
   }
 
-  /** A scheme or an id. Null is decoded as an empty string, which equals none. */
+  /** Reads a scheme or an id. Null is decoded as an empty string, which matches no scheme or id. */
   readIdentityPart(): string {
     return this.readString() ?? '';
   }

@@ -2,7 +2,6 @@ import type { AddWatchRequest } from '@corral/model';
 import type { RecordReader } from '../record-reader.js';
 import type { RecordWriter } from '../record-writer.js';
 
-/** addWatch. */
 export function readAddWatchRequest(reader: RecordReader): AddWatchRequest {
   return { path: reader.readString(), mode: reader.readInt() };
 }
@@ -12,7 +11,10 @@ export function writeAddWatchRequest(writer: RecordWriter, request: AddWatchRequ
   writer.writeInt(request.mode);
 }
 
-/** The only reply whose body is an error code, always 0: errors are in the header, without a body. */
+/**
+ * Reads the reply to addWatch, the only one whose body is an error code. That code is always 0, because real errors are in the header and
+ * have no body.
+ */
 export function readAddWatchResponse(reader: RecordReader): number {
   return reader.readInt();
 }

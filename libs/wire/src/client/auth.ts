@@ -2,7 +2,7 @@ import type { AuthRequest } from '@corral/model';
 import type { RecordReader } from '../record-reader.js';
 import type { RecordWriter } from '../record-writer.js';
 
-/** auth; its reply has no body. */
+/** Reads an auth request. Its reply has no body. */
 export function readAuthRequest(reader: RecordReader): AuthRequest {
   return { type: reader.readInt(), scheme: reader.readString(), auth: reader.readBuffer() };
 }

@@ -4,7 +4,7 @@ import type { RecordWriter } from '../record-writer.js';
 
 export { readStatResponse as readCheckResponse, writeStatResponse as writeCheckResponse } from './stat-response.js';
 
-/** check, normally part of a multi. */
+/** Reads a check request, which is normally part of a multi. */
 export function readCheckRequest(reader: RecordReader): CheckVersionRequest {
   return { path: reader.readString(), version: reader.readInt() };
 }

@@ -14,7 +14,10 @@ const MARK = 0x53544154;
 
 export interface ChildrenStats {
   readonly children: readonly string[];
-  /** In the order of `children`, and `undefined` for a child that the client may not read. Empty if the server has sent no stats. */
+  /**
+   * The stats in the order of `children`, with `undefined` for a child that the client may not read. The list is empty if the server has
+   * sent no stats.
+   */
   readonly stats: readonly (Stat | undefined)[];
 }
 

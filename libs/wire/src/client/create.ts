@@ -2,7 +2,7 @@ import type { CreateRequest } from '@corral/model';
 import type { RecordReader } from '../record-reader.js';
 import type { RecordWriter } from '../record-writer.js';
 
-/** create; create2 and createContainer have the same request. */
+/** Reads a create request. create2 and createContainer have the same request. */
 export function readCreateRequest(reader: RecordReader): CreateRequest {
   return {
     path: reader.readString(),

@@ -1,25 +1,25 @@
 import type { RecordReader } from '../record-reader.js';
 import type { RecordWriter } from '../record-writer.js';
 
-/** Has the member count the next part of its tree. */
+/** Asks the member to count the next part of its tree. */
 export interface ReadFamiliesRequest {
-  /** Begins anew. */
+  /** If true, the count starts again from the beginning. */
   readonly begins: boolean;
 }
 
-/** A znode with its children, but not theirs. */
+/** A znode with its direct children. */
 export interface ZnodeFamily {
   readonly path: string;
   readonly children: number;
-  /** The data of the children. */
+  /** The size of the children's data. */
   readonly bytes: number;
 }
 
-/** How far the count is. */
+/** The progress of the count. */
 export interface ReadFamiliesResponse {
-  /** Counted so far. */
+  /** The number of znodes that have been counted so far. */
   readonly znodes: number;
-  /** Those with the most children and those with the most bytes, once all znodes are counted. */
+  /** The families with the most children and those with the most bytes. They are present once all znodes are counted. */
   readonly families?: readonly ZnodeFamily[];
 }
 
@@ -31,7 +31,7 @@ export function writeReadFamiliesRequest(writer: RecordWriter, { begins }: ReadF
   writer.writeBool(begins);
 }
 
-/** JSON, so that later versions can say more. */
+/** The response is JSON, so that later releases can add fields. */
 export function readReadFamiliesResponse(reader: RecordReader): ReadFamiliesResponse {
   return JSON.parse(reader.readString() ?? '') as ReadFamiliesResponse;
 }

@@ -9,7 +9,7 @@ export interface ReadHotPathsRequest {
 /** How often clients have asked for a znode. The numbers are estimates. */
 export interface HotPath {
   readonly path: string;
-  /** Whether these are the requests for znodes below the path, each of which has few. */
+  /** If true, the entry sums up the requests for the znodes below the path, each of which has only a few. */
   readonly isSubtree: boolean;
   readonly reads: number;
   readonly writes: number;
@@ -29,7 +29,7 @@ export function writeReadHotPathsRequest(writer: RecordWriter, { limit }: ReadHo
   writer.writeInt(limit);
 }
 
-/** JSON, so that later versions can say more. */
+/** The response is JSON, so that later releases can add fields. */
 export function readReadHotPathsResponse(reader: RecordReader): ReadHotPathsResponse {
   return JSON.parse(reader.readString() ?? '') as ReadHotPathsResponse;
 }

@@ -9,7 +9,7 @@ export interface ReadLogRequest {
 
 /** The next committed transactions, as in a log and in order. */
 export interface ReadLogResponse {
-  /** Empty if there are no newer ones; null if the log begins later. */
+  /** The list is empty if there are no newer transactions, and null if the log begins after the requested zxid. */
   readonly transactions: readonly Uint8Array[] | null;
 }
 

@@ -10,11 +10,11 @@ export interface ReadSessionsRequest {
 
 /** A session, and its connection if that is at the member which answers. */
 export interface SessionReport {
-  /** As `0x10000abcd0000`. */
+  /** The id of the session, in the form `0x10000abcd0000`. */
   readonly id: string;
   readonly timeoutMs: number;
   readonly ephemeralCount: number;
-  /** The first of them. */
+  /** The paths of the session's first ephemeral znodes. */
   readonly ephemerals: readonly string[];
   readonly connection?: SessionConnectionReport;
 }
@@ -22,7 +22,7 @@ export interface SessionReport {
 /** How a client is connected. */
 export interface SessionConnectionReport {
   readonly address: string;
-  /** Such as `digest:ann`, without secrets. */
+  /** The identities of the connection without their secrets, such as `digest:ann`. */
   readonly identities: readonly string[];
   readonly connectedAtMs: number;
   readonly requestCount: number;
@@ -32,7 +32,7 @@ export interface SessionConnectionReport {
   readonly latencyMsMax: number;
 }
 
-/** A part of the sessions. */
+/** One page of the sessions. */
 export interface ReadSessionsResponse {
   readonly total: number;
   readonly sessions: readonly SessionReport[];
@@ -47,7 +47,7 @@ export function writeReadSessionsRequest(writer: RecordWriter, { after, limit }:
   writer.writeInt(limit);
 }
 
-/** JSON, so that later versions can say more. */
+/** The response is JSON, so that later releases can add fields. */
 export function readReadSessionsResponse(reader: RecordReader): ReadSessionsResponse {
   return JSON.parse(reader.readString() ?? '') as ReadSessionsResponse;
 }

@@ -12,7 +12,7 @@ export interface ReadSnapshotRequest {
 export interface ReadSnapshotResponse {
   /** The last transaction in the snapshot. */
   readonly zxid: Zxid;
-  /** May be empty; null after the last one. */
+  /** The next piece, which may be empty. It is null after the last piece. */
   readonly piece: Uint8Array | null;
 }
 

@@ -9,11 +9,11 @@ export {
 /** The sessions that hear of changes at the path. */
 export interface ReadWatchersResponse {
   readonly total: number;
-  /** The first of them, each as `0x10000abcd0000`. */
+  /** The ids of the first of these sessions, in the form `0x10000abcd0000`. */
   readonly sessions: readonly string[];
 }
 
-/** JSON, so that later versions can say more. */
+/** The response is JSON, so that later releases can add fields. */
 export function readReadWatchersResponse(reader: RecordReader): ReadWatchersResponse {
   return JSON.parse(reader.readString() ?? '') as ReadWatchersResponse;
 }

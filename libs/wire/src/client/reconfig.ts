@@ -7,7 +7,6 @@ export {
   writeGetDataResponse as writeReconfigResponse,
 } from './get-data.js';
 
-/** reconfig. */
 export function readReconfigRequest(reader: RecordReader): ReconfigRequest {
   return {
     joiningServers: reader.readString(),

@@ -4,7 +4,10 @@ import type { RecordWriter } from '../record-writer.js';
 /** The header of every reply except the first. A body follows only if `err` is 0. */
 export interface ReplyHeader {
   readonly xid: number;
-  /** The newest transaction that the member has applied. In a watch event: the one that triggered it, or -1 (always before ZooKeeper 3.9). */
+  /**
+   * The newest transaction that the member has applied. In a watch event, it is the transaction that triggered the event, or -1. Before
+   * ZooKeeper 3.9, watch events always have -1.
+   */
   readonly zxid: number;
   /** An `ErrorCode`. */
   readonly err: number;

@@ -4,7 +4,6 @@ import type { RecordWriter } from '../record-writer.js';
 
 export { readStatResponse as readSetAclResponse, writeStatResponse as writeSetAclResponse } from './stat-response.js';
 
-/** setACL. */
 export function readSetAclRequest(reader: RecordReader): SetAclRequest {
   return { path: reader.readString(), acl: reader.readAcl(), version: reader.readInt() };
 }

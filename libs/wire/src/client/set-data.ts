@@ -4,7 +4,6 @@ import type { RecordWriter } from '../record-writer.js';
 
 export { readStatResponse as readSetDataResponse, writeStatResponse as writeSetDataResponse } from './stat-response.js';
 
-/** setData. */
 export function readSetDataRequest(reader: RecordReader): SetDataRequest {
   return { path: reader.readString(), data: reader.readBuffer(), version: reader.readInt() };
 }

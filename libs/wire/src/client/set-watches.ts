@@ -4,7 +4,7 @@ import type { RecordReader } from '../record-reader.js';
 import type { RecordWriter } from '../record-writer.js';
 import { readPaths } from './watch-paths.js';
 
-/** setWatches, whose two missing lists are decoded as empty; its reply has no body. */
+/** Reads a setWatches request. The two lists that only setWatches2 has are decoded as empty. Its reply has no body. */
 export function readSetWatchesRequest(reader: RecordReader): SetWatchesRequest {
   return {
     relativeZxid: reader.readLongSaturated() as Zxid,

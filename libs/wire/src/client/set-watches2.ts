@@ -4,7 +4,7 @@ import type { RecordWriter } from '../record-writer.js';
 import { readSetWatchesRequest, writeSetWatchesRequest } from './set-watches.js';
 import { readPaths } from './watch-paths.js';
 
-/** setWatches2: setWatches with two more lists. */
+/** Reads a setWatches2 request, which is setWatches with two more lists. */
 export function readSetWatches2Request(reader: RecordReader): SetWatchesRequest {
   return {
     ...readSetWatchesRequest(reader),

@@ -2,7 +2,7 @@ import type { Stat } from '@corral/model';
 import type { RecordReader } from '../record-reader.js';
 import type { RecordWriter } from '../record-writer.js';
 
-/** The reply with only a stat: exists, setData, setACL, check. */
+/** Reads a reply that has only a stat, as those to exists, setData, setACL and check do. */
 export function readStatResponse(reader: RecordReader): Stat {
   return reader.readStat();
 }

@@ -7,16 +7,19 @@
 import type { RecordReader } from '../record-reader.js';
 import type { RecordWriter } from '../record-writer.js';
 
-/** Below a survey's root. Clients on `watchers` are asked about the znodes that they watch, and those on `relays` about all. */
+/**
+ * The names of the channels below a survey's root. Clients on `watchers` are asked about the znodes that they watch, and those on `relays`
+ * about all.
+ */
 export const SURVEY_CHANNELS = { watchers: '.surveys', relays: '.relayed-surveys' } as const;
 export const SURVEY_ANSWER_BYTES_MAX = 400_000;
 
-/** Repeating it collects new answers, and asks those again whose answer was not final. */
+/** Starts or polls a survey. Repeating the request collects new answers, and asks again the clients whose answer was not final. */
 export interface SurveyRequest {
-  /** Chosen by the asker. Empty: ask no client, and only describe the member. */
+  /** The asker chooses the id. With an empty id, no client is asked, and the member only describes itself. */
   readonly id: string;
   readonly root: string;
-  /** The watched znode. Asker and clients require the permission to read it. */
+  /** The watched znode. Both the asker and the clients need the permission to read it. */
   readonly subject: string;
   readonly question: string;
 }
@@ -44,9 +47,9 @@ export interface ReportedHost {
 export interface SurveyResponse {
   readonly serverId: number;
   readonly isLeader: boolean;
-  /** Including observers. */
+  /** The number of members, including observers. */
   readonly memberCount: number;
-  /** The member's machine. Absent from release 263d0b71, and for a client that may not read the list of members. */
+  /** The member's machine. It is absent for a member of release 263d0b71, and for a client that may not read the list of members. */
   readonly host?: ReportedHost | undefined;
   /** The clients whose final answer was not delivered before. */
   readonly asked: readonly SurveyedSession[];
@@ -63,7 +66,7 @@ export function writeSurveyRequest(writer: RecordWriter, { id, question, root, s
   for (const text of [id, root, subject, question]) writer.writeString(text);
 }
 
-/** JSON, so that later versions can say more. */
+/** The response is JSON, so that later releases can add fields. */
 export function readSurveyResponse(reader: RecordReader): SurveyResponse {
   return JSON.parse(reader.readString() ?? '') as SurveyResponse;
 }
@@ -84,12 +87,12 @@ export function writeSurveyAnswer(writer: RecordWriter, { id, isFinal, text }: S
 
 type Question = Omit<SurveyRequest, 'root'>;
 
-/** The last segment of the event's path. */
+/** Encodes a question as the last segment of the watch event's path. */
 export function encodeSurveyQuestion({ id, question, subject }: Question): string {
   return Buffer.from(JSON.stringify([id, subject, question])).toString('base64url');
 }
 
-/** `undefined` for the name of a real znode below the channel. */
+/** Decodes a question. It returns `undefined` for the name of a real znode below the channel. */
 export function decodeSurveyQuestion(name: string): Question | undefined {
   try {
     const [id, subject, question] = JSON.parse(Buffer.from(name, 'base64url').toString()) as unknown[];

@@ -3,7 +3,7 @@ import type { RecordWriter } from '../record-writer.js';
 
 export { readPathRequest as readSyncRequest, writePathRequest as writeSyncRequest } from './path-request.js';
 
-/** Repeats the path of the request. */
+/** Reads the reply to sync, which repeats the path of the request. */
 export function readSyncResponse(reader: RecordReader): string | null {
   return reader.readString();
 }

@@ -36,7 +36,9 @@ export function readElectionHello(reader: RecordReader): ElectionHello {
   return { serverId, addresses: text.split('|').map((address) => readAddress(address, lengthAt)) };
 }
 
-/** The form with one address is read from 3.5 on, the one with several from 3.6 on. */
+/**
+ * Writes the first message on the election port. ZooKeeper reads the form with one address since 3.5, and the form with several since 3.6.
+ */
 export function writeElectionHello(writer: RecordWriter, hello: ElectionHello): void {
   if (hello.addresses.length === 0) {
     writer.writeLong(hello.serverId);

@@ -6,11 +6,11 @@ import type { RecordWriter } from '../record-writer.js';
 export interface QuorumPacket {
   /** One of `PacketType`, or an unknown type. */
   readonly type: number;
-  /** -1 if unused. */
+  /** The zxid, or -1 if the packet has none. */
   readonly zxid: number;
-  /** A view of the input. */
+  /** The data, as a view of the input. */
   readonly data: Uint8Array | null;
-  /** Used in requests only. */
+  /** The identities of the client. Only request packets have them. */
   readonly identities: readonly Identity[] | null;
 }
 

@@ -19,7 +19,7 @@ export interface DigestInputs {
   readonly authorizationId?: string | undefined;
 }
 
-/** The values of `name=value,name="value"`. Of a name that occurs twice the first value counts. Takes time in proportion to the length. */
+/** Parses a list such as `name=value,name="value"` in linear time. If a name occurs twice, its first value counts. */
 export function parseDirectives(text: string): Map<string, string> {
   const directives = new Map<string, string>();
   for (const match of text.matchAll(/(?<![a-z-])([a-z-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^",\s]*))/giu)) {
@@ -35,7 +35,7 @@ export function quoteDirective(value: string): string {
   return `"${value.replace(/["\\]/gu, '\\$&')}"`;
 }
 
-/** The client's proof that it knows the password; with `isServer` the server's. */
+/** Computes the client's proof that it knows the password, or with `isServer` the server's proof. */
 export function digestMd5Response(inputs: DigestInputs, { hash }: HashFunctions, isServer = false): string {
   const md5 = (bytes: Uint8Array): Buffer => hash('md5', bytes);
   const { authorizationId, cnonce, nonce, nonceCount, password, realm, uri, user } = inputs;

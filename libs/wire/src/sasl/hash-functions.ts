@@ -1,4 +1,4 @@
-/** What SASL computes with. `node:crypto` has all of it; this package does without. */
+/** The hash functions that SASL needs. The caller supplies them, usually from `node:crypto`, which this package does not import. */
 export interface HashFunctions {
   readonly hash: (algorithm: 'md5' | 'sha256', bytes: Uint8Array) => Buffer;
   /** HMAC with SHA-256. */

@@ -27,7 +27,7 @@ export function unescapeScramName(name: string): string {
   return name.replaceAll('=2C', ',').replaceAll('=3D', '=');
 }
 
-/** What both sides compute. */
+/** The computations of SCRAM that client and server share. */
 export class Scram {
   readonly #functions: HashFunctions;
 
@@ -35,7 +35,7 @@ export class Scram {
     this.#functions = functions;
   }
 
-  /** Takes some milliseconds, by design. */
+  /** Derives the keys from a password. That takes some milliseconds, by design. */
   keysOf(password: string, salt: Uint8Array, iterations: number): ScramKeys {
     const { hmac, pbkdf2 } = this.#functions;
     const salted = pbkdf2(password.normalize('NFKC'), salt, iterations);
@@ -54,7 +54,7 @@ export class Scram {
     return this.#hash(xor(proof, this.#functions.hmac(storedKey, authMessage))).equals(storedKey);
   }
 
-  /** What the server answers to a right proof, so that the client knows the server too. */
+  /** Returns the server's answer to a correct proof, by which the client can verify the server too. */
   serverSignature({ serverKey }: Pick<ScramKeys, 'serverKey'>, authMessage: string): string {
     return this.#functions.hmac(serverKey, authMessage).toString('base64');
   }

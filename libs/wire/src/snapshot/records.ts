@@ -13,7 +13,7 @@ export const SNAPSHOT_VERSION = 2;
 
 export interface SnapshotHeader {
   readonly version: number;
-  /** Unused; usually -1. */
+  /** This field is unused, and is usually -1. */
   readonly databaseId: bigint;
 }
 
@@ -62,14 +62,17 @@ export function readSnapshotAcl(reader: RecordReader): SnapshotAcl {
 /** The number of the open ACL, which is not listed. */
 export const OPEN_ACL_KEY = -1;
 
-/** The unsigned checksum of all bytes before it. A `/` follows, for readers of the last bytes only. */
+/** Reads the seal, which is the unsigned checksum of all bytes before it. A `/` follows, for readers that look only at the last bytes. */
 export function readSnapshotSeal(reader: RecordReader): number {
   const checksum = reader.readLong();
   reader.readString();
   return checksum;
 }
 
-/** The digest of the tree after `zxid`; since 3.6, if digests are enabled. All 0 from a server that has applied nothing since its start. */
+/**
+ * The digest of the tree after `zxid`. ZooKeeper writes it since 3.6, if digests are enabled. All fields are 0 if the server has applied
+ * nothing since its start.
+ */
 export interface SnapshotDigest {
   readonly zxid: Zxid;
   readonly version: number;

@@ -39,13 +39,13 @@ export interface ByteRange {
   readonly end: number;
 }
 
-/** A znode as ranges of bytes. A snapshot has millions, so none becomes a string or an object of its own. */
+/** A znode as ranges of bytes. A snapshot has millions of znodes, so no string or object is allocated for each. */
 export interface SnapshotZnodeParts {
-  /** UTF-8; the root is empty. */
+  /** The path in UTF-8. The root has the empty path. */
   readonly path: ByteRange;
   readonly data: ByteRange | null;
   readonly aclKey: number;
-  /** In the form of `PersistedStatAt`. */
+  /** The stat, in the layout of `PersistedStatAt`. */
   readonly stat: Uint8Array;
 }
 

@@ -12,10 +12,10 @@ const END_PATH = 0x2f;
  */
 export class SnapshotZnodeView {
   buffer: Buffer = Buffer.alloc(0);
-  /** The root is the empty string. */
+  /** The offset of the path in `buffer`. The root has the empty path. */
   pathStart = 0;
   pathEnd = 0;
-  /** -1 for null. */
+  /** The length of the data, or -1 if the data is null. */
   dataLength = 0;
   dataStart = 0;
   aclKey = 0;
