@@ -1,4 +1,4 @@
-/** The `corral` command with all that it needs in a few files: a server starts in half the time. */
+/** Bundles the `corral` command and its dependencies into a few files, which halves the time that a server takes to start. */
 
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
@@ -7,20 +7,22 @@ import { sourceCommit } from './commit.js';
 import { noticesOf } from './notices.js';
 import { ROOT } from './packages.js';
 
-/** They stay outside, because their native code is chosen when they are installed. Kerberos needs koffi, which users install. */
+/**
+ * These packages are not bundled, because their native code is chosen when they are installed. Kerberos needs koffi, which users install.
+ */
 export const NATIVE_PACKAGES = ['lmdb', 'koffi'];
 
-/** What hides from a bundler which package it loads, and what it hides. */
+/** Some code hides from a bundler which package it loads. Each pair has such code and its replacement, which the bundler can follow. */
 const HIDDEN_IMPORTS = [
   [/^const require = createRequire\(import\.meta\.url\);$/gm, ''],
   ['createRequire(import.meta.url)(protoLoader)', "require('@grpc/proto-loader')"],
   [/createRequire\(import\.meta\.url\)(?=\('[^']+'\))/g, 'require'],
 ];
 
-/** Importing a module of these has no effect, so a command loads only the modules that it uses, not all that an entry point exports. */
+/** The modules of these packages have no side effects, so a command loads only those that it uses, not all that an entry point exports. */
 const WITHOUT_SIDE_EFFECTS = /\/libs\/(?:api|failover|live-config|presence|recipes|registry)\/dist\//;
 
-/** A file that a module finds beside itself. */
+/** Matches a module's reference to a file by a path relative to the module. */
 const FILE_BESIDE = /new URL\('(\.[^']+)', import\.meta\.url\)/g;
 
 /** The page for the OpenAPI document looks for its files in this package. */
@@ -41,7 +43,10 @@ const showHiddenImports = {
   },
 };
 
-/** The X.509 library needs reflect-metadata but does not import it, and chunks may load in another order than our imports have. */
+/**
+ * The X.509 library needs reflect-metadata but does not import it. This plugin adds the import, because chunks may load in another order
+ * than our imports have.
+ */
 const reflectMetadataFirst = {
   name: 'reflect-metadata-first',
   transform(code, id) {
@@ -49,7 +54,10 @@ const reflectMetadataFirst = {
   },
 };
 
-/** The CommonJS build, which Nest requires on demand, would bring every validator into `corral run`: 600 kB, mostly for phone numbers. */
+/**
+ * Nest requires the validators' CommonJS build on demand. That build would bring every validator into `corral run`: 600 kB, mostly for
+ * phone numbers.
+ */
 const onlyUsedValidators = {
   name: 'only-used-validators',
   resolveId(source, importer) {
@@ -58,7 +66,7 @@ const onlyUsedValidators = {
   },
 };
 
-/** Takes along the files that our modules find beside themselves: programs become entry points, others are copied. */
+/** Includes the files that our modules refer to by a relative path. Programs become entry points, and other files are copied. */
 function filesBeside(copied) {
   return {
     name: 'files-beside',
@@ -85,11 +93,11 @@ function filesBeside(copied) {
   };
 }
 
-/** Strings outside ASCII would make V8 keep the whole file with two bytes for each character. */
+/** Escapes the characters outside ASCII, because they would make V8 keep the whole file with two bytes for each character. */
 const toAscii = (code) =>
   code.replaceAll(/[^\0-\x7f]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-/** Bundles the built command into an empty directory, with other programs by their names. */
+/** Bundles the built command into an empty directory. `programs` lists further programs to bundle, by their names. */
 export async function bundleCommand(into, programs = {}) {
   const copied = new Map();
   const build = await rolldown({
@@ -98,13 +106,13 @@ export async function bundleCommand(into, programs = {}) {
     external: NATIVE_PACKAGES,
     treeshake: { moduleSideEffects: [{ test: WITHOUT_SIDE_EFFECTS, sideEffects: false }] },
     plugins: [showHiddenImports, reflectMetadataFirst, onlyUsedValidators, filesBeside(copied)],
-    // Nest imports what few of its users have installed.
+    // Nest imports optional packages that few of its users install, so unresolved imports are expected.
     onLog: (level, log, handle) => {
       if (!['UNRESOLVED_IMPORT', 'INEFFECTIVE_DYNAMIC_IMPORT'].includes(log.code)) handle(level, log);
     },
   });
   const { output } = await build.generate({
-    // Node 20 keeps no compiled code of ES modules.
+    // The bundle is CommonJS, because Node 20 does not cache the compiled code of ES modules.
     format: 'cjs',
     entryFileNames: '[name].cjs',
     chunkFileNames: '[name]-[hash].cjs',
@@ -119,7 +127,10 @@ export async function bundleCommand(into, programs = {}) {
   writeFileSync(join(into, 'THIRD-PARTY-NOTICES'), noticesOf(output.flatMap(({ moduleIds }) => moduleIds)));
 }
 
-/** Of a manifest, the programs read the version and the commit; npm would take a whole one for that of a package. */
+/**
+ * Copies a file into the bundle. A manifest keeps only the version and the commit, which the programs read, because npm would take a whole
+ * one for a package.
+ */
 function copy(file, place) {
   if (basename(file) !== 'package.json') return cpSync(file, place, { recursive: true });
   mkdirSync(dirname(place), { recursive: true });

@@ -1,8 +1,8 @@
 /**
- * What the libraries ship beside the compiler's output: a CommonJS build, and `@corral/nest/testing` with the member inside.
+ * Builds what the libraries ship beside the compiler's output: a CommonJS build, and `@corral/nest/testing` with the member inside.
  *
  * Node resolves the condition `module-sync` to the ES modules, also for `require`, so a process has one copy of each class. Only loaders
- * that cannot load ES modules, such as Jest, get to the CommonJS build.
+ * that cannot load ES modules, such as Jest, use the CommonJS build.
  */
 
 import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -24,7 +24,7 @@ function isExternal(id) {
 async function bundle(input, output) {
   const { rolldown } = await import('rolldown');
   const build = await rolldown({ input, platform: 'node', external: isExternal, tsconfig: false });
-  // NestJS shows the names of classes. Editors take doc comments from the declarations.
+  // Names are kept, because NestJS shows the names of classes. Comments are dropped, because editors take them from the declarations.
   await build.write({ keepNames: true, comments: false, ...output });
   await build.close();
 }
@@ -37,7 +37,7 @@ async function buildCommonJs(name) {
   rmSync(dir, { recursive: true, force: true });
   mkdirSync(dir);
   for (const { types } of entries) {
-    // The same declarations, so that a class has one type in both formats.
+    // The CommonJS build re-exports the declarations of the ES modules, so that a class has one type in both formats.
     const declarations = posix.relative('dist/cjs', types.default).replace(/\.d\.ts$/, '.js');
     writeFileSync(join(home, types.require), `export * from '${declarations}';\n`);
   }
@@ -48,14 +48,15 @@ async function buildCommonJs(name) {
     entryFileNames: '[name].cjs',
     chunkFileNames: '[name]-[hash].cjs',
     dynamicImportInCjs: false,
-    // Every service installs this second copy, and only its tests run it. Classes and functions keep their names.
+    // The code is minified, because every service installs this second copy and only its tests run it. Classes and functions keep their
+    // names.
     minify: { mangle: { toplevel: false, keepNames: true }, compress: false, codegen: { removeWhitespace: true } },
   });
 }
 
 const changedAtMs = (file) => statSync(join(ROOT, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
-/** Builds what is older than the compiler's output. */
+/** Rebuilds each of these outputs that is older than the compiler's output. */
 export async function buildLibraries() {
   const isOutdated = (name, sources) =>
     [...sources, 'config/release/libraries.js'].some(

@@ -1,9 +1,9 @@
 /**
- * `@corral/nest` as one tarball, with the libraries that it imports inside. Corral is in no registry, so a package manager could not
+ * Packs `@corral/nest` as one tarball that contains the libraries that it imports. Corral is in no registry, so a package manager could not
  * fetch them.
  *
- * A project may import one of those libraries too, as it does to inject `Registry`. A second copy would have other classes, which are
- * other injection tokens. So each library also gets a small package of its own name, which only exports the copy inside.
+ * A project may import one of those libraries too, as it does to inject `Registry`. A second copy would have other classes, which are other
+ * injection tokens. So each library also gets a small package of its own name, which only exports the copy inside.
  */
 
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
@@ -38,9 +38,9 @@ function stageAll(staging) {
 /** Bundles a staged library into the folder of `@corral/nest`, and returns the library's manifest. */
 function moveInto(nest, outer, folder) {
   const { dependencies, ...library } = readManifest(folder);
-  // Its only peers are its siblings, which are bundled beside it.
+  // The library's only peers are other Corral libraries, which are bundled beside it.
   delete library.peerDependencies;
-  // Package managers install nothing for a bundled package, so the outer one must ask for it.
+  // Package managers do not install the dependencies of a bundled package, so the outer package must list them.
   const missing = Object.entries(dependencies ?? {}).filter(([name]) => outer.peerDependencies[name] === undefined);
   Object.assign(outer.dependencies, Object.fromEntries(missing), { [library.name]: library.version });
   outer.bundleDependencies.push(library.name);

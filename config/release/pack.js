@@ -1,4 +1,4 @@
-/** The tarballs that go to npm. */
+/** Packs the tarballs that are published to npm. */
 
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -77,7 +77,7 @@ export async function packFolders(into, stageAll) {
 function stage(name, staging) {
   const { home } = layers[name];
   const manifest = readJson(`${home}/package.json`);
-  // The fixtures of the other packages are for this repository.
+  // Only `@corral/nest` publishes its testing entry point. The fixtures of the other packages serve only this repository.
   if (name !== 'nest') delete manifest.exports['./testing'];
   delete manifest.devDependencies;
   makeSiblingsPeers(manifest);
@@ -96,8 +96,8 @@ function stage(name, staging) {
 }
 
 /**
- * pnpm resolves a dependency in the registry, even if a tarball of that name is installed beside it. It takes a peer from the project.
- * Peers also keep a project from having two copies of a class.
+ * Turns dependencies on other Corral packages into peers. pnpm resolves a dependency in the registry, even if a tarball of that name is
+ * installed beside it, but it takes a peer from the project. Peers also keep a project from having two copies of a class.
  */
 function makeSiblingsPeers(manifest) {
   for (const [name, version] of Object.entries(manifest.dependencies ?? {})) {
@@ -114,7 +114,7 @@ export function finish(folder, manifest) {
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
 }
 
-/** The command is published as a bundle, which needs one package where the others need two hundred. */
+/** Stages the command as a bundle, so that it needs one package instead of two hundred. */
 async function stageCommand(name, staging) {
   const { home } = layers[name];
   const manifest = readJson(`${home}/package.json`);

@@ -24,7 +24,7 @@ async function release(isDryRun) {
   faults.forEach((fault) => print(`FAULT ${fault}`));
   if (faults.length > 0 && !isDryRun) throw new Error(`not released: ${faults.length} faults`);
 
-  // A file whose source is gone would be published from an old build.
+  // The old build is removed first, because it may hold files whose sources are gone, and those would be published.
   removeBuild();
   run('npm', 'run', '--silent', 'build');
   const folder = mkdtempSync(join(tmpdir(), 'corral-release-'));

@@ -17,7 +17,7 @@ export function removeUnusedDeclarations(folder) {
   }
 }
 
-/** The code without its indentation. Each statement keeps its line, so stack traces stay readable. */
+/** Returns the code without its indentation. Each statement keeps its line, so stack traces stay readable. */
 export function withoutIndentation(code) {
   const literals = [];
   const visit = (node) => {

@@ -13,7 +13,7 @@ const rootDir = path.resolve(__dirname, '../..');
 const RELEASES_FILE = 'test/system/compatibility/releases.ts';
 
 const isMarkdown = (file) => file.endsWith('.md');
-/** The build, the tools and the harness are beneath every suite, although no spec imports most of their files. */
+/** Every suite depends on the build, the tools and the harness, although no spec imports most of their files. */
 const isShared = (file) => !isMarkdown(file) && !/^(?:apps|libs|docs|test(?!\/harness\/))\//.test(file);
 /** It is normal that no suite uses a page or a benchmark. For any other file, the search may have missed a use. */
 const mayBeUnused = (file) => isMarkdown(file) || /^(?:docs|test\/bench)\//.test(file);

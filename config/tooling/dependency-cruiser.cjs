@@ -1,4 +1,7 @@
-/** The import directions, made from the table in layers.cjs. test/virtual/tidy plants a violation of each rule and sees it caught. */
+/**
+ * These rules for imports are generated from the table in layers.cjs. test/virtual/tidy violates each rule to check that the violation is
+ * caught.
+ */
 
 const { layers, fakes } = require('./layers.cjs');
 
@@ -12,14 +15,14 @@ const homesWhere = (test) =>
 const everyHome = anyOf(homesWhere(() => true));
 const pureHomes = anyOf(homesWhere((layer) => layer.floor === 'pure'));
 const bytesHomes = anyOf(homesWhere((layer) => layer.floor === 'bytes'));
-// A spec, a fake beside it (x.fake.ts), a testing entry point, or anything under test/.
+// Test code is a spec, a fake beside it (x.fake.ts), a testing entry point, or anything under test/.
 const testCode = '(\\.(spec|fake)\\.ts$|^(libs|apps)/[^/]+/testing/|^test/)';
 const ENTRY_POINT = '^(libs|apps)/[^/]+/(src/(index|internal)|testing/index)\\.ts$';
 const NEST_USERS = [
   '^(apps/|libs/api/src/contract/input/|libs/nest/|libs/server-kit/|test/system/e2e/nest/|test/virtual/smoke/|test/bench/peers/)',
-  // Nest applications that take part in rollouts and evacuations.
+  // These tests run Nest applications that take part in rollouts and evacuations.
   '^test/(virtual/contract/(config/nest\\.suite|nest/[^/]+)|virtual/fleet/corral/processes/nest|bench/soak/rollouts/nest-service|ecosystem/discovery/evacuation/(pricing|slow-starter))\\.ts$',
-  // Its X.509 library requires reflect-metadata.
+  // The X.509 library that this file uses requires reflect-metadata.
   '^libs/identity/src/x509\\.ts$',
 ];
 const inNodeModules = (names) => `(^|/)node_modules/${anyOf(names)}(/|$)`;
@@ -54,7 +57,7 @@ const npmRules = Object.entries(layers)
     to: { path: 'node_modules/', ...(npm.length > 0 ? { pathNot: inNodeModules(npm) } : {}) },
   }));
 
-/** Of some packages a package sees the types, and none of the code. */
+/** A package may import only the types of the packages in its `typesOf`, and none of their code. */
 const typeRules = Object.entries(layers)
   .filter(([, layer]) => layer.typesOf)
   .map(([name, layer]) => ({
@@ -175,7 +178,7 @@ module.exports = {
     tsPreCompilationDeps: true,
     doNotFollow: { path: 'node_modules' },
     exclude: { path: '(^|/)dist/' },
-    // Explicit aliases from the table. With wildcards an import can fail to resolve silently.
+    // The aliases are listed one by one from the table, because with wildcards an import can silently fail to resolve.
     webpackConfig: { fileName: `${__dirname}/resolve.cjs` },
     enhancedResolveOptions: { conditionNames: ['import', 'types', 'node', 'default'], exportsFields: ['exports'] },
   },

@@ -19,7 +19,7 @@
 
 const vocabulary = ['primitives', 'model'];
 const pure = [...vocabulary, 'zab', 'znode'];
-/** The servers install these for server-kit, so that users of the agent need not. */
+/** The servers install these packages for server-kit, so that users of the agent need not install them. */
 const tracing = ['api', 'core', 'exporter-trace-otlp-http', 'resources', 'sdk-trace'].map(
   (name) => `@opentelemetry/${name}`,
 );
@@ -169,7 +169,7 @@ const layers = {
   console: {
     floor: 'app',
     home: 'apps/console',
-    // For their types alone.
+    // These packages are imported only for their types.
     mayImport: ['registry', 'live-config', 'failover', 'sharding'],
     typesOf: ['platform'],
     npm: [],
@@ -306,7 +306,7 @@ const layers = {
   },
 };
 
-/** Packages that any test, and nothing that ships, may import on top of its row: the fakes. */
+/** Any test may import these fakes, in addition to what its package's row allows. Shipping code may not. */
 const fakes = ['storage-memory', 'member'];
 
 /** Every import specifier of a Corral package, and the source file behind it. */

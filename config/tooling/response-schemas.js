@@ -114,7 +114,10 @@ function tablesIn(source) {
     .map((declaration) => ({ name: nameIn(declaration), operations: declaration.type.typeArguments[0] }));
 }
 
-/** A member of that interface is `Operation<Request, Result>` or the like. A stream has one type of item for each of its events. */
+/**
+ * Returns the result types of a table, whose operations have types such as `Operation<Request, Result>`. A stream has one type of item for
+ * each of its events.
+ */
 function resultsOf({ name: tableName, operations }) {
   const members = program.getTypeChecker().getTypeAtLocation(operations).getProperties();
   return members.flatMap(({ name, valueDeclaration: { type } }) => {

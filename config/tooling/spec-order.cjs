@@ -1,4 +1,7 @@
-/** Without timings, Jest starts the largest files first. A contract spec is a few imports that run for minutes, and would end last. */
+/**
+ * Starts the contract specs first. Without timings, Jest starts the largest files first, and a contract spec is only a few imports but runs
+ * for minutes, so it would end last.
+ */
 const { default: Sequencer } = require('@jest/test-sequencer');
 
 const isLong = ({ path }) => path.includes('/test/virtual/contract/');

@@ -17,7 +17,10 @@ const COMMENT_LINE = /^\s*(?:\/\/|\/?\*|# ).*$/gm;
 const RELATIVE_PATH = /(?<![\w.])\.\.?\/[\w./-]+/g;
 const PACKAGE_NAME = /(?:from |import |import\(|require\(|resolve\()['"](@corral\/[\w/-]+)/g;
 const PATH_FROM_ROOT = /(?<![\w/.-])(?:apps|libs|test|docs)\/[\w./-]*|(?<=')docs(?=')/g;
-/** A test often joins such a name to a folder that it has computed, so the name stands for every file that has it. */
+/**
+ * Matches the bare name of a Markdown file. A test often joins such a name to a computed folder, so the name stands for every file that has
+ * it.
+ */
 const MARKDOWN_NAME = /(?<=['"`]|\}\/)[\w-]+\.md(?=['"`])/g;
 
 const isBelow = (file, path) => path === '.' || file === path || file.startsWith(`${path}/`);
@@ -51,7 +54,7 @@ class SuiteInputs {
         'the suite reads it',
       );
     }
-    // Every suite with processes is taken to start the command, because it can do so in ways that no search finds.
+    // Every suite with processes is assumed to start the command, because it can do so in ways that no search finds.
     if (suite.tier !== 'virtual') add(this.#shippedBy(layers.cli.home), 'it is part of the `corral` command');
     // The iteration also visits the entries that it adds.
     const followedHomes = new Set();

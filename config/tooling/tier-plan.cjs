@@ -11,7 +11,10 @@ const path = require('node:path');
 const { ALL, EXHAUSTIVE, suites } = require('./tiers.cjs');
 
 const rootDir = path.resolve(__dirname, '../..');
-/** The test that `describeWith` declares in place of a suite whose tools are missing. It must not be deselected. */
+/**
+ * Matches the test that `describeWith` declares in place of a suite whose tools are missing. It stays selected, or the missing tools would
+ * go unnoticed.
+ */
 const MISSING_TOOLS = 'can run here$';
 
 const isCiSelection = () => process.env['CORRAL_SELECTION'] === 'ci';
@@ -38,7 +41,7 @@ function allSpecs() {
   return listed.filter((spec) => existsSync(path.join(rootDir, spec))).sort();
 }
 
-/** The parts of names that select tests of this spec, and a pattern for them; undefined if all its tests run. */
+/** Returns the parts of test names that CI selects in this spec, and a pattern for them. Returns undefined if all its tests run. */
 function selectedTests(testPath) {
   const spec = path.relative(rootDir, testPath);
   const suite = isCiSelection() ? suiteOf(spec) : undefined;

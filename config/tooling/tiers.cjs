@@ -65,7 +65,7 @@ const suites = [
   {
     name: 'real-disk',
     tier: 'system',
-    // In memory a sync takes no time, so a kill never falls into one.
+    // This suite needs a real disk. In memory a sync takes no time, so a kill would never interrupt one.
     folders: ['test/system/chaos/crash'],
     place: 'disk',
     ciVariables: { CHAOS_CYCLES: 8 },
@@ -77,7 +77,7 @@ const suites = [
   {
     name: 'compatibility',
     tier: 'system',
-    // The snapshots load the public packages by a computed path, and this one is not in the command's bundle.
+    // The snapshots load the public packages by a computed path, and `@corral/nest` is not in the command's bundle.
     reads: ['libs/nest/src'],
     place: 'disk',
     ci: ALL,
@@ -170,7 +170,8 @@ const suites = [
   ...['20.19', '26'].map((version) => ({
     name: `node-${version}`,
     tier: 'system',
-    // The oldest Node.js that Corral supports, and that of the image. `.ci/run` installs the versions that are named here.
+    // The smoke tests run on the oldest Node.js that Corral supports, and on that of the image. `.ci/run` installs the versions that are
+    // named here.
     command: `PATH=/opt/corral-node-${version}/bin:$PATH; node --version | grep -F v${version}. && npm run -s jest -- --selectProjects smoke`,
     reads: ['test/virtual/smoke'],
     place: 'offline',
@@ -216,7 +217,7 @@ const suites = [
     tier: 'ecosystem',
     place: 'offline',
     ci: {
-      // Each of the first three continues with the servers of the one before.
+      // The first three tests must be selected together, because each continues with the servers of the one before.
       'test/ecosystem/mesh/authorization.spec.ts': [
         'and then to strict mode',
         'reaches xDS-enabled servers',
@@ -241,7 +242,7 @@ const suites = [
     tier: 'ecosystem',
     place: 'online',
     after: 'published',
-    // The ZooKeeper 3.9 that the previous suite has downloaded.
+    // This suite uses the ZooKeeper 3.9 that the previous suite has downloaded.
     variables: { CORRAL_ZOOKEEPER_JARS: '/tmp/corral-published-tests/jars' },
     ci: ALL,
   },
@@ -279,7 +280,7 @@ const suites = [
     // The deployment on Kubernetes installs an application from the tarball too. It takes minutes, so CI does not select it.
     folders: ['test/ecosystem/packages', 'test/ecosystem/deployment'],
     reads: ['config/image', 'config/kubernetes'],
-    // The installed projects take gigabytes.
+    // This suite runs on the host, because the installed projects take gigabytes.
     place: 'host',
     ci: {
       'test/ecosystem/packages/installers.spec.ts': [
