@@ -10,26 +10,26 @@ import { returnPorts, takeFreePorts, type PortRange } from './free-ports.js';
 import type { RunningServer, ServerKind } from './running-server.js';
 import { DEFAULT_PORT_RANGE, type ServerOptions } from './server-options.js';
 
-/** How an ensemble is to be started. */
+/** The options of `ProcessEnsemble.start`. */
 export interface EnsembleTestOptions {
-  /** One for each member, the first of which is member 1. */
+  /** The kind of each member, starting with member 1. */
   readonly kinds: readonly ServerKind[];
   /** The members that do not vote. */
   readonly observers?: readonly number[];
   readonly ports?: PortRange;
   /** Lines added to every member's `zoo.cfg`. */
   readonly configLines?: readonly string[];
-  /** The build of the Corral members; that of this repository by default. */
+  /** The build that the Corral members run. The default is the build of this repository. */
   readonly mainFile?: string;
   readonly server?: Pick<ServerOptions, 'nodeArguments' | 'javaArguments' | 'environment'>;
-  /** Where member `from` finds member `to`, when that is not where it listens: a path that a test can cut. */
+  /** Returns the ports at which member `from` reaches member `to`. A test uses it to put a link between them that it can cut. */
   readonly pathTo?: (
     from: number,
     to: MemberPorts,
   ) => Promise<{ readonly quorumPort: number; readonly electionPort: number }>;
 }
 
-/** Where a member listens. */
+/** The ports at which a member listens. */
 export interface MemberPorts {
   readonly id: number;
   readonly clientPort: number;
@@ -52,7 +52,7 @@ export class ProcessEnsemble {
   readonly #members: Member[] = [];
   /** Lines added to the `zoo.cfg` of members that are started from now on. */
   configLines: readonly string[];
-  /** The build of the Corral members that are started from now on; undefined: that of this repository. */
+  /** The build that Corral members run when they are next started. If it is undefined, they run the build of this repository. */
   mainFile: string | undefined;
 
   private constructor(options: EnsembleTestOptions, ports: number[]) {
@@ -92,8 +92,8 @@ export class ProcessEnsemble {
   }
 
   /**
-   * Starts a member that the others do not know yet, and returns when it serves. Its own file says that it joins.
-   * @returns its number and the line that a `reconfig` adds it with
+   * Starts a member that the others do not know yet, and returns when it serves. Its own configuration lists it as a member.
+   * @returns The member's id, and the line with which a `reconfig` adds it.
    */
   async addMember(kind: ServerKind): Promise<{ id: number; line: string }> {
     const id = Math.max(...this.ids) + 1;
@@ -139,7 +139,7 @@ export class ProcessEnsemble {
     return this.#members.map(({ clientPort }) => clientPort);
   }
 
-  /** The process of a member that runs. */
+  /** Returns the process of a running member. */
   server(id: number): RunningServer {
     const { server } = this.#member(id);
     if (server === undefined) throw new Error(`member ${id} does not run`);
@@ -156,23 +156,22 @@ export class ProcessEnsemble {
     return this.#member(id).clientPort;
   }
 
-  /** Where a member listens. */
+  /** Returns the ports at which a member listens. */
   ports(id: number): MemberPorts {
     return this.#member(id);
   }
 
-  /** Where a member keeps its data. */
   dataDirectory(id: number): string {
     return join(this.#member(id).directory, 'data');
   }
 
-  /** What a member does: leader, follower, observer; nothing when it does not serve. */
+  /** Returns a member's role (leader, follower or observer), or undefined if it does not serve. */
   async mode(id: number, timeoutMs = 2_000): Promise<string | undefined> {
     const answer = await fourLetterWord(this.clientPort(id), 'srvr', timeoutMs).catch(() => '');
     return /Mode: (\S+)/.exec(answer)?.[1];
   }
 
-  /** The member that leads. */
+  /** Returns the id of the leader. */
   async leader(): Promise<number> {
     // The first round passes a frozen member quickly. The second waits for a leader that is only slow.
     for (const timeoutMs of [2_000, 15_000]) {
@@ -181,7 +180,10 @@ export class ProcessEnsemble {
     throw new Error('the ensemble has no leader');
   }
 
-  /** Waits until these members serve and exactly one of them leads, and returns that one. A quorum serves before the others have joined. */
+  /**
+   * Waits until these members serve and exactly one of them leads, and returns the leader. It waits for all, because a quorum serves before
+   * the others have joined.
+   */
   async untilServing(ids: readonly number[] = this.ids): Promise<number> {
     let leaders: number[] = [];
     await eventually(`members ${ids.join(', ')} serve`, async () => {
@@ -206,7 +208,7 @@ export class ProcessEnsemble {
     await this.#start(member);
   }
 
-  /** Everything the member's processes have written. */
+  /** Returns everything that the member's processes have written. */
   log(id: number): string {
     return this.server(id).log();
   }

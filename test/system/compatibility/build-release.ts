@@ -28,7 +28,7 @@ const SWC = {
   module: { type: 'es6' },
 } as const;
 
-/** Outside the clone, where no import can fall back to a package of this build. */
+/** The cache lies outside the clone, so that no import can fall back to a package of this build. */
 const CACHE = process.env['CORRAL_RELEASE_CACHE'] ?? join(homedir(), '.cache/corral-releases');
 const LOCK_FILE = 'package-lock.json';
 const GROUPS = ['apps', 'libs'];
@@ -124,7 +124,7 @@ async function compile(from: string, to: string): Promise<void> {
   );
 }
 
-/** Corral's packages are those of the commit, all others those of this build. */
+/** Links Corral's packages to those of the commit, and all other packages to those of this build. */
 function linkPackages(directory: string, packages: readonly { readonly group: string; readonly name: string }[]): void {
   const own = join(directory, 'node_modules/@corral');
   mkdirSync(own, { recursive: true });

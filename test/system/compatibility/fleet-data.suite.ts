@@ -1,4 +1,4 @@
-/** What a platform of a release has stored about the fleet is used by today's, after a restart of everything. */
+/** Today's platform uses what a platform of a release has stored about the fleet, after a restart of everything. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js'
 import type { BuiltRelease } from './build-release.js';
 
 const LEASED = { address: '127.0.0.1', port: 80, ttlMs: 600_000 };
-/** Its lease runs out during the test, so that only the operator's own record can still say that it is drained. */
+/** This instance's lease expires during the test, so that only the operator's own record can still say that it is drained. */
 const OVERRIDDEN = { ...LEASED, id: 'a', incarnation: 'first', ttlMs: 5000 };
 const CHECKS = ['export', 'import'].map((name) => ({ name, kind: 'ttl', ttlMs: 600_000 }));
 const CONSUL_SERVICE = {

@@ -1,4 +1,6 @@
-/** What a secured platform and `corral run` of a release have stored is used by today's, after a restart of everything. */
+/**
+ * Today's platform and `corral run` use what a secured platform and `corral run` of a release have stored, after a restart of everything.
+ */
 import { randomBytes, X509Certificate } from 'node:crypto';
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

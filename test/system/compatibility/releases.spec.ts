@@ -28,7 +28,7 @@ import { rolloutsSuite } from './rollouts.suite.js';
 const PORTS = { first: 28_500, last: 28_599 };
 const NAME = 'shop';
 const { CORRAL_PLATFORM_DNS_PORT: _dns, ...PORTS_WITHOUT_DNS } = ANY_PORTS;
-/** Release d3729813 stored these; new ones are rejected. */
+/** Release d3729813 could store these oversized values. Later releases reject new ones. */
 const OVERSIZED = {
   scope: 'config/namespaces/oversized/applications/web',
   schema: {
@@ -140,7 +140,7 @@ function ensembleSuite(release: Release): void {
     client = await Client.connect({ connect: hosts, sessionTimeoutMs: 30_000 });
     ends.push(() => client.close());
     platform = await startPlatform(oldMain);
-    // Through this link it imports the libraries of the release.
+    // The service imports the libraries of the release through this link.
     symlinkSync(join(built.directory, 'node_modules'), join(directory, 'node_modules'));
     copyFileSync(join(repositoryRoot(), program), join(directory, 'service.mjs'));
     service = startService(relative(repositoryRoot(), join(directory, 'service.mjs')), NAME);

@@ -1,4 +1,6 @@
-/** What `corral init` and `corral certificate` issue, judged by OpenSSL with the strict checks that Python 3.13 turns on. */
+/**
+ * OpenSSL verifies the certificates that `corral init` and `corral certificate` issue, with the strict checks that Python 3.13 turns on.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

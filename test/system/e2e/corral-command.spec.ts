@@ -36,7 +36,7 @@ async function run(args: readonly string[], input = ''): Promise<{ code: number 
   return { code, out, err: args.includes(NO_SERVER) ? err : withoutWaitingNotice(err) };
 }
 
-/** A command that has to succeed; gives what it printed. */
+/** Runs a command that must succeed, and returns its output. */
 async function corral(...args: string[]): Promise<string> {
   const { code, out, err } = await run([...args, '--server', `127.0.0.1:${server.clientPort}`]);
   expect([code, err]).toEqual([0, '']);

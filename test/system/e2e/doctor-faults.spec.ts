@@ -11,7 +11,7 @@ const MAIN = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 const SECRET = 'hunter2';
 const directory = mkdtempSync(join(tmpdir(), 'corral-doctor-'));
 const at = (name: string): string => join(directory, name);
-/** Nothing listens there. */
+/** Nothing listens at this port. */
 let port = 0;
 
 beforeAll(async () => {
@@ -32,7 +32,7 @@ function node(...args: string[]): Promise<{ code: unknown; out: string; err: str
   });
 }
 
-/** The problems by their setting. */
+/** Runs `corral doctor` on these settings, and returns the problems by the setting that they concern. */
 async function doctor(settings: object): Promise<Record<string, string>> {
   writeFileSync(at('corral.yaml'), JSON.stringify(settings));
   const { code, err, out } = await node(MAIN, 'doctor', at('corral.yaml'), '--output', 'json');

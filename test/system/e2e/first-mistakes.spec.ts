@@ -1,4 +1,4 @@
-/** What a person sees who gets something wrong the first time: one sentence, an exit code, no stack. */
+/** A newcomer's mistake results in one sentence and an exit code, without a stack trace. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -51,7 +51,7 @@ afterAll(() => {
 
 interface Ended {
   readonly code: number | null;
-  /** What stands on standard error. */
+  /** The output on standard error. */
   readonly said: string;
 }
 

@@ -1,4 +1,7 @@
-/** What processes add to `corral lock run`: the guard, signals and exit codes. Its rules are in test/virtual/contract/cli. */
+/**
+ * Tests the parts of `corral lock run` that need real processes: the guard, signals and exit codes. Its rules are tested in
+ * test/virtual/contract/cli.
+ */
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -25,7 +28,7 @@ beforeAll(async () => {
 });
 
 afterEach(async () => {
-  // Their commands end with them.
+  // Killing a holder also ends its command.
   await Promise.all([...running].map((child) => child.kill()));
   running.clear();
 });

@@ -1,9 +1,9 @@
-/** A platform's HTTP over TLS, with a CA of its own, which `fetch` cannot be given. */
+/** Calls a platform over HTTPS. The platform has a private CA, which `fetch` cannot be told to trust. */
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import type { Body } from '../../virtual/contract/support/http-api.js';
 
-/** One platform, for one caller. */
+/** A client of one platform, with the credentials of one caller. */
 export class HttpsApi {
   constructor(
     readonly base: string,

@@ -9,7 +9,7 @@ import { ANY_PORTS, PlatformProcess } from './platform/platform-process.js';
 
 const MONITORING = join(repositoryRoot(), 'config/monitoring');
 const CONFIGURATION = 'clients: { port: 0 }\nadmin: { port: 0 }\nplatform: { enabled: true }\n';
-/** What only a platform with TLS has, or a failover agent. */
+/** Only a platform with TLS or a failover agent has these metrics. */
 const OTHERS = ['corral_platform_certificate_expiry_seconds', ...AGENT_METRIC_NAMES];
 
 it('knows every metric of the alerts and the dashboards', async () => {

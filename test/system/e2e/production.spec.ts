@@ -9,7 +9,7 @@ import { HttpsApi } from './https-api.js';
 import { until } from '../../harness/until.js';
 
 const MAIN = 'apps/cli/bin/corral.js';
-/** What three members and a platform on one machine listen at. */
+/** Three members and a platform on one machine listen at these ports by default. */
 const PORTS = [2281, 2282, 2283, 2888, 2889, 2890, 3888, 3889, 3890, 8180, 8280, 8380, 8181, 8182];
 
 const root = mkdtempSync(join(tmpdir(), 'corral-production-'));
@@ -31,7 +31,7 @@ const environment = (name: string): Record<string, string> =>
 const withPorts = (text: string): string =>
   text.replace(/(?<=(?:\d|[Pp]ort): ?)\d{4}(?=[:,]|$)/gm, (port) => String(ports[PORTS.indexOf(Number(port))] ?? port));
 
-/** Other programs of this machine may have the usual ports. */
+/** Replaces the default ports in the generated files, because other programs on this machine may use them. */
 function usePorts(): void {
   const texts = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((file) =>
     /(yaml|env)$/.test(file),
@@ -74,7 +74,7 @@ afterAll(async () => {
 it('lets the operator have another member lead', async () => {
   const { output } = await corral('operator', 'members', 'lead', '1');
   const { output: other } = await corral('operator', 'members', 'lead', '2');
-  // One of them may have led already.
+  // Either member may have been the leader already, so the test checks only that neither command was refused.
   expect([output, other].join()).not.toMatch(/NoAuth|rejected|disabled/i);
   expect((await corral('operator', 'status')).output).toMatch(/leader/);
 });
@@ -110,7 +110,7 @@ it('lets callers of the platform in by their token only', async () => {
     ({ status }) => status === 200,
     60_000,
   );
-  // Otherwise the console hides znodes and sessions.
+  // The operator must be an admin of everything, or the console hides znodes and sessions.
   expect((await operator.get('/v1/me')).body).toMatchObject({ isAdminOfEverything: true });
   expect((await new HttpsApi(base, { ca }).get('/v1/registry/services')).status).toBe(401);
 });

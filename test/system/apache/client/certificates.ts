@@ -21,7 +21,7 @@ export interface Certificate {
   readonly cert: string;
 }
 
-/** A certificate authority of its own, in a directory. */
+/** A private certificate authority that keeps its files in a directory. */
 export class Authority {
   readonly #directory: string;
 
@@ -32,12 +32,12 @@ export class Authority {
     this.#openssl('req', '-x509', ...this.#newKey('ca'), '-subj', `/CN=${name}`, '-days', '2', '-out', 'ca.pem');
   }
 
-  /** Its certificate, for those who trust it. */
+  /** The authority's own certificate, which clients are given to trust. */
   get cert(): string {
     return this.#read('ca.pem');
   }
 
-  /** A certificate for a host, such as `DNS:localhost` or `IP:127.0.0.1`. With 0 days it expires at once. */
+  /** Issues a certificate for a host, such as `DNS:localhost` or `IP:127.0.0.1`. With 0 days it expires at once. */
   issue(altName: string, subject = '/CN=a test', days = 2): Certificate {
     this.#openssl('req', ...this.#newKey('issued'), '-subj', subject, '-out', 'issued.csr');
     writeFileSync(join(this.#directory, 'issued.ext'), `subjectAltName=${altName}\n`);

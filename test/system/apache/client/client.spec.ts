@@ -1,4 +1,4 @@
-/** The TypeScript client on real servers: the same story, told on Corral and on Apache ZooKeeper. */
+/** Runs the same tests of the TypeScript client against Corral and against Apache ZooKeeper. */
 import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
 import {
   BadVersionError,
@@ -31,7 +31,7 @@ describeWith('the client on Apache ZooKeeper', [needsApache], () => {
   tell(() => startApache({ javaProperties: { 'zookeeper.extendedTypesEnabled': 'true' } }), isApacheSince);
 });
 
-/** `knows`: whether the server knows what ZooKeeper knows since this version. */
+/** Declares the tests for one kind of server. `knows` says whether the server has the features of a given version of ZooKeeper. */
 function tell(start: () => Promise<RunningServer>, knows: (major: number, minor: number) => boolean): void {
   const itSince = (major: number, minor: number): typeof it | typeof it.skip => (knows(major, minor) ? it : it.skip);
   let server: RunningServer;
@@ -55,7 +55,7 @@ function tell(start: () => Promise<RunningServer>, knows: (major: number, minor:
   async function connect(
     options: { readonly chroot?: string; readonly sessionTimeoutMs?: number } = {},
   ): Promise<ClientType> {
-    // The client gives a session up when a restart of the server takes longer.
+    // The session timeout is long, because the client gives up its session if a restart of the server outlasts it.
     const { chroot = '', sessionTimeoutMs = 40_000 } = options;
     const client = await Client.connect({ connect: `127.0.0.1:${server.clientPort}${chroot}`, sessionTimeoutMs });
     clients.push(client);
@@ -251,7 +251,7 @@ function tell(start: () => Promise<RunningServer>, knows: (major: number, minor:
       for await (const event of client.watchEvents('/tree/a', { signal: stop.signal })) events.push(words(event));
     })();
     const seen = until(client.watchData('/tree/a'), (node) => node?.data.toString() === '2');
-    // A server that lacks persistent watches has hung up by then: that is how it says so.
+    // A server without persistent watches signals this by closing the connection, which has happened by the first resync.
     await when(() => events.includes('resync'));
 
     const states: ConnectionState[] = [];
@@ -267,7 +267,7 @@ function tell(start: () => Promise<RunningServer>, knows: (major: number, minor:
     expect(states).toEqual(['suspended', 'reconnected']);
     expect(client.sessionId).toBe(sessionId);
     expect((await client.exists('/mine'))?.ephemeralOwner).toBe(sessionId);
-    // Without persistent watches, what is told after a reconnect is found by comparison: nothing can have been missed.
+    // Without persistent watches, the client finds the changes after a reconnect by comparison, so it cannot have missed any.
     expect(events.filter((event) => event === 'resync').length).toBeGreaterThanOrEqual(knows(3, 6) ? 2 : 1);
     stop.abort();
     cache.close();
@@ -282,13 +282,13 @@ function tell(start: () => Promise<RunningServer>, knows: (major: number, minor:
         if (state === 'lost') resolve();
       });
     });
-    // Away for longer than the session lives: the client's own clock says so.
+    // The server stays away for longer than the session timeout, so the client declares the session lost by its own clock.
     await server.stop();
     await isLost;
     server = await server.restart();
     await client.connected();
     expect(client.sessionId).not.toBe(first);
-    // The restarted server had given the old session its whole time again.
+    // The restarted server had given the old session its full timeout again.
     expect(await client.exists('/mine')).toBeUndefined();
     expect(isConnected(client.state)).toBe(true);
   });
@@ -314,13 +314,13 @@ function tell(start: () => Promise<RunningServer>, knows: (major: number, minor:
 
 const words = (event: WatchEvent | Resync): string => ('path' in event ? `${event.type} ${event.path}` : event.type);
 
-/** Reads a stream until an item is the one. */
+/** Reads a stream until an item matches. */
 async function until<T>(items: AsyncIterable<T>, isIt: (item: T) => boolean): Promise<void> {
   for await (const item of items) if (isIt(item)) return;
   throw new Error('the stream has ended before');
 }
 
-/** Waits for something that another process brings about; the test's own time limit ends it. */
+/** Waits for a condition that another process brings about. Only the test's time limit ends the wait. */
 async function when(holds: () => boolean): Promise<void> {
   while (!holds()) await new Promise((resolve) => setTimeout(resolve, 10));
 }

@@ -60,7 +60,7 @@ function tell(start: (options: ServerOptions) => Promise<RunningServer>): void {
   });
 }
 
-/** A member whose two others were never started. */
+/** Returns the options for one member of three, whose two peers are never started. */
 function oneOfThree(directory: string, ports: readonly number[]): ServerOptions {
   mkdirSync(join(directory, 'data'));
   writeFileSync(join(directory, 'data', 'myid'), '1\n');
@@ -69,7 +69,7 @@ function oneOfThree(directory: string, ports: readonly number[]): ServerOptions 
     directory,
     // Apache grants no new sessions in read-only mode, unless sessions may be local to a member.
     configLines: ['initLimit=10', 'syncLimit=5', 'readonlymode.enabled=true', 'localSessionsEnabled=true', ...lines],
-    // Apache takes this one as a system property alone.
+    // Apache accepts this setting only as a system property.
     javaProperties: { 'readonlymode.enabled': 'true' },
   };
 }

@@ -1,4 +1,4 @@
-/** What Apache ZooKeeper understands of files, by its own `QuorumPeerConfig`. */
+/** Reads configuration files with Apache ZooKeeper's own `QuorumPeerConfig`. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { JAR_DIRECTORY } from '../../../ecosystem/programs/foreign/support/tools.js';

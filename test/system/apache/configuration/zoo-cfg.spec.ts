@@ -1,4 +1,4 @@
-/** The same zoo.cfg, read by Corral and by Apache ZooKeeper. `compare-files.ts` does it with real files. */
+/** Corral and Apache ZooKeeper read the same zoo.cfg. `compare-files.ts` makes this comparison with real files. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

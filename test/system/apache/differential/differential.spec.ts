@@ -9,7 +9,10 @@ import { groups } from './scenarios/index.js';
 import { compareTranscripts, describeDifference } from './stage/compare.js';
 import { playGroup, type Transcripts } from './stage/play.js';
 
-/** Ends a group that hangs. The largest takes under a minute with a core of its own, and several beside the other suites. */
+/**
+ * This timeout ends a group that hangs. The largest group takes under a minute with a core of its own, and several minutes beside the other
+ * suites.
+ */
 const GROUP_TIMEOUT_MS = 600_000;
 
 describeWith('Corral answers as Apache ZooKeeper does', [needsApache, needsCorral], () => {
@@ -41,7 +44,7 @@ describeWith('Corral answers as Apache ZooKeeper does', [needsApache, needsCorra
     });
   }
 
-  // Last, because it judges what all the scenarios above have seen; tests of a file run in order.
+  // This block must come last, because it judges what all the scenarios above have seen. The tests of a file run in order.
   describe('the list of differences', () => {
     it('names only differences that still occur', () => {
       expect(listedDifferences.filter((entry) => !occurred.has(entry))).toEqual([]);

@@ -1,24 +1,24 @@
-/** The differences that are meant. The README beside this folder says why, under the same names. */
+/** Lists the intended differences between Corral and Apache ZooKeeper. The README beside this folder explains them under the same names. */
 import { isApacheSince } from '../../../harness/apache.js';
 import type { Difference } from './stage/compare.js';
 
-/** A place where Corral answers otherwise on purpose. */
+/** A case in which Corral deliberately answers differently. */
 export interface ListedDifference {
   /** The heading in test/system/apache/README.md that justifies it. */
   readonly reason: string;
   readonly scenario: string;
   /** The step's label, or a pattern for several steps. */
   readonly step: string | RegExp;
-  /** The field, or a pattern for several fields; absent: any field of the step. */
+  /** The field, or a pattern for several fields. If it is absent, the entry covers every field of the step. */
   readonly field?: string | RegExp;
-  /** What Apache answers, and what Corral answers, where naming the values says more than the step does. */
+  /** The answers of Apache and of Corral. An entry has them if the values say more than the step does. */
   readonly apache?: unknown;
   readonly corral?: unknown;
-  /** Apache ZooKeeper 3.9 answers as Corral does. */
+  /** The difference does not occur with Apache ZooKeeper 3.9, which answers as Corral does. */
   readonly isGoneIn39?: true;
 }
 
-/** The differences from any release. */
+/** The differences from all releases of Apache ZooKeeper. */
 export const allDifferences: readonly ListedDifference[] = [
   { reason: 'TTL nodes are on', scenario: 'lifetimes: TTL nodes by default', step: /createTtl/, field: /^reply/ },
 
@@ -134,7 +134,7 @@ export const allDifferences: readonly ListedDifference[] = [
   },
 ];
 
-/** Every one of these must occur: an entry that no longer does fails the suite. */
+/** The differences from the release under test. An entry that does not occur fails the suite. */
 export const listedDifferences = allDifferences.filter(({ isGoneIn39 }) => isGoneIn39 !== true || !isApacheSince(3, 9));
 
 function removed(step: RegExp, field: string | RegExp): ListedDifference {
@@ -167,7 +167,7 @@ function checked(scenario: string, step: string | RegExp, apache: string, corral
   return { reason, scenario, step, field: 'reply.error', apache, corral, isGoneIn39: true };
 }
 
-/** Whether the entry speaks of this difference. */
+/** Returns whether the entry describes this difference. */
 export function covers(listed: ListedDifference, difference: Difference): boolean {
   return (
     listed.scenario === difference.scenario &&

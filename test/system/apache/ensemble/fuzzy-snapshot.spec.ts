@@ -11,7 +11,7 @@ import { describeWith, needsApache, needsCorral } from '../../../harness/require
 const FOLDERS = Array.from({ length: 20 }, (_, at) => `/folder-${at}`);
 const DATA = Buffer.alloc(1000);
 
-/** Large enough that writes commit while the snapshot is on its way. */
+/** Makes the tree so large that writes commit while the snapshot is being sent. */
 async function fill(port: number) {
   const client = await RawClient.connect({ port });
   for (const folder of FOLDERS) {

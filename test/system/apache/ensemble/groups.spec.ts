@@ -1,4 +1,7 @@
-/** Five members in three groups: not their number decides, but that of the groups, for both kinds of servers and for both together. */
+/**
+ * Five members are in three groups, so a quorum depends on the number of groups, not of members. This holds for each kind of server and for
+ * both together.
+ */
 import { afterEach, expect, it } from '@jest/globals';
 import { RawClient } from '../../chaos/client/raw-client.js';
 import { create, ErrorCode, exists, sync } from '../../chaos/client/requests.js';
@@ -9,7 +12,7 @@ import { describeWith, needsApache, needsCorral } from '../../../harness/require
 const PORTS = { first: 22_700, last: 22_799 };
 const LINES = [
   'tickTime=400',
-  // As long as with the default tick: a member that pauses for 2 s must not cause an election.
+  // These limits last as long as they do with the default tick, because a member that pauses for 2 s must not cause an election.
   'initLimit=50',
   'syncLimit=25',
   'group.1=1',
@@ -47,7 +50,7 @@ describeWith('an ensemble in groups', [needsApache, needsCorral], () => {
       for (const id of [3, 4, 5]) await members.stopMember(id, 'SIGKILL');
       await eventually(
         'two of five members go on',
-        // An attempt whose reply was lost may have created it.
+        // An attempt whose reply was lost may have created the znode.
         async () => {
           const error = await write(2, '/two').catch(() => -1);
           return error === ErrorCode.ok || error === ErrorCode.nodeExists;

@@ -120,7 +120,7 @@ describeWith('an ensemble of both kinds', [needsApache, needsCorral], () => {
       expect(error).toBe(ErrorCode.ok);
       if (kinds[at] === 'corral') {
         expect(body.readInt32BE(0)).toBe(OpCode.create2);
-        // An Apache leader before 3.8.5 would log it, and lose its followers.
+        // An Apache leader before 3.8.5 would write this request to its log, and lose its followers.
         expect((await client.request(check('/', 0))).error).toBe(ErrorCode.unimplemented);
       }
       client.destroy();
@@ -160,14 +160,15 @@ describeWith('an ensemble of both kinds', [needsApache, needsCorral], () => {
       for (const id of ensemble.ids) {
         await ensemble.untilServing();
         await ensemble.stopMember(id);
-        // As the guide says: Apache cannot read what Corral keeps. The member comes back without data, and must not vote before it has them.
+        // Apache cannot read Corral's data, as the guide says. The member comes back without data, and must not vote before it has received
+        // the data.
         if (kind === 'apache') {
           ensemble.configLines = ['db.autocreate=false'];
           rmSync(join(ensemble.dataDirectory(id), 'version-2'), { recursive: true, force: true });
         }
         const before = told.writes.length;
         await ensemble.startMember(id, kind);
-        // The next member stops when this one follows, or leads.
+        // The next member is stopped only after this one follows or leads.
         await eventually('the member is back', async () => (await ensemble?.mode(id)) !== undefined, 30_000);
         await eventually('writes go on', () => told.writes.length > before + 100, 30_000);
       }

@@ -1,4 +1,4 @@
-/** What clients of an ensemble see when all members but one stop and come back: the same script for Apache ZooKeeper and for Corral. */
+/** Records what clients see when all members but one stop and come back. The same script runs on Apache ZooKeeper and on Corral. */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -12,10 +12,10 @@ import { PYTHON } from '../../../ecosystem/programs/foreign/support/tools.js';
 import { fourLetterWord, type ProcessEnsemble, TestProcess } from '../../../harness/index.js';
 import { repositoryRoot } from '../../../harness/repository.js';
 
-/** What is recorded of each step, by its name. */
+/** The recorded result of each step, by the step's name. */
 export type Transcript = Record<string, unknown>;
 
-/** The member that stays; the others have higher numbers, so that one of them leads. */
+/** This member keeps running. The others have higher numbers, so that one of them leads. */
 const LAST = 1;
 const OTHERS = [2, 3];
 
@@ -54,7 +54,7 @@ class ReadOnlyScript {
     await this.#untilClosed('the connection of a session of the ensemble', owner.connection);
     await eventually('it is read-only', async () => (await this.#isro()) === 'ro');
     const hosts = this.#ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
-    // It ends when it can write again, or when its own retries run out.
+    // The kazoo program ends when it can write again, or when its own retries run out.
     const kazoo = new TestProcess(PYTHON, [KAZOO_PROGRAM, hosts, '/ro/child']);
     const idle = await this.#greet('a session that is not heard of', { readOnly: true, timeoutMs: 1 });
     await this.#words();
@@ -72,12 +72,15 @@ class ReadOnlyScript {
     this.transcript['kazoo'] = kazoo.lines;
   }
 
-  /** A member that changes its mode closes all connections, which resets one whose word it has not read yet. */
+  /**
+   * Sends `isro` and tolerates a failure. A member that changes its mode closes all connections, which resets one whose command it has not
+   * read yet.
+   */
   #isro(): Promise<string> {
     return fourLetterWord(this.#port, 'isro').catch(String);
   }
 
-  /** What the command says. */
+  /** Runs the `corral` command and records its output. */
   async #corral(...args: string[]): Promise<void> {
     const { NODE_OPTIONS: _ofTests, ...env } = process.env;
     const said = promisify(execFile)(process.execPath, [CORRAL, ...args, '--server', `127.0.0.1:${this.#port}`], {
@@ -89,7 +92,7 @@ class ReadOnlyScript {
     this.#note(`corral ${args.join(' ')}`, await said);
   }
 
-  /** A few znodes, and a session of the ensemble that owns one of them. */
+  /** Creates a few znodes, and a session of the ensemble that owns one of them. */
   async #prepare(): Promise<Greeted> {
     const owner = await this.#greet('with a quorum', { readOnly: true });
     const put = (path: string, flags: number = Flag.persistent): Promise<void> =>
@@ -167,7 +170,7 @@ class ReadOnlyScript {
     await this.#greet('its session, closed', { readOnly: true, sessionId, password });
   }
 
-  /** One of the others comes back, and with it the quorum. */
+  /** Restarts one of the other members, which restores the quorum. */
   async #comeBack(owner: Greeted): Promise<void> {
     const reader = await this.#greet('another reader', { readOnly: true });
     const alive = this.#keepAlive(reader);
@@ -238,7 +241,7 @@ class ReadOnlyScript {
       if (frame === CLOSED) break;
       heard.push(`0x${frame.toString('hex')}`);
     }
-    // What is left are answers to pings.
+    // The remaining frames are answers to pings.
     this.#note(step, heard.some((bytes) => !bytes.startsWith('0xfffffffe')) ? heard : 'closed');
   }
 

@@ -10,7 +10,8 @@ const PORTS = { first: 22_500, last: 22_699 };
 const CONFIG_LINES = [
   'readonlymode.enabled=true',
   'minSessionTimeout=500',
-  // Without these Apache grants no session in read-only mode; and none could own an ephemeral while there is a quorum.
+  // Without the first line, Apache grants no session in read-only mode. Without the second, no session could own an ephemeral while there
+  // is a quorum.
   'localSessionsEnabled=true',
   'localSessionsUpgradingEnabled=true',
 ];

@@ -1,4 +1,4 @@
-/** Members that connect to each other by TLS: Apache's and Corral's together, and the way there under load. */
+/** Apache and Corral members connect to each other by TLS, and an ensemble moves to TLS under load. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

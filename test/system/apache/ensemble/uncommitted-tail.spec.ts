@@ -1,4 +1,4 @@
-/** A member of an Apache ensemble that becomes Corral's, and whose log ends in transactions that no other member has. */
+/** Corral replaces a member of an Apache ensemble whose log ends in transactions that no other member has. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
@@ -10,10 +10,10 @@ import { describeWith, needsApache, needsCorral } from '../../../harness/require
 
 const PORTS = { first: 22_900, last: 22_999 };
 const NOTHING = Buffer.alloc(0);
-/** Longer than the test: the end of a session would be a write of the new leader. */
+/** The session outlasts the test, because its expiry would be a write by the new leader. */
 const SESSION_TIMEOUT_MS = 600_000;
 
-/** The other threads of a process run on until the one that got SIGSTOP is scheduled. That is the main thread. */
+/** Returns whether the process has stopped. Its other threads keep running until the main thread, which receives SIGSTOP, is scheduled. */
 const isStopped = (pid: number): boolean => /^State:\tT/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
 
 describeWith('the data of an Apache member that was the only one to log something', [needsApache, needsCorral], () => {
@@ -59,11 +59,11 @@ describeWith('the data of an Apache member that was the only one to log somethin
     const unanswered = Promise.allSettled(['/lost-1', '/lost-2'].map((path) => client.request(create(path, NOTHING))));
     await eventually('the leader has logged what no other member has', () => hasLogged(leader, '/lost-2'));
     await ensemble.stopMember(leader, 'SIGKILL');
-    // What the leader has sent is in their sockets only, and goes with them.
+    // The leader's proposals have only reached the followers' sockets, so killing the followers discards them.
     for (const id of others) await ensemble.stopMember(id, 'SIGKILL');
     expect((await unanswered).map(({ status }) => status)).toEqual(['rejected', 'rejected']);
 
-    // While nothing is written a leader of Apache asks to truncate; later it would send its tree.
+    // An Apache leader asks the member to truncate its log only while nothing new is written. Later it would send its whole tree.
     await Promise.all(others.map((id) => ensemble.startMember(id)));
     await ensemble.startMember(leader, 'corral');
     const answers = await request(leader, sync('/'), ...['/kept', '/lost-1', '/lost-2'].map(exists));

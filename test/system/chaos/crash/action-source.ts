@@ -17,7 +17,7 @@ export class ActionSource {
     this.#prng = prng;
   }
 
-  /** The next action; `tree` is as if all earlier ones had been executed. */
+  /** Draws the next action. `tree` is the state after all earlier actions. */
   next(tree: ExpectedTree, deletableSequential: readonly (readonly [data: string, path: string])[]): Action {
     this.#count += 1;
     const draw = this.#prng.below(100);
@@ -56,7 +56,7 @@ export class ActionSource {
     return draw < 8 ? -1 : current + 1 + this.#prng.below(3);
   }
 
-  /** Unique data, mostly small; now and then some pages or a hundred kilobytes, so that writes can be torn. */
+  /** Returns unique data. Most values are small, but some take several pages or 100 kB, so that writes can be torn. */
   #data(): string {
     const draw = this.#prng.below(1000);
     const size = draw < 950 ? this.#prng.below(200) : draw < 998 ? 1_000 + this.#prng.below(12_000) : 100_000;

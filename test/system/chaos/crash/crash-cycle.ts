@@ -1,4 +1,4 @@
-/** One turn of the crash test: load, kill -9 at a random moment, restart, and the reckoning. */
+/** One cycle of the crash test applies load, sends kill -9 at a random moment, restarts the server and checks its data. */
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { RawClient } from '../client/raw-client.js';
@@ -24,25 +24,25 @@ const WRITERS = 5;
 const LOAD_MS_MIN = 20;
 const LOAD_MS_MAX = 350;
 
-/** What one cycle leaves behind: what must be there for good, and figures for the summary. */
+/** The result of a cycle: the data that must survive all later cycles, and figures for the summary. */
 export interface CycleResult {
   readonly server: RunningServer;
   readonly kept: readonly { readonly base: string; readonly tree: ExpectedTree }[];
   readonly zxidMax: bigint;
   readonly answeredCount: number;
-  /** Requests that were executed though the kill came before their answer. */
+  /** The number of requests that were executed although the kill came before their answer. */
   readonly unansweredKeptCount: number;
-  /** Everything that must not be; empty when all is well. */
+  /** Describes each violated guarantee. It is empty if the cycle passed. */
   readonly violations: readonly string[];
 }
 
-/** What is different from cycle to cycle. */
+/** The parameters that differ from cycle to cycle. */
 export interface Cycle {
-  /** Where the writers write, below the root; never the same twice. */
+  /** The name of the znode below the root in which the writers write. Each cycle has its own. */
   readonly name: string;
   /** The largest zxid that was ever seen. */
   readonly zxidBefore: bigint;
-  /** What ends the server. */
+  /** The signal that ends the server. */
   readonly signal: 'SIGKILL' | 'SIGTERM';
 }
 
@@ -87,7 +87,7 @@ async function startWriters(port: number, name: string, prng: Prng): Promise<Wri
   return writers;
 }
 
-/** Starts the server and kills it again before it can be known whether it serves: recovery must bear a crash, too. */
+/** Starts the server and kills it during its start, because recovery must survive a crash too. */
 async function crashDuringStart(directory: string, afterMs: number): Promise<void> {
   const child = spawnServer(directory);
   const closed = once(child, 'close');
@@ -131,11 +131,11 @@ async function judgeAll(server: RunningServer, writers: readonly Writer[], prng:
   return { kept, violations, unansweredKeptCount, zxidAfter: last.zxid };
 }
 
-/** Closes a session that was taken back; its ephemerals must go with it, and nothing else. */
+/** Closes a resumed session. Its ephemerals must be deleted, and nothing else. */
 async function leave(back: RawClient, reader: RawClient, base: string, prng: Prng): Promise<string[]> {
   let last = back;
   if (prng.chance(0.5)) {
-    // Half of them leave through another connection that takes the session over from the first.
+    // Half of the sessions are closed through a second connection, which takes the session over from the first.
     last = await RawClient.connect({ port: reader.port, session: back.session });
     await back.closed;
   }
@@ -146,7 +146,9 @@ async function leave(back: RawClient, reader: RawClient, base: string, prng: Prn
   return [...violations, ...left];
 }
 
-/** A new sequential znode must come after all that were ever answered, deleted ones included, and all that are there. */
+/**
+ * Checks that a new sequential znode has a higher number than all that exist, and than all that were ever acknowledged, even deleted ones.
+ */
 async function sequenceGoesOn(reader: RawClient, writer: Writer): Promise<string[]> {
   const queue = `${writer.base}/q`;
   const listed = readChildren((await reader.request(getChildren(queue))).body).map((name) => `${queue}/${name}`);

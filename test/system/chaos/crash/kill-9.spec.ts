@@ -1,4 +1,7 @@
-/** kill -9 at random moments under load: what was acknowledged stays, what was refused does not come, and it serves again. */
+/**
+ * A server under load gets kill -9 at random moments. Acknowledged writes must survive, rejected ones must not appear, and the server must
+ * serve again.
+ */
 import { expect, it } from '@jest/globals';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describeWith } from '../../../harness/requirements.js';
@@ -20,7 +23,7 @@ async function lostSince(port: number, kept: CycleResult['kept']): Promise<strin
   const differences: string[] = [];
   for (const { base, tree } of kept) {
     const seen = await observe(reader, base);
-    // The reckoning itself writes one znode into the first base of each cycle.
+    // The check after each cycle writes one znode into that cycle's first base, so that znode is ignored.
     const nodes = new Map([...seen.nodes].filter(([path]) => path !== `${base}/after`));
     differences.push(...differencesOf(tree, { tree: { ...seen, nodes }, sessionOpen: false }, 0n));
   }

@@ -8,7 +8,7 @@ import { ActionSource } from './action-source.js';
 import { ExpectedTree } from './expected-tree.js';
 import type { HistoryEntry, Witness } from './verify.js';
 
-/** Most requests of one writer in one cycle; bounds the time of the check. */
+/** A writer sends at most this many requests in one cycle, which bounds the time of the check. */
 const REQUESTS_MAX = 3_000;
 
 /** A writer with a part of the tree of its own. */
@@ -17,7 +17,7 @@ export class Writer {
   readonly base: string;
   /** Every request in the order it was sent. */
   readonly history: HistoryEntry[] = [];
-  /** How many of them were answered: always the first ones, since answers come in order. */
+  /** The number of answered requests. They are always the first ones, because answers come in order. */
   answeredCount = 0;
   /** The answers that were wrong, in words. */
   readonly violations: string[] = [];
@@ -28,7 +28,7 @@ export class Writer {
   readonly #windowMax: number;
   readonly #source: ActionSource;
   readonly #prng: Prng;
-  /** As if everything sent had been executed. */
+  /** The tree as it would be if every sent request had been executed. */
   readonly #ahead = new ExpectedTree();
   readonly #deletable: [data: string, path: string][] = [];
   #stopped = false;
@@ -49,7 +49,7 @@ export class Writer {
     });
   }
 
-  /** Begins to write; goes on by itself with every answer. */
+  /** Starts to write. Each answer triggers the next request. */
   start(): void {
     this.#isPaused = false;
     while (this.history.length - this.answeredCount < this.#windowMax && this.#mayGoOn()) this.#sendNext();
@@ -60,13 +60,13 @@ export class Writer {
     this.#isPaused = true;
   }
 
-  /** Asks for the end of the session behind everything else; nothing is sent after it. */
+  /** Sends a request to close the session after all other requests. Nothing is sent after it. */
   closeSession(): void {
     this.#stopped = true;
     this.#send({ kind: 'close-session' });
   }
 
-  /** From now on the disk may fail: an unexpected error is the fault becoming known, and what follows it gets no acknowledgement. */
+  /** Announces that the disk may fail. An unexpected error then counts as the fault, and no later request may be acknowledged. */
   expectFault(): void {
     this.#mayFail = true;
   }
@@ -76,18 +76,21 @@ export class Writer {
     this.#doomed ??= new Set();
   }
 
-  /** From now on the disk is known to fail: nothing more is sent, and an acknowledgement is a lie. */
+  /** Announces that the disk has failed. The writer sends nothing more, and counts any further acknowledgement as a violation. */
   declareFaulty(): void {
     this.#stopped = true;
     this.#faulty = true;
   }
 
-  /** Whether every request was answered, or the connection closed: a client must not be left without either. */
+  /** Returns whether every request was answered or the connection was closed. A server must do one or the other. */
   isTold(): boolean {
     return this.client.isClosed || this.answeredCount + this.refusedWhileFaultyCount === this.history.length;
   }
 
-  /** What a judge needs; a request that was answered with an error while the disk failed must have no effect, nor those after it. */
+  /**
+   * Returns the history that the check needs. A request that got an error while the disk failed must have no effect, nor may those after
+   * it.
+   */
   witness(): Witness {
     const possible = this.refusedWhileFaultyCount > 0 ? this.history.slice(0, this.answeredCount) : this.history;
     return {
@@ -162,7 +165,7 @@ function codeOf(action: Action, reply: Reply): number {
     const type = cursor.int();
     const done = cursor.bool();
     cursor.int();
-    // The first part of a multi that took effect is no error; of one that did not, all are.
+    // If a multi took effect, its first part is not an error. If it did not, all its parts are errors.
     if (done || type !== -1) return ErrorCode.ok;
     const code = cursor.int();
     if (code !== ErrorCode.ok) return code;

@@ -7,7 +7,7 @@ import { type RunningServer, startCorral } from '../../../harness/index.js';
 import { describeWith, needsCorral } from '../../../harness/requirements.js';
 import { damageTree, treeFileOf } from './tree-file.js';
 
-/** More than a start verifies. */
+/** The tree has more znodes than the server verifies at its start. */
 const COUNT = 1500;
 const pathOf = (at: number): string => `/n${String(at).padStart(4, '0')}`;
 const valueOf = (at: number): string => `value-${String(at)};`.padEnd(1000, '.');

@@ -1,4 +1,7 @@
-/** A damaged log: what a crash leaves at its end is cut and told; damage elsewhere stops the start and names the place. */
+/**
+ * A server cuts off and reports the damage that a crash leaves at the end of its log. Damage elsewhere stops the start, with an error that
+ * names the place.
+ */
 import { expect, it } from '@jest/globals';
 import { closeSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -11,7 +14,7 @@ import { logFilesOf, recordsOf, type LogRecord } from './log-file.js';
 
 const WRITES = 60;
 
-/** A server that was killed after some writes, one at a time, and the newest file of its log. */
+/** Makes some writes, one at a time, and kills the server. Returns the server and the newest file of its log. */
 async function killedAfterWrites(): Promise<{ server: RunningServer; file: string; records: LogRecord[] }> {
   const server = await startServer();
   const client = await RawClient.connect({ port: server.clientPort });

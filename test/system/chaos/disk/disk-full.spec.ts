@@ -15,7 +15,7 @@ describeWith('a full disk', [needsServer, needsFaultyDisk], () => {
   });
 
   it('acknowledges nothing when the log has space and the tree has none', async () => {
-    // What the log alone holds would be safe, but it could not be let go, ever.
+    // Writes that only the log holds would be safe, but the server could never purge that log.
     await tellFaultStory(
       { writes: 'no-space', pathPart: againstApache ? '/snapshot.' : '/tree.lmdb' },
       { sparesLog: true },

@@ -1,4 +1,4 @@
-/** A sync that fails or does not return: an acknowledgement promises what is on disk, and nothing less. */
+/** A sync fails or never returns. The server must acknowledge only what is on disk. */
 import { expect, it } from '@jest/globals';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ErrorCode, getData } from '../client/requests.js';

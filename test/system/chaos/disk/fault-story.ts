@@ -1,4 +1,7 @@
-/** The story that every disk fault shares: load, the fault, what clients are told meanwhile, the repair, the reckoning. */
+/**
+ * Every test of a disk fault has the same steps: apply load, inject the fault, check what clients are told, repair the disk, and check the
+ * data.
+ */
 import { expect } from '@jest/globals';
 import { setTimeout as delay } from 'node:timers/promises';
 import { RawClient } from '../client/raw-client.js';
@@ -15,9 +18,9 @@ import { startServer } from '../support/servers.js';
 import { fateOf } from './probe.js';
 
 const WRITERS = 3;
-/** For answers that were on their way when the server noticed the fault. */
+/** This grace period allows for answers that were in flight when the server noticed the fault. */
 const GRACE_MS = 500;
-/** From a failed call to the server's report, and from there until every client knows. */
+/** The server must report a failed call within this time, and every client must know within the same time after that. */
 const NOTICE_MS_MAX = 3_000;
 const REPORT = /ENOSPC|EIO|no space|I\/O error|Input\/output error|Unrecoverable/i;
 
@@ -29,7 +32,7 @@ export interface Stage {
   readonly writers: readonly Writer[];
 }
 
-/** Sets the stage: the load runs when this returns. */
+/** Starts the server and the clients. The load is running when this function returns. */
 export async function setStage(): Promise<Stage> {
   const disk = new FaultyDisk();
   const server = await startServer({ environment: disk.environment });
@@ -48,7 +51,7 @@ export async function setStage(): Promise<Stage> {
   return { disk, server, reader, writers };
 }
 
-/** Judges all writers on a restarted server; fails with everything that cannot be explained. */
+/** Checks the history of each writer against a restarted server, and fails with every difference that cannot be explained. */
 export async function reckon(port: number, writers: readonly Writer[]): Promise<void> {
   const reader = await RawClient.connect({ port });
   const violations = writers.flatMap((writer) => writer.violations);
@@ -73,7 +76,7 @@ export interface StoryOptions {
   readonly startsIdle?: boolean;
 }
 
-/** Tells the story of one fault from its beginning to its end. Whether an acknowledgement is false depends on when its request was sent. */
+/** Runs all steps for one fault. Whether an acknowledgement is false depends on when its request was sent. */
 export async function tellFaultStory(
   faults: Faults,
   { sparesLog = false, startsIdle = false }: StoryOptions = {},
@@ -122,7 +125,7 @@ export async function tellFaultStory(
   }
 }
 
-/** "Reads go on where they can": as long as the process lives, a connected client reads; otherwise its end says why. */
+/** Checks that a connected client can read as long as the process lives. If the process has ended, it must have said why. */
 async function expectReadsWhileItLives({ server, reader }: Stage): Promise<void> {
   const reply = await within(
     reader.request(getData('/known')).catch(() => undefined),
@@ -138,7 +141,7 @@ async function expectReadsWhileItLives({ server, reader }: Stage): Promise<void>
 async function expectNoAcknowledgement({ server, reader }: Stage): Promise<void> {
   const fate = reader.isClosed ? 'lost' : await fateOf(reader, setData('/known', Buffer.from('lie'), -1));
   expect(['refused', 'lost']).toContain(fate);
-  // A session is a transaction, too.
+  // Opening a session is a transaction too, so it needs the disk.
   const newcomer = await within(
     RawClient.connect({ port: server.clientPort, handshakeTimeoutMs: 2_000 }).catch(() => undefined),
     3_000,

@@ -12,7 +12,10 @@ import { operatorAt, SUPERUSER_LINE } from '../support/leadership-transfer.js';
 
 const PORTS = { first: 21_450, last: 21_499 };
 const BALANCE = 'balance=1000';
-/** Large enough for pages of its own. A flush that is under way could replace a shared page with an intact copy, and so undo the damage. */
+/**
+ * The value is large enough for pages of its own. A flush that is under way could replace a shared page with an intact copy, and so undo
+ * the damage.
+ */
 const ACCOUNT = BALANCE.padEnd(70_000);
 const WAIT_MS = 60_000;
 const TEST_MS = 120_000;
@@ -55,7 +58,7 @@ describeWith('a member with a corrupt tree', [needsCorral], () => {
   const damageRunning = (id: number): Promise<void> =>
     eventually('the value is in the file', () => damageTree(treeFileOf(ensemble.dataDirectory(id)), BALANCE) > 0);
 
-  /** Only this member repairs itself. Afterwards all that run have the right value and every acknowledged write. */
+  /** Checks that only this member repairs itself, and that all running members then have the right value and every acknowledged write. */
   async function expectRepair(id: number, damage: () => Promise<void>, running = ensemble.ids): Promise<void> {
     const expected = running.map((each) => repairs(each) + (each === id ? 1 : 0));
     const before = repairs(id);

@@ -11,14 +11,14 @@ import { CuttablePath } from '../support/cuttable-path.js';
 import { verdictOn } from './verdict.js';
 
 const PORTS = { first: 21_360, last: 21_449 };
-/** How long the members are worried; `CHAOS_SECONDS=3600` for an hour by hand. */
+/** The duration of the faults. Set `CHAOS_SECONDS=3600` for a manual run of an hour. */
 const CHAOS_SECONDS = Number(process.env['CHAOS_SECONDS'] ?? 60);
-/** With the start before and the verdict after it. */
+/** The time limit includes the start before the faults and the check after them. */
 const TEST_MS = (CHAOS_SECONDS + 540) * 1_000;
 const CLIENTS = 8;
 const SEED = Number(process.env['CHAOS_SEED'] ?? 7);
 
-/** The links of an ensemble, by who uses them to reach whom. */
+/** The links of an ensemble, keyed by the two members that each connects. */
 class Network {
   readonly #links = new Map<string, CuttablePath>();
 

@@ -13,16 +13,16 @@ import { differences, dumpOf } from './compare-members.js';
 const PORTS = { first: 21_500, last: 21_549 };
 const SIZES = { sizeMb: 24, ballastMb: 12 };
 const ZNODE_BYTES = 50_000;
-/** More than the file system can hold. */
+/** This many znodes do not fit into the file system. */
 const ZNODES_MAX = 2_000;
 const FULL = 3;
-/** A tree that fits the file system without its ballast, and not with it. */
+/** A tree of this many znodes fits into the file system only after its ballast is removed. */
 const TREE_ZNODES = 30;
 type Dump = Awaited<ReturnType<typeof dumpOf>>;
 const LOG_WRITES = 200;
 const BIG_BYTES = 500_000;
 
-/** Writes through one member, whatever elections come in between: a disk that is slow brings them. */
+/** Writes through one member and retries across elections, which a slow disk can cause. */
 class PatientWriter {
   #client: RawClient | undefined;
 
@@ -50,7 +50,7 @@ class PatientWriter {
   }
 }
 
-/** What a client reads at the first member, and at the one whose disk was full. */
+/** Returns the trees that a client reads at the first member and at the member whose disk was full. */
 async function bothTrees(ensemble: ProcessEnsemble): Promise<readonly [Dump, Dump]> {
   let trees: readonly [Dump, Dump] | undefined;
   await eventually(
@@ -110,7 +110,7 @@ describeWith('a full disk in an ensemble', [needsCorral, needsMount], () => {
       configLines: ['tickTime=400'],
     });
     const mode = ensemble.mode.bind(ensemble);
-    // It is read while the start is under way, too.
+    // The test reads the log from its file, because it needs the log while the member is still starting.
     const logFile = join(ensemble.dataDirectory(FULL), '..', 'server.log');
     const log = (): string => readFileSync(logFile, 'utf8');
     await ensemble.stopMember(FULL);
@@ -120,7 +120,7 @@ describeWith('a full disk in an ensemble', [needsCorral, needsMount], () => {
     for (let at = 0; at < TREE_ZNODES; at += 1) {
       await writer.write(create(`/n${String(at)}`, Buffer.alloc(BIG_BYTES, 7)));
     }
-    // So much that the beginning of the log is gone, and only the tree has everything.
+    // After this many writes the beginning of the log is purged, so only the tree has all the data.
     for (let at = 0; at < LOG_WRITES; at += 1) await writer.write(setData('/n0', Buffer.alloc(BIG_BYTES, at), -1));
     writer.close();
     for (const id of [1, 2]) await ensemble.stopMember(id);

@@ -1,4 +1,7 @@
-/** SIGTERM of members under load: their clients get the answers that are due to them, those of the others notice nothing, and the processes end well. */
+/**
+ * Members under load get SIGTERM. Their clients get all pending answers, the clients of other members notice nothing, and the processes
+ * exit cleanly.
+ */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { transferLeadership } from '@corral/client/internal';
 import { takeFreePorts, ProcessEnsemble } from '../../../harness/index.js';
@@ -73,7 +76,7 @@ describeWith('a member that gets SIGTERM under load', [needsCorral], () => {
     expect(await server.stop('SIGTERM')).toEqual({ code: 0, signal: null });
     const answered = await created!;
 
-    // After the end of the leader the others elect another one first.
+    // If the leader was stopped, the others must first elect a new one.
     let witness: RawClient | undefined;
     const port = ensemble.clientPort(followers[1]!);
     await eventually('a member that stays serves', async () => {
@@ -143,7 +146,7 @@ describeWith('a member that gets SIGTERM under load', [needsCorral], () => {
     await operator.reconfig({ joining: [`server.${moved}=${place}`] });
     await eventually('it serves clients at the new port', () => accepts(clientPort!));
     await eventually('it has left the old one', async () => !(await accepts(ensemble.clientPort(moved))));
-    // The others follow it at its new quorum port.
+    // The other members must follow the moved member at its new quorum port.
     await transferLeadership(operator, moved);
     expect((await client.request(setData('/', Buffer.from('x'), -1))).error).toBe(ErrorCode.ok);
     await operator.reconfig({ joining: [`${home};127.0.0.1:${ensemble.clientPort(moved)}`] });

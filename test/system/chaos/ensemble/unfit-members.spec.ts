@@ -1,4 +1,6 @@
-/** Members that do not fit, and strangers: each is told what is wrong and what would be right, and the others go on. */
+/**
+ * A member that does not fit the ensemble, or a stranger, is told what is wrong and what would be right. The other members keep serving.
+ */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,7 +18,7 @@ import { outputUntil, spawnServer } from '../support/servers.js';
 const PORTS = { first: 21_450, last: 21_499 };
 /** `syncLimit` outlasts a stall, so that only the unfit member causes elections. */
 const LINES = ['tickTime=400', 'syncLimit=50'];
-/** The member that is spoilt. */
+/** The tests make this member unfit. */
 const UNFIT = 3;
 
 describeWith('a member that does not fit', [needsCorral], () => {
@@ -26,7 +28,7 @@ describeWith('a member that does not fit', [needsCorral], () => {
   let foreign: string;
   let writes = 0;
 
-  /** What all of them can take: one write, or some, acknowledged by a member. */
+  /** Makes `count` writes through a member, and waits for their acknowledgements. */
   const write = async (to: ProcessEnsemble, id: number, count = 1): Promise<void> => {
     const client = await RawClient.connect({ port: to.clientPort(id) });
     for (let at = 0; at < count; at += 1) {
@@ -36,7 +38,7 @@ describeWith('a member that does not fit', [needsCorral], () => {
     client.destroy();
   };
 
-  /** Another ensemble, which has seen more leaders than this one. */
+  /** Creates the data of another ensemble, which has had more leaders than this one. */
   const foreignData = async (): Promise<string> => {
     const other = await ProcessEnsemble.start({ kinds: ['corral', 'corral'], ports: PORTS, configLines: LINES });
     await write(other, 1, 5);
@@ -72,12 +74,12 @@ describeWith('a member that does not fit', [needsCorral], () => {
     ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, configLines: LINES });
     data = ensemble.dataDirectory(UNFIT);
     saved = `${data}-saved`;
-    // Through this member, so that its log has them.
+    // The writes go through the unfit member, so that its log has them.
     await write(ensemble, UNFIT, 30);
     await ensemble.stopMember(UNFIT);
     execFileSync('cp', ['-a', data, saved]);
     foreign = await foreignData();
-    // What the others have since is not in the saved data.
+    // The other members get more writes, which the saved data lacks.
     await ensemble.untilServing([1, 2]);
     await write(ensemble, 1, 10);
   });
@@ -163,7 +165,8 @@ describeWith('a member that does not fit', [needsCorral], () => {
     replaceWith(saved);
     set('version-2/acceptedEpoch', '99')();
     set('version-2/currentEpoch', '99')();
-    // Two members could elect a leader before they receive its vote. A restart makes member 1 forget earlier rejections.
+    // The test stops both members, because they could elect a leader before they receive the unfit member's vote. A restart also makes
+    // member 1 forget earlier rejections.
     for (const id of [1, 2]) await ensemble.stopMember(id);
     const log = (): string => readFileSync(join(ensemble.dataDirectory(1), '../server.log'), 'utf8');
     const before = log().length;

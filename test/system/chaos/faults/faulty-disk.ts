@@ -1,4 +1,4 @@
-/** A disk that fails on demand: the library faults.c, compiled, and the control file that steers it. */
+/** Makes a disk fail on demand. It compiles the library faults.c, and steers it through a control file. */
 import { execFileSync } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,19 +6,19 @@ import { join } from 'node:path';
 import type { Requirement } from '../../../harness/requirements.js';
 import { repositoryRoot } from '../../../harness/repository.js';
 
-/** How writes go: they work, or fail with ENOSPC or EIO. */
+/** Writes either work, or fail with ENOSPC or EIO. */
 export type WriteFault = 'none' | 'no-space' | 'io-error';
 
-/** How syncs go: they work, fail always or once with EIO, or do not return until the fault is lifted. */
+/** Syncs either work, fail always or once with EIO, or block until the fault is lifted. */
 export type SyncFault = 'none' | 'io-error' | 'io-error-once' | 'freeze';
 
-/** What fails. */
+/** The faults to inject. */
 export interface Faults {
   readonly writes?: WriteFault;
   readonly syncs?: SyncFault;
-  /** Bytes that still fit; no limit without. */
+  /** The number of bytes that still fit. By default there is no limit. */
   readonly bytesLeft?: number;
-  /** Only files whose path contains this; all regular files without. */
+  /** The faults affect only files whose path contains this text. By default they affect all regular files. */
   readonly pathPart?: string;
 }
 
@@ -54,7 +54,7 @@ export class FaultyDisk {
     execFileSync('cc', ['-shared', '-fPIC', '-O2', '-o', library, source, '-ldl']);
     this.#controlFile = join(this.#directory, 'control');
     writeFileSync(this.#controlFile, Buffer.alloc(CONTROL_BYTES));
-    // Calls that io_uring carries out pass no library: Node shall not use it here.
+    // Node must not use io_uring, because its calls bypass the preloaded library.
     this.environment = { LD_PRELOAD: library, CHAOS_FAULTS: this.#controlFile, UV_USE_IO_URING: '0' };
     this.lift();
   }
@@ -62,7 +62,7 @@ export class FaultyDisk {
   /** Makes the disk fail from the next call on. */
   set({ writes = 'none', syncs = 'none', bytesLeft = -1, pathPart = '' }: Faults): void {
     const control = readFileSync(this.#controlFile);
-    // The path first: a fault must not hit other files in between.
+    // The path is written first, so that the fault cannot hit other files in the meantime.
     control.fill(0, PATH_AT).write(pathPart, PATH_AT);
     control.writeBigInt64LE(BigInt(bytesLeft), BUDGET_AT);
     control.write(WRITE_LETTER[writes] + SYNC_LETTER[syncs], 0, 'latin1');
@@ -80,7 +80,7 @@ export class FaultyDisk {
     this.set({});
   }
 
-  /** How many calls have failed so far: a test whose fault never struck proves nothing. */
+  /** The number of calls that have failed so far. Tests check it, because a fault that never struck proves nothing. */
   get failedCount(): number {
     return Number(readFileSync(this.#controlFile).readBigInt64LE(FAILED_AT));
   }

@@ -1,4 +1,4 @@
-/** Damaged bytes over real connections: the process lives, serves others, and grows no more than it should. */
+/** A server receives damaged bytes over real connections. It must keep running, serve other clients, and stay within its memory bound. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { once } from 'node:events';

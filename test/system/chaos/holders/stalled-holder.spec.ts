@@ -26,7 +26,7 @@ describeWith('a process that holds a lock', [needsServer], () => {
     await server.stop();
   }, TIMEOUT_MS);
 
-  /** Starts a holder, and resolves when it holds. */
+  /** Starts a holder, and resolves when it holds the lock. */
   async function hold(path: string, stall: number | 'SIGSTOP'): Promise<RunningProgram> {
     const args = [`127.0.0.1:${server.clientPort}`, path, String(SESSION_TIMEOUT_MS), String(stall)];
     const holder = new RunningProgram(PROGRAM, args);

@@ -1,4 +1,4 @@
-/** Clients that ask and do not read the answers: the server holds a bounded amount for them, and shows them out. */
+/** Some clients send requests and never read the answers. The server buffers a bounded amount for them, and then disconnects them. */
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describeWith } from '../../../harness/requirements.js';
@@ -86,7 +86,7 @@ describeWith('clients that never read', [needsServer], () => {
     watcher.setReading(false);
     let changed = 0;
     const growthMb = await growthDuring(server.pid, async () => {
-      // 40,000 events of a kilobyte: far more than the kernel takes for a connection that is not read.
+      // These 40,000 events of a kilobyte each are far more than the kernel buffers for a connection that is not read.
       for (let batch = 0; batch < 80; batch += 1) {
         const replies = await Promise.all(
           Array.from({ length: 500 }, () => other.request(setData(path, Buffer.alloc(1), -1))),

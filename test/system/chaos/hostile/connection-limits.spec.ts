@@ -1,4 +1,4 @@
-/** The limits of connections: per address and in all; who is over is turned away at once, and who leaves makes room. */
+/** Connections are limited per address and in total. One over the limit is refused at once, and one that closes makes room. */
 import { expect, it } from '@jest/globals';
 import { describeWith } from '../../../harness/requirements.js';
 import { RawClient } from '../client/raw-client.js';
@@ -27,7 +27,7 @@ describeWith('limits of connections', [needsServer], () => {
     const server = await startServer({ configLines: [line] });
     const held: BareConnection[] = [];
     try {
-      // The harness asked whether the server serves, and its connection may not be forgotten yet.
+      // The server may still count the connection with which the harness checked that it serves.
       await eventually('the first is served', () => isServed(server.clientPort, '127.0.0.1', held));
       for (let i = 2; i <= 5; i += 1) expect(await isServed(server.clientPort, '127.0.0.1', held)).toBe(true);
       expect(await isServed(server.clientPort, '127.0.0.1', held)).toBe(false);

@@ -26,7 +26,8 @@ describeWith('attacks on the ports of an ensemble', [needsServer], () => {
   beforeAll(async () => {
     home = mkdtempSync(join(tmpdir(), 'corral-false-member-'));
     writeFileSync(join(home, 'secret'), 'a secret that only members have, in a file\n');
-    // Guessable passwords of Apache's kind are accepted for as long as a session of the first moments may last.
+    // The session timeout is short, because guessable passwords of Apache's kind are accepted for as long as a session from the ensemble's
+    // start may last.
     ensemble = await ProcessEnsemble.start({
       kinds: ['corral', 'corral', 'corral'],
       configLines: ['maxSessionTimeout=4000'],

@@ -26,7 +26,7 @@ export class GuardedServer {
     private readonly directory: string,
   ) {}
 
-  /** `platform`: more settings below `platform:`, as lines of YAML with two spaces before them. */
+  /** `platform` holds more settings for the `platform:` section, as lines of YAML that are indented by two spaces. */
   static async start(tokens: Tokens, platform = ''): Promise<GuardedServer> {
     const directory = await mkdtemp(join(tmpdir(), 'corral-attacked-'));
     await writeFile(join(directory, 'tokens.yaml'), tokenFileOf(tokens));

@@ -1,4 +1,4 @@
-/** What a `zoo.cfg` locks is locked, or the server does not start. */
+/** A server either enforces each restriction in its `zoo.cfg`, or does not start. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';

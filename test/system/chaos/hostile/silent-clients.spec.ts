@@ -1,4 +1,4 @@
-/** Clients that send nothing, or next to nothing: they cost little, are shown out in time, and do not disturb the others. */
+/** Clients that send little or nothing cost little, are disconnected in time, and do not disturb the others. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describeWith } from '../../../harness/requirements.js';
@@ -77,7 +77,7 @@ describeWith('clients that send nothing or little', [needsServer], () => {
         const connection = await openBare(server.clientPort);
         announced.push(connection);
         connection.socket.write(handshakeFrame());
-        // A request of a megabyte, of which nothing follows but its header.
+        // The client announces a request of a megabyte, and sends only its header.
         connection.socket.write(Buffer.from([0x00, 0x0f, 0x42, 0x40, 0, 0, 0, 1, 0, 0, 0, 5]));
       }
       await delay(1_000);

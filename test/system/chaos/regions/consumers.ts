@@ -29,7 +29,7 @@ export async function lookUp(port: number, service: string): Promise<{ addresses
   }
 }
 
-/** The priority of each address of a service, as a new proxy is told. */
+/** Returns the priority that xDS gives a new proxy for each address of a service. */
 export async function prioritiesOf(grpcAddress: string, service: string): Promise<Record<string, number>> {
   const file = 'envoy/service/discovery/v3/discovery.proto';
   const api = new GrpcApi(grpcAddress, file, 'envoy.service.discovery.v3.AggregatedDiscoveryService');

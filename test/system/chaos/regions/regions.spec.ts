@@ -25,7 +25,7 @@ import { type Region, REGIONS, ThreeRegions } from './three-regions.js';
 const WAIT_MS = 90_000;
 const CUT_MS = Number(process.env['REGIONS_CUT_SECONDS'] ?? 0) * 1000;
 const LAYOUT = process.env['REGIONS_HOME'] === '1' ? 'home' : 'spread';
-/** Random bytes, which no compression makes smaller. */
+/** The payload consists of this many random bytes, so compression cannot shrink it. */
 const PAYLOAD_BYTES = 100_000;
 const SUBSCRIBERS_PER_REGION = 15;
 const STEADY = { sessionTimeoutMs: 40_000 };
@@ -42,13 +42,13 @@ describe('three regions, 80 ms of round trip apart', () => {
   const directory = mkdtempSync(join(tmpdir(), 'corral-regions-'));
   const closers: (() => unknown)[] = [];
   const sidecars = new Map<string, Sidecar>();
-  /** The region that is cut off, which has the leader if the voters are spread, and one that keeps the quorum. */
+  /** `island` is the region that is cut off, and it has the leader if the voters are spread. `mainland` keeps the quorum. */
   let [island, mainland]: [Region, Region] = ['ap', 'eu'];
   let publisher: Client;
   let running: { client: Client; config: ConfigSubscription; pool: InstancePool; watch: GrpcMessages };
   let started: { config: ConfigSubscription; pool: InstancePool; nest: LiveConfigService };
   let cutAtMs: number;
-  /** The instances of the island that a list there has lacked at some time. */
+  /** The island's instances that were ever missing from a list read on the island. */
   const missed: string[] = [];
 
   const http = (region: Region): HttpApi => new HttpApi(world.platform(region).url);
@@ -102,7 +102,7 @@ describe('three regions, 80 ms of round trip apart', () => {
     );
     const scopes = ['cart', 'unread', 'large'].map((name) => publish(publisher, `shop/${name}`, { vat: 19 }));
     const instances = REGIONS.flatMap((region) => {
-      // The sessions of the island are to expire.
+      // The island's clients keep the default session timeout, so that their sessions expire during the cut.
       const registry = registryIn(region, world.client(region, region === island ? {} : STEADY));
       const register = (service: string, host: number, zone: string): Promise<unknown> =>
         registry.register({ service, id: `${region}-${host}`, address: addressOf(region, host), port: 80, zone });
@@ -242,7 +242,7 @@ describe('three regions, 80 ms of round trip apart', () => {
         expect.stringContaining('stale'),
       ]);
     }
-    // It may have been published since the cut.
+    // The platform cannot answer 404, because the document may have been published since the cut.
     expect((await http(island).get(`${APPLICATIONS}/unread/documents/other`)).status).toBe(503);
   });
 
@@ -307,7 +307,7 @@ describe('three regions, 80 ms of round trip apart', () => {
     })();
     removals.catch(() => undefined);
 
-    // The connection comes before the release that was missed.
+    // The client reconnects before it receives the release that it missed.
     const marks: boolean[] = [];
     running.client.onState((state) => {
       if (state === 'connected') marks.push(running.config.isStale);

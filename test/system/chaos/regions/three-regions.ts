@@ -10,7 +10,7 @@ import { LongLink } from './long-link.js';
 export const REGIONS = ['eu', 'us', 'ap'] as const;
 export type Region = (typeof REGIONS)[number];
 
-/** Between any two regions; each way takes half of it. */
+/** The round-trip time between any two regions. Each direction takes half of it. */
 export const ROUND_TRIP_MS = 80;
 
 /** The regions of the members 1 to 3. The members 4 to 6 are the observers, in the order of `REGIONS`. */
@@ -61,7 +61,7 @@ export class ThreeRegions {
     return 4 + REGIONS.indexOf(region);
   }
 
-  /** Where the processes of a region find the ensemble: at its observer. */
+  /** Returns the connect string for the processes of a region, which names the region's observer. */
   connect(region: Region): string {
     return `127.0.0.1:${this.ensemble.clientPort(this.observerOf(region))}`;
   }
@@ -102,7 +102,7 @@ export class ThreeRegions {
     for (const { link } of this.#paths) link.mend();
   }
 
-  /** The bytes that each member has received from other regions so far, and those that it has sent there; by member, from 1. */
+  /** Returns the bytes that each member has received from other regions and sent to them so far, starting with member 1. */
   traffic(): { readonly received: number; readonly sent: number }[] {
     return this.ensemble.ids.map((member) => {
       let [received, sent] = [0, 0];

@@ -4,7 +4,7 @@ import { transferLeadership } from '@corral/client/internal';
 import { digestOf, type ProcessEnsemble } from '../../../harness/index.js';
 import { eventually } from './eventually.js';
 
-/** What `changeLeader` needs in every member's `zoo.cfg`. */
+/** `changeLeader` needs this line in every member's `zoo.cfg`. */
 export const SUPERUSER_LINE = `DigestAuthenticationProvider.superDigest=${digestOf('super', 'secret')}`;
 
 /** A superuser's client, connected to one member. */

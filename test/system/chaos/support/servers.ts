@@ -1,4 +1,7 @@
-/** The server under test: Corral, or Apache ZooKeeper with CHAOS_SERVER=apache, to see that the checks themselves are right. */
+/**
+ * Starts the server under test, which is Corral. With CHAOS_SERVER=apache it is Apache ZooKeeper, which shows whether the checks themselves
+ * are right.
+ */
 import { type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { needsApache, needsCorral, type Requirement } from '../../../harness/requirements.js';
@@ -18,7 +21,8 @@ const PORTS = { first: 21_300, last: 21_359 };
 export async function startServer(options: ServerOptions = {}): Promise<RunningServer> {
   const withPorts = { ports: PORTS, ...options };
   if (!againstApache) return startCorral(withPorts);
-  // The launcher of Apache hands on the environment of this process; a restart comes without the faults.
+  // Apache's launcher passes on the environment of this process, so the variables are set here. They are removed afterwards, so a restart
+  // has no faults.
   const added = Object.keys(options.environment ?? {});
   Object.assign(process.env, options.environment);
   try {
@@ -58,7 +62,7 @@ export async function outcomeOf(child: ChildProcess, timeoutMs: number): Promise
   return { code, output: Buffer.concat(chunks).toString('utf8') };
 }
 
-/** Everything that a spawned server has said when it says this, when it ends, or after `timeoutMs`. */
+/** Returns the output of a spawned server as soon as it matches `says`, the server ends, or `timeoutMs` has passed. */
 export async function outputUntil(child: ChildProcess, says: RegExp, timeoutMs: number): Promise<string> {
   let output = '';
   let timer: NodeJS.Timeout | undefined;

@@ -1,11 +1,11 @@
-/** A file system that is really full, not one that says so: some megabytes in memory, mounted for a test. */
+/** Mounts a file system of a few megabytes in memory, so that a test can really fill it. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Requirement } from '../../../harness/requirements.js';
 
-/** Elsewhere `disk-full.spec.ts` still tells the same story, with a disk that only says it is full. */
+/** The suite must be able to mount a file system. Where it cannot, `disk-full.spec.ts` still covers the case with simulated errors. */
 export const needsMount: Requirement = () => {
   const directory = mkdtempSync(join(tmpdir(), 'corral-mount-'));
   try {
@@ -23,7 +23,10 @@ function mount(directory: string, sizeMb: number): void {
   execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${String(sizeMb)}m`, 'corral', directory], { stdio: 'ignore' });
 }
 
-/** The file system, over a directory that is made when it is missing; what was in it is copied in. `unmount` must be called. */
+/**
+ * A small file system that is mounted over a directory. The directory is created if it is missing, and its contents are copied in.
+ * `unmount` must be called.
+ */
 export class SmallFileSystem {
   readonly #directory: string;
   readonly #ballast: string;
@@ -40,7 +43,7 @@ export class SmallFileSystem {
     writeFileSync(this.#ballast, Buffer.alloc(sizes.ballastMb * 1024 * 1024, 1));
   }
 
-  /** Gives back the space that nothing but ballast took. */
+  /** Frees space by deleting the ballast file. */
   makeRoom(): void {
     rmSync(this.#ballast);
   }

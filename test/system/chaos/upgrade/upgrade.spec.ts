@@ -60,7 +60,7 @@ describeWith('an ensemble that is upgraded', [needsCorral], () => {
     await ensemble?.stop();
   });
 
-  /** As the guide says: the followers first, and the leader last. */
+  /** Replaces the followers first and the leader last, as the guide says. */
   const replaceMembers = async (mainFile: string | undefined): Promise<void> => {
     ensemble.mainFile = mainFile;
     const leader = await ensemble.leader();

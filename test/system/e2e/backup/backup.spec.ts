@@ -1,4 +1,4 @@
-/** Backups of an ensemble of three that is written to meanwhile, and what is left when two of its members are lost. */
+/** Backs up an ensemble of three while clients write to it, and checks what is left when two of its members are lost. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ const authFile = join(directory, 'auth');
 
 let ensemble: ProcessEnsemble;
 let client: Client;
-/** A follower. */
+/** The address of a follower. */
 let server: string;
 
 beforeAll(async () => {
@@ -43,7 +43,7 @@ async function run(args: readonly string[], to = server): Promise<{ code: number
   return { code: program.exitCode, output: withoutWaitingNotice(program.output) };
 }
 
-/** A command of the superuser that has to succeed. */
+/** Runs a command as the superuser, and expects it to succeed. */
 async function corral(...args: string[]): Promise<string> {
   const { code, output } = await run([...args, '--auth-file', authFile]);
   expect([code, output]).toEqual([0, expect.any(String)]);

@@ -45,10 +45,10 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   'corral shell --server 127.0.0.1:2181': 'test/system/e2e/corral-command.spec.ts',
 };
 
-/** They run until Ctrl-C. */
+/** These commands run until Ctrl-C. */
 const ENDLESS = /^corral (?:watch|service watch|service register|timeline .*--follow) /;
 
-/** What has to be there before an example. */
+/** These functions create what an example needs before it runs. */
 const BEFORE: Readonly<Record<string, (stage: Stage) => Promise<unknown>>> = {
   'corral create /shop/price 10 --parents': ({ client }) => client.deleteRecursive('/shop'),
   'corral stat /shop/price': (stage) => stage.makeZnodes(),
@@ -58,7 +58,7 @@ const BEFORE: Readonly<Record<string, (stage: Stage) => Promise<unknown>>> = {
     commands.run('service register orders-db 127.0.0.1:5433 --static --id replica --check-ttl backup=1h'.split(' ')),
   'corral config remove-subscriber shop/web web-3': (stage) => stage.subscribe('web-3'),
   'corral config promote shop/web': (stage) => stage.publish('main', { gradual: true }),
-  // Exit code 0 means that nothing would change.
+  // The folder is applied first, because `plan` exits with 0 only if nothing would change.
   'corral config plan from-corral --namespace live': () =>
     commands.run(['config', 'apply', 'from-corral', '--namespace', 'live']),
   'corral config delete shop/web logging': (stage) => stage.publish('logging'),
@@ -66,7 +66,7 @@ const BEFORE: Readonly<Record<string, (stage: Stage) => Promise<unknown>>> = {
   'corral config export shop shop-config': (stage) => stage.publish('main'),
 };
 
-/** What the examples cannot know. */
+/** The examples contain these placeholders, whose real values are known only when the test runs. */
 const KNOWN_LATER: Readonly<Record<string, (stage: Stage) => Promise<string> | string>> = {
   '127.0.0.1:2181': ({ servers }) => servers,
   '0x10000abcd0000': (stage) => stage.idleSession(),

@@ -9,13 +9,13 @@ const MAIN_FILE = join(repositoryRoot(), 'test/dist/system/e2e/command-examples/
 
 /** What the help of one command says. */
 export interface CommandHelp {
-  /** `shard create` */
+  /** The words of the command, such as `shard create`. */
   readonly name: string;
   readonly text: string;
   readonly examples: readonly string[];
 }
 
-/** `run-commands.ts` as a process. */
+/** Runs `run-commands.ts` as a process. */
 export class Commands {
   readonly #child: ChildProcess;
 
@@ -33,7 +33,7 @@ export class Commands {
     return reply;
   }
 
-  /** The help of every command, as a user finds it from `corral --help` on. */
+  /** Collects the help of every command, by following the subcommands from `corral --help` as a user would. */
   async helps(path: readonly string[] = []): Promise<CommandHelp[]> {
     const { output: text } = await this.run([...path, '--help']);
     const [, commands = ''] = /^(?:Commands|Services, .*):\n([^]*)/m.exec(text) ?? [];

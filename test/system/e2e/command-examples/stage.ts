@@ -1,4 +1,4 @@
-/** What the examples of the help expect to find: a shop. */
+/** Sets up the shop that the examples in the help refer to. */
 import { Client } from '@corral/client';
 import { Failover, FailoverGroup } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
@@ -24,7 +24,7 @@ const FILES = {
   'from-consul': JSON.stringify([{ key: 'config/web/port', flags: 0, value: Buffer.from('85').toString('base64') }]),
 };
 
-/** Services, workers, candidates and files, until it is closed. */
+/** A stage keeps the shop's services, workers, candidates and files until it is closed. */
 export class Stage {
   readonly client: Client;
   /** The connect string of the ensemble. */
@@ -50,7 +50,7 @@ export class Stage {
     }
     const indexer = new ShardGroup(client, 'indexer');
     await indexer.create({ shards: 8 });
-    // Their promises end with the client.
+    // The workers' promises are not awaited, because they settle only when the client closes.
     for (const id of ['w1', 'w2'])
       new ShardWorker(client, 'indexer', { id }).serve(() => undefined).catch(() => undefined);
     await until(

@@ -1,4 +1,4 @@
-/** What docker-compose.yml says. */
+/** Reads docker-compose.yml. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
@@ -6,7 +6,7 @@ import { repositoryRoot } from '../../../harness/repository.js';
 
 /** A service of the file, as far as a process needs it. */
 export interface ComposeService {
-  /** Absent: that of the image. */
+  /** If this is absent, the service uses the entry point of the image. */
   readonly entrypoint?: readonly string[];
   readonly command: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
@@ -19,7 +19,7 @@ export interface ComposeService {
   };
 }
 
-/** The long form, which can name a directory of the volume. */
+/** A volume in Compose's long syntax, which can name a subdirectory of the volume. */
 export interface ComposeVolume {
   readonly source: string;
   readonly target: string;

@@ -8,11 +8,11 @@ import { repositoryRoot } from '../../../harness/repository.js';
 import { TestProcess, type TestProcessOptions } from '../../../harness/test-process.js';
 import { readComposeServices, volumesOf } from './compose-file.js';
 
-/** What the programs listen at in their containers. */
+/** The programs listen at these ports in their containers. */
 const LISTENED = { coordinator: ['2281', '2888', '3888', '8180'], platform: ['8181', '8182'] };
 const CONFIGURATION = '/etc/corral';
 
-/** Where a program of the image is in this build. */
+/** Maps each program of the image to its file in this build. */
 const PROGRAMS = new Map([
   ['corral.cjs', 'apps/cli/bin/corral.js'],
   ['demo.cjs', 'apps/demo/dist/main.js'],
@@ -30,7 +30,7 @@ export interface Ended {
   readonly text: string;
 }
 
-/** Containers are told apart by their names, processes of one machine by their ports. */
+/** Runs the services as processes. Containers differ by their names, but these processes share a machine, so each gets its own ports. */
 export class ComposeProject {
   readonly services = readComposeServices();
   readonly #directory = mkdtempSync(join(tmpdir(), 'corral-compose-'));
@@ -39,7 +39,7 @@ export class ComposeProject {
   /** What all services have printed. */
   output = '';
 
-  /** The ports of this machine, by `service:port`. */
+  /** Creates a project, and reserves a free port of this machine for each `service:port`. */
   static async open(): Promise<ComposeProject> {
     const project = new ComposeProject();
     for (const name of project.services.keys()) {
@@ -78,7 +78,7 @@ export class ComposeProject {
     return child;
   }
 
-  /** Like `docker compose run`, with other variables where a test wants them. */
+  /** Runs a command as `docker compose run` does. `environment` overrides the service's variables. */
   run(name: string, command: readonly string[], environment: Readonly<Record<string, string>> = {}): Promise<Ended> {
     const { entrypoint = ['node', `--env-file=${CONFIGURATION}/env`, 'corral.cjs'] } = this.#service(name);
     return endOf(this.#spawn(name, nodeArguments([...entrypoint, ...command]), { environment }));
@@ -113,13 +113,15 @@ export class ComposeProject {
   #spawn(name: string, words: readonly string[], options: TestProcessOptions = {}): TestProcess {
     return new TestProcess(
       process.execPath,
-      // What `init` writes is for containers; `#configure` adapts it.
+      // The addresses that `init` writes stay those of the containers, because `#configure` adapts them later.
       words.map((word) => (/^--(config|data)-dir=/.test(word) ? word : this.#here(name, word))),
       { cwd: repositoryRoot(), ...options },
     );
   }
 
-  /** Where a directory of the container is. Only the configuration differs from service to service: ports are in it. */
+  /**
+   * Returns the local path of a container's directory. Each service has its own configuration directory, because that contains its ports.
+   */
   #placeOf(service: string, target: string): string {
     if (target === CONFIGURATION) return join(this.#directory, 'etc', service);
     return join(this.#directory, volumesOf(this.#service(service)).get(target) ?? `${service}${target}`);
@@ -138,7 +140,7 @@ export class ComposeProject {
     }
   }
 
-  /** A text of the container as it has to be here. */
+  /** Rewrites a text that is meant for the container, so that it works on this machine. */
   #here(service: string, text: string): string {
     return text
       .replaceAll(/\b((?:coordinator|platform)-\d)((?::\d+)+)/g, (_place, other: string, ports: string) =>
@@ -152,7 +154,7 @@ export class ComposeProject {
       .replaceAll(/(?<=^|["'= ])(\/etc\/corral|\/data)\b/gm, (target) => this.#placeOf(service, target));
   }
 
-  /** What the configuration leaves to defaults. */
+  /** Returns the variables for the ports that the configuration leaves at their defaults. */
   #ownPorts(name: string): Readonly<Record<string, string>> {
     if (name === 'demo') return { DEMO_PORT: '0' };
     if (!name.startsWith('platform')) return {};

@@ -1,4 +1,4 @@
-/** What the demo mesh does on any ensemble. Run on Corral by `demo-mesh.spec.ts`, on Apache ZooKeeper by `test/system/apache/demo`. */
+/** Tests the demo mesh on any ensemble. `demo-mesh.spec.ts` runs the suite on Corral, and `test/system/apache/demo` on Apache ZooKeeper. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import type { RunningProgram, RunningServer } from '../../../harness/index.js';
 import { until } from '../../../harness/until.js';
@@ -77,7 +77,7 @@ export function demoMeshSuite(startServer: () => Promise<RunningServer>): void {
     await until(
       'one instance of pricing',
       async () => {
-        // Also while the dead one is still registered, customers notice nothing.
+        // Customers notice nothing, even while the dead instance is still registered.
         expect((await mesh.page('products')).pricing.servedBy).toBe(survivor);
         return mesh.ports('pricing');
       },
@@ -107,7 +107,7 @@ export function demoMeshSuite(startServer: () => Promise<RunningServer>): void {
   it('moves the customers of an instance that is killed, and gives a new one its part, as the demo shows', async () => {
     const [first, second] = [mesh.start('visits'), mesh.start('visits 2')];
     const shown = mesh.showShards();
-    /** The number of shards at each process, in the newest line. */
+    /** Waits until the newest line of output shows this many shards at each process. */
     const untilShown = (...counts: readonly (readonly [process: RunningProgram, count: number])[]): Promise<unknown> =>
       until(
         counts.map(([{ pid }, count]) => `${count} shards at visits-${pid}`).join(', '),

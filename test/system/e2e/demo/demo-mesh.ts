@@ -65,7 +65,7 @@ export class DemoMesh {
     return instances.map(({ port }) => port ?? 0).sort((a, b) => a - b);
   }
 
-  /** Resolves when the registry knows so many instances of a service. */
+  /** Resolves when the registry has `count` instances of a service. */
   async untilRegistered(service: string, count: number): Promise<number[]> {
     return until(
       `${count} instances of ${service}`,
@@ -76,7 +76,7 @@ export class DemoMesh {
     );
   }
 
-  /** What a customer gets now. The storefront is found like any other service; that it moved is not expected. */
+  /** Fetches a page as a customer would. The storefront is found like any other service, and is not expected to move. */
   async page(path: 'products'): Promise<ProductsPage>;
   async page(path: 'health'): Promise<{ readonly corral: Readonly<Record<string, unknown>> }>;
   async page(path: 'orders'): Promise<OrderList>;
@@ -105,7 +105,7 @@ export class DemoMesh {
     return this.#store.publish({ scope: { namespace: 'shop', application: 'pricing' }, changes }, options);
   }
 
-  /** Releases a discount and waits for all instances of pricing to say what they make of it. */
+  /** Releases a discount, and waits until every instance of pricing has applied or rejected it. */
   async release(discount: Readonly<Record<string, unknown>>): Promise<AcknowledgementReport> {
     const { acknowledgement } = await this.publish(discount, { wait: { share: 1, timeoutMs: 20_000 } });
     if (acknowledgement === undefined) throw new Error('there is no acknowledgement');

@@ -1,4 +1,7 @@
-/** The pair of the demo on any ensemble: whatever is killed or stopped, no acknowledged order is lost, and an old active takes none. */
+/**
+ * Tests the demo's failover pair on any ensemble. Whatever is killed or stopped, no acknowledged order is lost, and a former active takes
+ * no order.
+ */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { PLACE_ORDER } from '@corral/demo';
@@ -115,9 +118,9 @@ export function ordersSuite(startServer: () => Promise<RunningServer>): void {
           (next) => next !== undefined && next.id !== active!.id,
         );
       });
-      // It finds this message when it wakes up, and was active when it fell asleep.
+      // The stopped process was the active, and it finds this message when it resumes.
       const message = JSON.stringify({ pattern: PLACE_ORDER, data: { id: 'late', sku: 'hat' }, id: '1' });
-      // How the TCP transport of NestJS has it.
+      // The TCP transport of NestJS frames a message like this.
       old.write(`${message.length}#${message}`);
       mesh.process(name).signal('SIGCONT');
       const [answer] = (await once(old, 'data')) as [Buffer];

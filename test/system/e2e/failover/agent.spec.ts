@@ -1,4 +1,7 @@
-/** What processes add to the agent: the command driver, the watchdog and the proxy. The "database" is a directory with a role and a position. */
+/**
+ * Tests the parts of the agent that need real processes: the command driver, the watchdog and the proxy. The "database" is a directory with
+ * a role and a position.
+ */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, connect, type AddressInfo, type Server } from 'node:net';
 import { tmpdir } from 'node:os';

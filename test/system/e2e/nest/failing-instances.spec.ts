@@ -8,7 +8,7 @@ import { type RunningServer, startCorral } from '../../../harness/index.js';
 import { until } from '../../../harness/until.js';
 import { GreeterProcess } from './greeter-process.js';
 
-/** In turn, three instances would be asked ten times each. */
+/** With round robin, each of three instances would get ten of these calls. */
 const CALLS_IN_A_ROW = 30;
 
 describe('an instance that keeps failing', () => {
@@ -23,7 +23,7 @@ describe('an instance that keeps failing', () => {
     client = new Client(connect);
     const registry = new Registry(client);
     greeters = await Promise.all([GreeterProcess.start(), GreeterProcess.start(), GreeterProcess.start()]);
-    // Their registrations are this process's, so that they stay whatever becomes of the instances.
+    // The test's process owns the registrations, so that they stay whatever happens to the instances.
     for (const { pid, port } of greeters) {
       await registry.register({ service: 'greeter', id: `${pid}`, address: '127.0.0.1', port });
     }
@@ -43,7 +43,7 @@ describe('an instance that keeps failing', () => {
 
   const greet = (): Promise<number> => firstValueFrom(greeter.send<number>('greet', {}));
 
-  /** Who answers when it is called many times. @throws the first error */
+  /** Makes many calls, and returns the instances that answered. @throws the first error */
   async function whoAnswers(): Promise<Set<number>> {
     const seen = new Set<number>();
     for (let call = 0; call < CALLS_IN_A_ROW; call += 1) seen.add(await greet());

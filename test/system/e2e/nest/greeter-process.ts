@@ -10,7 +10,7 @@ export class GreeterProcess {
     this.port = port;
   }
 
-  /** Returns when it listens. */
+  /** Starts the process, and returns when it listens. */
   static async start(): Promise<GreeterProcess> {
     const program = new RunningProgram('test/dist/system/e2e/nest/greeter.js', []);
     const [, port] = await program.untilOutput(/greeter at (\d+)/);

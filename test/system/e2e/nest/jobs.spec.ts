@@ -31,12 +31,12 @@ describe('three instances of an application', () => {
   const eventsOf = <Key extends keyof Event>(key: Key, of = workers): number[] =>
     of
       .flatMap(({ lines }) => lines)
-      // The others are Nest's log.
+      // Lines that are not JSON belong to Nest's log.
       .filter((line) => line.startsWith('{'))
       .map((line) => (JSON.parse(line) as Event)[key])
       .filter((value) => value !== undefined);
 
-  /** Resolves with all events of this kind so far, when there have been as many. A failure shows what the applications have printed. */
+  /** Waits for `count` events of this kind, and returns all of them so far. A failure shows what the applications have printed. */
   const untilThere = async (key: keyof Event, count: number): Promise<number[]> => {
     await until(
       `${count} × ${key}`,

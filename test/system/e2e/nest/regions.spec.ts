@@ -36,7 +36,7 @@ class Backend {
     }
   }
 
-  /** It stays registered. */
+  /** Stops serving, but stays registered. */
   async die(): Promise<void> {
     await Promise.all([this.#tcp.die(), new Promise((resolve) => this.#http.close(resolve))]);
   }

@@ -19,7 +19,7 @@ describeWith('checks over TLS', [needsCorral, needsOpenssl], () => {
   const servers = new ProbedServers();
   let stage: Stage;
   let api: HttpApi;
-  /** Of an unknown authority, for another host. */
+  /** An unknown authority has issued this certificate for another host. */
   let stranger: Certificate;
   let authority: Authority;
 
@@ -42,7 +42,7 @@ describeWith('checks over TLS', [needsCorral, needsOpenssl], () => {
       clientsOf !== undefined,
     );
 
-  /** Registers an instance and waits for the verdict; with it what platforms write down of the reason. */
+  /** Registers an instance, and returns the result of its check with the reason that the platform has recorded. */
   async function verdictOf(id: string, fields: object, check: object): Promise<{ health: string; reason?: string }> {
     const body = { id, address: '127.0.0.1', ttlMs: 600_000, ...fields, check: { ...QUICK, ...check } };
     const registered = await api.send('POST', '/v1/registry/services/checked/instances', body);
@@ -53,7 +53,7 @@ describeWith('checks over TLS', [needsCorral, needsOpenssl], () => {
       () => stage.client.getOrUndefined(note),
       (found) => found !== undefined,
     );
-    // Left registered, it would cost both sides a handshake twice a second, and delay the later checks.
+    // The instance is removed, because its checks would cost both sides a handshake twice a second, and delay the later checks.
     expect((await api.send('DELETE', `/v1/registry/services/checked/instances/${id}`)).status).toBe(204);
     const { health, reason } = JSON.parse(String(znode?.data)) as { health: string; reason?: string };
     return { health, ...(reason !== undefined && { reason }) };

@@ -1,4 +1,4 @@
-/** What platforms find out by themselves, over real sockets: who is well, and who is alive after many have vanished. */
+/** Platforms probe instances over real sockets, to find out which are healthy, and which are still alive after many have vanished. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { Registry } from '@corral/registry';
@@ -9,7 +9,7 @@ import { ProbedServers } from './probed-servers.js';
 import { Stage } from './stage.js';
 
 const ADDRESS = '127.0.0.1';
-/** Of instances that say nothing, and of those that vanished together. */
+/** These settings time the checks that set no timing of their own, and the probes of instances that vanished together. */
 const SETTINGS = {
   CORRAL_PLATFORM_REGISTRY_CHECKS_INTERVAL_MS: '500',
   CORRAL_PLATFORM_REGISTRY_CHECKS_TIMEOUT_MS: '300',
@@ -18,7 +18,7 @@ const SETTINGS = {
 };
 /** One good answer makes an instance passing, one bad one failing. */
 const QUICK = { intervalMs: 500, timeoutMs: 30_000, rise: 1, fall: 1 };
-/** Only for servers that never answer: on a busy machine a healthy one can take longer. */
+/** Use this timeout only for servers that never answer, because a healthy one can take longer on a busy machine. */
 const IMPATIENT = { timeoutMs: 250 };
 
 interface Seen {
@@ -60,7 +60,7 @@ describe('what platforms find out', () => {
       (seen) => Object.entries(expected).every(([id, health]) => seen[id] === health),
     );
 
-  /** What platforms write down beside the verdict. */
+  /** Returns the reason that the platform has recorded with the result of a check. */
   const reasonOf = async (service: string, id: string): Promise<unknown> => {
     const { data } = await stage.client.get(`/corral/registry/records/${service}/health/${id}`);
     return (JSON.parse(data.toString()) as { reason: unknown }).reason;
@@ -133,7 +133,7 @@ describe('what platforms find out', () => {
       (seen) => seen.length === 4,
     );
     const watch = await other.events('/v1/registry/services/lost/watch');
-    // A session that ends without a word: the instances did not say that they leave.
+    // The session ends without the instances deregistering first.
     await program.close();
     expect(
       await until(

@@ -1,4 +1,4 @@
-/** An open tree is closed while everything runs: who may then do what at port 2181, by identity and operation. */
+/** An open tree is closed while everything runs. The suite checks which identity may then perform which operation at port 2181. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -109,7 +109,7 @@ const OPERATIONS: Readonly<
   },
 };
 
-/** What holds with members of either kind. */
+/** Declares the tests that must pass with members of either kind. */
 export function describeClosedTree(kind: ServerKind): void {
   let directory: string;
   let ensemble: ProcessEnsemble;
@@ -146,7 +146,7 @@ export function describeClosedTree(kind: ServerKind): void {
       const auth = role === 'stranger' ? undefined : `digest:${role}:secret`;
       clients.set(role, await Client.connect({ connect, auth }));
     }
-    // All of this is there, open to everyone, when the tree is closed.
+    // These znodes already exist, open to everyone, when the tree is closed.
     before = await new Registry(clientOf('pricing')).register({ service: 'pricing', id: 'before', ...INSTANCE });
     for (const scope of ['shop/till', 'shop/vault']) await publish(clientOf('stranger'), scope, { port: 0 });
     await new Mutex(clientOf('stranger'), '/locks/report').run(() => Promise.resolve());

@@ -13,7 +13,7 @@ export const CORRAL = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 
 const ALL = { namespace: '*', services: '*', locks: '*', failover: '*', sharding: '*' };
 
-/** By the name of the token. */
+/** The grant of each token, by the token's name. */
 const GRANTS = {
   ada: { role: 'writer', ...ALL },
   bob: { role: 'writer', ...ALL },
@@ -29,7 +29,8 @@ export class ContractStage {
   tlsPlatform!: PlatformProcess;
 
   async start(): Promise<void> {
-    // Loading a command blocks this process, for longer than a session lasts on a busy machine.
+    // The commands are loaded before any session exists, because loading blocks this process, on a busy machine for longer than a session
+    // lasts.
     for (const name of ['lock', 'service']) await outputOf([name, '--help'], {});
     this.ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
     const leader = await this.ensemble.leader();
@@ -47,7 +48,7 @@ export class ContractStage {
     });
   }
 
-  /** For the command, through the platform with TLS while that runs. */
+  /** Returns the environment in which the command uses this token. It connects through the platform with TLS while that one runs. */
   as(name: string | undefined): Environment {
     const CORRAL_URL = `${this.tlsPlatform.url},${this.platform.url}`;
     return { CORRAL_URL, CORRAL_TOKEN: name && tokenOf(name), CORRAL_CA_FILE: this.#file('ca/ca.pem') };

@@ -1,4 +1,4 @@
-/** DNS as the resolver of a program sees it: c-ares, which Node has. It asks again over TCP when an answer is cut. */
+/** Tests DNS with Node's resolver, c-ares, which asks again over TCP when an answer is truncated. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { FailoverGroup } from '@corral/failover';
@@ -64,7 +64,7 @@ it('tells a name that does not exist from one that has no such record', async ()
 
 it('gives all instances of a large service, over TCP', async () => {
   const addresses = Array.from({ length: 150 }, (_, index) => `127.0.9.${index + 1}`);
-  // In a burst, a busy platform would reject those that have waited too long.
+  // The instances register one at a time, because in a burst a busy platform would reject requests that have waited too long.
   for (const address of addresses) await register(address, { address, zone: 'large', ttlMs: 600_000 });
   const found = await resolver.resolve4('large.zone.pricing.service.corral');
   expect(found.sort()).toEqual(addresses.sort());
@@ -94,7 +94,7 @@ it('finds the active of a failover group', async () => {
   expect(await resolver.resolveSrv('_postgresql._tcp.standby.orders-db.failover.corral')).toMatchObject([
     { port: 5434 },
   ]);
-  // Resolvers that ask label by label stop at "no such name".
+  // The parent names must exist, because resolvers that ask label by label stop at "no such name".
   for (const parent of ['orders-db', '_tcp.standby.orders-db'])
     await expect(resolver.resolve4(`${parent}.failover.corral`)).rejects.toMatchObject({ code: 'ENODATA' });
   await expect(resolver.resolve4('db.failover.corral')).rejects.toMatchObject({ code: 'ENOTFOUND' });
@@ -103,7 +103,7 @@ it('finds the active of a failover group', async () => {
 
 it('asks the configured resolver for other names', async () => {
   upstream.on('message', (query, { port, address }) => {
-    // "No such name", in the words of another resolver.
+    // The upstream resolver answers "no such name".
     const answer = Buffer.from(query);
     answer.writeUInt16BE(0x8183, 2);
     upstream.send(answer, port, address);

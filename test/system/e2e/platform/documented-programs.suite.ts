@@ -22,7 +22,7 @@ const SHARDS = 12;
 const needsPython: Requirement = () =>
   spawnSync('python3', ['--version']).status === 0 ? undefined : 'python3 is not installed';
 
-/** Threads that print at once must not mix their lines. */
+/** This `print` writes each line in one call, so that threads that print at once do not mix their lines. */
 const PRINT = `
 def print(*words, file=sys.stdout, flush=True):
     file.write(" ".join(map(str, (time.time(), *words))) + "\\n")
@@ -39,14 +39,14 @@ export function describeDocumentedPrograms(openStage: () => Promise<Stage>): voi
       stage = await openStage();
       platform = await stage.startPlatform();
       api = stage.http(platform.url);
-      // The first answer waits for the OpenAPI document, longer than a short lease lasts.
+      // This call warms up the platform, whose first answer waits for the OpenAPI document for longer than a short lease lasts.
       await api.get('/v1/locks');
     });
 
     afterAll(() => stage?.stop());
 
     describe('a shell script of the documentation', () => {
-      /** The block that is a script, for this platform. */
+      /** Returns a script from the README, adapted to this platform. */
       function scriptIn(name: string): string {
         const text = readFileSync(join(repositoryRoot(), 'libs/recipes/README.md'), 'utf8');
         const scripts = [...text.matchAll(/^```sh no-run\n(#!\/bin\/sh\n[\s\S]*?)^```$/gm)];
@@ -55,7 +55,7 @@ export function describeDocumentedPrograms(openStage: () => Promise<Stage>): voi
         return script.replaceAll('http://127.0.0.1:8181', platform.url);
       }
 
-      /** A directory with the script as `job.sh`, and with what it runs. */
+      /** Creates a directory with the script as `job.sh`, and with the job that the script runs. */
       function install(script: string, report: string): string {
         const directory = mkdtempSync(join(tmpdir(), 'corral-script-'));
         writeFileSync(join(directory, 'job.sh'), script);
@@ -90,7 +90,7 @@ export function describeDocumentedPrograms(openStage: () => Promise<Stage>): voi
     });
 
     describeWith('the worker of the documentation, in Python', [needsPython], () => {
-      /** The program as it is printed, with a shorter lease, and the time before each line. */
+      /** Returns the program from the README, changed to use a shorter lease and to print the time before each line. */
       function program(): string {
         const text = readFileSync(join(repositoryRoot(), 'libs/sharding/README.md'), 'utf8');
         const [, code = ''] = /^```python no-run\n([\s\S]*?)^```$/m.exec(text) ?? [];

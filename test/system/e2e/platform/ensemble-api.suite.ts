@@ -89,7 +89,7 @@ export function describeEnsembleApi(stage: ThreeMembers): void {
       expect((await api.get('/v1/znodes/count?path=/e2e/tree')).body).toEqual({ descendants: 25 });
       expect((await api.send('DELETE', `${at}&descendants=24`)).body).toMatchObject({ status: 409, descendants: 25 });
       expect((await api.send('DELETE', `${at}&descendants=25&version=1`)).status).toBe(204);
-      // Some members of Apache tell of the children first.
+      // Some Apache members report the change of the children first.
       while (((await events.next())?.data as { stat?: object }).stat !== undefined);
       events.close();
     });

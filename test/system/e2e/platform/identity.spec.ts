@@ -1,4 +1,4 @@
-/** Who gets a certificate, and the commands of the CA. OpenSSL judges what is issued. */
+/** Tests which callers get a certificate, and the commands of the CA. OpenSSL verifies the issued certificates. */
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** A platform's life: inside `corral serve`, while the ensemble is away, at its end. */
+/** Tests a platform's lifecycle: its start inside `corral serve`, an outage of the ensemble, and its shutdown. */
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -119,7 +119,7 @@ describe("a platform's life", () => {
       ({ status }) => status === 201,
     );
     expect(body.release.release).toBeGreaterThan(1);
-    // The same stream, all along.
+    // The stream is still the one that was opened before the outage.
     await until(
       'the stream has the new value',
       () => events.next(),

@@ -10,10 +10,11 @@ import type { PlatformProcess } from './platform-process.js';
 import type { Stage } from './stage.js';
 
 const KILLS = 6;
-/** Releases on their way at each kill, begun one after the other: each is met at another moment. */
+/**
+ * Each application has a release in flight at each kill. The releases start one after another, so the kill hits each at a different step.
+ */
 const APPLICATIONS = ['cart', 'catalog', 'invoices', 'orders', 'pricing', 'search'];
 
-/** Declares the suite. */
 export function describeMidRelease(openStage: () => Promise<Stage>): void {
   describe('a platform that is killed in the middle of releases', () => {
     let stage: Stage;
@@ -51,7 +52,7 @@ export function describeMidRelease(openStage: () => Promise<Stage>): void {
       // If the first measurement was far off, the span needs more kills to adapt.
       for (let kill = 0; kill < (made > 0 && notMade > 0 ? KILLS : 2 * KILLS); kill += 1) {
         const victim = await (next ?? stage.startPlatform());
-        // It gets ready while the other one dies.
+        // The next platform starts while this one is being killed.
         next = kill + 1 < KILLS ? stage.startPlatform() : undefined;
         const api = new HttpApi(victim.url);
         const publishes = applications.map(async (application) => {
@@ -70,7 +71,7 @@ export function describeMidRelease(openStage: () => Promise<Stage>): void {
         const newest = applications.filter(({ isNewestKept }) => isNewestKept).length;
         made += newest;
         notMade += applications.length - newest;
-        // A busy machine is slower than it was: the kills are to fall among the releases, not before or behind all of them.
+        // The span adapts to the machine's load, so that the kills fall among the releases, not before or after all of them.
         if (newest === 0) spanMs *= 1.5;
         if (newest === applications.length) spanMs /= 1.5;
       }

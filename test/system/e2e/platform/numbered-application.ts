@@ -1,4 +1,7 @@
-/** An application whose every release is one number, written in all of its documents: two numbers seen together are half a release. */
+/**
+ * Each release of this application writes one number into all its documents, so a reader that sees two different numbers has seen half a
+ * release.
+ */
 import { randomBytes } from 'node:crypto';
 import type { Client } from '@corral/client';
 import type { ConfigSnapshot } from '@corral/live-config';
@@ -6,23 +9,26 @@ import { ConfigSubscription } from '@corral/live-config/internal';
 import type { Body, HttpApi } from '../../../virtual/contract/support/http-api.js';
 
 const PROFILE = 'dev';
-/** Does not get smaller, so that a document with it takes more than one znode. */
+/** This text is random and stays large after compression, so a document with it takes more than one znode. */
 const NOISE = randomBytes(850_000).toString('base64');
 
 /**
- * What came of a release that was asked for. The outcome of an `unanswered` one is unknown. `conflict`: one that was never answered
- * was made after all, just now.
+ * The outcome of a request to publish. It is unknown whether an `unanswered` request took effect. `conflict` means that an earlier
+ * unanswered request has just taken effect.
  */
 export type PublishOutcome = 'made' | 'conflict' | 'unanswered';
 
-/** Publishes numbers and looks at what is seen of them. What must not be is noted in `faults`. */
+/** Publishes numbers and checks what readers see. Violations are collected in `faults`. */
 export class NumberedApplication {
   readonly faults: string[] = [];
   readonly #path: string;
   readonly #name: string;
   readonly #subscription: ConfigSubscription;
   readonly #lastSeen = new Map<string, number>();
-  /** The newest that was asked for, and the newest that must not be lost because it was acknowledged or all have seen it. */
+  /**
+   * `#asked` is the newest number that was requested. `#kept` is the newest that must not be lost, because it was acknowledged or all
+   * readers have seen it.
+   */
   #asked = 0;
   #kept = 0;
 
@@ -46,7 +52,7 @@ export class NumberedApplication {
     return 'made';
   }
 
-  /** The number that platform and subscriber agree on; `undefined` while a platform and the subscriber do not show the same. */
+  /** Returns the number that both the platform and the subscriber show, or `undefined` while they differ. */
   async seen(api: HttpApi): Promise<number | undefined> {
     const { status, body } = await api.get(`${this.#path}/effective?profiles=${PROFILE}`);
     if (status !== 200) throw new Error(`${this.#name}: ${status}`);
@@ -62,7 +68,7 @@ export class NumberedApplication {
     return this.#kept === this.#asked;
   }
 
-  /** The releases as history has them: each must have changed all documents. */
+  /** Returns the releases in the history. Each of them must have changed all documents. */
   async releases(api: HttpApi): Promise<{ readonly release: number; readonly changes: readonly unknown[] }[]> {
     return (await api.get(`${this.#path}/releases?limit=200`)).body.releases as [];
   }
@@ -71,7 +77,7 @@ export class NumberedApplication {
     return this.#subscription.close();
   }
 
-  /** The one number, which never goes backwards for a subscriber. */
+  /** Checks that a reader sees only one number, and that a subscriber's number never goes backwards. Returns the number. */
   #judge(who: string, numbers: readonly number[]): number {
     const different = [...new Set(numbers)];
     const [number = 0] = different;
@@ -94,7 +100,7 @@ function changes(number: number): object[] {
   ];
 }
 
-/** All numbers in it: those of the merged tree, and those of the documents as they were written. */
+/** Returns all numbers in a response: those of the merged tree, and those of the documents as they were written. */
 function bodyNumbers({ values, documents }: Body): number[] {
   const contents = (documents as { content: string }[]).map(({ content }) => content);
   return numbersIn(values as Readonly<Record<string, unknown>>, contents);

@@ -66,7 +66,7 @@ const times = <T>(count: number, each: (index: number) => Promise<T>) =>
   Promise.all(Array.from({ length: count }, (_, index) => each(index)));
 
 it('over HTTP, every heartbeat succeeds, and a rejected write has changed nothing', async () => {
-  // Opens the connections.
+  // These requests open the connections in advance.
   await together(() => times(FLOOD + 50, () => send('GET', '/health/live')));
   const [writes, heartbeats] = await together(() =>
     Promise.all([

@@ -7,13 +7,13 @@ const MAIN_FILE = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 
 /** How a process is started. */
 export interface PlatformStart {
-  /** Behind `corral`. */
+  /** The arguments after `corral`. */
   readonly commandLine: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
   readonly directory?: string;
-  /** The build to run; that of this repository by default. */
+  /** The build to run. The default is the build of this repository. */
   readonly mainFile?: string | undefined;
-  /** For `node` itself. */
+  /** The arguments for `node` itself. */
   readonly nodeArguments?: readonly string[];
 }
 
@@ -41,20 +41,20 @@ export class PlatformProcess {
     });
   }
 
-  /** Starts it and returns when the platform says where it is. */
+  /** Starts the process, and returns when the platform has printed its address. */
   static async start(start: PlatformStart): Promise<PlatformProcess> {
     const started = new PlatformProcess(start);
     try {
       await started.untilOutput(/platform at http/);
       return started;
     } catch (error) {
-      // Left alone, it would keep the tests from ending.
+      // The process is killed, because it would keep the tests from ending.
       await started.stop('SIGKILL');
       throw error;
     }
   }
 
-  /** Runs it to its end, for starts that are refused. */
+  /** Runs the process until it ends. Use it for starts that are refused. */
   static async run(start: PlatformStart): Promise<{ readonly code: number | null; readonly output: string }> {
     const started = new PlatformProcess(start);
     return { code: (await started.#process.ended()).code, output: started.output };
@@ -87,12 +87,12 @@ export class PlatformProcess {
     return Number(this.#find(/serving ZooKeeper clients at \S+:(\d+)/));
   }
 
-  /** Resolves when the process has printed something. */
+  /** Resolves when the output of the process matches the pattern. */
   async untilOutput(pattern: RegExp): Promise<void> {
     await this.#process.untilOutput(pattern);
   }
 
-  /** Sends a signal and waits for the end; the exit code. */
+  /** Sends a signal, waits for the process to end, and returns its exit code. */
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
     return (await this.#process.stop(signal)).code;
   }

@@ -1,4 +1,4 @@
-/** Servers as a platform finds them when it checks instances: well, unwell, silent. */
+/** Provides servers for a platform's health checks to probe: healthy, unhealthy and silent ones. */
 import { Server as GrpcServer, type GrpcObject, loadPackageDefinition, ServerCredentials } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { once } from 'node:events';
@@ -10,14 +10,14 @@ import type { Certificate } from '../../apache/client/certificates.js';
 import { DEFAULT_PORT_RANGE, takeFreePorts } from '../../../harness/index.js';
 import { repositoryRoot } from '../../../harness/repository.js';
 
-/** What a server makes of a request: an HTTP status, or nothing at all. */
+/** A server answers each request with this HTTP status, or does not answer at all. */
 export type Behaviour = number | 'silent';
 
 /** The servers of a test, closed together. */
 export class ProbedServers {
   readonly #closers: (() => void)[] = [];
 
-  /** An HTTP server; what it does may change. */
+  /** Starts an HTTP server. `behaves` changes how it answers. */
   async http(behaviour: Behaviour): Promise<{ readonly port: number; behaves(behaviour: Behaviour): void }> {
     let now = behaviour;
     const server = createHttpServer((_request, response) => {
@@ -36,13 +36,16 @@ export class ProbedServers {
     return this.#listen(createServer());
   }
 
-  /** A free port: connections to it are refused. It is not ephemeral, or the system could give it to the next server. */
+  /**
+   * Returns a free port, to which connections are refused. It lies outside the ephemeral range, so the system cannot give it to the next
+   * server.
+   */
   async refused(): Promise<number> {
     const [port = 0] = await takeFreePorts(DEFAULT_PORT_RANGE, 1);
     return port;
   }
 
-  /** A gRPC server with the standard health service; what it says may change. Without credentials it speaks no TLS. */
+  /** Starts a gRPC server with the standard health service, whose status can be changed. Without credentials it uses no TLS. */
   async grpc(
     status: string,
     speaking = ServerCredentials.createInsecure(),

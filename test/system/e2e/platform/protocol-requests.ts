@@ -3,14 +3,14 @@ import type { RawClient } from '../../chaos/client/raw-client.js';
 import { errorName, Flag, Op } from '../../apache/differential/raw/op-codes.js';
 import * as requests from '../../apache/differential/raw/requests.js';
 
-/** Requests about the caller alone, and numbers that are no requests. */
+/** These operations name no znode. They concern only the caller, or are not requests at all. */
 type Nameless =
   'notification' | 'ping' | 'auth' | 'sasl' | 'whoAmI' | 'getEphemerals' | 'createSession' | 'closeSession' | 'error';
 
 interface ProtocolRequest {
-  /** `nothing`: everyone may send it. An error: no client may. */
+  /** The permission that the request needs. `nothing` means that everyone may send it, and an error means that no client may. */
   readonly needs: 'read' | 'write' | 'admin' | 'nothing' | `-${number} ${string}`;
-  /** `path` has a child for each request that deletes one. */
+  /** Builds the request. `path` has a child for each request that deletes one. */
   readonly body: (path: string) => Buffer;
 }
 
@@ -19,7 +19,7 @@ const { watching, watchTyped } = requests;
 const ANY_WATCH = 3;
 const restored = (path: string): requests.WatchLists => ({ data: [path], exist: [path], child: [path] });
 
-/** The compiler wants an entry for each operation. */
+/** The type makes the compiler demand an entry for each operation. */
 const REQUESTS: Readonly<Record<Exclude<keyof typeof Op, Nameless>, ProtocolRequest>> = {
   exists: { needs: 'read', body: (path) => watching(path) },
   getData: { needs: 'read', body: (path) => watching(path) },
@@ -47,7 +47,7 @@ const REQUESTS: Readonly<Record<Exclude<keyof typeof Op, Nameless>, ProtocolRequ
   reconfig: { needs: '-123 ReconfigDisabled', body: () => requests.reconfig(null, null, 'server.9=127.0.0.9:1:2') },
 };
 
-/** What the protocol lets a client do with a znode: the outcome of each request, and what it would be with these permissions. */
+/** Sends every request about a znode, and returns the actual outcomes and those that these permissions should give. */
 export async function outcomesOf(
   client: RawClient,
   path: string,
@@ -66,9 +66,9 @@ export async function outcomesOf(
 async function outcomeOf(client: RawClient, name: keyof typeof REQUESTS, body: Buffer): Promise<string> {
   const eventsBefore = client.eventCount;
   const reply = await client.request({ opCode: name === 'check' ? Op.multi : Op[name], body });
-  // These tell by events, and are silent about what the client may not read.
+  // These requests answer with events, and send none for a znode that the client may not read.
   if (name.startsWith('setWatches')) return client.eventCount > eventsBefore ? 'ok' : '-102 NoAuth';
   const isList = reply.error === 0 && ['multi', 'multiRead', 'check'].includes(name);
-  // The first result: its type, a flag, and its error.
+  // The first result of a list consists of its type, a flag and its error code.
   return errorName(isList ? reply.body.readInt32BE(5) : reply.error);
 }

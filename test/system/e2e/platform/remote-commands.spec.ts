@@ -34,7 +34,7 @@ it('the metrics include those of the process', async () => {
   );
 });
 
-// It ends the platform with TLS, so it runs last.
+// This test stops the platform with TLS, so it runs last.
 it('a lock, a registration and a watch outlive the platform that they began at', async () => {
   const start = (...commandLine: string[]) =>
     new TestProcess(process.execPath, [CORRAL, ...commandLine], { environment: stage.as('ada'), stdio: 'pipe' });

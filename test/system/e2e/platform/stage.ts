@@ -30,7 +30,7 @@ export class Stage extends PlatformStage {
     return this.connect;
   }
 
-  /** With a file when there is one; what the environment says wins over it. */
+  /** Starts a platform, with a configuration file if one is given. The environment overrides the file. */
   startPlatform(environment: Readonly<Record<string, string>> = {}, file: string[] = []): Promise<PlatformProcess> {
     const platform = PlatformProcess.start({
       commandLine: ['platform', ...file, '--connect', this.connectOfPlatform(this.#platforms.length)],
@@ -90,7 +90,7 @@ export class Stage extends PlatformStage {
   }
 
   async stop(): Promise<void> {
-    // Also those that a test began to start and did not wait for.
+    // This includes the platforms that a test began to start and did not wait for.
     const started = await Promise.allSettled(this.#platforms);
     const platforms = started.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
     await Promise.all(platforms.map((platform) => platform.stop('SIGKILL')));

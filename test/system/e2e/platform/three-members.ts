@@ -5,10 +5,10 @@ import { type ServerKind, ProcessEnsemble } from '../../../harness/index.js';
 import { HttpApi } from '../../../virtual/contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 
-/** Started before the first test, and stopped after the last one. */
+/** The ensemble starts before the first test, and stops after the last one. */
 export class ThreeMembers {
   ensemble!: ProcessEnsemble;
-  /** At the leader. */
+  /** This client is connected to the leader. */
   client!: Client;
   readonly platforms: PlatformProcess[] = [];
   readonly apis: HttpApi[] = [];
@@ -20,7 +20,7 @@ export class ThreeMembers {
       for (const id of this.ensemble.ids) if (id !== leader) await this.startPlatform(id);
       this.apis.push(...this.platforms.map(({ url }) => new HttpApi(url)));
       this.client = await Client.connect(`127.0.0.1:${this.ensemble.clientPort(leader)}`);
-      // The first answer waits for the OpenAPI document, longer than a short lease lasts.
+      // This call warms up the platform, whose first answer waits for the OpenAPI document for longer than a short lease lasts.
       await this.apis[0]!.get('/v1/locks');
     }, 120_000);
 

@@ -1,4 +1,4 @@
-/** From the caller's request to the disk of the member and to its audit log, as a reader of traces goes. */
+/** Follows a trace from the caller's request to the member's disk and to its audit log. */
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
@@ -62,11 +62,11 @@ platform:
     );
     server = await PlatformProcess.start({ commandLine: ['serve', file], environment: ANY_PORTS });
     await releaseTwice();
-    // Sends the last spans.
+    // Stopping the server makes it send its last spans.
     await server.stop('SIGTERM');
   });
 
-  /** Over HTTP, with a trace of the caller, and over gRPC, before the eyes of a watcher. */
+  /** Publishes one release over HTTP, within a trace of the caller, and one over gRPC while a watch is open. */
   async function releaseTwice(): Promise<void> {
     const changes = [{ name: 'main', format: 'yaml', content: 'a: 1' }];
     await fetch(`${server.url}/v1/config/namespaces/shop/applications/till/releases`, {

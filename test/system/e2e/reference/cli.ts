@@ -1,4 +1,4 @@
-/** docs/cli.md, from the help of the built command. */
+/** Generates docs/cli.md from the help of the built command. */
 import { tmpdir } from 'node:os';
 import { type CommandHelp, Commands } from '../command-examples/commands.js';
 

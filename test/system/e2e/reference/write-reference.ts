@@ -1,4 +1,4 @@
-/** `npm run docs` */
+/** `npm run docs` runs this program to write the generated reference pages. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../../harness/repository.js';

@@ -1,4 +1,4 @@
-/** Each preset of `--confirm` with its program: what is reported as applied is what the program serves. */
+/** Tests each preset of `--confirm` with its real program, which must serve the release that is reported as applied. */
 import { beforeEach, expect, it } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';

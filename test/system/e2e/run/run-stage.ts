@@ -64,7 +64,7 @@ beforeAll(async () => {
 });
 
 afterEach(async () => {
-  // Their watchdogs end their processes.
+  // When a supervisor is killed, its watchdog ends the supervised process.
   await Promise.all(running.splice(0).map((each) => each.kill()));
 });
 

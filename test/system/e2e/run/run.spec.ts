@@ -1,4 +1,7 @@
-/** What processes add to `corral run`: signals, output, real probes and a real proxy. Its rules are in test/virtual/contract/run. */
+/**
+ * Tests the parts of `corral run` that need real processes: signals, output, probes and a proxy. Its rules are tested in
+ * test/virtual/contract/run.
+ */
 import { describe, expect, it } from '@jest/globals';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -159,7 +162,7 @@ describe('the supervisor', () => {
   it('takes the process with it when it is killed', async () => {
     const shell = run('--', 'sh', '-c', `trap 'echo supervised' USR1; trap 'echo ended; exit' TERM; ${loop}`);
     await shell.untilOutput(/ready/);
-    // A forwarded signal proves that the supervisor has finished starting it.
+    // A forwarded signal proves that the supervisor has finished starting the shell.
     shell.signal('SIGUSR1');
     await shell.untilOutput(/supervised/);
     await shell.stop('SIGKILL');

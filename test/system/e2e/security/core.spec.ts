@@ -71,7 +71,7 @@ async function connect(id: number, options: Partial<ClientOptions> = {}): Promis
   return client;
 }
 
-/** The audit logs of all members. One that has nothing to tell has no directory. */
+/** Returns the events in the audit logs of all members. A member that has logged nothing has no audit directory. */
 function audited(): AuditEvent[] {
   return ensemble.ids.flatMap((id) => {
     const directory = join(ensemble.dataDirectory(id), 'corral/audit');
@@ -119,7 +119,7 @@ describe('the audit log', () => {
   it('tells who wrote, who was refused, and why an ephemeral is gone, each once in the ensemble', async () => {
     const owner = await connect(1, { auth: [{ scheme: 'sasl', data: 'bob:secret' }] });
     await owner.create('/audited', 'x', { acl: [{ perms: 31, scheme: 'sasl', id: 'bob' }] });
-    // Of strangers, only some refusals are recorded.
+    // This client authenticates, because only some refusals of anonymous clients are recorded.
     const other = await connect(2, { auth: [{ scheme: 'digest', data: 'ada:secret' }] });
     await expect(other.set('/audited', 'y')).rejects.toBeInstanceOf(NoAuthError);
     const lost = await RawClient.connect({ port: ensemble.clientPort(2), sessionTimeoutMs: 4000 });

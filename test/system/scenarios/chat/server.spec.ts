@@ -8,7 +8,7 @@ import { scenario } from '../support/scenario.js';
 const ROOMS = ['lobby', 'kitchen', 'garden', 'attic', 'cellar', 'garage'];
 const MEMBERS = 2;
 
-/** Somewhere in a room, whichever server that is at. */
+/** A participant in a chat room, who listens through any server. */
 class Member {
   readonly heard: string[] = [];
   hasLeft = false;

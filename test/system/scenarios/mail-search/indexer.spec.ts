@@ -13,7 +13,9 @@ scenario('a mail search', 'mail-search/indexer', (stage) => {
     await group.create({ shards: 8 });
     const [first] = ['a', 'b', 'c'].map((id) => stage.start(id, mailServer.url, ...MAILBOXES));
 
-    /** Waits until each mailbox was indexed since now by one of these indexers, and by all of them. */
+    /**
+     * Waits until, counted from this call, each mailbox has been indexed by one of these indexers, and each of them has indexed a mailbox.
+     */
     const untilIndexedBy = (...ids: string[]): Promise<unknown> => {
       const from = mailServer.begun.length;
       return until(

@@ -59,7 +59,7 @@ async function untilAllRun(release: number): Promise<void> {
   );
 }
 
-/** A plain publish. Resolves when its rollout has ended. */
+/** Publishes a release without asking for a rollout, and resolves when the required rollout has ended. */
 async function release(fault: string): Promise<ScopeStatus> {
   const made = (await publish(client, SCOPE, { fault })).release.release;
   return until(

@@ -23,7 +23,7 @@ scenario('a rolling deployment', 'rolling-deployment/worker', (stage) => {
       void client.create(`/jobs/${added.length % SHARDS}/${job}`);
       added.push(job);
     }, LOAD_INTERVAL_MS);
-    /** Each worker has its share of the shards, also in the map, which follows with a delay. */
+    /** Waits until each worker has its share of the shards, also in the shard map, which follows with a delay. */
     const untilShared = (): Promise<unknown> =>
       until(
         'ten workers with two shards each',
@@ -45,7 +45,7 @@ scenario('a rolling deployment', 'rolling-deployment/worker', (stage) => {
     await untilShared();
     const before = IDS.map(shardsOf);
     for (const [at, worker] of old.entries()) {
-      // The new process waits until the old one has left, and has its shards then.
+      // The new process waits until the old one has left, and then takes over its shards.
       stage.start(IDS[at]!, jobs.url);
       await worker.stop(at === 5 ? 'SIGKILL' : 'SIGTERM');
     }

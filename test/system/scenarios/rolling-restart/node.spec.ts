@@ -20,14 +20,14 @@ scenario('a rolling restart', 'rolling-restart/node', (stage) => {
       let crash = '';
       const isWorking = (name: string): boolean => running.get(name)?.lines.includes('works') === true;
 
-      /** As systemd would. */
+      /** Restarts a node whenever it ends, as systemd would. */
       const supervise = async (name: string): Promise<void> => {
         for (;;) {
           const node = stage.start(name);
           running.set(name, node);
           await node.ended();
           if (node.exitCode !== 0) {
-            // No exit code: the end of the test has killed it.
+            // A process without an exit code was killed at the end of the test.
             if (node.exitCode !== undefined) crash = node.output;
             return;
           }

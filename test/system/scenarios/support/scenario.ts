@@ -16,14 +16,14 @@ const SERVERS = [
   { id: 'apache', name: 'Apache ZooKeeper', needs: needsApache, start: startApache },
 ];
 
-/** `npm test` leaves Apache ZooKeeper out: it is fast, and needs only Node. */
+/** `CORRAL_SCENARIOS` selects one kind of server. `npm run test:fast` and CI choose Corral, which is fast and needs only Node. */
 const chosen = process.env['CORRAL_SCENARIOS'];
 const servers = SERVERS.filter(({ id }) => chosen === undefined || chosen === id);
 
-/** Sessions can be as short as two ticks: a scenario waits for the end of several. */
+/** The tick is short, because a session lasts at least two ticks, and a scenario waits for several sessions to expire. */
 const CONFIG_LINES = ['tickTime=500'];
 
-/** What a scenario plays on. */
+/** A stage holds the server, the client and the processes of a scenario. */
 export class Stage {
   readonly #program: string;
   readonly #running = new Set<RunningProgram>();
@@ -34,7 +34,7 @@ export class Stage {
     this.#program = program;
   }
 
-  /** For the test itself. */
+  /** The test's own client. */
   get client(): Client {
     return this.#client!;
   }
@@ -49,7 +49,7 @@ export class Stage {
     await this.#server?.stop();
   }
 
-  /** Starts a process of the program; its first argument is where the server is. */
+  /** Starts a process of the program, whose first argument is the server's address. */
   start(...args: readonly string[]): RunningProgram {
     const file = `test/dist/system/scenarios/${this.#program}.js`;
     const program = new RunningProgram(file, [`127.0.0.1:${this.#server!.clientPort}`, ...args]);

@@ -347,7 +347,6 @@ const behindAuth: Scenario = {
   },
 };
 
-/** Scenarios of this file. */
 export const accessScenarios: readonly Scenario[] = [
   authentication,
   lists,

@@ -28,7 +28,7 @@ const ACCESS_LISTS: readonly (readonly AclEntry[])[] = [
   [{ perms: Perm.all, scheme: 'auth', id: '' }],
 ];
 
-/** One seed's play. */
+/** Plays the requests that one seed generates. */
 class RandomPlay {
   readonly #root: string;
   #sessions: Session[] = [];
@@ -51,7 +51,7 @@ class RandomPlay {
     }
   }
 
-  /** What was acknowledged is there after `kill -9`, and the sessions go on with their ephemerals. */
+  /** Restarts the server with `kill -9`. Acknowledged writes must survive, and so must the sessions with their ephemerals. */
   async #restart(): Promise<void> {
     await this.stage.restart('SIGKILL');
     const before = this.#sessions;
@@ -76,7 +76,7 @@ class RandomPlay {
     return item;
   }
 
-  /** A path of up to three levels over few names, so that requests meet. */
+  /** Returns a path of up to three levels. It uses few names, so that requests often hit the same znode. */
   #path(): string {
     const levels = this.#pick([1, 1, 1, 2, 2, 3]);
     return this.#root + Array.from({ length: levels }, () => `/${this.#pick(['a', 'b'])}`).join('');
@@ -97,7 +97,7 @@ class RandomPlay {
     ]);
   }
 
-  /** One mode for each path: what happens when modes meet on one path is a scenario of its own. */
+  /** Each path gets only one watch mode, because a separate scenario covers several modes on one path. */
   #addWatch(session: Session): Promise<unknown> {
     const path = this.#path();
     return session.addWatch(`${path}/watched`, path.length % 2);
@@ -171,7 +171,7 @@ class RandomPlay {
 
   async #step(session: Session): Promise<void> {
     const kind = this.draw(20);
-    // One user for each session: the order in which `auth` expands to several is no part of the protocol.
+    // Each session has only one user, because the protocol does not define the order in which `auth` expands to several.
     if (kind === 19) {
       await session.auth('digest', `u${Number(session.actor.name.slice(1)) % 2}:secret`);
     } else if (kind === 0) {
@@ -188,7 +188,6 @@ class RandomPlay {
   }
 }
 
-/** Scenarios of this file. */
 export const randomScenarios: readonly Scenario[] = SEEDS.map((seed) => ({
   name: `random: seed ${seed}`,
   root: `/random${seed}`,

@@ -8,7 +8,7 @@ import { decodeFrame, decodeHandshake, type Fields, type Reply, type WatchEvent 
 import * as requests from '../raw/requests.js';
 import type { Naming } from './naming.js';
 
-/** What one request brought: the reply and the events before it, or the end of the connection. */
+/** The result of one request: the reply and the events before it, or the end of the connection. */
 export interface Outcome {
   readonly before: readonly WatchEvent[];
   readonly reply: Reply | typeof CLOSED;
@@ -21,7 +21,7 @@ export interface RawRequest {
   readonly xid?: number;
 }
 
-/** A connection with its session. All waiting is for a reply; nothing sleeps. */
+/** A connection with its session. It waits only for replies and never sleeps. */
 export class Actor {
   readonly name: string;
   readonly connection: RawConnection;
@@ -78,7 +78,7 @@ export class Actor {
     return frame === CLOSED ? CLOSED : decodeFrame(frame, (xid) => this.#types.get(xid) ?? Op.notification);
   }
 
-  /** Events that were sent before the answer to a ping; `CLOSED` when the connection ended. */
+  /** Sends a ping, and returns the events that arrive before its answer, or `CLOSED` if the connection ends. */
   async drain(): Promise<WatchEvent[] | typeof CLOSED> {
     if (this.connection.isClosed) return CLOSED;
     const outcome = await this.exchange({ type: Op.ping, xid: Xid.ping, body: Buffer.alloc(0) });
@@ -93,7 +93,7 @@ export function describeReply(reply: Reply | typeof CLOSED, naming: Naming): unk
   return { error: errorName(reply.error), zxid: naming.headerZxid(reply.zxid), ...body };
 }
 
-/** Events have had a zxid since Apache ZooKeeper 3.9, and in Corral. */
+/** Corral's events carry a zxid, and so do those of Apache ZooKeeper since 3.9. */
 const eventsHaveZxids = isApacheSince(3, 9);
 
 /** An event as the transcript shows it. */
@@ -102,7 +102,7 @@ export function describeEvent(event: WatchEvent): string {
   return `${event.type} state ${event.state} ${JSON.stringify(event.path)}${zxid}`;
 }
 
-/** A string field in a label; a long one by its beginning and its length. */
+/** Formats a string field for a label. A long one is shortened to its beginning and its length. */
 export function show(field: StringField): string {
   if (field === null) return 'null';
   if (field.length > 100) return `${show(field.slice(0, 20))}… (${field.length})`;

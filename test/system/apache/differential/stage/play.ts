@@ -20,7 +20,7 @@ export async function playGroup(group: ScenarioGroup, start: StartServer): Promi
     const server = await start({
       ports: PORTS,
       superDigest: digestOf('super', SUPER_PASSWORD),
-      // Apache ignores these lines (it knows the properties by other names), Corral reads them.
+      // Corral reads these lines. Apache ignores them, because it knows the properties by other names.
       configLines: [
         ...(group.configLines ?? []),
         ...Object.entries(properties).map(([key, value]) => `${key}=${value}`),
@@ -37,7 +37,7 @@ export async function playGroup(group: ScenarioGroup, start: StartServer): Promi
       try {
         await scenario.play(stage);
       } catch (cause) {
-        // What was seen so far is worth comparing; the failure itself is a difference unless both servers have it.
+        // The steps so far are still compared. The failure itself counts as a difference, unless both servers have it.
         stage.record('the scenario failed', { error: String(cause) });
       }
       await stage.close();

@@ -1,4 +1,4 @@
-/** Where one scenario plays against one server: its sessions, its observer and its transcript. */
+/** A stage runs one scenario against one server, and holds its sessions, its observer and its transcript. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ConnectionOptions } from 'node:tls';
 import { CLOSED } from '../raw/connection.js';
@@ -11,7 +11,7 @@ import { Naming } from './naming.js';
 import { Observer } from './observer.js';
 import { Session } from './session.js';
 
-/** One step: what was done, and everything that was seen to come of it. */
+/** One step of a scenario: an action and all its observed effects. */
 export interface Step {
   readonly label: string;
   readonly observed: Record<string, unknown>;
@@ -27,7 +27,7 @@ const WRITES: ReadonlySet<number> = new Set([
 export interface House {
   server: RunningServer;
   observer: Observer;
-  /** How sessions connect that ask for nothing else; absent: without TLS. */
+  /** The TLS options of sessions that specify none. If they are absent, such sessions connect without TLS. */
   readonly tls?: ConnectionOptions | undefined;
 }
 
@@ -48,7 +48,7 @@ export class Stage {
     this.naming = new Naming(startZxid);
   }
 
-  /** `root` is the subtree that is read after each write; absent: none. */
+  /** `root` is the subtree that is read after each write. If it is undefined, nothing is read. */
   static async open(house: House, root: string | undefined): Promise<Stage> {
     return new Stage(house, root, await house.observer.latestZxid());
   }
@@ -67,7 +67,7 @@ export class Stage {
     return new Session(this, actor);
   }
 
-  /** A connection without a handshake. */
+  /** Opens a connection without a handshake. */
   async dial(name: string, tls = this.#house.tls): Promise<Actor> {
     const actor = await Actor.dial(name, this.port, tls);
     this.#actors.push(actor);
@@ -82,17 +82,17 @@ export class Stage {
     if (reply !== CLOSED && reply.error === 0 && WRITES.has(request.type)) this.naming.nameZxid(reply.zxid, full);
     const observed: Record<string, unknown> = {};
     if (outcome.before.length > 0) observed['eventsBefore'] = outcome.before.map(describeEvent);
-    // The ephemerals of a session go in the order of a Java hash set.
+    // Apache deletes the ephemerals of a session in the order of a Java hash set, so the order of these events is ignored.
     this.#eventOrder = request.type === Op.closeSession ? 'any' : 'exact';
     observed['reply'] = describeReply(reply, this.naming);
-    // Not by a ping: whether one is answered between such a reply and the end is up to Apache's threads.
+    // The stage sends no ping here, because Apache's threads decide by chance whether one is answered before the connection ends.
     if (endsConnection(request, reply)) observed['then'] = this.#inSequence(await actor.next(), new Map());
     if (look) await this.#lookAround(observed, WRITES.has(request.type));
     this.steps.push({ label: full, observed });
     return reply;
   }
 
-  /** Sends requests in one write and records all that comes back, until every one is answered or the end. */
+  /** Sends requests in one write, and records all that comes back until every request is answered or the connection ends. */
   async pipeline(actor: Actor, label: string, list: readonly RawRequest[]): Promise<void> {
     const full = this.#unique(`${actor.name}: ${label}`);
     const names = new Map(list.map((request, index) => [actor.send(request), `reply ${index + 1}`]));
@@ -109,7 +109,7 @@ export class Stage {
     this.steps.push({ label: full, observed });
   }
 
-  /** Sends bytes and then a ping, and records all that comes back until the ping's answer or the end. */
+  /** Sends bytes and then a ping, and records all that comes back until the ping is answered or the connection ends. */
   async bytes(actor: Actor, label: string, bytes: Uint8Array, thenPing = true): Promise<void> {
     const full = this.#unique(`${actor.name}: ${label}`);
     actor.connection.write(bytes);
@@ -132,7 +132,7 @@ export class Stage {
     return text;
   }
 
-  /** Drops a session's connection without a word to the server; the session stays. */
+  /** Drops a session's connection without closing the session. */
   drop(session: Session): void {
     this.#forget(session.actor);
   }
@@ -194,7 +194,7 @@ export class Stage {
     actor.connection.destroy();
   }
 
-  /** What every session has received since, and what changed in the tree. */
+  /** Records the events that each session has received since the last step, and the changes in the tree. */
   async #lookAround(observed: Record<string, unknown>, treeToo: boolean): Promise<void> {
     for (const actor of [...this.#actors]) {
       if (actor.sessionId === 0n) continue;
@@ -239,13 +239,13 @@ export class Stage {
   }
 }
 
-/** Whether the server is to end the connection right behind this reply. */
+/** Returns whether the server must close the connection right after this reply. */
 function endsConnection(request: RawRequest, reply: Reply | typeof CLOSED): boolean {
   if (reply === CLOSED) return false;
   return request.type === Op.closeSession || (request.type === Op.auth && reply.error !== 0);
 }
 
-/** The answer to a handshake; the password only by its length, and whether it is all zero. */
+/** Describes the answer to a handshake. It shows only the length of the password, and whether the password is all zeros. */
 export function describeHandshake(answer: Fields | typeof CLOSED, naming: Naming): unknown {
   if (answer === CLOSED) return 'connection closed';
   const password = answer['password'] as Buffer | null;
