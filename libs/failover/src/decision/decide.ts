@@ -71,7 +71,12 @@ interface DecisionInputs {
   readonly nowMs: number;
 }
 
-function withActive(group: GroupState, record: GroupRecord, active: LastActive, { policy, nowMs }: DecisionInputs): Step {
+function withActive(
+  group: GroupState,
+  record: GroupRecord,
+  active: LastActive,
+  { policy, nowMs }: DecisionInputs,
+): Step {
   const { id } = active;
   const own = group.candidates.find((candidate) => candidate.id === id);
   const standbys = group.candidates.filter((candidate) => candidate.id !== id);

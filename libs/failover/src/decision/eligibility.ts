@@ -114,7 +114,11 @@ function whyBelowFloor(position: ReportedPosition | undefined, { replication }: 
 }
 
 /** If the record may be older than the databases, it cannot show which member has the newest writes, so every member has to answer. */
-function whyRecordInDoubt(position: ReportedPosition | undefined, group: GroupState, record: GroupRecord): string | undefined {
+function whyRecordInDoubt(
+  position: ReportedPosition | undefined,
+  group: GroupState,
+  record: GroupRecord,
+): string | undefined {
   const answers = new Map(group.candidates.map((each) => [each.id, answerOf(each, record)]));
   const doubt = [...answers].find(([, answer]) => answer?.outdatedRecord !== undefined);
   if (doubt === undefined) return undefined;

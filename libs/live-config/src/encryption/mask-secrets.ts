@@ -58,7 +58,14 @@ function partsOf(secret: string): string[] {
   );
   const decoded = passwords.map((password) => password.replace(PERCENT_ESCAPE, percentDecoded));
   const words = secret.length > PASSWORD_LENGTH_MAX ? [] : secret.split(DELIMITERS);
-  return [secret, secret.replaceAll(/\s+/g, ' ').trim(), ...passwords, ...decoded, ...words, ...templateFormsOf(secret)];
+  return [
+    secret,
+    secret.replaceAll(/\s+/g, ' ').trim(),
+    ...passwords,
+    ...decoded,
+    ...words,
+    ...templateFormsOf(secret),
+  ];
 }
 
 /** Returns the forms that template filters give a secret, such as upper case and base64. Decoding the text cannot undo these. */

@@ -196,7 +196,9 @@ export class SubscriberRecords {
     let application = this.#applications.get(describeScope(scope));
     if (application !== undefined) return application;
     const entries = new Set<Entry>();
-    const watch = new ApplicationWatch(this.#parts, scope, () => entries.forEach(({ record }) => record.refreshQuestions()));
+    const watch = new ApplicationWatch(this.#parts, scope, () =>
+      entries.forEach(({ record }) => record.refreshQuestions()),
+    );
     this.#applications.set(describeScope(scope), (application = { watch, entries }));
     return application;
   }

@@ -51,7 +51,9 @@ export class TypedConfigs {
   /** The immutable instance of one release. @throws ConfigUsageError if no module declares the class */
   of<T extends object>(snapshot: ConfigSnapshot, wanted: Type<T> | TypedConfig<T>): T {
     const { path, type } = declarationOf(wanted);
-    const made = this.#instances.get(snapshot)?.find(({ declared }) => declared.path === path && declared.type === type);
+    const made = this.#instances
+      .get(snapshot)
+      ?.find(({ declared }) => declared.path === path && declared.type === type);
     if (made !== undefined) return made.instance as T;
     throw new ConfigUsageError(`${type.name} is in no CorralModule.forFeature([${type.name}])`);
   }

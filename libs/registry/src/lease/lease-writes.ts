@@ -132,7 +132,9 @@ export class LeaseWrites {
     }
     if (znode === undefined) return 'changed';
     if (znode.stat.ephemeralOwner === NO_SESSION) {
-      return outcomeOf(await this.#multi([recordWrite, ops.check(this.instancePath(record), znode.stat.version)], record));
+      return outcomeOf(
+        await this.#multi([recordWrite, ops.check(this.instancePath(record), znode.stat.version)], record),
+      );
     }
     // An earlier release wrote the instance as an ephemeral, which would vanish with the session of the stopped platform.
     const removed = ops.delete(this.instancePath(record));

@@ -91,16 +91,18 @@ export class EventSources {
   }
 
   async #approvals(namespace: string): Promise<SourceEvent[]> {
-    const events = (await this.store.approvals.list(namespace, this.#withDeadline())).flatMap((approval): SourceEvent[] => {
-      const { id, kind, author, comment, changes, createdAtMs, decision, scope, status } = approval;
-      const data = { namespace, application: scope.application ?? DEFAULTS, id, kind, author, comment, changes };
-      // The key includes the time, because the same change may be proposed again after a rejection.
-      const key = `${id}-${createdAtMs}`;
-      const requested = { key, type: 'approval.requested', atMs: createdAtMs, data } as const;
-      if (decision === undefined) return [requested];
-      const type = status === 'approved' ? 'approval.approved' : 'approval.rejected';
-      return [requested, { key: `${key}-decided`, type, atMs: decision.atMs, data: { ...data, decision } }];
-    });
+    const events = (await this.store.approvals.list(namespace, this.#withDeadline())).flatMap(
+      (approval): SourceEvent[] => {
+        const { id, kind, author, comment, changes, createdAtMs, decision, scope, status } = approval;
+        const data = { namespace, application: scope.application ?? DEFAULTS, id, kind, author, comment, changes };
+        // The key includes the time, because the same change may be proposed again after a rejection.
+        const key = `${id}-${createdAtMs}`;
+        const requested = { key, type: 'approval.requested', atMs: createdAtMs, data } as const;
+        if (decision === undefined) return [requested];
+        const type = status === 'approved' ? 'approval.approved' : 'approval.rejected';
+        return [requested, { key: `${key}-decided`, type, atMs: decision.atMs, data: { ...data, decision } }];
+      },
+    );
     return events.sort((a, b) => a.atMs - b.atMs);
   }
 

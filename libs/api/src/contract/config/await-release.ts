@@ -123,7 +123,9 @@ class ReleaseWait {
         const isRolling = status.rollout?.release === this.#release;
         if (isRolling) this.#noteProgress();
         if (this.#isOver() && (isRolling || status.lastRelease < this.#release)) {
-          throw new WaitOverError(`not finished after ${this.#limitMs ?? PROGRESS_TIMEOUT_MS} ms; the rollout continues`);
+          throw new WaitOverError(
+            `not finished after ${this.#limitMs ?? PROGRESS_TIMEOUT_MS} ms; the rollout continues`,
+          );
         }
         return status;
       },
@@ -186,7 +188,9 @@ class ReleaseWait {
       const isHopeless = hopelessAtMs !== undefined && this.#clock.nowMs() - hopelessAtMs >= LAST_ANSWERS_MS;
       if (laggingCount === 0 || isHopeless) return failure(summary);
       if (this.#isOver()) {
-        return failure(this.#limitMs === undefined ? `${summary}; no progress for ${PROGRESS_TIMEOUT_MS / 1000} s` : summary);
+        return failure(
+          this.#limitMs === undefined ? `${summary}; no progress for ${PROGRESS_TIMEOUT_MS / 1000} s` : summary,
+        );
       }
       const rejections = failedCount === 0 ? '' : `, rejected by ${failedCount}`;
       this.#options.onProgress?.(

@@ -119,7 +119,8 @@ export class Evacuations {
     }
     const observation = await this.#propose(request, author, stored, call);
     if (known === undefined && isBlocked(observation)) return { isAdmitted: false, observation };
-    if (JSON.stringify(known) !== JSON.stringify(observation.record)) await this.#records.admit(observation.record, stored, call);
+    if (JSON.stringify(known) !== JSON.stringify(observation.record))
+      await this.#records.admit(observation.record, stored, call);
     return { isAdmitted: true, observation };
   }
 
@@ -242,7 +243,10 @@ export class Evacuations {
     return isHandoverDenied ? withoutDeniedHandover(result) : result;
   }
 
-  async #askCallers(observation: Observation, call: Call): Promise<{ evacuation: Evacuation; record: EvacuationRecord }> {
+  async #askCallers(
+    observation: Observation,
+    call: Call,
+  ): Promise<{ evacuation: Evacuation; record: EvacuationRecord }> {
     const { record, warnings } = observation;
     const { author, host, phase, startedAtMs } = record;
     const { confirmedAtMs, steps } = await withConfirmations(
@@ -304,7 +308,10 @@ function withoutDeniedHandover(observation: Observation): Observation {
     'it still leads, so an election will pause writes; a handover requires the permission to write /zookeeper/config';
   const isDenied = ({ kind, state }: PlannedStep): boolean =>
     observation.record.isHandoverDenied === true && kind === 'ensemble' && state === 'pending';
-  return { ...observation, steps: observation.steps.map((step) => (isDenied(step) ? { ...step, state: 'done', detail } : step)) };
+  return {
+    ...observation,
+    steps: observation.steps.map((step) => (isDenied(step) ? { ...step, state: 'done', detail } : step)),
+  };
 }
 
 function refusalOrPlan(observation: Observation): Evacuation {

@@ -48,7 +48,9 @@ export async function examine(parts: Parts): Promise<Finding[]> {
   if (!server.isReady)
     return [
       ...findings,
-      ...findingsOf('warning', [!isManaged && 'the server is not running, so its login, slots and tables were not examined']),
+      ...findingsOf('warning', [
+        !isManaged && 'the server is not running, so its login, slots and tables were not examined',
+      ]),
     ];
   try {
     return [...findings, ...(await examineRunning(parts, isManaged, AbortSignal.timeout(EXAMINATION_MS_MAX)))];

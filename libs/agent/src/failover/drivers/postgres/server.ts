@@ -53,7 +53,8 @@ export class PostgresServer {
     const known = this.#known;
     if (known !== undefined && isRunning(known.pid, POSTGRES) && startOf(known.pid) === known.start) return known.pid;
     const pid = this.#recordedPid;
-    this.#known = isRunning(pid, POSTGRES) && this.#runsInDataDirectory(pid) !== false ? { pid, start: startOf(pid) } : undefined;
+    this.#known =
+      isRunning(pid, POSTGRES) && this.#runsInDataDirectory(pid) !== false ? { pid, start: startOf(pid) } : undefined;
     return this.#known?.pid;
   }
 
