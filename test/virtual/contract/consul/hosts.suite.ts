@@ -39,9 +39,33 @@ describe("the hosts of Consul's clients", () => {
   it('lose an instance whose check fails while they are reachable', async () => {
     (await start(2, { Check: HTTP })).endService();
     (await start(3, { Check: HTTP })).status = 503;
-    await start(4, { Check: TTL });
+    (await start(4, { Check: TTL })).endService();
     await two.stage.sleep(85_000);
     expect(await reader.health()).toEqual([]);
+  });
+
+  it('keep a listening instance while none of their reports arrive, for as long as an unreachable one', async () => {
+    const [returning] = [await start(2, { Check: TTL }), await start(3, { Check: TTL })];
+    await two.stage.sleep(150_000);
+    expect(await reader.health()).toHaveLength(2);
+    for (let ms = 0; ms < 280_000; ms += 40_000) {
+      expect((await returning.caller.put(PASS)).status).toBe(200);
+      await two.stage.sleep(40_000);
+    }
+    expect(await reader.health()).toEqual(['127.0.0.2 critical']);
+  });
+
+  it.each([
+    ['its successor on the same port reports', 'agent/check/pass/service:next'],
+    ['it reports a failure', 'agent/check/fail/service:web'],
+  ])('lose a listening instance with a TTL check if %s', async (_what, report) => {
+    const { caller } = await start(2, { Check: TTL });
+    await caller.register({ ID: 'next', Check: { TTL: '10s', Status: 'passing' } });
+    for (let ms = 0; ms < 90_000; ms += 5000) {
+      await caller.put(report);
+      await two.stage.sleep(5000);
+    }
+    expect(await reader.json('health/service/shop-web')).toMatchObject([{ Service: { ID: 'next' } }]);
   });
 
   it('give a slow check the time to pass again when they return', async () => {

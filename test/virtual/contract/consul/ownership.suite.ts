@@ -101,9 +101,18 @@ describe("an instance from Consul's API", () => {
     expect(await reader.health()).toEqual([]);
   });
 
-  it('survives a container on another host that deregisters the default id', async () => {
-    await from(2).register({ ID: undefined, Address: '127.0.3.2', Check });
-    expect((await from(3).put('agent/service/deregister/shop-web')).status).toBe(404);
+  describe.each(['shop-web', 'shop-prod-80'])('survives another host that deregisters the common id %s', (ID) => {
+    it('if it has an address other than that of its requests', async () => {
+      await from(2).register({ ID, Address: '127.0.3.2', Check });
+      expect((await from(3).put(`agent/service/deregister/${ID}`)).status).toBe(404);
+    });
+
+    it('if it has no check, and its port refuses connections as a UDP port does', async () => {
+      const host = new ServiceHost(two, '127.0.0.2');
+      host.endService();
+      await host.caller.register({ ID });
+      expect((await from(3).put(`agent/service/deregister/${ID}`)).status).toBe(404);
+    });
   });
 
   it.each([

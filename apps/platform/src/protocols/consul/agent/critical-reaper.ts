@@ -7,6 +7,7 @@ import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
 import { Catalog } from '../catalog/catalog.js';
 import type { AgentService } from './agent-index.js';
+import { HostEvidence } from './host-evidence.js';
 
 const SWEEP_MS = 5_000;
 /** The minimum of `DeregisterCriticalServiceAfter`, as in Consul. */
@@ -37,6 +38,8 @@ type Cause = 'critical' | 'silent';
 interface Countdown {
   /** A check has been critical on a living host for this long. */
   criticalMs: number;
+  /** Reports of the host's other TTL checks have arrived without a break for this long, while a check was critical. */
+  heardMs: number;
   /** The host has given no answer for this long. */
   silentMs: number;
   /** The checks get this much more time to pass again on a living host, because a network fault may have held up their last results. */
@@ -52,6 +55,7 @@ export class CriticalReaper implements OnModuleDestroy {
   /** The countdown of each instance, keyed by service and id. */
   readonly #countdowns = new Map<string, Countdown>();
   readonly #stop: () => void;
+  @Inject(HostEvidence) private readonly evidence!: HostEvidence;
 
   constructor(
     private readonly ensemble: Ensemble,
@@ -71,7 +75,12 @@ export class CriticalReaper implements OnModuleDestroy {
   #changed(key: string, entry: AgentService | undefined): void {
     if (entry === undefined) return void this.#countdowns.delete(key);
     if (!this.#countdowns.has(key) && !mayBeRemoved(entry)) return;
-    const countdown = this.#countdowns.get(key) ?? { criticalMs: -SWEEP_MS, silentMs: -SWEEP_MS, graceMs: 0 };
+    const countdown = this.#countdowns.get(key) ?? {
+      criticalMs: -SWEEP_MS,
+      heardMs: 0,
+      silentMs: -SWEEP_MS,
+      graceMs: 0,
+    };
     this.#countdowns.set(key, countdown);
     // A recovery or a fault between two sweeps must restart the countdown too.
     if (allowanceMsOf(entry) === Infinity) countdown.criticalMs = -SWEEP_MS;
@@ -84,7 +93,7 @@ export class CriticalReaper implements OnModuleDestroy {
       const entry = this.catalog.agents.get(key)!;
       if (!this.ensemble.isConnected) countdown.criticalMs = countdown.silentMs = -SWEEP_MS;
       else if (!mayBeRemoved(entry) && countdown.graceMs <= 0) this.#countdowns.delete(key);
-      else if (this.#countCritical(entry, countdown)) void this.#remove(entry.instance, 'critical');
+      else if (this.#countCritical(entry, countdown)) void this.#removeCritical(entry, countdown);
       else if (this.#countSilent(entry, countdown)) void this.#remove(entry.instance, 'silent');
     }
   }
@@ -102,18 +111,47 @@ export class CriticalReaper implements OnModuleDestroy {
     const isCounted = isHostAlive && countdown.graceMs <= 0 && allowanceMs < Infinity;
     countdown.graceMs = isHostAlive ? Math.max(0, countdown.graceMs - SWEEP_MS) : longestPeriodMsOf(entry);
     countdown.criticalMs = isCounted ? countdown.criticalMs + SWEEP_MS : -SWEEP_MS;
+    const isHeard = countdown.criticalMs > 0 && this.#hasLivingCheck(entry, allowanceMs / 2, 'ttl');
+    countdown.heardMs = isHeard ? countdown.heardMs + SWEEP_MS : 0;
     return countdown.criticalMs >= allowanceMs;
   }
 
-  /** Says whether any instance shows that this one's host is alive. A check slower than `periodMsMax` would outlast a fault, so it is no proof. */
+  /** Says whether any instance shows that this one's host is alive. */
   #hasSignOfLife(entry: AgentService, periodMsMax: number): boolean {
+    const isAnswering = this.catalog.agents
+      .onHostOf(entry)
+      .some(({ instance }) => this.catalog.isHostAnswering(instance));
+    return isAnswering || this.#hasLivingCheck(entry, periodMsMax);
+  }
+
+  /** Says whether a check on the instance's host gets through. A check slower than `periodMsMax` would outlast a fault, so it is no proof. */
+  #hasLivingCheck(entry: AgentService, periodMsMax: number, kind?: 'ttl'): boolean {
     return this.catalog.agents.onHostOf(entry).some(({ instance }) => {
-      if (this.catalog.isHostAnswering(instance)) return true;
       const living = this.catalog.resultsOf(instance).filter(isSignOfLife);
       return allChecks(instance).some(
-        (check) => periodMsOf(check) <= periodMsMax && living.some(({ name }) => name === check.name),
+        (check) =>
+          check.kind === (kind ?? check.kind) &&
+          periodMsOf(check) <= periodMsMax &&
+          living.some(({ name }) => name === check.name),
       );
     });
+  }
+
+  /**
+   * Removes an instance whose time is over, unless its reports may only be held up. A platform can reach a host that cannot reach it, for
+   * example while a load balancer is down. So missing reports suffice only if others arrive from that host, or if the process has stopped
+   * listening. Otherwise the instance gets the time of an unreachable host.
+   */
+  async #removeCritical(entry: AgentService, { criticalMs, heardMs }: Countdown): Promise<void> {
+    const { instance } = entry;
+    const reported = this.catalog.resultsOf(instance).filter(isSignOfLife);
+    const observed = allChecks(instance).filter(
+      (check) => check.kind !== 'ttl' || reported.some(({ name }) => name === check.name),
+    );
+    const isProven =
+      criticalMs >= Math.min(allowanceMsOf(entry, observed), this.config.consulReconnectTimeoutMs) ||
+      heardMs >= allowanceMsOf(entry);
+    if (isProven || !(await this.evidence.isListening(entry))) await this.#remove(instance, 'critical');
   }
 
   /** Advances the time of a host's silence by one sweep, and returns whether the host is given up. */

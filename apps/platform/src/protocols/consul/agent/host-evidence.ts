@@ -6,7 +6,7 @@ import { ProbeGuard } from '../../../features/workers/probe-guard.js';
 import { HostAddresses } from '../../dns/host-addresses.js';
 import { Catalog } from '../catalog/catalog.js';
 import type { AgentService } from './agent-index.js';
-import { mayBeBalanced } from './host-identity.js';
+import { hasCommonId, mayBeBalanced } from './host-identity.js';
 
 /** The timeout of the probe is short, because a request waits for it. */
 const PROBE_MS = 1000;
@@ -38,7 +38,12 @@ export class HostEvidence {
 
   /** An instance is gone if it is down and accepts no connection. That includes one that is only cut off. */
   async isGone(entry: AgentService): Promise<boolean> {
-    return this.isDown(entry) && (await this.#connect(entry)) !== 'accepted';
+    return this.isDown(entry) && !(await this.isListening(entry));
+  }
+
+  /** Says whether the instance's port accepts a connection. */
+  async isListening(entry: AgentService): Promise<boolean> {
+    return (await this.#connect(entry)) === 'accepted';
   }
 
   /** An instance is dead only if its own host says so: its checks fail or it has none, and the host refuses a connection to its port. */
@@ -46,7 +51,8 @@ export class HostEvidence {
     const { instance } = entry;
     // An instance that has never passed its probe may still be starting.
     const isStarting = this.catalog.resultsOf(instance).some(({ isNew }) => isNew === true);
-    const mayBeDead = hasChecks(instance) ? this.isDown(entry) : instance.port !== undefined;
+    // A port also refuses if it serves UDP or does not listen yet, so a refusal alone is too weak if other hosts use the same id.
+    const mayBeDead = hasChecks(instance) ? this.isDown(entry) : instance.port !== undefined && !hasCommonId(entry);
     if (isStarting || instance.hostProblem?.state === 'unreachable' || !mayBeDead) return false;
     return (await this.#connect(entry)) === 'refused';
   }

@@ -25,9 +25,16 @@ export function isSameHost(one: Registration, other: Registration): boolean {
   return address === other.instance.address && (!LOCAL_NAMES.has(address) || port === other.instance.port);
 }
 
-/** Consul and Spring make up the same id on every host: the service's name, with or without the port. */
-function hasDefaultId({ instance: { port, service }, record: { id } }: Registration): boolean {
-  return id === service || (id.startsWith(service) && id.slice(service.length + 1) === String(port));
+const wordsOf = (text: string): string => `-${text.toLowerCase().replaceAll(/[^a-z\d]+/gu, '-')}-`;
+
+/**
+ * Says whether other hosts probably make up the same id. Consul's default id is the service's name, and Spring's ends with the port. An id
+ * that contains the instance's address or host name is the host's own.
+ */
+export function hasCommonId({ instance: { address, port, service }, record: { id } }: Registration): boolean {
+  if (id === service) return true;
+  const host = isIP(address) === 0 ? address.split('.')[0]! : address;
+  return wordsOf(id).endsWith(`-${port}-`) && !wordsOf(id.replace(service, '')).includes(wordsOf(host));
 }
 
 /**
@@ -39,7 +46,7 @@ export async function mayBeBalanced(
   resolve: (host: string, type: 'A' | 'AAAA') => Promise<readonly string[]>,
 ): Promise<boolean> {
   // A container's host looks just like a load balancer. Only the id tells them apart, because a load balancer requires unique ones.
-  if (isNodeCertain(registration) || hasDefaultId(registration)) return false;
+  if (isNodeCertain(registration) || hasCommonId(registration)) return false;
   const { instance, record } = registration;
   if (isIP(instance.address) !== 0) return true;
   const addresses = await resolve(instance.address, isIPv6(record.node) ? 'AAAA' : 'A');
