@@ -1,7 +1,7 @@
 /** These exports are for Corral's own packages, and may change in any release. */
 export { type Clock, toHostClock } from './legacy/clock-option.js';
 export { editKeys, isPropertyName, type KeyChange } from './consul/edit-keys.js';
-export { type KeyDocument, readKeyDocuments } from './consul/key-documents.js';
+export { type KeyDocument, parseAsTexts, readKeyDocuments } from './consul/key-documents.js';
 export {
   baseOfKeys,
   guessDataFormat,

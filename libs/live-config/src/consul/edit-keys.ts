@@ -5,7 +5,7 @@ import { isEncrypted } from '../encryption/encrypted-value.js';
 import { isLarge, parseInBackground } from '../ensemble/content-cache.js';
 import { LiveConfigError } from '../errors.js';
 import { parseNewContent } from '../formats/parse.js';
-import { describeScope, documentId } from '../names.js';
+import { describeScope, type DocumentKey, documentId } from '../names.js';
 import { propertiesText } from '../spring/properties-view.js';
 import { isTree } from '../values/tree.js';
 import { EditedDocuments, refusalOf } from './edited-documents.js';
@@ -82,7 +82,7 @@ class KeyEditor {
   ) {
     const { documents, table } = keys.own;
     this.#documents = new EditedDocuments(keys.own);
-    this.native = new NativeEdits(keys, this.#documents, schemas);
+    this.native = new NativeEdits(keys, this.#documents, schemas, (target) => this.#claim(target));
     // A row whose linked value no longer exists is dropped, so that its key cannot come back with a later value of the same name.
     const rows = new Map(
       [...table.rows].filter(
@@ -112,12 +112,13 @@ class KeyEditor {
     const row = this.#table.rows.get(key);
     const isNative = row === undefined || row.link === 'native';
     const entry = isNative ? this.keys.native.get(key) : this.keys.get(key);
-    const isUnchanged = entry !== undefined && isSameValue(entry.value(), value) && !isInherited(this.keys, key);
     const origin = isNative ? entry?.origin : undefined;
+    const isPresent = entry !== undefined && (origin === undefined || !this.native.hasRemoved(origin));
+    const isUnchanged = isPresent && isSameValue(entry.value(), value) && !isInherited(this.keys, key);
     let stored: KeyRow = { link: 'native' };
     if (isUnchanged) stored = origin === undefined ? { ...row } : stored;
     else if (origin === undefined || origin.kind === 'file') stored = await this.#store(key, value, origin);
-    else await this.native.set(key, origin, value, this.#wasSecret(key));
+    else await this.native.set(key, origin, value, this.#replacesSecret(key));
     // The defaults of a namespace list a key only if the table has a row for it, so they always need one.
     const needsRow = stored.link !== 'native' || flags !== undefined || this.keys.own.scope.application === undefined;
     if (needsRow) this.#table.rows.set(key, { ...stored, flags });
@@ -178,7 +179,7 @@ class KeyEditor {
   async #storeFile(key: string, place: KeyPlace, value: KeyValue, ownsDocument: boolean): Promise<KeyRow | undefined> {
     const target = { profile: place.profile, name: FILE_DOCUMENT };
     const isLinked = this.#table.rows.get(key)?.link === 'file';
-    const isTaken = this.#documents.get(target) !== undefined;
+    const isTaken = this.#documents.get(target) !== undefined && !this.#isAbandoned(target);
     if (isTaken && !isLinked && (!ownsDocument || this.#table.hidden.has(documentId(target)))) return undefined;
     const before = isTaken ? this.keys.own.document(target) : undefined;
     this.native.checkReplaceable(key, before, '');
@@ -202,6 +203,19 @@ class KeyEditor {
     return { link: 'file', value, replaces: digestOfText(before.content) };
   }
 
+  /** A file's document outlives its key if it has a schema. It stays hidden, so that the key reads as deleted, and any key may take it. */
+  #isAbandoned(target: DocumentKey): boolean {
+    if (!this.#table.hidden.has(documentId(target)) || !this.#documents.isEmptied(target)) return false;
+    return ![...this.#table.rows].some(
+      ([key, { link }]) => link === 'file' && placeOfKey(key).profile === target.profile,
+    );
+  }
+
+  #claim(target: DocumentKey): boolean {
+    if (this.#isAbandoned(target)) this.#table.hidden.delete(documentId(target));
+    return !this.#table.hidden.has(documentId(target));
+  }
+
   /** Stores a single value in the document whose schema should check it. It returns false if the value belongs in `PROPERTIES_DOCUMENT`. */
   async #storeChecked(key: string, place: KeyPlace, value: KeyValue, isLinked: boolean): Promise<boolean> {
     const { profile, property, scope } = place;
@@ -217,7 +231,7 @@ class KeyEditor {
       );
     const isTaken = !isLinked && this.#linesOf(profile)?.present.has(property) === true;
     if (isTaken || typeof value !== 'string' || !isPropertyName(property)) throw this.#uncheckable(key);
-    const isSecret = isLinked ? this.#isSecretLine(key) : this.#wasSecret(key);
+    const isSecret = isLinked ? this.#isSecretLine(key) : this.#replacesSecret(key);
     if (!isSecret && !isPlainText(value)) throw this.#uncheckable(key);
     await this.native.setValue(key, { target: { profile, name }, property, text: value, isSecret });
     if (isLinked) this.#editLine(profile, property, undefined);
@@ -228,7 +242,7 @@ class KeyEditor {
     const name = property!;
     const present = this.#linesOf(profile)?.present;
     if (present === undefined || (!isLinked && (present.has(name) || !isPropertyName(name)))) return false;
-    const isSecret = isEncrypted(present.get(name) ?? '') || (!isLinked && this.#wasSecret(key));
+    const isSecret = isEncrypted(present.get(name) ?? '') || (!isLinked && this.#replacesSecret(key));
     if (isSecret ? typeof value === 'string' : isPlainText(value)) {
       this.#editLine(profile, name, `${isSecret ? ENCRYPT_MARK : ''}${value as string}`);
       return true;
@@ -251,9 +265,14 @@ class KeyEditor {
     if (isSecret) this.#table.deletedSecrets.add(secretId(profile, property));
   }
 
-  #wasSecret(key: string): boolean {
+  /** A new value is encrypted if the key's last one was, or if it overrides an encrypted one for a profile. */
+  #replacesSecret(key: string): boolean {
     const { profile, property } = placeOfKey(key);
-    return property !== undefined && this.keys.own.table.deletedSecrets.has(secretId(profile, property));
+    if (property === undefined) return false;
+    const { defaults, own } = this.keys;
+    if (own.table.deletedSecrets.has(secretId(profile, property))) return true;
+    const weaker = profile === undefined ? [] : [...(defaults?.documents.values() ?? []), ...own.documents.values()];
+    return weaker.some((document) => document.profile === undefined && secretNamesOf(document).has(property));
   }
 
   #isSecretLine(key: string): boolean {

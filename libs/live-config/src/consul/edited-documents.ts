@@ -8,6 +8,8 @@ export interface EditedDocument {
   readonly content: string;
 }
 
+const emptyContentOf = (format: DocumentFormat): string => (format === 'properties' ? '' : '{}\n');
+
 /** This class holds the documents of a release while keys are written to them. */
 export class EditedDocuments {
   readonly #edits = new Map<string, { readonly key: DocumentKey; readonly document: EditedDocument | undefined }>();
@@ -27,7 +29,13 @@ export class EditedDocuments {
   remove(key: DocumentKey): void {
     const { format } = this.get(key) ?? {};
     const isKept = format !== undefined && format !== 'text' && this.base.schemas.includes(key.name);
-    this.set(key, isKept ? { format, content: format === 'properties' ? '' : '{}\n' } : undefined);
+    this.set(key, isKept ? { format, content: emptyContentOf(format) } : undefined);
+  }
+
+  /** Says whether a document is as `remove` leaves one that has a schema. */
+  isEmptied(key: DocumentKey): boolean {
+    const { content, format } = this.get(key) ?? {};
+    return format !== undefined && content === emptyContentOf(format);
   }
 
   changes(): DocumentChange[] {

@@ -44,12 +44,13 @@ export async function readKeyDocuments(
     }
     const level = levelDocument(clearDocument(document, scope, keys));
     const editable = isEncrypted ? level.content : document.content;
-    documents.push({ ...level, value: await textsOf(level), typed: level.value, editable, isEncrypted });
+    documents.push({ ...level, value: await parseAsTexts(level), typed: level.value, editable, isEncrypted });
   }
   return documents;
 }
 
-async function textsOf(level: LevelDocument): Promise<ConfigValue> {
+/** Parses a document so that every value is the text that was written. */
+export async function parseAsTexts(level: LevelDocument): Promise<ConfigValue> {
   const { content, format, value } = level;
   // These formats have only texts, so they need not be parsed again.
   if (format === 'properties' || format === 'text') return value;

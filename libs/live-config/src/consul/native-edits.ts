@@ -33,22 +33,26 @@ export class NativeEdits {
   readonly #pace = new Pace();
   /** Values are removed together, because the items of a list cannot leave one by one. Each is noted with its key. */
   readonly #removed = new Map<KeyDocument, Map<string, string>>();
+  /** These documents have been removed as a whole. */
+  readonly #dropped = new Set<KeyDocument>();
 
+  /** `claim` says whether a document may hold values of Spring's view, which it may not if it is the value of another key. */
   constructor(
     private readonly keys: ScopeKeys,
     private readonly documents: EditedDocuments,
     private readonly schemas: KeySchemas,
+    private readonly claim: (document: DocumentKey) => boolean,
   ) {}
 
   /**
-   * Writes the value of a key. `wasSecret` means that the scope had an encrypted value here until the key was deleted. @throws
-   * InvalidInputError
+   * Writes the value of a key. `replacesSecret` means that the value takes the place of an encrypted one.
+   * @throws InvalidInputError
    */
-  async set(key: string, origin: KeyOrigin, value: KeyValue, wasSecret: boolean): Promise<void> {
+  async set(key: string, origin: KeyOrigin, value: KeyValue, replacesSecret: boolean): Promise<void> {
     const supplier = suppliersOf(this.keys, origin).at(-1);
     if (typeof value !== 'string' || supplier === undefined)
       throw refusalOf(key, 'shows a document, which can hold only UTF-8 text; use another key');
-    if (origin.kind === 'value') return this.#replaceValue(key, origin, supplier, { text: value, wasSecret });
+    if (origin.kind === 'value') return this.#replaceValue(key, origin, supplier, { text: value, replacesSecret });
     this.#checkNotHidden(key, origin);
     const isSecret = supplier.format === 'text' && isEncrypted(supplier.editable);
     if (!isSecret) this.checkReplaceable(key, supplier, value);
@@ -84,10 +88,23 @@ export class NativeEdits {
     if (origin.kind === 'file' && own.some(({ name }) => name !== FILE_DOCUMENT))
       throw refusalOf(key, 'shows the values of other documents; delete their keys, or use "corral config delete"');
     for (const document of own) {
-      if (origin.kind !== 'value') this.documents.remove(document);
-      else
+      if (origin.kind === 'value') {
         this.#removed.set(document, (this.#removed.get(document) ?? new Map<string, string>()).set(origin.name, key));
+        continue;
+      }
+      this.documents.remove(document);
+      this.#dropped.add(document);
     }
+  }
+
+  /** Says whether a removal has taken any of a key's value. It may have named another key, such as `log/level` for `log.level`. */
+  hasRemoved(origin: KeyOrigin): boolean {
+    return suppliersOf(this.keys, origin).some((supplier) => {
+      const names = this.#removed.get(supplier);
+      return (
+        this.#dropped.has(supplier) || (names !== undefined && (origin.kind !== 'value' || names.has(origin.name)))
+      );
+    });
   }
 
   /** Carries out the removals of values. @throws InvalidInputError */
@@ -126,19 +143,19 @@ export class NativeEdits {
     key: string,
     origin: KeyOrigin,
     supplier: KeyDocument,
-    { text, wasSecret }: { readonly text: string; readonly wasSecret: boolean },
+    { text, replacesSecret }: { readonly text: string; readonly replacesSecret: boolean },
   ): Promise<void> {
     const { name: property, profile } = origin;
     const isInherited = !isOwn(this.keys, supplier, origin);
     if (isInherited && /\[\d+\]/u.test(property))
       throw refusalOf(key, `is an item of an inherited list, which can only be replaced as a whole; ${USE_EDIT}`);
     const name = isInherited ? this.schemas.documentFor(property, supplier.name) : supplier.name;
-    const isSecret = (isInherited && wasSecret) || secretNamesOf(supplier).has(property);
+    const isSecret = (isInherited && replacesSecret) || secretNamesOf(supplier).has(property);
     await this.setValue(key, { target: { profile, name }, property, text, isSecret }, supplier);
   }
 
   #checkNotHidden(key: string, target: DocumentKey): void {
-    if (!this.keys.own.table.hidden.has(documentId(target))) return;
+    if (this.claim(target)) return;
     throw refusalOf(key, `belongs in ${this.#describe(target)}, but that is the value of another key; write that key`);
   }
 

@@ -119,6 +119,34 @@ describe("writes to keys of Consul's API keep", () => {
     expect([await effective(), await values('shop/till/')]).toEqual([typed, before]);
   });
 
+  it.each([
+    ['delete-tree', 'shop/till/', {}],
+    ['delete-tree', 'shop/till/', { main: SCHEMA }],
+    ['delete', 'shop/till/main', {}],
+  ])('a value that a transaction writes after a %s of %s', async (verb, deleted, schemas) => {
+    await publish([yaml('port: 80\nold: 1\nlog: {level: info}')], 'till', { schemas });
+    for (let run = 0; run < (verb === 'delete' ? 1 : 3); run++) {
+      const writes = [
+        ['set', 'shop/till/port', '80'],
+        ['set', 'shop/till/log.level', 'info'],
+      ] as const;
+      expect((await transact([[verb, deleted], ...writes])).status).toBe(200);
+      expect(await effective()).toEqual({ port: 80, log: { level: 'info' } });
+    }
+  });
+
+  it.each([
+    ['shop/till.yml', 'port: 81'],
+    ['shop/till/port', '81'],
+  ])('the key %s writable after a file with a schema was deleted', async (key, value) => {
+    await set('shop/till.yml', 'port: 80');
+    await publish([], 'till', { schemas: { main: SCHEMA } });
+    await remove('shop/till.yml');
+    expect(await entries('shop/till.yml')).toEqual([]);
+    await set(key, value);
+    expect([await effective(), await values('shop/till')]).toEqual([{ port: 81 }, { [key]: value }]);
+  });
+
   it('to the schema of a nested value in JSON', async () => {
     await publish([{ name: 'main', format: 'json', content: '{"port": 80}' }], 'till', { schemas: { main: SCHEMA } });
     expect(await first.put('kv/shop/till/db/pool', 'many')).toMatchObject(refusal(422, '/db/pool: must be integer'));

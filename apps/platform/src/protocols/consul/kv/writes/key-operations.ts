@@ -60,6 +60,7 @@ export function runOperations(operations: readonly KeyOperation[], snapshot: Key
 class Transaction {
   readonly changes = new Map<string, KeyChange>();
   readonly #written = new Map<string, KvPair>();
+  #hasDeleted = false;
 
   constructor(private readonly snapshot: KeySnapshot) {}
 
@@ -115,7 +116,8 @@ class Transaction {
     const old = this.#get(key);
     const isSame = old?.flags === flags && isSameValue(old.value, value);
     // An inherited value is stored even if it is the same, because the key would otherwise change with the default.
-    if (isSame && !this.snapshot.isInherited(key)) return old;
+    // After a delete, the same holds for any value, because it may have been deleted under another name, such as that of its document.
+    if (isSame && !this.#hasDeleted && !this.snapshot.isInherited(key)) return old;
     const pair = isSame ? old : { key, flags, value, create: old?.create ?? UNRELEASED, modify: UNRELEASED };
     this.#written.set(key, pair);
     this.changes.set(key, { key, flags, value });
@@ -124,6 +126,7 @@ class Transaction {
 
   #delete(keys: readonly string[], isRecursive: boolean): KvPair[] {
     for (const key of keys) {
+      this.#hasDeleted = true;
       this.#written.delete(key);
       this.changes.set(key, { key, value: undefined, isRecursive });
     }
