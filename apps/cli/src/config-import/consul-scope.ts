@@ -35,19 +35,24 @@ export class PresentScope {
   readonly #secrets: Set<string>;
   readonly #lines = new Map<PresentDocument, Map<string, string>>();
 
+  /** `defaults` are those of the namespace, if the scope inherits them. */
   constructor(
     readonly scope: Scope,
     readonly documents: readonly PresentDocument[],
+    readonly schemas: ReadonlyMap<string, unknown>,
+    readonly defaults: PresentScope | undefined,
   ) {
-    this.release = new KeyRelease(scope, documents, []);
+    this.release = new KeyRelease(scope, documents, [...schemas.keys()]);
     this.#documents = new Map(documents.map((document) => [documentId(document), document]));
     this.#secrets = new Set(this.release.table.deletedSecrets);
     for (const document of documents)
       for (const name of secretNamesOf(document)) this.#secrets.add(secretId(document.profile, name));
   }
 
+  /** Says whether a value is encrypted, or would override one that is. An export has inherited secrets too, in clear text. */
   isSecret(profile: string | undefined, property: string): boolean {
-    return this.#secrets.has(secretId(profile, property));
+    const isOwn = [profile, undefined].some((each) => this.#secrets.has(secretId(each, property)));
+    return isOwn || this.defaults?.isSecret(profile, property) === true;
   }
 
   /** Returns the file or the line that a key links to. */
@@ -85,7 +90,8 @@ export class PresentScope {
    */
   #withMarks(document: ImportedDocument): string {
     const { content, format, profile } = document;
-    if (format === 'text' || this.#secrets.size === 0 || this.#get(document)?.isEncrypted === true) return content;
+    const hasSecrets = this.#secrets.size > 0 || (this.defaults !== undefined && this.defaults.#secrets.size > 0);
+    if (format === 'text' || !hasSecrets || this.#get(document)?.isEncrypted === true) return content;
     const marked = [...(format === 'properties' ? linesOf(content) : textsByName(format, content))]
       .filter(([name, text]) => this.isSecret(profile, name) && !text.startsWith(ENCRYPT_MARK) && !isEncrypted(text))
       .map(([name, text]) => [name, ENCRYPT_MARK + text] as const);

@@ -127,6 +127,38 @@ export function keyImportSuite(stage: CliStage): void {
     expect(await importKeys(binary, ring, via)).toEqual([1, expect.stringContaining('is encrypted')]);
   });
 
+  it.each(['main', '*', 'none'])('keeps the types of a document, with the schema %s', async (schema) => {
+    const scope = `typed/${schema.replace('*', 'all')}`;
+    const properties = { port: { type: 'integer' }, debug: { type: 'boolean' } };
+    const changes = [{ name: 'main', format: 'yaml', content: 'port: 80\ndebug: false\n' } as const];
+    const schemas = schema === 'none' ? {} : { [schema]: { properties } };
+    await stage.result(new ConfigStore(stage.client).publish({ scope, changes, schemas }));
+    const keys = { [`${scope}/debug`]: 'false', [`${scope}/port`]: '81' };
+    expect((await importKeys(keys))[0]).toBe(0);
+    if (schema !== 'none') expect((await importKeys({ [`${scope}/port`]: 'http' }))[0]).toBe(1);
+    await stage.result(stage.client.sync('/'));
+    expect([await valuesOf(scope), await listed(scope)]).toEqual([{ port: 81, debug: false }, keys]);
+    expect((await importKeys(keys))[1]).not.toMatch(/release \d/);
+  });
+
+  it.each([
+    ['heir/single/db/password', 's3cret'],
+    ['heir/profile,eu/db/password', 's3cret'],
+    ['heir/file.yml', 'db:\n  password: s3cret\n'],
+  ])('keeps an inherited secret encrypted in the key %s', async (key, value) => {
+    await stage.run('platform', 'config set heir db.password={encrypt}s3cret');
+    const warn = jest.spyOn(console, 'error').mockImplementation(() => undefined);
+    warn.mockClear();
+    expect((await importKeys({ [key]: value.replace('s3cret', 's3cret2') }))[0]).toBe(0);
+    expect(warn.mock.calls.join()).not.toContain('db.password');
+    await stage.result(stage.client.sync('/'));
+    const [scope, store] = [/^\w+\/\w+/.exec(key)![0], new ConfigStore(stage.client)];
+    const keys = await stage.result(store.listDocuments(scope));
+    const documents = await stage.result(Promise.all(keys.map((each) => store.getDocument(scope, each))));
+    expect(JSON.stringify(documents)).not.toContain('s3cret');
+    expect(await valuesOf(scope, 'eu')).toEqual({ db: { password: 's3cret2' } });
+  });
+
   it('encrypts marked values, and keeps no plain copy', async () => {
     await importKeys({ 'vault/web/pin': '{encrypt}s3cret', 'vault/till/data': 'on: off\npin: "{encrypt}s3cret"' });
     expect(Object.values(await listed('vault/'))).toEqual([expect.stringContaining('"s3cret"'), 's3cret']);

@@ -11,12 +11,14 @@ import { noteOn, some } from '../../config-import/source.js';
 
 /**
  * Compares the imported values with those that result together with the documents that the namespace has already. Returns notes on
- * the values that these add. @throws CommandFailedError if they would override imported values
+ * the values that these add. `otherNames` are the values that the source has besides those in `documents`.
+ * @throws CommandFailedError if they would override imported values
  */
 export async function checkExisting(
   store: ConfigApi,
   namespace: string,
   { documents, views }: Preserved,
+  otherNames: readonly string[] = [],
 ): Promise<string[]> {
   const kept: ParsedDocument[] = [];
   for (const application of new Set(views.map((view) => view.application))) {
@@ -35,8 +37,10 @@ export async function checkExisting(
   if (kept.length === 0) return [];
   const differences: string[] = [];
   const added = new Set<string>();
+  const inSource = new Set(otherNames);
   for (const view of views) {
     const [imported, together] = [effectiveValues(documents, view), effectiveValues([...documents, ...kept], view)];
+    for (const name of imported.keys()) inSource.add(name);
     for (const name of differingNames(imported, together)) {
       if (imported.has(name)) differences.push(`${describeView(view)}: ${name} is overridden by an existing document`);
       else added.add(name);
@@ -50,5 +54,6 @@ export async function checkExisting(
       differences,
       `Import into an empty namespace, or use "corral config delete" on the one among: ${some(names)}`,
     );
-  return noteOn(`existing documents (${some(names)}) stay, and add values that the source does not have`, [...added]);
+  const missing = [...added].filter((name) => !inSource.has(name));
+  return noteOn(`existing documents (${some(names)}) stay, and add values that the source does not have`, missing);
 }

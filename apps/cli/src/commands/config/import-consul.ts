@@ -1,26 +1,20 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import { type ConfigApi, isProblem } from '@corral/api';
-import type { DocumentKey, Scope } from '@corral/live-config';
+import type { ConfigApi } from '@corral/api';
 import {
   checkScope,
   describeScope,
-  editKeys,
   encodeKeyTable,
-  ENCRYPT_MARK,
-  hasEncryptedValues,
-  isLooseScope,
   KEY_TABLE,
-  levelsOf,
-  ScopeKeys,
+  placeOfKey,
   scopeOfKey,
-  type StoredDocument,
 } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { listed } from '../../command-line/parsers.js';
+import { editedDocuments, needsEdits } from '../../config-import/consul-edits.js';
 import { type ExportedKey, readExports, selectKeys } from '../../config-import/consul-export.js';
 import { type Conversion, convertKeys, keysByScope, tableAfter } from '../../config-import/consul-keys.js';
-import { type PresentDocument, PresentScope } from '../../config-import/consul-scope.js';
+import type { PresentScope } from '../../config-import/consul-scope.js';
 import { CONSUL_FORMATS, type ConsulOptions } from '../../config-import/from-consul.js';
 import type { ImportedDocument } from '../../config-import/imported-document.js';
 import { readFiles } from '../../config-import/read-files.js';
@@ -32,6 +26,7 @@ import { keyFileOption } from './document-options.js';
 import { importAll, type Imported } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
 import { printNotes, showImport } from './import-output.js';
+import { PresentScopes } from './present-scopes.js';
 import { withWritableStore } from './with-store.js';
 
 const WHAT = 'the output of "consul kv export"';
@@ -86,60 +81,30 @@ async function planImport(
 ): Promise<Imported> {
   const byScope = keysByScope(keys);
   const documents: ImportedDocument[] = [];
-  const expectedReleases = new Map<string, number>();
+  const scopes = new PresentScopes(store);
   for (const namespace of new Set([...byScope.keys()].map((name) => checkScope(name).namespace))) {
     const names = [...byScope.keys()].filter((name) => checkScope(name).namespace === namespace);
-    const conversion = convertKeys(
-      namespace,
-      names.flatMap((name) => byScope.get(name)!),
-      options,
-    );
+    const edited = new Set<string>();
+    for (const name of names) if (needsEdits(await scopes.read(checkScope(name)), byScope.get(name)!)) edited.add(name);
+    const convertible = names.filter((name) => !edited.has(name)).flatMap((name) => byScope.get(name)!);
+    const conversion = convertKeys(namespace, convertible, options);
     warnings.push(...conversion.notes);
-    printNotes(await checkExisting(store, namespace, conversion));
+    const editedNames = [...edited]
+      .flatMap((name) => byScope.get(name)!)
+      .flatMap(({ key }) => placeOfKey(key).property ?? []);
+    printNotes(await checkExisting(store, namespace, conversion, editedNames));
     const converted = conversion.documents.map(({ application }) => describeScope({ namespace, application }));
     for (const name of new Set([...names, ...converted])) {
       const [scope, own] = [checkScope(name), byScope.get(name) ?? []];
-      // The table is rewritten as a whole, so a key that is written meanwhile must make the release fail.
-      expectedReleases.set(name, (await store.status(scope)).release);
-      const present = await readScope(store, scope);
-      const added = isLooseScope(scope)
-        ? await looseDocuments(present, own)
+      const present = await scopes.read(scope);
+      const added = edited.has(name)
+        ? await editedDocuments(present, own)
         : convertedDocuments(present, own, conversion);
       documents.push(...added.map((document) => ({ ...document, ...scope })));
     }
   }
-  return { documents, schemas: [], expectedReleases };
-}
-
-async function readScope(store: ConfigApi, scope: Scope): Promise<PresentScope> {
-  const documents: PresentDocument[] = [];
-  for (const { name, profile } of (await store.documents(scope)).documents) {
-    const key = { ...scope, name, profile };
-    const stored = await store.document(key);
-    const revealed = hasEncryptedValues(stored.content) ? await reveal(store, key, stored) : stored;
-    const clear =
-      revealed === stored || stored.encrypted ? revealed.content : revealed.content.replaceAll(ENCRYPT_MARK, '');
-    const level = levelsOf([{ ...stored, content: clear, encrypted: false }])[0]!;
-    documents.push({
-      ...level,
-      typed: level.value,
-      editable: stored.encrypted ? clear : stored.content,
-      isEncrypted: stored.encrypted,
-      stored: stored.content,
-      revealed: revealed.content,
-    });
-  }
-  return new PresentScope(scope, documents);
-}
-
-/** Without a key ring, encrypted values keep their ciphertext, because an import that leaves them alone needs none. */
-async function reveal(store: ConfigApi, key: DocumentKey & Scope, stored: StoredDocument): Promise<StoredDocument> {
-  try {
-    return await store.revealDocument(key);
-  } catch (error) {
-    if (stored.encrypted || !isProblem(error, 'key-missing')) throw error;
-    return stored;
-  }
+  // The table of keys is rewritten as a whole, so a key that is written meanwhile must make the release fail.
+  return { documents, schemas: [], expectedReleases: scopes.releases };
 }
 
 function convertedDocuments(
@@ -153,17 +118,4 @@ function convertedDocuments(
   const own = conversion.documents.filter(({ application }) => application === scope.application);
   const table = encodeKeyTable(scope, tableAfter(present, keys, conversion));
   return [...own.map((document) => present.merge(document)), { name: KEY_TABLE, format: 'text', content: table }];
-}
-
-/** Returns the documents of a loose scope. Unrelated keys share such a scope, so they are written one by one, as `PUT` does. */
-async function looseDocuments(present: PresentScope, keys: readonly ExportedKey[]): Promise<ImportedDocument[]> {
-  const changes = await editKeys(new ScopeKeys(present.release, undefined, 'none'), keys);
-  const changed = changes.map((change): ImportedDocument => ({
-    name: change.name,
-    format: change.name === KEY_TABLE ? 'text' : 'properties',
-    content: change.delete === true ? '' : change.content,
-  }));
-  // The unchanged documents are named too, so that the scope has a row in the result.
-  const others = present.documents.filter(({ name }) => !changed.some((document) => document.name === name));
-  return [...changed, ...others.map((document) => ({ ...document, content: document.stored }))];
 }

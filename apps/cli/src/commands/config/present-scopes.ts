@@ -1,0 +1,71 @@
+import { type ConfigApi, isProblem } from '@corral/api';
+import type { DocumentKey, Scope } from '@corral/live-config';
+import {
+  describeScope,
+  ENCRYPT_MARK,
+  hasEncryptedValues,
+  isLooseScope,
+  levelsOf,
+  parseAsTexts,
+  type StoredDocument,
+} from '@corral/live-config/internal';
+import { type PresentDocument, PresentScope } from '../../config-import/consul-scope.js';
+
+/** Reads what the scopes have before an import of Consul's keys. Each scope is read once. */
+export class PresentScopes {
+  /** The release that each scope had just before it was read, by the scope's name. */
+  readonly releases = new Map<string, number>();
+  readonly #scopes = new Map<string, PresentScope>();
+
+  constructor(private readonly store: ConfigApi) {}
+
+  async read(scope: Scope): Promise<PresentScope> {
+    const name = describeScope(scope);
+    if (!this.#scopes.has(name)) this.#scopes.set(name, await this.#load(scope));
+    return this.#scopes.get(name)!;
+  }
+
+  async #load(scope: Scope): Promise<PresentScope> {
+    const { store } = this;
+    const { release } = await store.status(scope);
+    this.releases.set(describeScope(scope), release);
+    const documents: PresentDocument[] = [];
+    const schemas = new Map<string, unknown>();
+    if (release > 0) {
+      const info = await store.release({ ...scope, release });
+      for (const { name, profile } of (await store.documents(scope)).documents)
+        documents.push(await readDocument(store, { ...scope, name, profile }));
+      for (const name of info.schemas) schemas.set(name, await store.schema({ ...scope, name }));
+    }
+    const inherits = scope.application !== undefined && !isLooseScope(scope);
+    const defaults = inherits ? await this.read({ namespace: scope.namespace }) : undefined;
+    return new PresentScope(scope, documents, schemas, defaults);
+  }
+}
+
+async function readDocument(store: ConfigApi, key: DocumentKey & Scope): Promise<PresentDocument> {
+  const stored = await store.document(key);
+  const revealed = hasEncryptedValues(stored.content) ? await reveal(store, key, stored) : stored;
+  const clear =
+    revealed === stored || stored.encrypted ? revealed.content : revealed.content.replaceAll(ENCRYPT_MARK, '');
+  const level = levelsOf([{ ...stored, content: clear, encrypted: false }])[0]!;
+  return {
+    ...level,
+    value: await parseAsTexts(level),
+    typed: level.value,
+    editable: stored.encrypted ? clear : stored.content,
+    isEncrypted: stored.encrypted,
+    stored: stored.content,
+    revealed: revealed.content,
+  };
+}
+
+/** Without a key ring, encrypted values keep their ciphertext, because an import that leaves them alone needs none. */
+async function reveal(store: ConfigApi, key: DocumentKey & Scope, stored: StoredDocument): Promise<StoredDocument> {
+  try {
+    return await store.revealDocument(key);
+  } catch (error) {
+    if (stored.encrypted || !isProblem(error, 'key-missing')) throw error;
+    return stored;
+  }
+}
