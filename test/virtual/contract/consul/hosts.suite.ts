@@ -56,11 +56,12 @@ describe("the hosts of Consul's clients", () => {
   });
 
   it.each([
-    ['its successor on the same port reports', 'agent/check/pass/service:next'],
-    ['it reports a failure', 'agent/check/fail/service:web'],
-  ])('lose a listening instance with a TTL check if %s', async (_what, report) => {
+    ['its successor on the same port reports', 'agent/check/pass/service:next', { Check: { TTL: '40s' } }],
+    ['another service of its host reports', 'agent/check/pass/service:next', { Port: 81 }],
+    ['it reports a failure', 'agent/check/fail/service:web', {}],
+  ])('lose a listening instance with a TTL check if %s', async (_what, report, fields) => {
     const { caller } = await start(2, { Check: TTL });
-    await caller.register({ ID: 'next', Check: { TTL: '10s', Status: 'passing' } });
+    await caller.register({ ID: 'next', Check: { TTL: '10s', Status: 'passing' }, ...fields });
     for (let ms = 0; ms < 90_000; ms += 5000) {
       await caller.put(report);
       await two.stage.sleep(5000);

@@ -151,7 +151,22 @@ export class CriticalReaper implements OnModuleDestroy {
     const isProven =
       criticalMs >= Math.min(allowanceMsOf(entry, observed), this.config.consulReconnectTimeoutMs) ||
       heardMs >= allowanceMsOf(entry);
-    if (isProven || !(await this.evidence.isListening(entry))) await this.#remove(instance, 'critical');
+    if (isProven || this.#hasSuccessor(entry) || !(await this.evidence.isListening(entry)))
+      await this.#remove(instance, 'critical');
+  }
+
+  /** A process that restarts with a new id listens on its predecessor's port, so that port says nothing about the predecessor. */
+  #hasSuccessor(entry: AgentService): boolean {
+    const { port, service } = entry.instance;
+    return this.catalog.agents
+      .onHostOf(entry)
+      .some(
+        ({ instance }) =>
+          instance !== entry.instance &&
+          instance.service === service &&
+          instance.port === port &&
+          this.catalog.resultsOf(instance).some(isSignOfLife),
+      );
   }
 
   /** Advances the time of a host's silence by one sweep, and returns whether the host is given up. */

@@ -12,6 +12,7 @@ describe('a registration from 127.0.0.2', () => {
     ['127.0.0.3', 'shop-prod-80', false],
     ['127.0.0.3', 'shop-127-0-0-3-80', true],
     ['behind.invalid', 'behind:shop:80', true],
+    ['127.0.0.3', 'shop-web01-80', true],
     ['own.invalid', 'shop-prod', false],
     ['behind.invalid', 'shop-prod', true],
     ['unresolved.invalid', 'shop-prod', false],

@@ -28,13 +28,14 @@ export function isSameHost(one: Registration, other: Registration): boolean {
 const wordsOf = (text: string): string => `-${text.toLowerCase().replaceAll(/[^a-z\d]+/gu, '-')}-`;
 
 /**
- * Says whether other hosts probably make up the same id. Consul's default id is the service's name, and Spring's ends with the port. An id
- * that contains the instance's address or host name is the host's own.
+ * Says whether other hosts probably make up the same id. Consul's default id is the service's name, and Spring's adds the profiles and the
+ * port. Any further digit is taken for the mark of one host or process, as in `web01`, an address or a random id.
  */
 export function hasCommonId({ instance: { address, port, service }, record: { id } }: Registration): boolean {
   if (id === service) return true;
-  const host = isIP(address) === 0 ? address.split('.')[0]! : address;
-  return wordsOf(id).endsWith(`-${port}-`) && !wordsOf(id.replace(service, '')).includes(wordsOf(host));
+  const [words, ending] = [wordsOf(id.replace(service, '')), `-${port}-`];
+  const middle = words.slice(0, 1 - ending.length);
+  return words.endsWith(ending) && !/\d/u.test(middle) && !middle.includes(wordsOf(address.split('.')[0]!));
 }
 
 /**
