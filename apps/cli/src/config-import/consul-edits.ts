@@ -1,6 +1,7 @@
 /** These functions import the keys of a scope as Consul's `PUT` writes them, but in one release. */
-import type { DocumentFormat } from '@corral/live-config';
+import { type DocumentFormat, InvalidInputError } from '@corral/live-config';
 import {
+  describeScope,
   documentId,
   editKeys,
   emptyKeyTable,
@@ -9,35 +10,80 @@ import {
   isLooseScope,
   KEY_TABLE,
   placeOfKey,
+  PROPERTIES_DOCUMENT,
   ScopeKeys,
 } from '@corral/live-config/internal';
+import { CommandFailedError } from '../command.js';
 import type { ExportedKey } from './consul-export.js';
 import type { PresentScope } from './consul-scope.js';
 import type { ImportedDocument } from './imported-document.js';
+import { PRECEDENCE } from './preserve-values.js';
+
+/** An import by release 263d0b71 made these documents without a table of keys, so they only look like published ones. */
+const IMPORTED_DOCUMENTS = [PROPERTIES_DOCUMENT, PRECEDENCE];
 
 /**
- * Says whether a scope's keys must be written one by one instead of being converted. A conversion puts single keys into a document of
- * their own, as strings. They would override the values of other documents there, and no schema of those would check them. The keys of a
- * loose scope are unrelated, so there is nothing to convert.
+ * Returns the documents that change when a scope's keys are written one by one, or `undefined` if the keys are to be converted instead.
+ *
+ * A conversion puts single keys into a document of their own, as strings. There they would override the values of published documents, and
+ * the schemas of those would not check them. Whole files need no such care, because they become the document `main`. The keys of a loose
+ * scope are unrelated, so there is nothing to convert.
+ *
+ * @throws InvalidInputError if a key would get around a schema
  */
-export function needsEdits({ defaults, release, schemas, scope }: PresentScope, keys: readonly ExportedKey[]): boolean {
-  if (isLooseScope(scope) || schemas.size > 0) return true;
-  const hasDocuments = release.native.length + (defaults?.release.native.length ?? 0) > 0;
-  // Only a conversion splits files into profiles, and encrypts marked values.
-  return (
-    hasDocuments && keys.every(({ key, value }) => placeOfKey(key).file === undefined && !value.includes(ENCRYPT_MARK))
-  );
-}
-
-/** Returns the documents that the scope has once the keys are written. @throws InvalidInputError */
-export async function editedDocuments(
+export async function editsFor(
   present: PresentScope,
   keys: readonly ExportedKey[],
-): Promise<ImportedDocument[]> {
+): Promise<ImportedDocument[] | undefined> {
   const { defaults, release, schemas, scope } = present;
+  const places = keys.map(({ key }) => placeOfKey(key));
+  const hasSingleKeys = places.some(({ file, property }) => file === undefined && property !== undefined);
+  if (isLooseScope(scope) || (hasSingleKeys && schemas.size > 0)) return writeKeys(present, keys);
+  const isPublished = [...release.native, ...(defaults?.release.native ?? [])].some(
+    ({ name }) => !IMPORTED_DOCUMENTS.includes(name),
+  );
+  // Only a conversion splits files into profiles, and encrypts marked values.
+  const needsConversion =
+    places.some(({ file }) => file !== undefined) || keys.some(({ value }) => value.includes(ENCRYPT_MARK));
+  if (!hasSingleKeys || !isPublished || needsConversion) return undefined;
+  try {
+    return await writeKeys(present, keys);
+  } catch (error) {
+    // Without a schema, a conversion can store what no document can take, such as an item of an inherited list.
+    if (error instanceof InvalidInputError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Returns all documents of a scope whose keys were written one by one. `converted` are those that keys of other scopes yield for it, as
+ * `shop-eu.yml` does for `shop`. @throws CommandFailedError
+ */
+export function editedDocuments(
+  present: PresentScope,
+  edits: readonly ImportedDocument[],
+  converted: readonly ImportedDocument[],
+): ImportedDocument[] {
+  const editedIds = new Set(edits.map(documentId));
+  const contested = converted.find((document) => editedIds.has(documentId(document)));
+  if (contested !== undefined)
+    throw new CommandFailedError(
+      `nothing was imported, because both a file and single keys would change the document ${documentId(contested)} of ${describeScope(present.scope)}; remove one of them from the export`,
+    );
+  const changed = [...edits, ...converted.map((document) => present.merge(document))];
+  // The unchanged documents are named too, so that the scope has a row in the result.
+  const changedIds = new Set(changed.map(documentId));
+  const others = present.documents.filter((document) => !changedIds.has(documentId(document)));
+  return [...changed, ...others.map((document) => ({ ...document, content: document.stored }))];
+}
+
+async function writeKeys(
+  { defaults, release, schemas, scope }: PresentScope,
+  keys: readonly ExportedKey[],
+): Promise<ImportedDocument[]> {
   const dataFormat = keys.some(({ key }) => placeOfKey(key).file === 'data') ? 'yaml' : 'none';
   const changes = await editKeys(new ScopeKeys(release, defaults?.release, dataFormat), keys, schemas);
-  const changed = changes.map((change): ImportedDocument => {
+  return changes.map((change): ImportedDocument => {
     const { name, profile } = change;
     if (change.delete !== true)
       return { name, profile, format: change.format as DocumentFormat, content: change.content };
@@ -46,8 +92,4 @@ export async function editedDocuments(
       ? { name, format: 'text', content: encodeKeyTable(scope, emptyKeyTable()) }
       : { name, profile, format: 'properties', content: '' };
   });
-  // The unchanged documents are named too, so that the scope has a row in the result.
-  const changedIds = new Set(changed.map(documentId));
-  const others = present.documents.filter((document) => !changedIds.has(documentId(document)));
-  return [...changed, ...others.map((document) => ({ ...document, content: document.stored }))];
 }

@@ -13,7 +13,7 @@ import {
 import { contentOf, noteOn, some, type Source } from './source.js';
 
 /** This document name sorts after the other documents of its layer, so that it overrides them. */
-const PRECEDENCE = 'zz-precedence';
+export const PRECEDENCE = 'zz-precedence';
 const HEADING = '# Written by the import: in the source system these values override those of other documents.\n';
 const DIFFERENCES_MAX = 10;
 

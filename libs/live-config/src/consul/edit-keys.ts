@@ -75,6 +75,8 @@ class KeyEditor {
   readonly #documents: EditedDocuments;
   readonly #table: KeyTable;
   readonly #lines = new Map<string | undefined, Lines | undefined>();
+  /** The keys that have been written to documents of Spring's view, by the profile and property that they stand for. */
+  readonly #written = new Map<string, { readonly key: string; readonly value: KeyValue }>();
 
   constructor(
     private readonly keys: ScopeKeys,
@@ -119,6 +121,7 @@ class KeyEditor {
     if (isUnchanged) stored = origin === undefined ? { ...row } : stored;
     else if (origin === undefined || origin.kind === 'file') stored = await this.#store(key, value, origin);
     else await this.native.set(key, origin, value, this.#replacesSecret(key));
+    if (stored.link === 'native') this.#checkNoTwin(key, value);
     // The defaults of a namespace list a key only if the table has a row for it, so they always need one.
     const needsRow = stored.link !== 'native' || flags !== undefined || this.keys.own.scope.application === undefined;
     if (needsRow) this.#table.rows.set(key, { ...stored, flags });
@@ -138,6 +141,19 @@ class KeyEditor {
     const changes = this.#documents.changes();
     for (const change of changes) if (change.delete === true) this.#table.hidden.delete(documentId(change));
     return [...changes, ...this.#tableChanges()];
+  }
+
+  /** A document has one value for `log.level` and `log/level`, so a change that gives them two would lose one. @throws InvalidInputError */
+  #checkNoTwin(key: string, value: KeyValue): void {
+    const { profile, property } = placeOfKey(key);
+    if (property === undefined) return;
+    const twin = this.#written.get(secretId(profile, property));
+    if (twin !== undefined && twin.key !== key && !isSameValue(twin.value, value))
+      throw refusalOf(
+        key,
+        `is the same value of a document as the key ${JSON.stringify(twin.key)}; write only one of them`,
+      );
+    this.#written.set(secretId(profile, property), { key, value });
   }
 
   #tableChanges(): DocumentChange[] {

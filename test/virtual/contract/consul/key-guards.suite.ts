@@ -147,6 +147,15 @@ describe("writes to keys of Consul's API keep", () => {
     expect([await effective(), await values('shop/till')]).toEqual([{ port: 81 }, { [key]: value }]);
   });
 
+  it('both values of two keys that stand for one value of a document, by refusing them', async () => {
+    await publish([yaml('log: {level: info}')]);
+    const twins = [
+      ['set', 'shop/till/log.level', 'dot'],
+      ['set', 'shop/till/log/level', 'slash'],
+    ] as const;
+    expect(await transact(twins)).toMatchObject(refusal(400, 'write only one of them'));
+  });
+
   it('to the schema of a nested value in JSON', async () => {
     await publish([{ name: 'main', format: 'json', content: '{"port": 80}' }], 'till', { schemas: { main: SCHEMA } });
     expect(await first.put('kv/shop/till/db/pool', 'many')).toMatchObject(refusal(422, '/db/pool: must be integer'));

@@ -159,6 +159,42 @@ export function keyImportSuite(stage: CliStage): void {
     expect(await valuesOf(scope, 'eu')).toEqual({ db: { password: 's3cret2' } });
   });
 
+  async function publish(scope: string, name: string, content: string, schemas = {}): Promise<void> {
+    const changes = [{ name, format: name === 'properties' ? 'properties' : 'yaml', content } as const];
+    await stage.result(new ConfigStore(stage.client).publish({ scope, changes, schemas }));
+  }
+
+  it('gives the keys of an import by 263d0b71 their own names and values', async () => {
+    await publish('earlier', 'properties', 'db=dev\n');
+    await publish('earlier/shop', 'properties', 'log.level=slash\n');
+    const keys = {
+      'earlier/application,prod/db': 'prod',
+      'earlier/application/db': 'dev',
+      'earlier/shop/log.level': 'dot',
+      'earlier/shop/log/level': 'slash',
+    };
+    expect((await importKeys(keys))[0]).toBe(0);
+    expect(await listed('earlier/')).toEqual(keys);
+    expect((await importKeys(keys))[1]).not.toMatch(/release \d/);
+  });
+
+  it('converts the files of an application that has a schema', async () => {
+    await publish('checked/shop', 'main', 'debug: true', { main: { properties: { debug: { type: 'boolean' } } } });
+    for (const db of ['old', 'new']) {
+      const keys = { 'checked/shop.yml': 'debug: off\n', 'checked/shop-eu.yml': `db: ${db}\n` };
+      expect(await importKeys(keys, '--applications shop')).toEqual([0, expect.any(String)]);
+      await stage.result(stage.client.sync('/'));
+      expect(await valuesOf('checked/shop', 'eu')).toEqual({ debug: false, db });
+    }
+  });
+
+  it('overrides an item of an inherited list', async () => {
+    await publish('lists', 'main', 'hosts: [default]');
+    expect(await importKeys({ 'lists/shop/hosts[0]': 'own' })).toEqual([0, expect.any(String)]);
+    await stage.result(stage.client.sync('/'));
+    expect(await valuesOf('lists/shop')).toEqual({ hosts: ['own'] });
+  });
+
   it('encrypts marked values, and keeps no plain copy', async () => {
     await importKeys({ 'vault/web/pin': '{encrypt}s3cret', 'vault/till/data': 'on: off\npin: "{encrypt}s3cret"' });
     expect(Object.values(await listed('vault/'))).toEqual([expect.stringContaining('"s3cret"'), 's3cret']);

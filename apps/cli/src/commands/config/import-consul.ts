@@ -11,7 +11,7 @@ import {
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { listed } from '../../command-line/parsers.js';
-import { editedDocuments, needsEdits } from '../../config-import/consul-edits.js';
+import { editedDocuments, editsFor } from '../../config-import/consul-edits.js';
 import { type ExportedKey, readExports, selectKeys } from '../../config-import/consul-export.js';
 import { type Conversion, convertKeys, keysByScope, tableAfter } from '../../config-import/consul-keys.js';
 import type { PresentScope } from '../../config-import/consul-scope.js';
@@ -84,12 +84,15 @@ async function planImport(
   const scopes = new PresentScopes(store);
   for (const namespace of new Set([...byScope.keys()].map((name) => checkScope(name).namespace))) {
     const names = [...byScope.keys()].filter((name) => checkScope(name).namespace === namespace);
-    const edited = new Set<string>();
-    for (const name of names) if (needsEdits(await scopes.read(checkScope(name)), byScope.get(name)!)) edited.add(name);
+    const edited = new Map<string, ImportedDocument[]>();
+    for (const name of names) {
+      const edits = await editsFor(await scopes.read(checkScope(name)), byScope.get(name)!);
+      if (edits !== undefined) edited.set(name, edits);
+    }
     const convertible = names.filter((name) => !edited.has(name)).flatMap((name) => byScope.get(name)!);
     const conversion = convertKeys(namespace, convertible, options);
     warnings.push(...conversion.notes);
-    const editedNames = [...edited]
+    const editedNames = [...edited.keys()]
       .flatMap((name) => byScope.get(name)!)
       .flatMap(({ key }) => placeOfKey(key).property ?? []);
     printNotes(await checkExisting(store, namespace, conversion, editedNames));
@@ -97,9 +100,10 @@ async function planImport(
     for (const name of new Set([...names, ...converted])) {
       const [scope, own] = [checkScope(name), byScope.get(name) ?? []];
       const present = await scopes.read(scope);
-      const added = edited.has(name)
-        ? await editedDocuments(present, own)
-        : convertedDocuments(present, own, conversion);
+      const edits = edited.get(name);
+      const yielded = conversion.documents.filter(({ application }) => application === scope.application);
+      const added =
+        edits === undefined ? convertedDocuments(present, own, conversion) : editedDocuments(present, edits, yielded);
       documents.push(...added.map((document) => ({ ...document, ...scope })));
     }
   }
