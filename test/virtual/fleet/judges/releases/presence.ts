@@ -3,7 +3,7 @@
  * time after its start, and its loss only after its time to live.
  */
 import { type Interval, merged, overlaps } from '../../world/interval.js';
-import { isDirect, type Process } from '../../world/process.js';
+import { isDirect, isSupervised, type Process } from '../../world/process.js';
 import type { Truth } from '../../world/truth.js';
 
 /** Without faults, a change reaches Corral or a process within this time. */
@@ -16,6 +16,8 @@ const TOLERATED_MS = { direct: 6000, hosted: 28_000 };
 const LOST_AFTER_MS = { direct: 13_000, hosted: 45_000 };
 /** A platform holds the poll of a vanished host to its end, and the time to live counts from then. */
 const POLL_MS = 20_000;
+/** The default of `corral run --min-healthy`. */
+const MIN_HEALTHY_MS = 1000;
 
 /** When faults may have kept a process, or without one any caller, from the servers. Ordered and disjoint. */
 export function disturbances(truth: Truth, process?: Process): Interval[] {
@@ -36,7 +38,7 @@ export function isCalm(truth: Truth, interval: Interval, process?: Process): boo
  * been replaced, nor been silent for its time to live.
  */
 export function mustBePresent(truth: Truth, process: Process, atMs: number): boolean {
-  const startMs = process.runs[0]?.fromMs;
+  const startMs = reportsFromMs(process);
   if (startMs === undefined || process.leavingAtMs <= atMs || replacedAtMs(truth, process) <= atMs) return false;
   const toleratedMs = TOLERATED_MS[isDirect(process) ? 'direct' : 'hosted'];
   let isKnown = false;
@@ -51,6 +53,16 @@ export function mustBePresent(truth: Truth, process: Process, atMs: number): boo
     calmFromMs = Math.max(calmFromMs, toMs);
   }
   return isKnown || atMs - calmFromMs >= LATENCY_MS;
+}
+
+/** `corral run` first reports when its program has stayed healthy for a second, so an illness before that puts the report off. */
+function reportsFromMs(process: Process): number | undefined {
+  const { fitness, illnesses, ownCheckMs, runs } = process;
+  const [run, illness] = [runs[0], illnesses[0]];
+  if (!isSupervised(process) || run === undefined || illness === undefined || run.crashedBy !== undefined)
+    return run?.fromMs;
+  const hasPassed = (fitness[0]?.toMs ?? 0) > run.fromMs + ownCheckMs + MIN_HEALTHY_MS;
+  return hasPassed ? run.fromMs : illness.toMs;
 }
 
 export function mustBePresentThroughout(truth: Truth, process: Process, { fromMs, toMs }: Interval): boolean {
