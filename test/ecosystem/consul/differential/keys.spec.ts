@@ -53,6 +53,11 @@ class Side {
     return this.#history.get(Buffer.from(key).toString('latin1'))?.at(-1 - age) ?? '0';
   }
 
+  /** The next read of each path is not compared with the last one. */
+  forgetReads(): void {
+    this.#listed.clear();
+  }
+
   comparable({ status, text }: Reply): string {
     const numbered = text.replaceAll(/(?<="(?:Create|Modify)Index":|modify index | != )\d+/g, (index) => {
       if (!this.#numbers.has(index)) this.#numbers.set(index, this.#numbers.size);
@@ -155,6 +160,8 @@ describeWith('the keys of Consul and Corral', [needsConsulTools, needsCorral], (
         await alike(what, async (side) => {
           const request = write(side);
           const reply = await side.send(...request);
+          // Consul keeps the index of such a deletion for the lists that had the key.
+          if (setsAndDeletes(request) && reply.status === 200) side.forgetReads();
           const text = setsAndDeletes(request) ? reply.text.replaceAll(/(?<=Index":)\d+/g, '0') : reply.text;
           return side.comparable({ ...reply, text });
         });
