@@ -152,6 +152,19 @@ describe("an instance from Consul's API", () => {
     expect(await reader.passing()).toEqual(['127.0.0.3']);
   });
 
+  it('is renewed and removed at every address of a load balancer, although its vanished predecessor is listed', async () => {
+    const vanished = new ServiceHost(two, '127.0.0.2');
+    await from(8).register({ Address: vanished.address, Check });
+    await two.stage.sleep(3000);
+    vanished.cutOff();
+    await two.stage.sleep(40_000);
+    await from(8, 'colleague').register({ Address: '127.0.0.3', Check: { TTL: '10s' } });
+    expect((await from(9, 'colleague').put(PASS)).status).toBe(200);
+    expect(await reader.passing()).toEqual(['127.0.0.3']);
+    expect((await from(9, 'colleague').put(DEREGISTER)).status).toBe(200);
+    expect(await reader.health()).toEqual(['127.0.0.2 critical']);
+  });
+
   it('gets no heartbeat of another host that has had the same id', async () => {
     for (const number of [2, 3]) await from(number).register({ Check });
     await from(2).put(DEREGISTER);

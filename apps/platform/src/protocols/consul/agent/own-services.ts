@@ -36,11 +36,13 @@ export class OwnServices {
     const onNode = agents.find(call.node, kind, id).filter(isAllowed);
     if (onNode.length > 0) {
       const chosen = this.#chooseOnNode(call, purpose, kind, onNode);
-      return purpose === 'report' && chosen !== undefined ? (this.#successorOf(call, chosen, id) ?? chosen) : chosen;
+      return purpose === 'report' && chosen !== undefined
+        ? (this.#successorOf(call, chosen, kind, id) ?? chosen)
+        : chosen;
     }
     const atAddress = call.nodeName === undefined ? agents.findAt(call.address, kind, id).filter(isAllowed) : [];
     if (atAddress.length === 1) return atAddress[0];
-    const [only, ...others] = agents.findAnywhere(kind, id).filter(isAllowed);
+    const [only, ...others] = this.#withoutSucceeded(call, kind, id, agents.findAnywhere(kind, id).filter(isAllowed));
     return only !== undefined && others.length === 0 && this.#reaches(call, purpose, kind, only) ? only : undefined;
   }
 
@@ -99,16 +101,22 @@ export class OwnServices {
    * address of a load balancer, and report through the one that its predecessor used. Those reports must not bring the predecessor back
    * into service. If the predecessor is only cut off, reports go to it again once it answers a probe.
    */
-  #successorOf({ caller }: ConsulCall, holder: AgentService, checkId: string): AgentService | undefined {
+  #successorOf({ caller }: ConsulCall, holder: AgentService, kind: IdKind, id: string): AgentService | undefined {
     if (holder.instance.hostProblem?.state !== 'unreachable' || isNodeCertain(holder)) return undefined;
     const { agents } = this.catalog;
     const [only, ...others] = agents
-      .findAnywhere('check', checkId)
+      .findAnywhere(kind, id)
       .filter(
         ({ instance }) => instance.service === holder.instance.service && instance.hostProblem?.state !== 'unreachable',
       );
     if (only === undefined || others.length > 0 || isNodeCertain(only)) return undefined;
-    return only.record.owner === ownerOf(caller) && !agents.isShared(only, 'check') ? only : undefined;
+    return only.record.owner === ownerOf(caller) && !agents.isShared(only, kind) ? only : undefined;
+  }
+
+  /** Leaves out the unreachable holders that have a successor, so that its id is unique at every address of a load balancer. */
+  #withoutSucceeded(call: ConsulCall, kind: IdKind, id: string, holders: AgentService[]): AgentService[] {
+    if (call.nodeName !== undefined) return holders;
+    return holders.filter((holder) => this.#successorOf(call, holder, kind, id) === undefined);
   }
 
   /**
@@ -119,7 +127,10 @@ export class OwnServices {
     const { agents } = this.catalog;
     const isAllowed = (entry: AgentService): boolean => mayUse(call.caller, 'change', entry);
     const onNode = agents.find(call.node, kind, id).filter(isAllowed);
-    const [only, ...others] = onNode.length > 0 ? onNode : agents.findAnywhere(kind, id).filter(isAllowed);
+    const [only, ...others] =
+      onNode.length > 0
+        ? onNode
+        : this.#withoutSucceeded(call, kind, id, agents.findAnywhere(kind, id).filter(isAllowed));
     if (only === undefined || others.length > 0) return undefined;
     const mayBeOwn = onNode.length === 0 && call.nodeName === undefined && !agents.isShared(only, kind);
     const isChangeable = (mayBeOwn && (await this.evidence.mayBeBalanced(only))) || (await this.evidence.isDead(only));
