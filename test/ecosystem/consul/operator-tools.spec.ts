@@ -76,13 +76,14 @@ describeWith(
     );
 
     it('consul_exporter reports the server as up, and each instance', async () => {
-      await register('shop-till', 8001);
+      // Spring Boot Admin identifies an instance by its URL, so the next test's instances must not share this port.
+      await register('shop-till', 8000);
       const address = `127.0.0.1:${await freePort()}`;
       const flags = [`--consul.server=${corral.address}`, `--web.listen-address=${address}`];
       programs.run(corral.address, [tool('consul_exporter'), ...flags]);
       const metrics = await until('it answers', async () => (await fetch(`http://${address}/metrics`)).text(), Boolean);
       expect(metrics).toMatch(/^consul_up(?:\{.*\})? 1$/m);
-      expect(metrics).toMatch(/^consul_catalog_service_node_healthy\{.*service_id="shop-till-8001".*\} 1$/m);
+      expect(metrics).toMatch(/^consul_catalog_service_node_healthy\{.*service_id="shop-till-8000".*\} 1$/m);
       expect(metrics).toMatch(/^consul_serf_lan_member_status\{.*member="127.0.0.1".*\} 1$/m);
     });
 
