@@ -263,9 +263,11 @@ export class InstanceChecks {
     const check = new HostCheck((instance) => hosts.probe(instance));
     const read = () => this.#view.healthRecordOf(this.#instance.id);
     const { wallClockMs } = client.lifetime.host.clock;
-    // The host of a new instance is probed soon, and the others are spread over the interval.
     const isNew = wallClockMs() - this.#instance.registeredAtMs < HOST_INTERVAL_MS;
-    this.#repeat(random() * (isNew ? STARTING_INTERVAL_MS : HOST_INTERVAL_MS), run, async () => {
+    // The host of a new instance is probed soon, and the others are spread over the interval. An instance without a check cannot wait,
+    // because it would stay in service if its host died before the first answer.
+    const newWithinMs = allChecks(this.#instance).length === 0 ? 0 : STARTING_INTERVAL_MS;
+    this.#repeat(random() * (isNew ? newWithinMs : HOST_INTERVAL_MS), run, async () => {
       const livingCount = storedResults(this.#instance, read()).filter(isSignOfLife).length;
       const { hasFailed, nextMs, state } = await check.round(this.#instance, read);
       if (run.isOver) return nextMs;

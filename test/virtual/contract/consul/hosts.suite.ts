@@ -106,6 +106,16 @@ describe("the hosts of Consul's clients", () => {
     });
   });
 
+  it('take an instance without a check out of service if they die just after its registration', async () => {
+    for (const number of [2, 3, 4, 5]) {
+      const host = await start(number);
+      await two.stage.sleep(100);
+      host.cutOff();
+    }
+    await two.stage.sleep(30_000);
+    expect(await reader.passing()).toEqual([]);
+  });
+
   it('cost one write for as long as they answer, even with a refusal', async () => {
     (await start(2)).endService();
     await start(3, { Port: undefined });
