@@ -1,6 +1,6 @@
 /**
- * Databases keep committing, and lose nothing. No fault excuses a lost write of a synchronous group, or two primaries. A gap in commits
- * is excused by two faults at once, and by the loss of a server that every commit needs, unless the status had said "ready".
+ * Databases keep committing, and lose nothing. No fault excuses a lost write of a synchronous group, or two primaries that can commit. A gap
+ * in commits is excused by two faults at once, and by the loss of a server that every commit needs, unless the status had said "ready".
  */
 import type { DatabaseEvent, DatabaseGroup, DatabaseServer } from '../world/database.js';
 import { inSeconds } from '../world/interval.js';
@@ -11,6 +11,8 @@ import type { World } from '../world/world.js';
 const SESSION_MS = 10_000;
 /** The longest pause that an application may see if nothing has failed, or only something that the primary does not need. */
 const PAUSE_MS = 4000;
+/** An agent inspects its primary four times a second, and stops it when the standbys have left. */
+const DEPOSED_MS = 500;
 /** A standby counts as a full member when it has replicated for this long. */
 const JOINING_MS = 5000;
 
@@ -114,6 +116,17 @@ export class DatabaseJudge {
     }
   }
 
+  /** A synchronous primary may overlap with its successor until its next inspection, if it lacks the standbys to acknowledge a commit. */
+  #checkDeposed(old: DatabaseServer, successor: DatabaseServer): void {
+    const [world, { timeline }] = [this.#world, old];
+    const violation = new Violation('OnePrimary', `${successor.id} was promoted while ${old.id} accepts writes`);
+    if (this.#group.acknowledgingOf(old).length >= old.standbys.synchronousCount) throw violation;
+    const checkStopped = (): void => {
+      if (old.state === 'primary' && old.timeline === timeline) throw violation;
+    };
+    world.spawn(world.sleep(DEPOSED_MS).then(() => world.judge(checkStopped)));
+  }
+
   #checkPromotions(): void {
     const { commits, promotions, servers, synchronousCount } = this.#group;
     for (const { server } of promotions.slice(this.#promotionCount)) {
@@ -126,8 +139,7 @@ export class DatabaseJudge {
         continue;
       }
       const other = servers.find((each) => each !== server && each.state === 'primary');
-      if (other !== undefined)
-        throw new Violation('OnePrimary', `${server.id} was promoted while ${other.id} accepts writes`);
+      if (other !== undefined) this.#checkDeposed(other, server);
       if (this.#settledAtMs === undefined) continue;
       // An asynchronous group may lose writes in a failure, but not in planned work.
       const isPlanned = kinds.every((kind) => kind === 'switchover' || kind === 'agent restarts');
