@@ -60,7 +60,7 @@ export function replicatedSuccessor(
     return `waiting for ${lastActive?.id ?? 'the last active'} to adopt the primary that was left running`;
   if (awaited.length > 0) return `waiting for the position of ${awaited.map(({ id }) => id).join(', ')}`;
 
-  // As in a group without positions, an active that has stepped down loses a tie, and one that has crashed wins it.
+  // An active that has stepped down loses a tie, and one that has crashed wins it, as in a group without positions.
   const isFormer = ({ id }: Candidate): boolean => id === lastActive?.id;
   const hasLeft = handover !== undefined || request !== undefined;
   const first = (test: (candidate: Candidate) => boolean, a: Candidate, b: Candidate): number =>

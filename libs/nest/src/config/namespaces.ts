@@ -50,7 +50,7 @@ export class Namespaces {
       for (const each of [runs, this.#lastRuns]) each.set(factory, run);
       const isLive = Object.values(run.inputs).some((value) => value !== undefined);
       const name = factory[NAME];
-      // As in `ConfigModule`, a later factory replaces the top-level keys of an earlier one, even if it reads no variable of the release.
+      // A later factory replaces the top-level keys of an earlier one, as in `ConfigModule`, even if it reads no variable of the release.
       for (const [key, value] of Object.entries(name === undefined ? (run.result ?? {}) : { [name]: run.result })) {
         if (isLive) derived.set(key, value);
         else derived.delete(key);

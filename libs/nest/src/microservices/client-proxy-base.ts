@@ -12,7 +12,7 @@ class StandIn {
 
   emit(this: ClientProxy, pattern: unknown, data: unknown): Observable<unknown> {
     const sent = loadClientProxy().then((proxy) => lastValueFrom(proxy.emit.call(this, pattern, data)));
-    // As in NestJS, an event is sent even if nothing subscribes, and only a subscriber learns of a failure.
+    // An event is sent even if nothing subscribes, and only a subscriber learns of a failure, as in NestJS.
     sent.catch(() => undefined);
     return from(sent);
   }

@@ -68,7 +68,7 @@ export class Collector {
     const used = new Set<string>();
     for (const release of releases) {
       const record = await this.#reader.intactRecord(scope, release, signal);
-      // It is not known which contents a damaged record uses, so all contents stay until that record has expired.
+      // A damaged record does not show which contents it uses, so all contents stay until that record has expired.
       if (record === undefined) return [];
       for (const { content } of record.documents) used.add(content.hash);
       for (const { hash } of Object.values(record.schemas)) used.add(hash);
