@@ -76,6 +76,8 @@ export class PlatformClient {
   readonly #random: () => number;
   /** The open streams, with the URL of each. */
   readonly #streams = new Map<IncomingMessage, string>();
+  /** There is one controller for each running `events`, so that `close` can end them. */
+  readonly #watches = new Set<AbortController>();
   #preferred = 0;
   #reconnectedAtMs = -Infinity;
   #hasAcceptedStale = false;
@@ -129,15 +131,20 @@ export class PlatformClient {
   }
 
   /**
-   * Yields the events of a watch until the signal aborts. A broken stream is resumed after its last event, at any platform.
+   * Yields the events of a watch until the signal aborts or the client is closed. A broken stream is resumed after its last event, at any platform.
    * @throws PlatformProblemError | PlatformUnreachableError if it cannot be opened or resumed
    */
   async *events<P extends PathWith<'get'>>(
     path: P,
     input: RequestInput<'get', P> & Pick<RequestOptions, 'signal'> & WatchOptions,
   ): AsyncGenerator<EventOf<P>> {
-    const { signal } = input;
     const target = requestTarget(path, input as TargetInput);
+    if (input.signal?.aborted === true) return;
+    const watch = new AbortController();
+    const { signal } = watch;
+    const end = (): void => watch.abort();
+    input.signal?.addEventListener('abort', end);
+    this.#watches.add(watch);
     const fixed = { method: 'GET', target, body: undefined, isIdempotent: true, timeoutMs: STREAM_SILENCE_MS, signal };
     const headers: Record<string, string> = { ...input.headers };
     try {
@@ -153,12 +160,16 @@ export class PlatformClient {
         await this.#pause(RETRY_PAUSE_MS, signal);
       }
     } catch (error) {
-      if (signal?.aborted !== true) throw error;
+      if (!signal.aborted) throw error;
+    } finally {
+      input.signal?.removeEventListener('abort', end);
+      this.#watches.delete(watch);
     }
   }
 
-  /** Closes the idle connections and the streams. */
+  /** Closes the connections, and ends every running `events`. A later call opens a new connection. */
   close(): void {
+    for (const watch of this.#watches) watch.abort();
     this.#transport.close();
   }
 

@@ -119,6 +119,19 @@ export function platformClientSuite(stage: CliStage): void {
     client.close();
   });
 
+  it('ends a running watch when it is closed, and can open another afterwards', async () => {
+    const watch = () => client.events('/v1/registry/services/{service}/watch', { path: { service } });
+    const events = watch();
+    await stage.result(events.next());
+    const next = events.next();
+    client.close();
+    await stage.pass(1000);
+    await timed(write);
+    expect((await stage.result(next)).done).toBe(true);
+    expect((await stage.result(watch().next())).done).toBe(false);
+    client.close();
+  });
+
   it('does not repeat a write whose answer is missing', async () => {
     stage.platforms[0]!.freeze();
     expect(await timed(write)).toEqual([20_000, expect.any(UnknownOutcomeError)]);
