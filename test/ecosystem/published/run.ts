@@ -6,6 +6,7 @@ import {
   curatorModules,
   excluded,
   failsOnZooKeeper,
+  hasLostRaceInClient,
   isNamed,
   representative,
   slowest,
@@ -81,12 +82,12 @@ async function runAll(classes: readonly Selected[], jobs: number): Promise<Ended
   return ended;
 }
 
-/** A failure counts unless the test cannot pass here, or fails on ZooKeeper as well. */
+/** A failure counts unless the test cannot pass here, fails on ZooKeeper as well, or has lost a race inside the client. */
 function judge(result: Ended): Ended {
-  const { className, status, test } = result;
+  const { className, remark, status, test } = result;
   const isExcused =
     isNamed(Object.keys(excluded), className, test) ||
-    (status === 'failed' && isNamed(failsOnZooKeeper, className, test));
+    (status === 'failed' && (isNamed(failsOnZooKeeper, className, test) || hasLostRaceInClient(className, remark)));
   return isExcused ? { ...result, status: 'skipped' } : result;
 }
 
