@@ -1,4 +1,4 @@
-image: corral:0.2.0
+image: corral:0.3.0
 
 # An odd number. docs/deploy.md says how to change it while the members serve.
 members: 3
