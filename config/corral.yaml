@@ -94,7 +94,8 @@ security:
   # The superuser, who bypasses all ACLs: super:<base64 of the SHA-1 of "super:<password>">.
   # [DigestAuthenticationProvider.superDigest]
   # superDigest: super:xQJmxLMiHGwaqBvst5y6rkB6HQs=
-  # The hash of passwords in digest ACLs. It must be the same on all members. Prefer SHA-256 if no ACL contains a digest yet.
+  # The hash of passwords in digest ACLs. It must be the same on all members. Keep SHA1 if you use `corral init` or
+  # `corral acl identity`, because they write digests of that kind.
   # [DigestAuthenticationProvider.digestAlg]
   digestAlgorithm: SHA1
   digestEnabled: true

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describeWith } from '../../harness/requirements.js';
 import { until } from '../../harness/until.js';
+import { blockOf } from '../discovery/kubernetes/fixtures.js';
 import { dataOf, pgCtl, query, runOn } from './harness/by-hand.js';
 import { Cluster, CORRAL } from './harness/cluster.js';
 import { type Database, postgres, POSTGRES_BIN, production18 } from './harness/databases.js';
@@ -242,10 +243,7 @@ describeWith('an administrator of PostgreSQL', [postgres.whyMissing], () => {
   it('releases a setting to every server, rolls it back, and is told of one that differs', async () => {
     const corral = (...args: string[]): Promise<string> => run([...CORRAL, ...args, '--server', cluster.servers]);
     const template = join(cluster.home, 'settings.tpl');
-    writeFileSync(
-      template,
-      `{% for setting in config %}{{ setting[0] }} = '{{ setting[1] | replace: "'", "''" }}'\n{% endfor %}`,
-    );
+    writeFileSync(template, blockOf('failover-operations.md', '{% for setting in config %}'));
     await corral('config', 'set', 'databases/orders-db', 'work_mem=8MB');
     for (const host of cluster.hosts) {
       const file = join(host.directory, 'group.conf');
@@ -281,6 +279,8 @@ describeWith('an administrator of PostgreSQL', [postgres.whyMissing], () => {
     for (const host of cluster.hosts) await untilValue(host, 'show work_mem', '8MB');
     await corral('config', 'set', 'databases/orders-db', "log_line_prefix=it's", '--wait');
     for (const host of cluster.hosts) await untilValue(host, 'show log_line_prefix', "it's");
+    await corral('config', 'set', 'databases/orders-db', 'pg_stat_statements.max=10000', '--wait');
+    for (const host of cluster.hosts) await untilValue(host, 'show pg_stat_statements.max', '10000');
     await expect(corral('config', 'set', 'databases/orders-db', 'work_men=16MB', '--wait')).rejects.toThrow();
     for (const { directory } of cluster.hosts)
       expect(readFileSync(join(directory, 'group.conf'), 'utf8')).not.toContain('work_men');
