@@ -49,7 +49,7 @@ export class Credentials {
     return entry !== undefined && this.settled(entry, error);
   }
 
-  /** The same for credentials that took several requests. */
+  /** Records the server's verdict on credentials. @returns whether it has rejected credentials that the session cannot do without */
   settled(entry: Entry, error: Error | undefined): boolean {
     const { settle } = entry;
     entry.settle = undefined;

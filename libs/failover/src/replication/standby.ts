@@ -334,7 +334,7 @@ export class Standby {
     const holding = typeof holdings === 'string' ? undefined : holdings;
     const mark = holdings === 'unknown' ? undefined : context.lifecycle.memory?.read();
     const isRestored = this.#isRestoredSince(token);
-    // A candidate that is no member is never promoted by itself, and must not hold up the members either.
+    // A server that has not joined the group is never promoted automatically. Its claim ignores the record, so that it delays no member.
     const record = this.#isKnown ? context.recorded : undefined;
     const { outdated, position, stray } = holding === undefined ? {} : claimOf(holding, mark, record, isRestored);
     const answer = {

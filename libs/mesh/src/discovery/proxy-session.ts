@@ -48,7 +48,7 @@ export class ProxySession<R extends VersionedResource> {
   readonly #followed = new Map<ResourceType, Followed<R>>();
   #answers = 0;
   /** Routes wait until the proxy has the clusters that they lead to. */
-  #isHeld = false;
+  #areRoutesHeld = false;
   /** Whether the proxy follows the endpoints of all its clusters, as far as that has been looked at since they changed. */
   #followsEndpoints = false;
   /** Clusters whose endpoints the proxy never asked for, as happens when a static cluster has the same name. Routes do not wait for them. */
@@ -125,8 +125,8 @@ export class ProxySession<R extends VersionedResource> {
     const added =
       this.#answer('secret', source) ?? this.#answer('cluster', source, true) ?? this.#answer('endpoints', source);
     if (added !== undefined) return added;
-    this.#isHeld = !this.#hasClusters();
-    if (this.#isHeld) return undefined;
+    this.#areRoutesHeld = !this.#hasClusters();
+    if (this.#areRoutesHeld) return undefined;
     this.#warming.touch(this.#followed.get('routes')?.subscription);
     const routed = this.#answer('listener', source) ?? this.#answer('routes', this.#inSteps(source));
     if (routed !== undefined) return routed;
@@ -138,12 +138,15 @@ export class ProxySession<R extends VersionedResource> {
    * while.
    */
   get isWarming(): boolean {
-    return this.#warming.isUnderWay || (this.#isHeld && !this.#isAwaiting('cluster') && !this.#isAwaiting('endpoints'));
+    return (
+      this.#warming.isUnderWay ||
+      (this.#areRoutesHeld && !this.#isAwaiting('cluster') && !this.#isAwaiting('endpoints'))
+    );
   }
 
   /** Stops holding routes back, so that `next` returns them. */
   endWarming(): void {
-    if (this.#isHeld) for (const { name } of this.#clustersWithoutEndpoints()) this.#ignoredClusters.add(name);
+    if (this.#areRoutesHeld) for (const { name } of this.#clustersWithoutEndpoints()) this.#ignoredClusters.add(name);
     this.#warming.touch(this.#followed.get('routes')?.subscription);
     this.#warming.end();
   }
@@ -152,7 +155,7 @@ export class ProxySession<R extends VersionedResource> {
    * The proxy's verdict on what it has. It is `undefined` before the proxy has asked for anything, and while a response from it is pending.
    */
   get verdict(): ProxyVerdict | undefined {
-    const isWaiting = this.#isHeld || this.isWarming;
+    const isWaiting = this.#areRoutesHeld || this.isWarming;
     if (this.#followed.size === 0 || isWaiting || RESOURCE_TYPES.some((type) => this.#isAwaiting(type)))
       return undefined;
     const failed = [...this.#followed.values()].find(({ error }) => error !== undefined);

@@ -146,7 +146,7 @@ export class Presence {
 
   /** Has the role look for leases that no platform times. That happens by itself at the start, when a platform leaves, and with each new connection. */
   search(): void {
-    this.#search(new Map());
+    this.#searchLeasesToAdopt(new Map());
   }
 
   /** Stops timing a lease that has ended, or that this platform is not the one to end. */
@@ -272,11 +272,11 @@ export class Presence {
   #platformsLeft(ids: readonly string[], witnesses: ReadonlySet<string>): void {
     const { now } = this.#time;
     // Of several platforms that leave together, each may have confirmed what another has doubted. Only the last one's times allow for that.
-    this.#search(ids.map((id) => this.#rollCalls.platformLeft(id, now, !witnesses.has(id))).at(-1)!);
+    this.#searchLeasesToAdopt(ids.map((id) => this.#rollCalls.platformLeft(id, now, !witnesses.has(id))).at(-1)!);
   }
 
   /** A platform stores every renewal of a lease that it has asked about, so the time of the leases in `doubted` need not start again. */
-  #search(doubted: ReadonlyMap<string, Doubt>): void {
+  #searchLeasesToAdopt(doubted: ReadonlyMap<string, Doubt>): void {
     const participants = this.#participants;
     const knownForMs = 2 * this.#dependencies.client.sessionTimeoutMs;
     this.#role.search({

@@ -102,7 +102,8 @@ export class Counter {
         const find: FindWrite = (data, writeCount) => {
           const found = this.#marks(data);
           if (found.some((other) => other.equals(mark))) return true;
-          // Of two writes to one version, one was rejected.
+          // This write's mark is missing. The write was rejected if the marks account for every write since, or if the only write
+          // since has stored other data. Otherwise its mark may have been displaced, so the outcome is unknown.
           return writeCount <= found.length || (writeCount === 1 && !data.equals(written)) ? false : undefined;
         };
         return { data: written, find };

@@ -24,12 +24,12 @@ export abstract class Lock<Held extends Grant = Grant, Options extends CallOptio
    * @throws CallTimeoutError, the signal's reason, ForeignZnodeError, ClientClosedError
    */
   async acquire(options?: Options): Promise<Held> {
-    return (await this.#within(options, true))!;
+    return (await this.#obtainWithinTimeout(options, true))!;
   }
 
   /** Resolves with the grant if it is free now, otherwise with `undefined`. */
   tryAcquire(options?: Options): Promise<Held | undefined> {
-    return this.#within(options, false);
+    return this.#obtainWithinTimeout(options, false);
   }
 
   /**
@@ -52,7 +52,7 @@ export abstract class Lock<Held extends Grant = Grant, Options extends CallOptio
     return CALL_OPTIONS as OptionNames<Options>;
   }
 
-  #within(options: Options | undefined, mayWait: boolean): Promise<Held | undefined> {
+  #obtainWithinTimeout(options: Options | undefined, mayWait: boolean): Promise<Held | undefined> {
     const run = (limited: Options): Promise<Held | undefined> => this.obtain(limited, mayWait);
     const { lifetime } = this.client;
     return withinTimeout(lifetime, `acquire ${this.path}`, options ?? ({} as Options), run, this.optionNames);

@@ -14,8 +14,8 @@ export interface DrainWait {
   /** One survey of the callers. */
   readonly ask: (signal: AbortSignal | undefined) => Promise<DrainReport>;
   /**
-   * Reads what the instance is working on, or returns `undefined` if it cannot tell. Without this function, the calls that pools count
-   * are taken for all calls, as long as every caller is a pool.
+   * Reads what the instance is working on, or returns `undefined` if it cannot tell. Without this function, the drain relies on the
+   * callers' own counts of their calls in flight. Only pools report those, so any other caller requires the fixed wait.
    */
   readonly activity?: (() => InstanceActivity | undefined) | undefined;
   /** The fixed wait for callers that cannot confirm, and for calls that cannot be counted. */

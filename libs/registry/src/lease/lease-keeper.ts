@@ -254,8 +254,8 @@ export class LeaseKeeper {
   }
 
   /**
-   * Checks a drain against the ensemble. This platform's copy of an evacuation may be out of date, and an undo that came before the write
-   * has missed the instance.
+   * Checks in the ensemble that the instance's host is still evacuated. The platform has registered the instance as draining from its
+   * cached copy of the evacuation. If the evacuation was undone just before, nothing else would end that drain.
    */
   async #verifyEvacuation(instance: RegisteredInstance): Promise<void> {
     if (await isEvacuated(this.#client, this.#registry.layout, instance)) return;

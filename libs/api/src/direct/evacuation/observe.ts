@@ -77,8 +77,8 @@ export async function withConfirmations(
   const confirm = async (step: PlannedStep): Promise<PlannedStep> => {
     if (step.kind !== 'service' || step.state !== 'waiting' || drainedAtMs === undefined) return step;
     const report = await registry.surveys.confirmations(step.name, step.ids, call);
-    // Nothing is stored once an evacuation has completed. A service that appears later has registered as draining, so it counts as
-    // confirmed from the start.
+    // An instance that registers after the evacuation has completed is draining from its start, so its service counts as confirmed
+    // since the drain. The present time would not do, because a completed evacuation no longer stores when a service was confirmed.
     const nowMs = completedAtMs === undefined ? clock.nowMs() : drainedAtMs;
     const sinceMs = confirmedAtMs.get(step.name) ?? nowMs;
     if (report.waitingFor.length === 0 || forcedBy !== undefined) confirmedAtMs.set(step.name, sinceMs);

@@ -35,6 +35,9 @@ export interface RequestSurvey {
   readonly round: number;
   /** The names of the subscribers that are to answer. @hidden */
   readonly asked: readonly string[];
-  /** How many canaries were named when the round began. A group that got its canary later is not in the survey yet. @hidden */
+  /**
+   * How many canaries the rollout had named when this round began. A canary that was named later is not in `asked`, so its group has no
+   * counts in this round. @hidden
+   */
   readonly namedCount: number;
 }

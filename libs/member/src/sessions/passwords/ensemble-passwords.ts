@@ -33,7 +33,10 @@ export interface SessionKeyStore {
 const PASSWORD_BYTES = 16;
 const SESSION_ID_BYTES = 8;
 
-/** The session passwords of an ensemble: derived from a key that all members have, or guessable ones as long as a member needs those. */
+/**
+ * Derives session passwords from a secret key that all members share. While a member lacks that key, it hands out ZooKeeper's guessable
+ * passwords instead, so that a session can still move to that member.
+ */
 export class EnsemblePasswords implements SessionPasswords {
   readonly #guessable: SessionPasswords;
   readonly #store: SessionKeyStore;

@@ -90,7 +90,7 @@ export class RegistrySources {
         const isOperators = set?.status === after.status && set.process === (after.incarnation ?? set.process);
         steps.push({ ...STATUSES[after.status], author: isOperators ? set.by : undefined, of: after });
       }
-      steps.push(...checkSteps(after, same && healthOf(same, record), healthOf(after, record)));
+      steps.push(...stepsOfCheckChange(after, same && healthOf(same, record), healthOf(after, record)));
     }
     return this.#counted(names, steps, Number(isHealthy(after, record)) - Number(isHealthy(before, record)), facts);
   }
@@ -103,7 +103,7 @@ export class RegistrySources {
   #healthChanged({ after, before, names }: FactChange<HealthFact>, facts: Facts): EventDraft[] {
     const instance = facts.get<InstanceFact>(this.#layout.instance(names[0]!, names[1]!));
     if (instance === undefined) return [];
-    const steps = checkSteps(instance, healthOf(instance, before), healthOf(instance, after));
+    const steps = stepsOfCheckChange(instance, healthOf(instance, before), healthOf(instance, after));
     return this.#counted(names, steps, Number(isHealthy(instance, after)) - Number(isHealthy(instance, before)), facts);
   }
 
@@ -155,7 +155,7 @@ function describeFlapping(names: readonly string[]): EventDraft {
 }
 
 /** Returns the event for a change of health. The first passing result is expected, so it causes no event. */
-function checkSteps(of: InstanceFact, before: Health | undefined, { health, reason }: Health): Step[] {
+function stepsOfCheckChange(of: InstanceFact, before: Health | undefined, { health, reason }: Health): Step[] {
   const isNews = [before?.health, health].some((each) => each === 'failing' || each === 'warning');
   if (!isNews || before?.health === health) return [];
   return [{ kind: `check.${health}`, text: CHECKS[health] + (reason ? `: ${reason}` : ''), reason, of }];
