@@ -4,21 +4,7 @@
 # role: each role includes those before it. A viewer reads and watches, with secrets masked. A reader also sees secrets and
 #   acknowledges releases. A writer also registers, publishes and holds locks. An admin also changes schemas.
 # namespace: a namespace of the configuration, or "*". services, locks, failover, sharding: the beginning of names, or "*".
-tokens:
-  - name: shop-team
-    # The SHA-256 of the token, which cannot be reversed. This one belongs to no token.
-    sha256: '0000000000000000000000000000000000000000000000000000000000000000'
-    grants:
-      - { role: writer, namespace: shop, services: shop-, locks: shop- }
-      # The locks under which `corral run` restarts replicas: restart.SERVICE and restart.NAMESPACE.APPLICATION.
-      - { role: writer, locks: restart.shop- }
-      - { role: writer, locks: restart.shop. }
-      - { role: reader, namespace: '*', services: '*' }
-  # Who has a certificate needs no token: its subject, as `corral token create NAME --certificate FILE` prints it.
-  - name: billing
-    x509: CN=billing,O=Shop
-    grants:
-      - { role: reader, namespace: shop }
+
 # What groups of the OpenID provider in platform.auth.oidc may do.
 groups:
   - name: shop-operators
@@ -37,3 +23,20 @@ groups:
 #     groupsClaim: realm_access.roles
 #     groups:
 #       - { name: support, grants: [{ role: reader, services: '*' }] }
+
+# Keep this list last, so that `corral token create >> FILE` appends to it.
+tokens:
+  - name: shop-team
+    # The SHA-256 of the token, which cannot be reversed. This one belongs to no token.
+    sha256: '0000000000000000000000000000000000000000000000000000000000000000'
+    grants:
+      - { role: writer, namespace: shop, services: shop-, locks: shop- }
+      # The locks under which `corral run` restarts replicas: restart.SERVICE and restart.NAMESPACE.APPLICATION.
+      - { role: writer, locks: restart.shop- }
+      - { role: writer, locks: restart.shop. }
+      - { role: reader, namespace: '*', services: '*' }
+  # Who has a certificate needs no token: its subject, as `corral token create NAME --certificate FILE` prints it.
+  - name: billing
+    x509: CN=billing,O=Shop
+    grants:
+      - { role: reader, namespace: shop }

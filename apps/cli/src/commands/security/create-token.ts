@@ -9,8 +9,8 @@ import { durationMs } from '../../command-line/parsers.js';
 import { outputOption, show } from '../../output/output-option.js';
 
 const DESCRIPTION = `Print an entry for the token file of a platform, and to standard error the token
-itself, which is not stored. The file begins with a line "tokens:". Platforms reload
-it when it changes.`;
+itself, which is not stored. The entry belongs under "tokens:", so keep that list last
+if you append it. Platforms reload the file when it changes.`;
 
 const LIFETIME_MS_MAX = 99_999 * 86_400_000;
 

@@ -41,6 +41,18 @@ it('tokens are added with an expiry, listed and revoked, down to the last one', 
   expect(readFileSync(file, 'utf8')).toMatch(/^# Of the shop/);
 });
 
+it('does not report a revocation in a file that platforms would ignore', async () => {
+  writeFileSync(file, 'tokens:\n');
+  await add('ann');
+  appendFileSync(file, 'groups:\n  - { name: operators, grants: [] }\n');
+  await add('bob');
+  const before = readFileSync(file, 'utf8');
+  const failure = { code: 1, out: '', err: expect.stringContaining('must be the last list of the file') };
+  expect(await corral('token', 'revoke', file, 'ann')).toEqual(failure);
+  expect(await corral('token', 'list', file)).toEqual(failure);
+  expect(readFileSync(file, 'utf8')).toBe(before);
+});
+
 it('the spellings of earlier releases work, even for a token with the name of a subcommand', async () => {
   writeFileSync(file, 'tokens:\n');
   for (const args of [['ann'], ['list'], ['--role', 'writer', 'create']]) {

@@ -1,4 +1,4 @@
-import { parseTokenFile, TokenFileError } from '@corral/platform/internal';
+import { parseWholeTokenFile, TokenFileError } from '@corral/platform/internal';
 import { truncateSync, writeFileSync } from 'node:fs';
 import { parseDocument } from 'yaml';
 import type { DefineCommand } from '../../command-line/command-table.js';
@@ -74,9 +74,10 @@ export const token: DefineCommand = (group) => {
     });
 };
 
-function entriesOf(file: string, text: string): ReturnType<typeof parseTokenFile> {
+/** The whole file is checked, because platforms keep their earlier tokens if any part of it is invalid. */
+function entriesOf(file: string, text: string): ReturnType<typeof parseWholeTokenFile>['entries'] {
   try {
-    return parseTokenFile(file, text);
+    return parseWholeTokenFile(file, text).entries;
   } catch (error) {
     if (!(error instanceof TokenFileError)) throw error;
     throw new CommandFailedError(error.message, { cause: error });

@@ -37,6 +37,7 @@ export function parseIssuers(file: string, text: string): Issuer[] {
   const seen = new Set<string>();
   return readList(file, text, 'issuers').map(({ item, refuse }) => {
     const fields = isMap(item) ? (item.toJSON() as Record<string, unknown>) : {};
+    refuseToken(fields, 'issuers', refuse);
     const { issuer, audience, groupsClaim = 'groups', keysFile, groups = [], subjects = [], ...others } = fields;
     const [other] = Object.keys(others);
     if (other !== undefined) refuse(`${other} does not exist; allowed: ${KEYS}`);
@@ -65,9 +66,16 @@ export function parseIssuers(file: string, text: string): Issuer[] {
 
 function readNamed(value: unknown, kind: string, refuse: Refuse): [string, Grant[]] {
   const { name, grants, ...others } = (value ?? {}) as Record<string, unknown>;
+  refuseToken(others, `${kind}s`, refuse);
   return typeof name === 'string' && Array.isArray(grants) && Object.keys(others).length === 0
     ? [name, grants.map((grant) => readGrant(grant, name, refuse))]
     : refuse(`is not a ${kind}; allowed: name and grants`);
+}
+
+/** An entry of `corral token create >> FILE` lands in whichever list ends the file. */
+function refuseToken(fields: Record<string, unknown>, list: string, refuse: Refuse): void {
+  if (!('sha256' in fields || 'x509' in fields)) return;
+  refuse(`is a token under ${list}; move it under tokens, which must be the last list of the file if you append to it`);
 }
 
 /** Keys that are fetched without TLS could be replaced on their way. */

@@ -156,5 +156,10 @@ export function readTokenFile(file: string): TokenFile {
   } catch (cause) {
     throw new TokenFileError(file, undefined, 'cannot be read', { cause });
   }
+  return parseWholeTokenFile(file, text);
+}
+
+/** Parses every part of the file. A platform ignores a file for which this throws. @throws TokenFileError */
+export function parseWholeTokenFile(file: string, text: string): TokenFile {
   return { entries: parseTokenFile(file, text), groups: parseGroups(file, text), issuers: parseIssuers(file, text) };
 }
