@@ -130,6 +130,15 @@ it('has no problems that the doctor could find', async () => {
   }
 });
 
+it('reports the root of another environment until that is closed too', async () => {
+  const staging = ['--server', `${environment('operator')['CORRAL_SERVER']}/staging`];
+  await corral('operator', 'create', '/staging');
+  expect(await corral('operator', 'config', 'set', 'shop/pricing', 'a=1', ...staging)).toMatchObject({ code: 0 });
+  expect((await corral('operator', 'doctor')).output).toContain('corral acl close FILE --server MEMBERS/staging');
+  await corral('operator', 'acl', 'close', join(directory, 'operator', 'acl.yaml'), '--apply', ...staging);
+  expect((await corral('operator', 'doctor')).output).not.toContain('/staging');
+});
+
 it('has a problem once the credentials of the platform are cut off', async () => {
   const file = join(directory, 'platform', 'platform.auth');
   writeFileSync(file, readFileSync(file, 'utf8').trimEnd().slice(0, -1));

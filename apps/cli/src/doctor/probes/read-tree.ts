@@ -10,7 +10,7 @@ const TREES_MAX = 100;
 
 /** What a client sees. */
 export interface TreeReading {
-  /** The root and the znodes below it that every client may write to. */
+  /** The znodes that every client may write to, among the root, its children, and Corral's tree below each of those. */
   readonly openPaths: readonly string[];
   /** The list of the member that was asked; `undefined`: it shows none. */
   readonly members: readonly string[] | undefined;
@@ -24,7 +24,8 @@ export async function readTree(options: ClientOptions): Promise<TreeReading | un
     const signal = AbortSignal.timeout(ANSWER_MS_MAX);
     const openPaths: string[] = [];
     const trees = (await client.children('/', { signal })).sort().slice(0, TREES_MAX);
-    for (const path of ['/', ...trees.map((name) => `/${name}`)]) {
+    // A tree may be the root of another environment. Its clients do not see the ACLs of the top, so what they create is open.
+    for (const path of ['/', ...trees.flatMap((name) => [`/${name}`, `/${name}/corral`])]) {
       if (await isOpen(client, path, signal)) openPaths.push(path);
     }
     return { openPaths, members: await membersOf(client, signal) };

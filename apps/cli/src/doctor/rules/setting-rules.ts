@@ -14,10 +14,19 @@ export function judgeTrees({ trees }: Facts): Finding[] {
       severity: isExposed ? 'problem' : 'warning',
       where: `${place} (${shown(openPaths)})`,
       why: 'The ACLs let every client that can connect create, change and delete znodes.',
-      fix: openPaths.every((path) => KNOWN_TREES.includes(path))
-        ? 'corral acl close FILE'
-        : 'corral acl close FILE, with your own trees below "paths" in FILE',
+      fix: howToClose(openPaths),
     }));
+}
+
+/** The root of each environment is closed by a command of its own, because ACLs are derived for one root at a time. */
+function howToClose(openPaths: readonly string[]): string {
+  const roots = openPaths.flatMap((path) => /^(\/[^/]+)\/corral$/.exec(path)?.[1] ?? []);
+  const others = openPaths.filter((path) => !roots.some((root) => path === root || path === `${root}/corral`));
+  const atTop = others.every((path) => KNOWN_TREES.includes(path))
+    ? 'corral acl close FILE'
+    : 'corral acl close FILE, with your own trees below "paths" in FILE';
+  const atRoots = roots.map((root) => `corral acl close FILE --server MEMBERS${root}`);
+  return (others.length > 0 ? [atTop, ...atRoots] : atRoots).join('; ');
 }
 
 export function judgeMirrors({ openMirrors }: Facts): Finding[] {
