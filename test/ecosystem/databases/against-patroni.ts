@@ -1,6 +1,6 @@
 /**
- * The same faults for Corral and for Patroni: `node test/dist/ecosystem/databases/against-patroni.js 15|18 SEED COUNT`. Fails if Patroni survives one
- * that Corral does not. The two run at the same time, because most of a fault is waiting.
+ * The same faults for Corral and for Patroni: `node test/dist/ecosystem/databases/against-patroni.js 15|18 SEED COUNT`. Fails if Corral's group
+ * comes to harm. The two run at the same time, because most of a fault is waiting.
  */
 import { rmSync } from 'node:fs';
 import { readCommandLine } from './harness/command-line.js';
@@ -8,7 +8,7 @@ import { production15, production18 } from './harness/databases.js';
 import { makeHome } from './harness/host.js';
 import { findPatroni, Patroni } from './harness/patroni.js';
 import { run } from './harness/processes.js';
-import { RUN_OPTIONS, runFaults, startForFaults, summaryOf } from './harness/random-faults.js';
+import { isHarmless, RUN_OPTIONS, runFaults, startForFaults, summaryOf } from './harness/random-faults.js';
 
 // An audit after each fault tells which one broke the backup.
 const { database, plan } = readCommandLine([production15, production18], 1);
@@ -44,5 +44,4 @@ console.log(`\nCorral\n${summaryOf(corral)}\n\n${version}\n${summaryOf(patroni)}
 console.log(`| Fault | Corral | ${version} |\n| --- | --- | --- |`);
 for (const [at, name] of plan.schedule.entries())
   console.log(`| ${name} | ${verdict(corral.problems[at]!)} | ${verdict(patroni.problems[at]!)} |`);
-const isBehind = corral.problems.some((problems, at) => problems.length > 0 && patroni.problems[at]!.length === 0);
-process.exit(isBehind ? 1 : 0);
+process.exit(isHarmless(corral) ? 0 : 1);

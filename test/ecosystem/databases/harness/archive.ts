@@ -1,4 +1,5 @@
-import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { until } from '../../../harness/until.js';
 import { type Installation, postgres, readAll } from './databases.js';
@@ -55,7 +56,7 @@ export class Archive {
   /** Restores the backup with pgBackRest's default target, and returns the ids of the writes. @throws if the server does not finish its recovery */
   async restore(port: number): Promise<number[]> {
     const directory = join(this.#home, 'restored');
-    rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
+    await rm(directory, { recursive: true, force: true, maxRetries: 5 });
     const [data, log] = [join(makeOwnedDirectory(directory), 'data'), join(directory, 'log')];
     await run(asDatabaseUser(...this.#command(data), `--tablespace-map-all=${directory}/tablespace`, 'restore'));
     // Debian keeps the configuration outside the backup. This one does not archive, so the check leaves the repository unchanged.

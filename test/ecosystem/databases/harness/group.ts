@@ -1,5 +1,6 @@
 import type { Readiness } from '@corral/failover';
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CuttablePath } from '../../../system/chaos/support/cuttable-path.js';
 import { returnPorts, takeFreePorts } from '../../../harness/free-ports.js';
@@ -200,7 +201,8 @@ export abstract class Group<Options extends GroupOptions = GroupOptions> impleme
     this.production?.stop();
     await this.ensemble.stop();
     returnPorts(this.#ports);
-    if (!this.keepsFiles) rmSync(this.home, { recursive: true, force: true, maxRetries: 5 });
+    // The removal can take seconds, and must not block, because this process also relays the connections of another group.
+    if (!this.keepsFiles) await rm(this.home, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 
