@@ -64,9 +64,10 @@ export class SelfPreservation {
     if (lost >= instancesMin && lost > share * (present + lost)) this.#isActive = true;
   }
 
-  /** A platform has a record of this vanished instance, so it is kept even by consumers that never saw it. */
+  /** A platform has reached this vanished instance, so it is kept even by consumers that never saw it. */
   reported(instance: ServiceInstance, nowMs: number): void {
     if (this.#options.share >= 1) return;
+    this.#forgetOld(nowMs);
     if (!this.#losses.has(instance.id)) this.#losses.set(instance.id, { instance, atMs: nowMs });
     this.#isActive = true;
   }

@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { type Actor, RegistryStage } from '../registry-stage.fake.js';
 import { VanishedInstanceProber } from './vanished-instance-prober.js';
 
-/** Three instances that lose their sessions at once, a consumer, and platforms that reach some of them. */
-async function vanishedTogether(reachable: readonly (readonly string[])[], answerMs = 0) {
+/** Three instances, a consumer, and platforms that reach some of the instances. */
+async function fleetOf(reachable: readonly (readonly string[])[], answerMs = 0) {
   const stage = new RegistryStage();
   const services: Actor[] = [];
   for (const id of ['a', 'b', 'c']) {
@@ -30,13 +30,22 @@ async function vanishedTogether(reachable: readonly (readonly string[])[], answe
   const consumer = await stage.actor();
   const view = consumer.registry.view('web');
   await stage.ensemble.settle();
-  for (const { client } of services) {
-    stage.ensemble.cut(client);
-    stage.ensemble.expire(client);
-  }
-  await stage.ensemble.settle();
+  const lose = async (lost: readonly Actor[]) => {
+    for (const { client } of lost) {
+      stage.ensemble.cut(client);
+      stage.ensemble.expire(client);
+    }
+    await stage.ensemble.settle();
+  };
   const ids = (): string[] => view.instances.map(({ id }) => id).sort();
-  return { stage, services, platforms, consumer, view, ids };
+  return { stage, services, platforms, consumer, view, ids, lose };
+}
+
+/** The same, after the instances have lost their sessions at once. */
+async function vanishedTogether(...args: Parameters<typeof fleetOf>) {
+  const fleet = await fleetOf(...args);
+  await fleet.lose(fleet.services);
+  return fleet;
 }
 
 describe('the platforms, when many instances vanish at once', () => {
@@ -68,6 +77,27 @@ describe('the platforms, when many instances vanish at once', () => {
     expect(ids()).toEqual(['a', 'b', 'c', ...others]);
     await stage.ensemble.pass(10_000);
     expect(ids()).toEqual(others);
+  });
+
+  it.each([
+    ['stay unlisted if they are dead', [], []],
+    ['are listed again if another platform reaches them', ['b'], ['b']],
+  ])('instances that only a returning platform has seen vanish together %s', async (_, reachable, expected) => {
+    const { stage, services, platforms, view, ids, lose } = await fleetOf([reachable, []]);
+    stage.ensemble.cut(platforms[1]!.client);
+    for (const service of services) {
+      await lose([service]);
+      await stage.ensemble.pass(11_000);
+    }
+    expect(ids()).toEqual([]);
+    const listed = new Set<string>();
+    view.onChange(() => ids().forEach((id) => listed.add(id)));
+    const returning = platforms[1]!.registry.view('web');
+    stage.ensemble.heal(platforms[1]!.client);
+    await stage.ensemble.pass(2000);
+    expect(returning.instances).toHaveLength(3);
+    await stage.ensemble.pass(20_000);
+    expect([[...listed], returning.instances.map(({ id }) => id)]).toEqual([expected, expected]);
   });
 
   it('need no second opinion when there is one platform only', async () => {

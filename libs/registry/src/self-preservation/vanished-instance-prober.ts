@@ -29,6 +29,8 @@ export interface ProberOptions {
   readonly timeoutMs?: number;
 }
 
+const withSuspects = (view: ServiceView): ServiceInstance[] => [...view.instances, ...view.unlistedSuspects];
+
 /**
  * Finds out which of the instances that self-preservation keeps are dead. Every platform tries to reach each and votes. Consumers drop those
  * with the verdict `dead`.
@@ -109,7 +111,7 @@ export class VanishedInstanceProber {
     const isQuiet = !view.preserved && view.vanishedIds.length === 0;
     // The usual case, in which a change must not cost a walk over all instances.
     if (isQuiet && this.#suspects.size === 0) return;
-    for (const instance of view.instances) {
+    for (const instance of withSuspects(view)) {
       const key = `${view.service}/${instance.id}`;
       if (instance.preserved !== true) this.#suspects.delete(key);
       else if (!isRound && this.#suspects.has(key)) continue;
@@ -130,7 +132,8 @@ export class VanishedInstanceProber {
   }
 
   #findReused(views: readonly ServiceView[]): void {
-    const reused = views.some(({ preserved }) => preserved) ? withReusedAddress(views) : [];
+    const hasVanished = views.some(({ preserved, unlistedSuspects }) => preserved || unlistedSuspects.length > 0);
+    const reused = hasVanished ? withReusedAddress(views.map((view) => ({ instances: withSuspects(view) }))) : [];
     this.#reused = new Set(reused.map(({ id, service }) => `${service}/${id}`));
   }
 
@@ -151,7 +154,7 @@ export class VanishedInstanceProber {
 
   async #examine(key: string, view: ServiceView, id: string): Promise<void> {
     // It may have returned while it waited for its turn.
-    const instance = view.instance(id);
+    const instance = view.instance(id) ?? view.unlistedSuspects.find((each) => each.id === id);
     if (instance?.preserved !== true) return;
     try {
       // This platform may have been cut off while an operator drained it, and must not publish what it saw before.

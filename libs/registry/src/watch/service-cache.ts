@@ -108,6 +108,10 @@ export class ServiceCache {
     return this.#records.ids('vanished');
   }
 
+  get unlistedSuspects(): readonly ServiceInstance[] {
+    return this.#state.unlistedSuspects;
+  }
+
   statOf(id: string): Stat | undefined {
     // Before a flush the stat may be newer than the instance that is shown.
     if (this.#instances.isStale || this.#flushIsDue) return undefined;

@@ -78,9 +78,11 @@ describe('the state of a service', () => {
     expect(short(state.settle())).toBe('-a');
   });
 
-  it('shows instances that a platform keeps, also to consumers that start later', () => {
+  it('shows instances that a platform has reached, also to consumers that start later', () => {
     const state = stateOf('z');
     state.vanishedRecord('a', { instance: instanceOf('a'), votes: {}, verdict: 'unknown' }, 1);
+    expect([short(state.settle()), state.unlistedSuspects]).toMatchObject(['nothing', [{ id: 'a' }]]);
+    state.vanishedRecord('a', { instance: instanceOf('a'), votes: {}, verdict: 'alive' }, 1);
     expect([short(state.settle()), state.isPreserving]).toEqual(['+a', true]);
     state.registered(instanceOf('a'));
     expect([short(state.settle()), state.isPreserving]).toEqual(['~a', false]);

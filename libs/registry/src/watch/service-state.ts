@@ -28,6 +28,8 @@ export class ServiceState {
    * before the deletion.
    */
   readonly #foundDead = new Set<string>();
+  /** The vanished instances that a platform has failed to reach, and that wait for the vote of another. */
+  readonly #undecided = new Map<string, ServiceInstance>();
   readonly #digest = new Digest();
   /** The local copy. While it is set, consumers see it instead of the incomplete state. */
   #copy: ReadonlyMap<string, ServiceInstance> | undefined;
@@ -104,19 +106,31 @@ export class ServiceState {
     return this.#health.get(id);
   }
 
-  /** Applies the platforms' record of an instance that vanished. */
+  /** The instances that wait for a vote although they are not listed here, because only another platform saw them vanish together. */
+  get unlistedSuspects(): readonly ServiceInstance[] {
+    const unlisted = [...this.#undecided.values()].filter(({ id }) => this.#current(id) === undefined);
+    return unlisted.map((instance) => ({ ...instance, preserved: true }));
+  }
+
+  /**
+   * Applies the platforms' record of an instance that vanished. The record lists an instance only if a platform has reached it. A platform
+   * that returns from an outage sees all losses of that time at once, and its doubt must not bring back instances that are long dead.
+   */
   vanishedRecord(id: string, record: VanishedRecord, nowMs: number): void {
+    if (record.verdict === 'unknown') this.#undecided.set(id, record.instance);
+    else this.#undecided.delete(id);
     const registered = this.#registered.get(id);
     if (record.verdict === 'dead' && registered?.registeredAtMs === record.instance.registeredAtMs)
       this.#foundDead.add(id);
     if (registered !== undefined) return;
     if (record.verdict === 'dead') this.#settlePreserved(id);
-    else this.#preservation.reported(record.instance, nowMs);
+    else if (record.verdict === 'alive') this.#preservation.reported(record.instance, nowMs);
     this.#touchKept();
   }
 
   /** Records that the platforms have removed their record of a vanished instance. */
   vanishedRecordRemoved(id: string): void {
+    this.#undecided.delete(id);
     this.#foundDead.delete(id);
     if (!this.#registered.has(id)) this.#settlePreserved(id);
   }

@@ -93,6 +93,11 @@ export class ServiceView {
     return this.#cache.vanishedIds;
   }
 
+  /** @internal The vanished instances that wait for a platform's vote, and that `instances` does not have. */
+  get unlistedSuspects(): readonly ServiceInstance[] {
+    return this.#cache.unlistedSuspects;
+  }
+
   /** @deprecated Use `preserved`. */
   get guarded(): boolean {
     return this.preserved;
