@@ -3,8 +3,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Fleet } from '../../fleet/fleet.js';
 
 const SHORT_LIVED_INSTANCES = 5;
-/** A store keeps 200 releases of an application, and unused documents for an hour. With few of each, these bounds are reached during the warm-up. */
-const RELEASED_APPLICATIONS = 2;
+/**
+ * For each application, a store keeps 200 releases, the endings of 100 subscribers, and unused documents for an hour. Only a few applications
+ * get releases and new subscribers, so that these bounds are reached during the warm-up.
+ */
+const CHANGING_APPLICATIONS = 2;
 const DOCUMENT_VARIANTS = 8;
 
 interface Activity {
@@ -57,12 +60,13 @@ async function runShortLivedService(fleet: Fleet): Promise<void> {
 }
 
 function replaceSubscriber(fleet: Fleet): void {
-  const old = fleet.pick(fleet.subscribers);
+  const changing = fleet.applications.slice(0, CHANGING_APPLICATIONS);
+  const old = fleet.pick(fleet.subscribers.filter(({ application }) => changing.includes(application)));
   old.close();
   fleet.subscribers[fleet.subscribers.indexOf(old)] = fleet.newSubscriber(old.application);
 }
 
 function release(fleet: Fleet): Promise<void> {
-  const application = fleet.pick(fleet.applications.slice(0, RELEASED_APPLICATIONS));
+  const application = fleet.pick(fleet.applications.slice(0, CHANGING_APPLICATIONS));
   return fleet.clients.publish(application, application.release % DOCUMENT_VARIANTS);
 }

@@ -27,6 +27,12 @@ class VersionController implements OnModuleInit {
     this.use();
   }
 
+  /** The service reads `fault` at its start. Without a handler for it, a change would wait for a restart and never reach `use`. */
+  @OnConfigChange('fault')
+  followFault(): void {
+    console.log(`has the fault ${this.settings.fault}`);
+  }
+
   @OnConfigChange('version')
   use(): void {
     const { fault, version } = this.settings;
