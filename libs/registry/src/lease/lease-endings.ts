@@ -12,6 +12,9 @@ export interface EndingParts extends LeaseParts {
   readonly later: (leaseId: string, task: () => Promise<unknown>) => void;
 }
 
+/** The leases of a revoked token have ended within this time, even if a platform fails meanwhile. */
+const REVOKING_MS = 120_000;
+
 interface Drain {
   readonly graceMs: number;
   /** When the drain ends, in working time. The value is infinite while the end is being written. */
@@ -36,6 +39,12 @@ export class LeaseEndings {
   constructor(parts: EndingParts) {
     this.#parts = parts;
     this.#revoked = { owners: parts.revokedOwners(), sinceMs: -1 };
+  }
+
+  /** Whether a token was revoked so recently that it may still have leases. */
+  get isRevoking(): boolean {
+    const { owners, sinceMs } = this.#revoked;
+    return owners.size > 0 && this.#parts.presence.nowMs < sinceMs + REVOKING_MS;
   }
 
   /**

@@ -100,9 +100,14 @@ export class LeaseUpkeep {
     this.listed.services.close();
   }
 
+  /**
+   * Adopts this platform's share of the leases. Just after a revocation it adopts all of them, because a platform that has started since
+   * does not know that the token ever existed, and would let its leases run for their whole TTL.
+   */
   #search(search: LeaseSearch): void {
+    const { isRevoking } = this.#endings;
     for (const { lease } of this.listed.all())
-      if (search.fallsHere(lease.leaseId)) search.adopt(lease.leaseId, lease.ttlMs);
+      if (isRevoking || search.fallsHere(lease.leaseId)) search.adopt(lease.leaseId, lease.ttlMs);
   }
 
   /** Every write of a record counts as a renewal, because platforms of earlier releases tell of a renewal in no other way. */

@@ -26,6 +26,7 @@ export class ServerFaults {
     return this.#turns.run(platform, async () => {
       const fault = world.fromNow();
       world.truth.platformFaults[index]!.push(fault);
+      if (how === 'crashes') world.truth.platformCrashesAtMs.push(fault.fromMs);
       const outage = this.#begin('platforms', `platform ${index + 1} ${how} for ${durationMs} ms`);
       if (how === 'crashes' || how === 'shuts down') {
         await this.#restart(index, how, outage, durationMs);

@@ -237,9 +237,13 @@ function outagesOf({ outages, platformFaults: [first, second] }: Truth): Interva
   return [...outages.filter(({ of }) => of === 'members'), ...together.filter(({ fromMs, toMs }) => fromMs < toMs)];
 }
 
-/** Renewals are not stored, so after the loss of a platform the others must again allow for one with a rotated token. */
+/**
+ * Renewals are not stored, so after the loss of a platform the others must again allow for one with a rotated token. They learn of a crash
+ * only when its session expires, even if the platform has restarted before that.
+ */
 function lastTakeoverMs(truth: Truth, revokedAtMs: number): number {
-  return lastOfChain([...outagesOf(truth), ...takeoversOf(truth)], revokedAtMs, REVOCATION_MS);
+  const crashes = truth.platformCrashesAtMs.map((fromMs) => ({ fromMs, toMs: fromMs + TAKEOVER_MS }));
+  return lastOfChain([...outagesOf(truth), ...takeoversOf(truth), ...crashes], revokedAtMs, REVOCATION_MS);
 }
 
 /** When the work of a failed platform had not yet moved to the other. Its session gets its whole timeout again under each new leader. */

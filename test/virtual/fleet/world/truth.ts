@@ -20,6 +20,8 @@ export class Truth {
   readonly outages: Outage[] = [];
   /** For each platform, when it was down, frozen or cut off. */
   readonly platformFaults: Interval[][] = [[], []];
+  /** When a platform crashed, which left its session open. */
+  readonly platformCrashesAtMs: number[] = [];
   /** From when `may-stop` approved a stop, until the process that it was about had been replaced. */
   readonly approvedStops: Interval[] = [];
   /** What the outside gate has answered. */
