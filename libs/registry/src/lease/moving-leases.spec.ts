@@ -254,6 +254,20 @@ describe('the lease of a revoked token', () => {
     expect(await stage.running(first)).toBe(0);
   });
 
+  it('ends although its platform restarts, and has then never heard of the token', async () => {
+    const stage = new CountingStage();
+    const revocations = { names: new Set<string>() };
+    const [first, second] = [await platformOn(stage, { revocations }), await platformOn(stage, { revocations })];
+    const leaseIds = await stage.grant(second, 16, HOUR_MS, 'leaked');
+    await stage.beat(leaseIds, 1, () => second);
+    revocations.names = new Set(['leaked']);
+    await stage.ensemble.pass(1000);
+    await platformOn(stage);
+    kill(stage, second);
+    await stage.ensemble.pass(30_000);
+    expect(await stage.running(first)).toBe(0);
+  });
+
   it('ends at once if it is granted after the revocation', async () => {
     const stage = new CountingStage();
     const platform = await platformOn(stage, { revocations: { names: new Set(['leaked']) } });
