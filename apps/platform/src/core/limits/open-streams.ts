@@ -169,7 +169,8 @@ function revoked({ name }: Caller): ProblemError {
   return unauthenticated(`the token "${name}" was changed or taken back`);
 }
 
-function stopping(): ProblemError {
+/** The answer of a platform that is shutting down. Clients repeat the request elsewhere. */
+export function stopping(): ProblemError {
   return new ProblemError('stopping', 'the platform is stopping; connect to another, or again in a moment', {
     headers: { 'Retry-After': '1' },
   });

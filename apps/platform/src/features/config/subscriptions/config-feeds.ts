@@ -10,6 +10,7 @@ import type { Logger } from '@corral/primitives';
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { unknownIfUnanswered } from '../../../core/errors/problem-of.js';
 import { FeedPool } from '../../../core/feeds/feed-pool.js';
+import { stopping } from '../../../core/limits/open-streams.js';
 import { SubscribedFeed } from './subscribed-feed.js';
 import { type SharedFeed, SubscriberFeed } from './subscriber-feed.js';
 
@@ -45,6 +46,7 @@ export class ConfigFeeds {
   readonly #ensemble: Ensemble;
   readonly #options: FeedOptions;
   #writes = 0;
+  #isClosed = false;
 
   constructor(ensemble: Ensemble, options: FeedOptions, streamsMax = 0) {
     this.#ensemble = ensemble;
@@ -112,7 +114,9 @@ export class ConfigFeeds {
     return this.#pool.during(JSON.stringify(target), async (feed) => {
       if (feed.event === undefined) {
         const isWorking = (): boolean => feed.isLoading;
-        await this.#ensemble.allowingWork({ deadline: ready, isWorking }, (signal) => feed.started(signal));
+        await this.#ensemble
+          .allowingWork({ deadline: ready, isWorking }, (signal) => feed.started(signal))
+          .catch((error: unknown) => this.#failStart(error));
       }
       // If catching up takes too long, the last state is served. It is marked as stale while the ensemble is unreachable.
       if (!feed.shows(this.#writes)) {
@@ -123,7 +127,13 @@ export class ConfigFeeds {
     });
   }
 
+  /** A platform that stops closes the feeds that are still loading. Their callers must then try another platform. */
+  #failStart(error: unknown): never {
+    throw this.#isClosed || this.#ensemble.client.state === 'closed' ? stopping() : error;
+  }
+
   close(): void {
+    this.#isClosed = true;
     this.#pool.close();
   }
 }
