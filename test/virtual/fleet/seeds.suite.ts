@@ -5,10 +5,13 @@ import { storyOf } from './story.js';
 /** How many seeds the suite runs, from 1 on. */
 const SEED_COUNT = Number(process.env['CORRAL_FLEET_SEEDS'] ?? 20);
 
+/** These seeds reach rare situations that the first ones do not, such as a stop before a subscriber's first event. */
+const RARE_SEEDS = [75_203, 76_723, 80_355, 80_765];
+
 /** Declares a test for each seed of one half, so that Jest can run the halves on two cores. */
 export function itKeepsThePromises(half: 'first' | 'second'): void {
-  const seeds = Array.from({ length: SEED_COUNT }, (_, index) => index + 1);
-  const middle = Math.floor(SEED_COUNT / 2);
+  const seeds = [...Array.from({ length: SEED_COUNT }, (_, index) => index + 1), ...RARE_SEEDS];
+  const middle = Math.floor(seeds.length / 2);
   it.each(half === 'first' ? seeds.slice(0, middle) : seeds.slice(middle))('holds under the seed %d', async (seed) => {
     const outcome = await runSeed(seed);
     expect(outcome.failure && storyOf(outcome)).toBeUndefined();

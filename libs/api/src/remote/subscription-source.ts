@@ -135,8 +135,10 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   }
 
   async close(ending: 'left' | 'lost'): Promise<void> {
-    // Before the first event there is nothing to report: either no record exists, or the process has not been given any release.
-    if (this.wanted !== undefined) await this.#reports?.leave(ending);
+    if (this.wanted !== undefined) return this.#reports?.leave(ending);
+    // A platform writes the record before it sends the first event, so the record may exist unless the watch has failed. The process has
+    // had no release, so none can be to blame for its end.
+    if (this.outage === undefined) await this.#reports?.leave('left');
   }
 
   async #watch(): Promise<void> {
