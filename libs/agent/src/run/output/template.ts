@@ -100,7 +100,14 @@ function templateMap(entries: readonly (readonly [string, unknown])[]): object {
     nested.get(head)!.push([rest.join('.'), item]);
   }
   for (const [head, below] of nested) Object.defineProperty(map, head, { value: templateMap(below) });
+  Object.defineProperty(map, Symbol.toPrimitive, { value: refuseText });
   return Object.hasOwn(map, 'size') ? map : Object.defineProperty(map, 'size', { value: undefined });
+}
+
+/** A filter such as `join` would write a map as `[object Object]`. A comparison, as in `sort`, asks for a number and stays allowed. */
+function refuseText(hint: string): number {
+  if (hint === 'number') return NaN;
+  throw new Error('a map has no text; choose one of its keys, as in `map: "endpoint"` for a list, or use "json"');
 }
 
 function present(value: unknown): unknown {
