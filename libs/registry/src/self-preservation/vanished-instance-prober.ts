@@ -154,7 +154,7 @@ export class VanishedInstanceProber {
 
   async #examine(key: string, view: ServiceView, id: string): Promise<void> {
     // It may have returned while it waited for its turn.
-    const instance = view.instance(id) ?? view.unlistedSuspects.find((each) => each.id === id);
+    const instance = view.instance(id) ?? view.unlistedSuspect(id);
     if (instance?.preserved !== true) return;
     try {
       // This platform may have been cut off while an operator drained it, and must not publish what it saw before.

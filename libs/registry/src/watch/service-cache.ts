@@ -112,6 +112,10 @@ export class ServiceCache {
     return this.#state.unlistedSuspects;
   }
 
+  unlistedSuspect(id: string): ServiceInstance | undefined {
+    return this.#state.unlistedSuspect(id);
+  }
+
   statOf(id: string): Stat | undefined {
     // Before a flush the stat may be newer than the instance that is shown.
     if (this.#instances.isStale || this.#flushIsDue) return undefined;

@@ -108,8 +108,12 @@ export class ServiceState {
 
   /** The instances that wait for a vote although they are not listed here, because only another platform saw them vanish together. */
   get unlistedSuspects(): readonly ServiceInstance[] {
-    const unlisted = [...this.#undecided.values()].filter(({ id }) => this.#current(id) === undefined);
-    return unlisted.map((instance) => ({ ...instance, preserved: true }));
+    return [...this.#undecided.keys()].flatMap((id) => this.unlistedSuspect(id) ?? []);
+  }
+
+  unlistedSuspect(id: string): ServiceInstance | undefined {
+    const instance = this.#undecided.get(id);
+    return instance === undefined || this.#current(id) !== undefined ? undefined : { ...instance, preserved: true };
   }
 
   /**

@@ -98,6 +98,11 @@ export class ServiceView {
     return this.#cache.unlistedSuspects;
   }
 
+  /** @internal Finds one of `unlistedSuspects` without building the list. */
+  unlistedSuspect(id: string): ServiceInstance | undefined {
+    return this.#cache.unlistedSuspect(id);
+  }
+
   /** @deprecated Use `preserved`. */
   get guarded(): boolean {
     return this.preserved;
