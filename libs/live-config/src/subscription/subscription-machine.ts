@@ -73,7 +73,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   /** What the validators have rejected. Trying that again has no effect on the process, unless they accept it. */
   #invalid: Releases | undefined;
   /** The last release that failed after it had passed the validators. */
-  #failedRelease: ReleaseNumbers | undefined;
+  #harmfulRelease: ReleaseNumbers | undefined;
   /** Only the last wait for new keys goes on. */
   #keyWaits = 0;
   /** What the local copy is to hold once it is stable. A fallback is older than the stable release, which it has replaced. */
@@ -143,7 +143,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       failure: this.#failure,
       retracted,
       replaced: this.#replaced,
-      isHarmed: rejected !== undefined && this.#failedRelease !== undefined && isSame(rejected, this.#failedRelease),
+      isHarmed: rejected !== undefined && this.#harmfulRelease !== undefined && isSame(rejected, this.#harmfulRelease),
       isDeferring: this.#deferred !== undefined,
       isHealthy: this.#isHealthy,
       isStarting: !this.#hasStarted && this.#replaced === undefined,
@@ -184,7 +184,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     const error = await this.#conceal(reason, snapshot);
     if (!mayReject()) return;
     this.#refused = { ...running, error };
-    this.#failedRelease = running;
+    this.#harmfulRelease = running;
     this.#judged = this.#served = undefined;
     // The stage must not end while the release before is being applied.
     this.source.report();
@@ -365,7 +365,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       const error = await this.#conceal(outcome.error, snapshot);
       const failure = { release: snapshot.release, defaultsRelease: snapshot.defaultsRelease, error };
       const [newest = failure] = rejections;
-      if (rejections.length === 0) this.#failedRelease = failure;
+      if (rejections.length === 0) this.#harmfulRelease = failure;
       this.#fail(newest, newest.error);
       if (this.#current !== undefined) return false;
       if (rejections.length > 0 || !(snapshot.isCandidate || (await this.source.isCandidate(snapshot)))) {
@@ -435,7 +435,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     // There is nothing to return to from the first snapshot, so it is served whatever the handlers say.
     if (previous === undefined) this.#show(snapshot, rejected);
     const error = await this.listeners.tell(snapshot, previous);
-    if (error !== undefined) this.#failedRelease = numbers;
+    if (error !== undefined) this.#harmfulRelease = numbers;
     if (error !== undefined && previous !== undefined) {
       this.#current = previous;
       // Also the handler that failed: it may have done half of its work.
@@ -455,7 +455,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
 
   #show(snapshot: ConfigSnapshot, rejected: SubscriptionFailure | undefined): void {
     const wasHarmful =
-      this.#applied !== undefined && this.#failedRelease !== undefined && isSame(this.#applied, this.#failedRelease);
+      this.#applied !== undefined && this.#harmfulRelease !== undefined && isSame(this.#applied, this.#harmfulRelease);
     if (!wasHarmful) this.#replaced = this.#applied;
     this.#applied = { release: snapshot.release, defaultsRelease: snapshot.defaultsRelease };
     this.#isUnconfirmed = this.#applier?.isUnconfirmed(snapshot) === true;
