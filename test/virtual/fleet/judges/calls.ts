@@ -2,7 +2,7 @@
 import type { Call } from '../world/caller.js';
 import { type Interval, isOpen, overlaps } from '../world/interval.js';
 import type { CallerPlan, Plan } from '../world/plan.js';
-import { describeProcess, type Process } from '../world/process.js';
+import { describeProcess, isSupervised, type Process } from '../world/process.js';
 import type { Truth } from '../world/truth.js';
 import { type Circumstance, circumstancesOf, Violation } from '../world/violation.js';
 import { keyOf } from '../world/world.js';
@@ -16,6 +16,11 @@ const PROCESS_RECOVERY_MS = 50_000;
 const RESTART_MS = 12_000;
 /** Every caller that opens new connections has stopped using a drained instance within this time. */
 const DRAIN_MS = 8000;
+/**
+ * `corral run` registers a program within this time after it is ready, because it first waits for `--min-healthy`. The manual covers that
+ * gap with `minReadySeconds: 5`, which the simulated Deployment lacks.
+ */
+const REGISTRATION_MS = 1500;
 
 const ROUTES: Readonly<Record<CallerPlan['route'], readonly Circumstance[]>> = {
   pool: ['through a pool'],
@@ -62,6 +67,11 @@ export function checkFailedCall(truth: Truth, plan: Plan, call: Call): void {
   if (isUndoneEarly === true && downtime !== undefined && downtime.toMs + RESTART_MS >= call.fromMs) return;
 
   const live = usable.filter(({ life }) => isOpen(life));
+  const isAboutToRegister = (each: Process): boolean =>
+    isSupervised(each) && call.fromMs < (each.fitness[0]?.fromMs ?? -Infinity) + REGISTRATION_MS;
+  const successors = live.filter(({ leavingAtMs }) => leavingAtMs === Infinity);
+  if (answer === 'no instance' && successors.length > 0 && successors.every(isAboutToRegister)) return;
+
   const subjects = process === undefined ? live : [process];
   const isEvacuated = ({ machine }: Process): boolean =>
     machine.evacuations.some(({ askedAtMs, liftedAtMs }) =>

@@ -59,8 +59,9 @@ export function mustBePresent(truth: Truth, process: Process, atMs: number): boo
 function reportsFromMs(process: Process): number | undefined {
   const { fitness, illnesses, ownCheckMs, runs } = process;
   const [run, illness] = [runs[0], illnesses[0]];
-  if (!isSupervised(process) || run === undefined || illness === undefined || run.crashedBy !== undefined)
-    return run?.fromMs;
+  if (!isSupervised(process) || run === undefined || illness === undefined) return run?.fromMs;
+  const hasCrashedBeforeIllness = run.crashedBy !== undefined && run.toMs < illness.fromMs;
+  if (hasCrashedBeforeIllness) return run.fromMs;
   const hasPassed = (fitness[0]?.toMs ?? 0) > run.fromMs + ownCheckMs + MIN_HEALTHY_MS;
   return hasPassed ? run.fromMs : illness.toMs;
 }
