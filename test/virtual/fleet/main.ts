@@ -3,7 +3,6 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { knownFailures } from './known-failures.js';
 import { mutants } from './mutants/all.js';
-import { findMutant } from './mutants/find-mutant.js';
 import { runInParallel } from './parallel.js';
 import { type Outcome, runSeed } from './run-seed.js';
 import { storyOf } from './story.js';
@@ -53,7 +52,7 @@ function readOptions() {
     ...values,
     first: whole('seed', 0),
     count: whole('count', 1),
-    jobs: Math.min(whole('jobs', 1), whole('count', 1)),
+    jobs: Math.min(whole('jobs', 1), values.mutants ? MUTANT_SEEDS_MAX : whole('count', 1)),
     workload,
     chosen,
   };
@@ -61,9 +60,16 @@ function readOptions() {
 
 type Options = ReturnType<typeof readOptions>;
 
-async function findMutants({ chosen, first }: Options): Promise<void> {
-  for (const mutant of chosen) {
-    const outcome = await findMutant(mutant, first, MUTANT_SEEDS_MAX);
+/** The search runs in other processes, because the seeds of all mutants together would exhaust the memory of this one. */
+async function search({ name, violates, workload }: Options['chosen'][number], { first, jobs }: Options) {
+  for await (const outcome of runInParallel(seedsOf(first, MUTANT_SEEDS_MAX, workload), jobs, {}, name))
+    if (violates.includes(outcome.failure?.invariant ?? '')) return outcome;
+  return undefined;
+}
+
+async function findMutants(options: Options): Promise<void> {
+  for (const mutant of options.chosen) {
+    const outcome = await search(mutant, options);
     const finding = outcome && `seed ${outcome.seed} violates ${outcome.failure!.message}`;
     console.log(`${mutant.name}: ${finding ?? `NOT FOUND in ${MUTANT_SEEDS_MAX} seeds`}`);
     if (finding === undefined) process.exitCode = 1;
@@ -78,11 +84,14 @@ async function* runHere(seeds: readonly number[], { chosen, logs, mutant, strict
 async function runSeeds(options: Options): Promise<void> {
   const { bail, count, first, jobs, logs, mutant, strict, trace, workload } = options;
   const seeds = seedsOf(first, count, workload);
-  const isParallel = jobs > 1 && count >= PARALLEL_SEEDS_MIN && !logs && mutant === undefined;
-  const flags = `${strict ? ' --strict' : ''}${mutant === undefined ? '' : ` --mutant '${options.chosen[0]!.name}'`}`;
+  const isParallel = count >= PARALLEL_SEEDS_MIN && !logs;
+  const mutantName = mutant === undefined ? undefined : options.chosen[0]!.name;
+  const flags = `${strict ? ' --strict' : ''}${mutantName === undefined ? '' : ` --mutant '${mutantName}'`}`;
   const totals: Record<string, number> = { seeds: 0, failed: 0 };
   const seedsByKnown = new Map(knownFailures.map(({ name }) => [name, [] as number[]]));
-  for await (const outcome of isParallel ? runInParallel(seeds, jobs, { isStrict: strict }) : runHere(seeds, options)) {
+  for await (const outcome of isParallel
+    ? runInParallel(seeds, jobs, { isStrict: strict }, mutantName)
+    : runHere(seeds, options)) {
     const { counts, facts, failure, history, known, seed } = outcome;
     for (const [what, more] of Object.entries({ seeds: 1, ...counts })) totals[what] = (totals[what] ?? 0) + more;
     for (const name of known) seedsByKnown.get(name)!.push(seed);

@@ -8,11 +8,12 @@ import type { Outcome, SeedOptions } from './run-seed.js';
 const SEEDS_PER_PROCESS_MAX = 125;
 const WORKER = fileURLToPath(new URL('worker.js', import.meta.url));
 
-/** Yields the outcomes in the order in which the seeds end. */
+/** Yields the outcomes in the order in which the seeds end. `mutant` is the name of one that each process applies first. */
 export async function* runInParallel(
   seeds: readonly number[],
   jobs: number,
   options: SeedOptions,
+  mutant?: string,
 ): AsyncIterable<Outcome> {
   const outcomes = new PassThrough({ objectMode: true });
   const processCount = jobs * Math.ceil(seeds.length / jobs / SEEDS_PER_PROCESS_MAX);
@@ -24,7 +25,7 @@ export async function* runInParallel(
       const worker = new TestProcess(process.execPath, [
         ...process.execArgv,
         WORKER,
-        JSON.stringify({ seeds: batch, options }),
+        JSON.stringify({ seeds: batch, options, mutant }),
       ]);
       running.add(worker);
       worker.onLine((line) => outcomes.write(JSON.parse(line)));
