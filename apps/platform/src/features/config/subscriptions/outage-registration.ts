@@ -7,7 +7,7 @@ const WAIT_MS = 1_500;
 
 /**
  * Registers a subscriber. During an outage it is served unregistered instead, and its registration counts as lost when the ensemble is back:
- * then its stream ends, and it subscribes again.
+ * then its stream ends or its poll is answered, and it subscribes again.
  */
 export async function registerUnlessOutage(
   ensemble: Ensemble,
@@ -31,6 +31,7 @@ function unregistered(ensemble: Ensemble, { instanceId, labels, profiles }: Feed
   return {
     known: { instanceId: instanceId!, labels, profiles, release: 0, defaultsRelease: 0 },
     lost: lost.signal,
+    onRollCall: (listener) => (lost.signal.aborted ? listener() : lost.signal.addEventListener('abort', listener)),
     end: ensemble.onConnection(() => lost.abort()),
   };
 }
