@@ -148,13 +148,16 @@ export class LeaseClock {
     this.#leases.delete(leaseId);
   }
 
-  /** Takes the remaining time from a lease. It still ends only after a roll call. */
-  cutShort(leaseId: string, now: Moment): void {
+  /**
+   * Takes the remaining time from a lease. It still ends only after a roll call. `causeAtMs` is the monotonic time of the reason, such as a
+   * revocation. A platform that returns from an outage cannot save the lease with a sign of life from before that.
+   */
+  cutShort(leaseId: string, now: Moment, causeAtMs = -Infinity): void {
     const lease = this.#leases.get(leaseId);
     if (lease === undefined) return;
     lease.fromMs = Math.min(lease.fromMs, now.workingMs - lease.ttlMs);
     lease.signAtMs = Math.min(lease.signAtMs, now.monotonicMs - lease.ttlMs);
-    lease.startedAtMs = Math.min(lease.startedAtMs, now.monotonicMs - lease.ttlMs);
+    lease.startedAtMs = Math.min(lease.startedAtMs, Math.max(causeAtMs, now.monotonicMs - lease.ttlMs));
     this.#scheduleScan(lease);
   }
 

@@ -169,9 +169,9 @@ export class Presence {
     return this.#clock.heardAtMs(leaseId);
   }
 
-  /** Lets a lease end before its time, unless another platform vouches for it. */
-  cutShort(leaseId: string): void {
-    this.#clock.cutShort(leaseId, this.#time.now);
+  /** Lets a lease end before its time, unless another platform vouches for it. `causeAtMs` is the monotonic time of the reason. */
+  cutShort(leaseId: string, causeAtMs?: number): void {
+    this.#clock.cutShort(leaseId, this.#time.now, causeAtMs);
   }
 
   /** Whether no platform has heard the process for `silenceMs`. The first call only begins the roll call that finds this out. */

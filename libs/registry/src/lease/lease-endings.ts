@@ -21,6 +21,14 @@ interface Drain {
   endsAtMs: number;
 }
 
+interface Revocations {
+  readonly owners: ReadonlySet<string>;
+  /** When the owners last changed, in working time. */
+  readonly sinceMs: number;
+  /** The same moment in monotonic time, in which the platforms compare their signs of life. */
+  readonly monotonicMs?: number;
+}
+
 /**
  * Ends the leases that their holders do not end themselves. That happens in three cases: the process is lost, the grace of a drain is over,
  * or the token was revoked.
@@ -29,7 +37,7 @@ export class LeaseEndings {
   readonly #parts: EndingParts;
   /** The drains, keyed by lease id. Every platform times every drain, from the moment when it first sees the drain. */
   readonly #drains = new Map<string, Drain>();
-  #revoked: { readonly owners: ReadonlySet<string>; readonly sinceMs: number };
+  #revoked: Revocations;
   /**
    * The leases that may belong to a revoked token, each with the time since which it is suspected, oldest first. This platform has not seen
    * another token renew them.
@@ -86,7 +94,7 @@ export class LeaseEndings {
   }
 
   tick(nowMs: number): void {
-    const { later, presence } = this.#parts;
+    const { later, presence, timers } = this.#parts;
     for (const [leaseId, drain] of this.#drains) {
       if (nowMs < drain.endsAtMs) continue;
       drain.endsAtMs = Infinity;
@@ -94,7 +102,7 @@ export class LeaseEndings {
     }
     const owners = this.#parts.revokedOwners();
     if (owners !== this.#revoked.owners) {
-      this.#revoked = { owners, sinceMs: nowMs };
+      this.#revoked = { owners, sinceMs: nowMs, monotonicMs: timers.nowMs() };
       this.#suspects.clear();
       for (const leaseId of presence.timed()) this.suspect(leaseId);
     }
@@ -117,7 +125,7 @@ export class LeaseEndings {
   async #cutShortIfRevoked(leaseId: string): Promise<void> {
     const { presence, records } = this.#parts;
     if (!this.#isRevoked(leaseId, (await records.read(leaseId))?.record.owner)) return;
-    presence.cutShort(leaseId);
+    presence.cutShort(leaseId, this.#revoked.monotonicMs);
     // The lease gets its time again if a platform leaves before the roll call is over.
     this.suspect(leaseId);
   }

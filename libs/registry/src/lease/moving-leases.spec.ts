@@ -254,6 +254,25 @@ describe('the lease of a revoked token', () => {
     expect(await stage.running(first)).toBe(0);
   });
 
+  it.each([
+    ['ends on time if a platform that has heard it only before the revocation', false],
+    ['stays if the only platform at which another token has renewed it', true],
+  ])('%s returns from an outage', async (_name, isRenewed) => {
+    const stage = new CountingStage();
+    const revocations = { names: new Set<string>() };
+    const [first, second] = [await platformOn(stage, { revocations }), await platformOn(stage, { revocations })];
+    const leaseIds = await stage.grant(second, 16, HOUR_MS, 'leaked');
+    await stage.ensemble.pass(1000);
+    revocations.names = new Set(['leaked']);
+    await stage.beat(isRenewed ? leaseIds : [], 1, () => second, 2000);
+    await stage.ensemble.pass(1000);
+    kill(stage, second);
+    await stage.ensemble.pass(15_000);
+    stage.ensemble.heal(second.client);
+    await stage.ensemble.pass(12_000);
+    expect(await stage.running(first)).toBe(isRenewed ? 16 : 0);
+  });
+
   it('ends although its platform restarts, and has then never heard of the token', async () => {
     const stage = new CountingStage();
     const revocations = { names: new Set<string>() };
