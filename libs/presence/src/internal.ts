@@ -1,5 +1,6 @@
 /** This entry point is for Corral's own packages only, and may change in any release. */
 
+export { LeaseClock } from './clock/lease-clock.js';
 export { StoredLeases } from './clock/stored-leases.js';
 export { WorkingTime } from './clock/working-time.js';
 export { GrantLeases, REVOKED_GRACE_MS, type HolderData } from './grants/grant-leases.js';

@@ -1,7 +1,7 @@
 /** Each mutant takes one rule out of the product. */
 import { Client } from '@corral/client';
 import { TreeCache } from '@corral/recipes';
-import { GrantLeases, Presence } from '@corral/presence/internal';
+import { GrantLeases, LeaseClock, Presence } from '@corral/presence/internal';
 import { InstanceChecks, LeaseKeeper } from '@corral/registry/internal';
 import { type Mutant, replacing } from './mutant.js';
 
@@ -59,7 +59,7 @@ export const instanceMutants: readonly Mutant[] = [
   {
     name: 'the leases of a dead platform are no longer timed',
     violates: ['DeadInstance', 'RightService'],
-    apply: replacing(Presence.prototype, 'notice', () => () => undefined),
+    apply: replacing(LeaseClock.prototype, 'adopt', () => () => false),
   },
   {
     name: 'a lock ends before its holder has noticed',

@@ -7,7 +7,7 @@ import { VIEWS } from '../judges/views.js';
 import { drainInstance } from '../operator/drains.js';
 import type { Dice } from '../world/dice.js';
 import { LEAKED, QUICK_CHECK, TEAM } from '../world/plan.js';
-import { isSupervised } from '../world/process.js';
+import { isDirect, isSupervised } from '../world/process.js';
 import type { LiveProcess } from '../world/scheduler.js';
 import type { Fleet } from './fleet.js';
 
@@ -33,7 +33,12 @@ export async function playDiscovery(fleet: Fleet): Promise<void> {
   }
   await Promise.all(running);
   world.log('the faults have stopped');
-  await world.sleep(2 * Math.max(...replicas.map(({ ttlMs }) => ttlMs)) + CALM_MS);
+  const calmMs = 2 * Math.max(...replicas.map(({ ttlMs }) => ttlMs)) + CALM_MS;
+  await world.sleep(calmMs);
+  if (world.plan.faultIntervalMs !== Infinity && dice.chance(0.2)) {
+    await episodes.crashWithPlatform();
+    await world.sleep(calmMs);
+  }
   await fleet.close();
 }
 
@@ -77,6 +82,16 @@ class Episodes {
       [2 * fault, () => this.#sickenDuringOutage(most, durationMs)],
       [fault, () => Promise.all(most.map((each) => this.#flap(each)))],
     ])();
+  }
+
+  /** Instances die together with a platform, so the other platform must end leases whose heartbeats it has never received. */
+  async crashWithPlatform(): Promise<void> {
+    const { scheduler, serverFaults, world } = this.fleet;
+    const leased = scheduler.live.filter(({ process }) => !isDirect(process) && process.token === TEAM);
+    world.log('a rack with a platform and some instances loses its power');
+    // Two victims are too few for self-preservation to keep them.
+    for (const { replica } of leased.slice(0, 2)) void scheduler.remove(replica, 'kill');
+    await serverFaults.failPlatform(this.#dice.between(0, 1), 'crashes', this.#dice.between(1000, 20_000));
   }
 
   /** As pods do, instances of the other service may get the addresses of the dead. */

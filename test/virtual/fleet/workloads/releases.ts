@@ -9,7 +9,7 @@ import { VIEWS } from '../judges/views.js';
 import { drainInstance } from '../operator/drains.js';
 import { Publisher, QUESTIONS } from '../operator/publisher.js';
 import type { Dice } from '../world/dice.js';
-import { ADMIN, CANARY, OUTSIDE_GATE, type Plan } from '../world/plan.js';
+import { ADMIN, CANARY, OUTSIDE_GATE, type Plan, type Replica } from '../world/plan.js';
 import { isMute, isRaw } from '../world/process.js';
 import { type Content, DEFAULTS, holds } from '../world/release.js';
 import type { LiveProcess } from '../world/scheduler.js';
@@ -77,6 +77,7 @@ export async function playReleases(fleet: Fleet): Promise<void> {
     [isStaged && canComplete(plan, 'web') ? 1 : 0, () => releaseDefaultsBesideBad(fleet, ada)],
     [plan.skewMsMax > 0 && !plan.replicas.some(isRaw) ? 2 : 0, () => restartOnRejected(fleet, ada)],
   ])();
+  if (isStaged && canComplete(plan, 'web') && isAnonymous(plan.replicas[0]!)) await restartInSoak(fleet, ada);
   await fleet.close();
 }
 
@@ -215,6 +216,19 @@ async function restartOnRejected(fleet: Fleet, publisher: Publisher): Promise<vo
   await world.sleep(2000);
   for (const each of scheduler.live) if (each.process.application === 'web') each.stop(20_000);
   await world.sleep(45_000);
+  await settle(fleet, publisher);
+}
+
+/** Whether a restart of the replica looks like a reconnection, apart from the kind of its first request. */
+const isAnonymous = (replica: Replica): boolean => isRaw(replica) && replica.keepsName && !replica.sendsIncarnation;
+
+/** All replicas restart at once in the middle of the soak time. The new processes must not inherit the time of the old ones. */
+async function restartInSoak(fleet: Fleet, publisher: Publisher): Promise<void> {
+  const { scheduler, world } = fleet;
+  await settle(fleet, publisher);
+  await publisher.publish('web');
+  await world.sleep(world.plan.stages[0]!.soakMs / 2);
+  for (const each of scheduler.live) if (each.process.application === 'web') each.kill(200);
   await settle(fleet, publisher);
 }
 
