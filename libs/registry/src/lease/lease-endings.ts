@@ -52,6 +52,8 @@ export class LeaseEndings {
   /** Whether a token was revoked so recently that it may still have leases. */
   get isRevoking(): boolean {
     const { owners, sinceMs } = this.#revoked;
+    // A platform that returns from an outage searches before its first tick has noted the revocation.
+    if (this.#parts.revokedOwners() !== owners) return true;
     return owners.size > 0 && this.#parts.presence.nowMs < sinceMs + REVOKING_MS;
   }
 
@@ -124,6 +126,8 @@ export class LeaseEndings {
 
   async #cutShortIfRevoked(leaseId: string): Promise<void> {
     const { presence, records } = this.#parts;
+    // A lease that another platform has vouched for keeps its revoked owner, so it would be read again for as long as it lives.
+    if (!presence.isTimed(leaseId)) return;
     if (!this.#isRevoked(leaseId, (await records.read(leaseId))?.record.owner)) return;
     presence.cutShort(leaseId, this.#revoked.monotonicMs);
     // The lease gets its time again if a platform leaves before the roll call is over.

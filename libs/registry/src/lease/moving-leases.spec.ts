@@ -287,6 +287,36 @@ describe('the lease of a revoked token', () => {
     expect(await stage.running(first)).toBe(0);
   });
 
+  it('ends although the only platform that knows the token is cut off while the other restarts', async () => {
+    const stage = new CountingStage();
+    const revocations = { names: new Set<string>() };
+    const [first, second] = [await platformOn(stage, { revocations }), await platformOn(stage, { revocations })];
+    await stage.grant(second, 16, HOUR_MS, 'leaked');
+    await stage.ensemble.pass(1000);
+    stage.ensemble.cut(first.client);
+    await stage.ensemble.pass(500);
+    revocations.names = new Set(['leaked']);
+    await platformOn(stage);
+    kill(stage, second);
+    await stage.ensemble.pass(1500);
+    stage.ensemble.heal(first.client);
+    await stage.ensemble.pass(30_000);
+    expect(await stage.running(first)).toBe(0);
+  });
+
+  it('is not read again once another platform has vouched for its rotation', async () => {
+    const stage = new CountingStage();
+    const revocations = { names: new Set<string>() };
+    const [first, second] = [await platformOn(stage, { revocations }), await platformOn(stage, { revocations })];
+    const leaseIds = await stage.grant(first, 16, HOUR_MS, 'leaked');
+    revocations.names = new Set(['leaked']);
+    await stage.beat(leaseIds, 6, () => second, 10_000);
+    const reads = [jest.spyOn(first.client, 'get'), jest.spyOn(first.client, 'getOrUndefined')];
+    await stage.beat(leaseIds, 6, () => second, 10_000);
+    expect(reads.flatMap(({ mock }) => mock.calls).filter(([path]) => path.startsWith(LEASES))).toEqual([]);
+    expect(await stage.running(first)).toBe(16);
+  });
+
   it('ends at once if it is granted after the revocation', async () => {
     const stage = new CountingStage();
     const platform = await platformOn(stage, { revocations: { names: new Set(['leaked']) } });
