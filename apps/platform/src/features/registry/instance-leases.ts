@@ -239,8 +239,14 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
   }
 }
 
+/**
+ * The longest recommended interval between heartbeats. After a revocation, only a renewal within `REVOKED_GRACE_MS` shows that an instance
+ * has moved to another token, so two heartbeats must fit into that time, however long the TTL is.
+ */
+const HEARTBEAT_MS_MAX = 10_000;
+
 function viewOf({ instance, leaseId, ttlMs }: Lease): LeaseView {
-  return { instance, lease: { leaseId, ttlMs, heartbeatEveryMs: Math.floor(ttlMs / 3) } };
+  return { instance, lease: { leaseId, ttlMs, heartbeatEveryMs: Math.min(Math.floor(ttlMs / 3), HEARTBEAT_MS_MAX) } };
 }
 
 /** Returns the problem that tells a process that another one has registered under its id. */

@@ -50,7 +50,8 @@ export interface LeaseView {
     readonly leaseId: string;
     readonly ttlMs: number;
     /**
-     * The recommended interval between heartbeats, which is a third of the TTL. At this interval, the lease survives two lost heartbeats.
+     * The recommended interval between heartbeats, which is a third of the TTL and at most 10 s. At this interval, the lease survives two
+     * lost heartbeats, and a rotation of its token.
      */
     readonly heartbeatEveryMs: number;
   };
