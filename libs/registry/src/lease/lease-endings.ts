@@ -1,5 +1,5 @@
 import { type Presence, REVOKED_GRACE_MS } from '@corral/presence/internal';
-import type { LeaseParts, LeaseRecords } from './lease-records.js';
+import { type LeaseParts, type LeaseRecords, TRIES_MAX } from './lease-records.js';
 import type { ListedLeases } from './listed-leases.js';
 
 export interface EndingParts extends LeaseParts {
@@ -95,6 +95,26 @@ export class LeaseEndings {
     this.#suspects.set(leaseId, this.#parts.presence.nowMs);
   }
 
+  /** The first renewal after a revocation saves the lease for good, by passing it on. This method must be called before that renewal. */
+  noteRenewer(leaseId: string, caller: string): void {
+    if (!this.#isRenewedSinceRevocation(leaseId)) this.#parts.later(leaseId, () => this.passOn(leaseId, caller));
+  }
+
+  /**
+   * Stores the caller as the owner of a revoked token's lease. Without that write, only this platform would know of the rotation, and the
+   * lease would be suspected again when the platform leaves or another token is revoked.
+   */
+  async passOn(leaseId: string, caller: string): Promise<void> {
+    const { records, writes } = this.#parts;
+    const owners = this.#parts.revokedOwners();
+    if (owners.size === 0 || owners.has(caller)) return;
+    for (let tries = 1; tries <= TRIES_MAX; tries += 1) {
+      const stored = await records.read(leaseId);
+      if (stored?.record.owner === undefined || !owners.has(stored.record.owner)) return;
+      if ((await writes.touch(leaseId, { ...stored.record, owner: caller }, stored.version)) !== 'changed') return;
+    }
+  }
+
   tick(nowMs: number): void {
     const { later, presence, timers } = this.#parts;
     for (const [leaseId, drain] of this.#drains) {
@@ -126,7 +146,7 @@ export class LeaseEndings {
 
   async #cutShortIfRevoked(leaseId: string): Promise<void> {
     const { presence, records } = this.#parts;
-    // A lease that another platform has vouched for keeps its revoked owner, so it would be read again for as long as it lives.
+    // A lease that another platform has vouched for may keep its revoked owner, and would then be read again for as long as it lives.
     if (!presence.isTimed(leaseId)) return;
     if (!this.#isRevoked(leaseId, (await records.read(leaseId))?.record.owner)) return;
     presence.cutShort(leaseId, this.#revoked.monotonicMs);

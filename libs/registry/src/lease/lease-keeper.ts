@@ -211,6 +211,24 @@ export class LeaseKeeper {
     return (await this.#find(await this.#start(), leaseId)).record.owner;
   }
 
+  /**
+   * Tells who is about to renew these leases. Just after a revocation, those of the revoked token pass to that caller in the background. At
+   * any other time the call does nothing, so that a heartbeat needs no record.
+   */
+  noteRenewer(registrations: readonly RegistrationRef[], caller: string | undefined): void {
+    const upkeep = this.#upkeep;
+    if (caller === undefined || upkeep?.endings.isRevoking !== true) return;
+    for (const registration of registrations) {
+      const leaseId = upkeep.listed.find(registration)?.lease.leaseId;
+      if (leaseId !== undefined) upkeep.endings.noteRenewer(leaseId, caller);
+    }
+  }
+
+  /** Makes the caller the owner of the lease, if the token of its present owner is revoked. */
+  async passOn(leaseId: string, caller: string | undefined): Promise<void> {
+    if (caller !== undefined) await (await this.#start()).endings.passOn(leaseId, caller);
+  }
+
   /** Gives the lease its full time again, and returns it. The call waits while this platform has no session. @throws LeaseNotFoundError */
   renew(leaseId: string): Promise<Lease> {
     const renewed = this.#renewInMemory(this.#upkeep?.listed.get(leaseId));

@@ -23,10 +23,10 @@ export class LeaseUpkeep {
   readonly listed: ListedLeases;
   readonly presence: Presence;
   readonly records: LeaseRecords;
+  readonly endings: LeaseEndings;
   readonly earlierKeepers: EarlierKeepers;
   readonly work = new WorkQueue();
   readonly #parts: UpkeepParts;
-  readonly #endings: LeaseEndings;
   readonly #stops: (() => void)[];
   /** The repairs that are under way. */
   readonly #repairs = new Set<Promise<void>>();
@@ -42,7 +42,7 @@ export class LeaseUpkeep {
     this.listed = new ListedLeases(registry, logger, {
       onListed: ({ lease: { leaseId, ttlMs } }, isNew) => {
         if (isNew) this.presence.notice(leaseId, ttlMs);
-        this.#endings.lookForDrain(leaseId);
+        this.endings.lookForDrain(leaseId);
       },
       onUnlisted: (leaseId) => this.#track(this.#repair(leaseId)),
     });
@@ -55,14 +55,14 @@ export class LeaseUpkeep {
         search: (search) => this.#search(search),
         isLoaded: () => this.#isLoaded,
         isBehind: () => parts.isBehind(),
-        onAdopted: (leaseId) => this.#endings.suspect(leaseId),
-        onLost: (leaseId) => void this.#runInBackground(leaseId, () => this.#endings.endLost(leaseId)),
-        onTick: (nowMs) => this.#endings.tick(nowMs),
+        onAdopted: (leaseId) => this.endings.suspect(leaseId),
+        onLost: (leaseId) => void this.#runInBackground(leaseId, () => this.endings.endLost(leaseId)),
+        onTick: (nowMs) => this.endings.tick(nowMs),
       },
     );
     const { listed, presence, records } = this;
     const later = (leaseId: string, task: () => Promise<unknown>): void => void this.#runInBackground(leaseId, task);
-    this.#endings = new LeaseEndings({ ...parts, later, listed, presence, records });
+    this.endings = new LeaseEndings({ ...parts, later, listed, presence, records });
     const listener = {
       onChanged: (leaseId: string) => this.#recordWritten(leaseId),
       onDeleted: (leaseId: string) => this.#recordDeleted(leaseId),
@@ -105,7 +105,7 @@ export class LeaseUpkeep {
    * does not know that the token ever existed, and would let its leases run for their whole TTL.
    */
   #search(search: LeaseSearch): void {
-    const { isRevoking } = this.#endings;
+    const { isRevoking } = this.endings;
     for (const { lease } of this.listed.all())
       if (isRevoking || search.fallsHere(lease.leaseId)) search.adopt(lease.leaseId, lease.ttlMs);
   }
@@ -114,7 +114,7 @@ export class LeaseUpkeep {
   #recordWritten(leaseId: string): void {
     this.presence.stored(leaseId);
     this.earlierKeepers.outdate(leaseId);
-    this.#endings.lookForDrain(leaseId);
+    this.endings.lookForDrain(leaseId);
   }
 
   /**

@@ -222,20 +222,6 @@ describe('the registry under faults', () => {
       expect(await shown('id')).toEqual(['rotated']);
     });
 
-    it('leaves a long lease to a rotated token that renews at the recommended interval, also when another is revoked', async () => {
-      const { lease } = (await two.apis[0].send('POST', WEB, spec('a', { ttlMs: 300_000 }))).body;
-      const beat = async () => {
-        await two.stage.sleep(lease.heartbeatEveryMs as number);
-        return (await two.as('colleague', 1).send('PUT', `${WEB}/a/heartbeat`)).status;
-      };
-      two.tokens.add({ name: 'intern', grants: [{ role: 'reader', locks: 'shop-' }] });
-      expect(await beat()).toBe(200);
-      for (const name of ['team', 'intern']) {
-        two.tokens.revoke(name);
-        expect([await beat(), await beat(), await beat(), await beat()]).toEqual([200, 200, 200, 200]);
-      }
-    });
-
     it('keeps what it holds if it returns in time', async () => {
       await two.apis[0].send('POST', WEB, spec('a', { ttlMs: HOUR_MS }));
       await two.apis[0].send('POST', `${LOCK}/leases`, { ttlMs: HOUR_MS });

@@ -6,6 +6,7 @@ import './mesh-rules.suite.js';
 import './named-ports.suite.js';
 import './processes.suite.js';
 import './restarts.suite.js';
+import './rotation.suite.js';
 import './self-preservation.suite.js';
 import './xds.suite.js';
 import { VirtualStage } from '../support/virtual-stage.js';

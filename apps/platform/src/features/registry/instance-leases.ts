@@ -10,6 +10,7 @@ import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
 import { type Caller, mayDo, ownerOf } from '../../core/security/access.js';
 import type { RegisterInput } from './dto/registry.input.js';
+import { heartbeatIntervalMs } from './heartbeat-interval.js';
 import { HeldRegistration } from './held-registration.js';
 import { RegistryFeeds } from './registry-feeds.js';
 
@@ -28,11 +29,15 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
       const options = { owner: ownerOf(call.caller), checkWanted: () => call.checkConnected() };
       return viewOf(await this.register(service, input, options));
     },
-    heartbeat: (registration) => {
+    heartbeat: (registration, { call }) => {
+      this.leases.noteRenewer([registration], ownerOf(call.caller));
       const lease = this.heartbeat(registration);
       return lease instanceof Promise ? lease.then((renewed) => this.#withHealth(renewed)) : this.#withHealth(lease);
     },
-    heartbeats: ({ heartbeats }) => this.heartbeats(heartbeats),
+    heartbeats: ({ heartbeats }, { call }) => {
+      this.leases.noteRenewer(heartbeats, ownerOf(call.caller));
+      return this.heartbeats(heartbeats);
+    },
     update: async ({ id, leaseId, service, ...patch }, { actor, call }) => {
       const lease = await this.#update({ service, id, leaseId }, patch, call);
       // A patch of only `drain` is a process's report of its activity, so it is not journaled as a change that an operator would look for.
@@ -156,9 +161,10 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
 
   /**
    * Checks that the caller's token owns the lease, or is an admin of the service. The lease id proves nothing, because lists of instances
-   * show it. @throws ProblemError, LeaseNotFoundError
+   * show it. The lease of a revoked token passes to the caller, as with a heartbeat. @throws ProblemError, LeaseNotFoundError
    */
   async checkOwner(leaseId: string, service: string, caller: Caller): Promise<void> {
+    await this.leases.passOn(leaseId, ownerOf(caller));
     const owner = await this.leases.ownerOf(leaseId);
     if (owner === undefined || owner === caller.name || mayDo(caller, 'admin', { kind: 'service', service })) return;
     const detail = `another token has registered the instance; only that token or an admin of service "${service}" can change more than its status and weight`;
@@ -239,14 +245,8 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
   }
 }
 
-/**
- * The longest recommended interval between heartbeats. After a revocation, only a renewal within `REVOKED_GRACE_MS` shows that an instance
- * has moved to another token, so two heartbeats must fit into that time, however long the TTL is.
- */
-const HEARTBEAT_MS_MAX = 10_000;
-
 function viewOf({ instance, leaseId, ttlMs }: Lease): LeaseView {
-  return { instance, lease: { leaseId, ttlMs, heartbeatEveryMs: Math.min(Math.floor(ttlMs / 3), HEARTBEAT_MS_MAX) } };
+  return { instance, lease: { leaseId, ttlMs, heartbeatEveryMs: heartbeatIntervalMs(ttlMs) } };
 }
 
 /** Returns the problem that tells a process that another one has registered under its id. */

@@ -7,12 +7,11 @@ import { sessionOf } from '../../transport/grpc/caller-session.js';
 import type { GrpcCall } from '../../transport/grpc/grpc-call.js';
 import { firstMessage, StreamBrokenError } from '../../transport/grpc/stream-aborts.js';
 import { RegisterInput } from './dto/registry.input.js';
+import { heartbeatIntervalMs } from './heartbeat-interval.js';
 import type { HeldRegistration } from './held-registration.js';
 import type { InstanceLeases } from './instance-leases.js';
 import { registerResponseOf, withoutAnswerFields } from './registry-messages.js';
 
-/** Several renewals fit into a TTL, so that the lease survives a late one. */
-const RENEWALS_PER_LEASE = 3;
 /** If a call was cut off, its cancellation is reported within this time after its stream has ended. */
 const CUT_OFF_MS = 50;
 
@@ -66,5 +65,5 @@ function renewEvery(
   const ping = (): void => {
     if (!session.destroyed) session.ping(answered);
   };
-  return clock.every(Math.floor(held.lease.ttlMs / RENEWALS_PER_LEASE), ping);
+  return clock.every(heartbeatIntervalMs(held.lease.ttlMs), ping);
 }

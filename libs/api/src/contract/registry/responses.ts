@@ -51,7 +51,7 @@ export interface LeaseView {
     readonly ttlMs: number;
     /**
      * The recommended interval between heartbeats, which is a third of the TTL and at most 10 s. At this interval, the lease survives two
-     * lost heartbeats, and a rotation of its token.
+     * lost heartbeats. The upper limit lets it pass to a new token in time when its own is revoked.
      */
     readonly heartbeatEveryMs: number;
   };

@@ -1,0 +1,89 @@
+/** A rotation as the manual describes it, in which the token `colleague` replaces the token `team`. */
+import { describe, expect, it } from '@jest/globals';
+import type { Body } from '../support/http-api.js';
+import { TwoPlatforms } from '../support/two-platforms.js';
+
+const WEB = '/v1/registry/services/shop-web/instances';
+const SPEC = { id: 'a', address: '127.0.2.1', port: 8080 };
+/** A third of this time is far more than the 25 s in which a revoked token's leases end. */
+const TTL_MS = 300_000;
+
+describe('an instance whose token is rotated', () => {
+  const two = new TwoPlatforms();
+  const listed = async (at: 0 | 1 = 0) => (await two.as('root', at).get(WEB)).body.instances as unknown[];
+  const register = async () => (await two.apis[0].send('POST', WEB, { ...SPEC, ttlMs: TTL_MS })).body.lease as Body;
+  const beat = async () => (await two.as('colleague', 1).send('PUT', `${WEB}/a/heartbeat`)).status;
+  const beatInBatch = () =>
+    two.as('colleague', 1).send('POST', '/v1/registry/heartbeats', { heartbeats: [{ service: 'shop-web', id: 'a' }] });
+  const revoke = async (name: string) => {
+    two.tokens.revoke(name);
+    await two.stage.sleep(2000);
+  };
+
+  it('keeps a long lease if it renews at the recommended interval', async () => {
+    const { heartbeatEveryMs } = await register();
+    expect(await beat()).toBe(200);
+    two.tokens.revoke('team');
+    for (let count = 0; count < 4; count += 1) {
+      await two.stage.sleep(heartbeatEveryMs as number);
+      expect(await beat()).toBe(200);
+    }
+  });
+
+  it.each([
+    ['alone', beat],
+    ['in a batch', beatInBatch],
+  ])('needs only one heartbeat %s, although its platform stops and another token is revoked', async (_how, send) => {
+    two.tokens.add({ name: 'intern', grants: [{ role: 'reader', locks: 'shop-' }] });
+    await register();
+    await revoke('team');
+    await send();
+    await two.stage.sleep(20_000);
+    await two.stage.wait(two.platforms[1].stop());
+    await revoke('intern');
+    await two.stage.sleep(60_000);
+    expect(await listed()).toHaveLength(1);
+  });
+
+  it('can be changed and replaced with the new token, but only after the revocation', async () => {
+    const colleague = two.as('colleague', 1);
+    await register();
+    expect(await beat()).toBe(200);
+    expect((await colleague.send('PATCH', `${WEB}/a`, { zone: 'eu' })).status).toBe(403);
+    await revoke('team');
+    expect((await colleague.send('PATCH', `${WEB}/a`, { zone: 'eu' })).status).toBe(200);
+    expect((await colleague.send('POST', WEB, SPEC)).status).toBe(201);
+  });
+
+  it('ends early if the new token is revoked too', async () => {
+    await register();
+    await revoke('team');
+    await beat();
+    await two.stage.sleep(30_000);
+    await revoke('colleague');
+    await two.stage.sleep(27_000);
+    expect(await listed()).toEqual([]);
+  });
+
+  it('resumes its gRPC stream with the new token', async () => {
+    const connect = (token: string) =>
+      two.stage.grpc(
+        two.platforms[1].grpcAddress,
+        'corral/registry/v1/registry.proto',
+        'corral.registry.v1.Registry',
+        token,
+      );
+    const [before, after] = [connect('team'), connect('colleague')];
+    const instance = { ...SPEC, service: 'shop-web' };
+    const first = before.duplex('Register');
+    first.write({ instance, ttlMs: TTL_MS });
+    const { leaseId } = await first.next();
+    await revoke('team');
+    const second = after.duplex('Register');
+    second.write({ instance, leaseId });
+    expect(await second.next()).toMatchObject({ leaseId });
+    await two.stage.sleep(60_000);
+    expect(await listed()).toMatchObject([{ lease: { leaseId } }]);
+    for (const each of [before, after]) each.close();
+  });
+});
