@@ -69,6 +69,8 @@ export const failsOnZooKeeper: readonly string[] = [
   'TestRetryLoop#testRetryForeverWithSessionFailed',
   'TestTempFramework#testInactivity',
   'TestLeaderLatch#testNoServerAtStart',
+  // Curator retries the read that sets the watch only once, and both attempts can come before the server has restarted.
+  'TestPersistentEphemeralNode#testSetDataWhenDisconnected',
 ];
 
 /**
