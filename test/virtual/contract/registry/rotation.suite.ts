@@ -1,6 +1,5 @@
 /** A rotation as the manual describes it, in which the token `colleague` replaces the token `team`. */
 import { describe, expect, it } from '@jest/globals';
-import type { Body } from '../support/http-api.js';
 import { TwoPlatforms } from '../support/two-platforms.js';
 
 const WEB = '/v1/registry/services/shop-web/instances';
@@ -11,7 +10,8 @@ const TTL_MS = 300_000;
 describe('an instance whose token is rotated', () => {
   const two = new TwoPlatforms();
   const listed = async (at: 0 | 1 = 0) => (await two.as('root', at).get(WEB)).body.instances as unknown[];
-  const register = async () => (await two.apis[0].send('POST', WEB, { ...SPEC, ttlMs: TTL_MS })).body.lease as Body;
+  const register = async () =>
+    (await two.apis[0].send('POST', WEB, { ...SPEC, ttlMs: TTL_MS })).body.lease as { heartbeatEveryMs: number };
   const beat = async () => (await two.as('colleague', 1).send('PUT', `${WEB}/a/heartbeat`)).status;
   const beatInBatch = () =>
     two.as('colleague', 1).send('POST', '/v1/registry/heartbeats', { heartbeats: [{ service: 'shop-web', id: 'a' }] });
@@ -25,7 +25,7 @@ describe('an instance whose token is rotated', () => {
     expect(await beat()).toBe(200);
     two.tokens.revoke('team');
     for (let count = 0; count < 4; count += 1) {
-      await two.stage.sleep(heartbeatEveryMs as number);
+      await two.stage.sleep(heartbeatEveryMs);
       expect(await beat()).toBe(200);
     }
   });
