@@ -86,7 +86,10 @@ describe("keys of Consul's API", () => {
     const read = async (context: string): Promise<unknown> => {
       socket.write(`GET /v1/kv/shop/${context}.properties?raw&token=team HTTP/1.1\r\nHost: localhost\r\n\r\n`);
       await two.stage.sleep(100);
-      return String(socket.read()).trim().split('\n').at(-1);
+      // Since Node.js 26, `read` returns one chunk at a time.
+      let text = '';
+      for (let chunk; (chunk = socket.read() as Buffer | null) !== null;) text += String(chunk);
+      return text.trim().split('\n').at(-1);
     };
     await publish([yaml('a: 1'), yaml('b: 1', 'eu')]);
     expect(await read('till')).toBe('a=1');
