@@ -6,7 +6,7 @@ import { storyOf } from './story.js';
 const SEED_COUNT = Number(process.env['CORRAL_FLEET_SEEDS'] ?? 20);
 
 /** These seeds reach rare situations that the first ones do not, such as a stop before a subscriber's first event. */
-const RARE_SEEDS = [75_203, 76_723, 80_355, 80_765, 90_232, 90_663, 91_791, 91_998];
+const RARE_SEEDS = [75_203, 76_723, 80_355, 80_765, 90_232, 90_663, 91_791, 91_998, 100_051];
 
 /** Declares a test for each seed of one half, so that Jest can run the halves on two cores. */
 export function itKeepsThePromises(half: 'first' | 'second'): void {

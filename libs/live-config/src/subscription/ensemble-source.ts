@@ -165,7 +165,11 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     else if (isAnnounced && !hasNothingToKeep) await this.#awaitRecord(this.#ending.write(this.#subscriber.closed));
     const choice = await this.#chooser.choose(current, wanted, hasNothingToKeep);
     if (hasNothingToKeep && this.#beginTrials(current)) await this.#recordTrials();
-    return choice;
+    if (!this.#chooser.hasCrashedOn(current, wanted)) return choice;
+    return {
+      ...choice,
+      isSkipOver: () => !this.#chooser.hasCrashedOn(this.#currentReleases as CurrentReleases, wanted),
+    };
   }
 
   isCandidate({ defaultsRelease, release }: ReleaseNumbers): boolean {

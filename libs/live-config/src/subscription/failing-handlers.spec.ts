@@ -117,4 +117,21 @@ describe('a new instance', () => {
       expect.stringContaining('ended abruptly'),
     ]);
   });
+
+  it.each([
+    ['takes it when it has become stable', () => store.promote(SCOPE), 'new'],
+    ['never takes it if it is withdrawn', () => store.abort(SCOPE, 'it kills'), 'good'],
+  ])('skips such a candidate, and %s', async (_name, endRollout, url) => {
+    const crashed = await instance('a');
+    await stage.publish(store, 'url: new', { rollout: { stages: [{ select: { percent: 100 }, soakMs: 60_000 }] } });
+    await stage.pass(1000);
+    stage.ensemble.cut(crashed.client);
+    const { calls, subscription } = await instance('a');
+    await stage.pass(10_000);
+    expect(subscription.get('url')).toBe('good');
+    await stage.run(endRollout());
+    await stage.pass(1000);
+    expect([subscription.get('url'), subscription.lastFailure]).toEqual([url, undefined]);
+    expect(calls).toEqual(url === 'new' ? ['good>new'] : []);
+  });
 });

@@ -45,7 +45,7 @@ export class ReleaseChooser {
    * @throws IntegrityError | errors of the client, when the current releases cannot be read
    */
   async choose(current: CurrentReleases, releases: Releases, isStart: boolean): Promise<Choice> {
-    if (!isStart && this.#hasCrashedOn(current, releases))
+    if (!isStart && this.hasCrashedOn(current, releases))
       return { accepted: undefined, rejections: [{ ...numbersOf(releases), error: CRASH }], isRetriable: false };
     const rejections: SubscriptionFailure[] = [];
     const accepted = await this.#accepted(current, releases, rejections);
@@ -116,8 +116,11 @@ export class ReleaseChooser {
     return { error: CRASH, running: stable };
   }
 
-  /** A change at the other level must not bring back a candidate that the start has skipped. */
-  #hasCrashedOn(current: CurrentReleases, releases: Releases): boolean {
+  /**
+   * Whether the releases include a candidate that the start has skipped, and whose rollout still runs. A change at the other level must not
+   * bring that candidate back.
+   */
+  hasCrashedOn(current: CurrentReleases, releases: Releases): boolean {
     return (['defaults', 'own'] as const).some((level) => {
       const candidate = current[level].rollout?.candidate.release;
       return (

@@ -17,6 +17,8 @@ export interface Choice<Releases> {
   readonly isRetriable?: boolean | undefined;
   /** Set when the wanted releases were not tried, because other instances reject them. Resolves with whether they still do. */
   readonly isStillRejected?: (() => Promise<boolean>) | undefined;
+  /** Set when the wanted releases were skipped only for as long as a rollout lasts. Returns whether that rollout is over. */
+  readonly isSkipOver?: (() => boolean) | undefined;
 }
 
 export interface SubscriberStatus {

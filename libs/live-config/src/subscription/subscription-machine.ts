@@ -55,6 +55,8 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   #deferred: Releases | undefined;
   /** What was last taken or refused: only something else is a reason to reload. */
   #judged: Releases | undefined;
+  /** Tells when `#judged` must be judged again, because it was skipped only during its rollout. */
+  #isSkipOver: (() => boolean) | undefined;
   /** A candidate that the option `apply` has found to be bad, until the release before it is in force. */
   #refused: SubscriptionFailure | undefined;
   /** What the last reload set out to take. */
@@ -239,7 +241,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     const { source } = this;
     const { wanted } = source;
     if (this.#unsaved !== undefined) void this.#saveIfStable();
-    if (wanted === undefined || source.isSame(this.#judged, wanted)) return;
+    if (wanted === undefined || this.#isJudged(wanted)) return;
     if (!source.isSame(this.#judging, wanted)) this.#applier?.supersede();
     this.#schedule.want();
   }
@@ -274,7 +276,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     const releases = source.wanted;
     if (releases === undefined) return;
     this.#judging = releases;
-    if (source.isSame(this.#judged, releases)) return;
+    if (this.#isJudged(releases)) return;
     if (source.isSame(this.#served, releases)) return this.#keep(releases);
     const keyStamp = this.#settings.keys?.fileStamp;
     let choice: Choice<Releases>;
@@ -290,6 +292,9 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     if (this.#abort.signal.aborted) return;
     this.#backoff.reset();
     this.#judged = releases;
+    this.#isSkipOver = choice.isSkipOver;
+    // The rollout may have ended during the choice.
+    if (!this.#isJudged(releases)) this.#schedule.want();
     const { accepted, isStillRejected, rejections } = choice;
     const [rejected] = rejections;
     const isInvalid = rejected !== undefined && choice.isRetriable !== false && !this.#isRefused(rejected);
@@ -335,6 +340,10 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#cancelSaveRetry = this.#settings.clock.after(SAVE_RETRY_MS, () => {
       if (this.#unsaved !== undefined) void this.#saveIfStable();
     });
+  }
+
+  #isJudged(releases: Releases): boolean {
+    return this.source.isSame(this.#judged, releases) && this.#isSkipOver?.() !== true;
   }
 
   #isRefused(numbers: ReleaseNumbers): boolean {
@@ -383,7 +392,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   /** What it rejected was withdrawn. It never left these releases, so there is no change to handle. */
   #keep(releases: Releases): void {
     this.#judged = releases;
-    this.#deferred = this.#invalid = undefined;
+    this.#deferred = this.#invalid = this.#isSkipOver = undefined;
     this.#failure = undefined;
     this.source.report();
   }
