@@ -165,7 +165,8 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     else if (isAnnounced && !hasNothingToKeep) await this.#awaitRecord(this.#ending.write(this.#subscriber.closed));
     const choice = await this.#chooser.choose(current, wanted, hasNothingToKeep);
     if (hasNothingToKeep && this.#beginTrials(current)) await this.#recordTrials();
-    if (!this.#chooser.hasCrashedOn(current, wanted)) return choice;
+    // A start that has nothing else to run takes the candidate although its predecessor has crashed.
+    if (!this.#chooser.hasCrashedOn(current, wanted) || sameReleases(choice.accepted?.releases, wanted)) return choice;
     return {
       ...choice,
       isSkipOver: () => !this.#chooser.hasCrashedOn(this.#currentReleases as CurrentReleases, wanted),
