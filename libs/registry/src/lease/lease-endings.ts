@@ -43,6 +43,8 @@ export class LeaseEndings {
    * another token renew them.
    */
   readonly #suspects = new Map<string, number>();
+  /** The leases whose renewer was noted after the last revocation, so that each record is read only once. */
+  readonly #noted = new Set<string>();
 
   constructor(parts: EndingParts) {
     this.#parts = parts;
@@ -95,9 +97,11 @@ export class LeaseEndings {
     this.#suspects.set(leaseId, this.#parts.presence.nowMs);
   }
 
-  /** The first renewal after a revocation saves the lease for good, by passing it on. This method must be called before that renewal. */
+  /** The first renewal after a revocation saves the lease for good, by passing it on. */
   noteRenewer(leaseId: string, caller: string): void {
-    if (!this.#isRenewedSinceRevocation(leaseId)) this.#parts.later(leaseId, () => this.passOn(leaseId, caller));
+    if (this.#noted.has(leaseId) || this.#parts.revokedOwners().has(caller)) return;
+    this.#noted.add(leaseId);
+    this.#parts.later(leaseId, () => this.passOn(leaseId, caller));
   }
 
   /**
@@ -123,6 +127,7 @@ export class LeaseEndings {
       later(leaseId, () => this.#endDrained(leaseId, drain));
     }
     const owners = this.#parts.revokedOwners();
+    if (this.#noted.size > 0 && (owners !== this.#revoked.owners || !this.isRevoking)) this.#noted.clear();
     if (owners !== this.#revoked.owners) {
       this.#revoked = { owners, sinceMs: nowMs, monotonicMs: timers.nowMs() };
       this.#suspects.clear();

@@ -55,6 +55,18 @@ describe('an instance whose token is rotated', () => {
     expect((await colleague.send('POST', WEB, SPEC)).status).toBe(201);
   });
 
+  it.each([
+    ['an admin has changed it', 'root', { zone: 'eu' }],
+    ['its weight was changed', 'colleague', { weight: 5 }],
+  ])('passes to the new token although %s before the first heartbeat', async (_what, token, patch) => {
+    await register();
+    await revoke('team');
+    expect((await two.as(token, 1).send('PATCH', `${WEB}/a`, patch)).status).toBe(200);
+    await beat();
+    await two.stage.sleep(1000);
+    expect((await two.as('colleague', 1).send('POST', WEB, SPEC)).status).toBe(201);
+  });
+
   it('ends early if the new token is revoked too', async () => {
     await register();
     await revoke('team');

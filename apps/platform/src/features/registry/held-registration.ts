@@ -32,6 +32,8 @@ export class HeldRegistration {
     if (leaseId !== undefined) {
       try {
         checkSame(await instances.leases.get(leaseId), instance);
+        // The caller is the program itself, so it gets the lease of a revoked token even if it is an admin.
+        await instances.leases.passOn(leaseId, ownerOf(caller));
         await instances.checkOwner(leaseId, service, caller);
         const resumed = new HeldRegistration(instances, await instances.leases.renew(leaseId));
         await resumed.#apply(input, 'resume');

@@ -164,9 +164,11 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
    * show it. The lease of a revoked token passes to the caller, as with a heartbeat. @throws ProblemError, LeaseNotFoundError
    */
   async checkOwner(leaseId: string, service: string, caller: Caller): Promise<void> {
-    await this.leases.passOn(leaseId, ownerOf(caller));
+    const isAdmin = mayDo(caller, 'admin', { kind: 'service', service });
+    // An admin needs no ownership, and its change must not take the instance from the program's new token.
+    if (!isAdmin) await this.leases.passOn(leaseId, ownerOf(caller));
     const owner = await this.leases.ownerOf(leaseId);
-    if (owner === undefined || owner === caller.name || mayDo(caller, 'admin', { kind: 'service', service })) return;
+    if (owner === undefined || owner === caller.name || isAdmin) return;
     const detail = `another token has registered the instance; only that token or an admin of service "${service}" can change more than its status and weight`;
     throw new ProblemError('forbidden', detail);
   }
