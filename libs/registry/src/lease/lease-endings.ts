@@ -31,7 +31,7 @@ interface Revocations {
 
 /**
  * Ends the leases that their holders do not end themselves. That happens in three cases: the process is lost, the grace of a drain is over,
- * or the token was revoked.
+ * or the token was revoked. A revoked token's lease that another token renews does not end, but passes to that token.
  */
 export class LeaseEndings {
   readonly #parts: EndingParts;

@@ -53,7 +53,13 @@ interface Written {
   readonly record: LeaseRecord;
 }
 
-interface ChangeOptions extends Pick<GrantOptions, 'checkWanted'> {
+/** Who changes an instance, and whether that caller still waits. */
+interface Changer extends Pick<GrantOptions, 'checkWanted'> {
+  /** The identity of the caller, if callers are identified. */
+  readonly caller?: string | undefined;
+}
+
+interface ChangeOptions extends Changer {
   readonly graceMs?: number;
   readonly keepsWeightOverride?: boolean;
 }
@@ -262,7 +268,7 @@ export class LeaseKeeper {
    * Changes the instance and renews its lease. A new status ends the holder's own drain, but not an operator's.
    * @throws LeaseNotFoundError, InvalidInstanceError
    */
-  update(leaseId: string, patch: InstancePatch, options: Pick<GrantOptions, 'checkWanted'> = {}): Promise<Lease> {
+  update(leaseId: string, patch: InstancePatch, options: Changer = {}): Promise<Lease> {
     return this.#change(leaseId, patch, options);
   }
 
@@ -299,19 +305,19 @@ export class LeaseKeeper {
    * lease meanwhile. The method is idempotent.
    * @throws LeaseNotFoundError
    */
-  async drain(leaseId: string, graceMs: number): Promise<Lease> {
+  async drain(leaseId: string, graceMs: number, changer: Changer = {}): Promise<Lease> {
     checkGrace(graceMs);
-    return this.#change(leaseId, { status: 'DRAINING' }, { graceMs });
+    return this.#change(leaseId, { status: 'DRAINING' }, { ...changer, graceMs });
   }
 
   async #change(
     leaseId: string,
     patch: InstancePatch,
-    { checkWanted, graceMs, keepsWeightOverride = false }: ChangeOptions = {},
+    { caller, checkWanted, graceMs, keepsWeightOverride = false }: ChangeOptions = {},
   ): Promise<Lease> {
     const upkeep = await this.#start();
     let override: Override = {};
-    const lease = await this.#write(upkeep, leaseId, async (stored) => {
+    const write = async (stored: StoredLease): Promise<Written> => {
       checkWanted?.();
       // An invalid patch must fail before it ends an override.
       changedRecord(stored.record, patch);
@@ -320,7 +326,8 @@ export class LeaseKeeper {
       // A stream that moves to another platform repeats its registration, which should cost no write.
       const isSame = keepsWeightOverride && encodeLeaseRecord(record) === encodeLeaseRecord(stored.record);
       return { outcome: isSame ? 'done' : await this.#writes.change(leaseId, record, stored.version), record };
-    });
+    };
+    const lease = await this.#write(upkeep, leaseId, write, caller);
     if (override.isEvacuated === true) await this.#verifyEvacuation(lease.instance);
     return lease;
   }
@@ -342,13 +349,21 @@ export class LeaseKeeper {
 
   /**
    * Repeats a write with the newest version until no other platform has written in between. A successful write renews the lease.
+   * It shows that the process is alive only if the `caller` owns the lease. Otherwise an operator who takes the traffic off a revoked
+   * token's instance would be mistaken for the process with a new token, and would keep the instance for its whole TTL.
    * @throws LeaseNotFoundError
    */
-  async #write(upkeep: LeaseUpkeep, leaseId: string, write: (stored: StoredLease) => Promise<Written>): Promise<Lease> {
+  async #write(
+    upkeep: LeaseUpkeep,
+    leaseId: string,
+    write: (stored: StoredLease) => Promise<Written>,
+    caller?: string,
+  ): Promise<Lease> {
     for (let tries = 1; tries <= TRIES_MAX; tries += 1) {
       const { outcome, record } = await write(await this.#find(upkeep, leaseId));
       if (outcome !== 'done') continue;
-      upkeep.presence.hear(leaseId, record.ttlMs);
+      const isByAnotherToken = caller !== undefined && record.owner !== undefined && caller !== record.owner;
+      if (!isByAnotherToken) upkeep.presence.hear(leaseId, record.ttlMs);
       upkeep.earlierKeepers.saw(leaseId, record);
       return leaseOf(leaseId, record);
     }

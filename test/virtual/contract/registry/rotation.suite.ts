@@ -67,6 +67,32 @@ describe('an instance whose token is rotated', () => {
     expect((await two.as('colleague', 1).send('POST', WEB, SPEC)).status).toBe(201);
   });
 
+  describe.each([0, 1] as const)('at platform %i', (at) => {
+    it.each([
+      ['changes its weight', 'colleague', 'PATCH', 'a', { weight: 0 }],
+      ['changes its zone as an admin', 'root', 'PATCH', 'a', { zone: 'eu' }],
+      ['drains it', 'colleague', 'POST', 'a/drain', { graceMs: 200_000 }],
+    ])('ends early although an operator %s', async (_what, token, method, path, body) => {
+      await register();
+      await revoke('team');
+      expect((await two.as(token, at).send(method, `${WEB}/${path}`, body)).status).toBe(200);
+      await two.stage.sleep(20_000);
+      expect(await listed()).toHaveLength(1);
+      await two.stage.sleep(7000);
+      expect(await listed()).toEqual([]);
+    });
+
+    it('gets its TTL again from the change of an operator, while no token is revoked', async () => {
+      await register();
+      await two.stage.sleep(TTL_MS - 10_000);
+      expect((await two.as('colleague', at).send('PATCH', `${WEB}/a`, { weight: 5 })).status).toBe(200);
+      await two.stage.sleep(TTL_MS - 10_000);
+      expect(await listed()).toHaveLength(1);
+      await two.stage.sleep(15_000);
+      expect(await listed()).toEqual([]);
+    });
+  });
+
   it('ends early if the new token is revoked too', async () => {
     await register();
     await revoke('team');
@@ -77,7 +103,10 @@ describe('an instance whose token is rotated', () => {
     expect(await listed()).toEqual([]);
   });
 
-  it('resumes its gRPC stream with the new token', async () => {
+  it.each([
+    ['the new token after the revocation', 'colleague', true],
+    ['the token of an admin before the revocation', 'root', false],
+  ])('resumes its gRPC stream with %s', async (_when, newToken, isRevokedFirst) => {
     const connect = (token: string) =>
       two.stage.grpc(
         two.platforms[1].grpcAddress,
@@ -85,15 +114,16 @@ describe('an instance whose token is rotated', () => {
         'corral.registry.v1.Registry',
         token,
       );
-    const [before, after] = [connect('team'), connect('colleague')];
+    const [before, after] = [connect('team'), connect(newToken)];
     const instance = { ...SPEC, service: 'shop-web' };
     const first = before.duplex('Register');
     first.write({ instance, ttlMs: TTL_MS });
     const { leaseId } = await first.next();
-    await revoke('team');
+    if (isRevokedFirst) await revoke('team');
     const second = after.duplex('Register');
     second.write({ instance, leaseId });
     expect(await second.next()).toMatchObject({ leaseId });
+    if (!isRevokedFirst) await revoke('team');
     await two.stage.sleep(60_000);
     expect(await listed()).toMatchObject([{ lease: { leaseId } }]);
     for (const each of [before, after]) each.close();

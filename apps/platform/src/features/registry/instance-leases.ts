@@ -45,9 +45,11 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
         this.journal.record({ kind: 'service', name: service, text: `changed instance ${id}` }, actor.name);
       return viewOf(lease);
     },
-    drain: async (request, { actor }) => {
+    drain: async (request, { actor, call }) => {
       const { graceMs, id, service } = request;
-      const lease = await this.shown(await this.#withLease(request, (leaseId) => this.leases.drain(leaseId, graceMs)));
+      const drain = (leaseId: string): Promise<Lease> =>
+        this.leases.drain(leaseId, graceMs, { caller: ownerOf(call.caller) });
+      const lease = await this.shown(await this.#withLease(request, drain));
       this.journal.record({ kind: 'service', name: service, text: `drained instance ${id}` }, actor.name);
       return viewOf(lease);
     },
@@ -154,7 +156,10 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
     const isAvailability = Object.keys(patch).every((field) => field === 'status' || field === 'weight');
     const update = async (leaseId: string): Promise<Lease> => {
       if (!isAvailability) await this.checkOwner(leaseId, registration.service, call.caller);
-      return this.leases.update(leaseId, patch, { checkWanted: () => call.checkConnected() });
+      return this.leases.update(leaseId, patch, {
+        caller: ownerOf(call.caller),
+        checkWanted: () => call.checkConnected(),
+      });
     };
     return this.shown(await this.#withLease(registration, update));
   }
