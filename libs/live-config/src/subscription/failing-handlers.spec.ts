@@ -118,6 +118,25 @@ describe('a new instance', () => {
     ]);
   });
 
+  it('starts on such a candidate if nothing else is valid, and still reports a failed handler after the promotion', async () => {
+    const crashed = await instance('a');
+    await stage.publish(store, 'url: new', { rollout: { stages: [{ select: { percent: 100 }, soakMs: 60_000 }] } });
+    await stage.pass(1000);
+    stage.ensemble.cut(crashed.client);
+    const subscription = stage.subscribe(await stage.client(), {
+      instanceId: 'a',
+      validators: [({ get }) => (get('url') === 'new' ? [] : [{ path: 'url', message: 'must be new' }])],
+    });
+    subscription.onChange(() => {
+      throw new Error('cannot connect');
+    });
+    await stage.run(subscription.ready());
+    await stage.run(store.promote(SCOPE));
+    await stage.pass(1000);
+    expect(subscription.get('url')).toBe('new');
+    expect(subscription.lastFailure).toMatchObject({ release: 2, error: 'a handler failed: cannot connect' });
+  });
+
   it.each([
     ['takes it when it has become stable', () => store.promote(SCOPE), 'new'],
     ['never takes it if it is withdrawn', () => store.abort(SCOPE, 'it kills'), 'good'],
