@@ -36,9 +36,11 @@ export class Fleet<OwnCluster extends Cluster = Cluster, OwnClients extends Clie
     return this.clients.network.faults;
   }
 
-  async build(progress: Progress): Promise<void> {
+  /** `beforeInstances` runs when all subscribers are connected and no instance is registered yet. */
+  async build(progress: Progress, beforeInstances?: () => Promise<void>): Promise<void> {
     await this.clients.locks?.start();
     await this.addSubscribers(progress);
+    await beforeInstances?.();
     await this.addInstances(progress);
     await this.converged(performance.now());
   }

@@ -1,7 +1,7 @@
 /** The figures that every system has: what a built fleet costs while nothing changes, and how it gets through storms. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FleetStorm } from '../options.js';
-import { peakMemoryMb } from '../process-stats.js';
+import { cpuTimeUs, peakMemoryMb } from '../process-stats.js';
 import type { Fleet } from './fleet.js';
 import { GOALS, type Report } from './measurement.js';
 import { startAll } from './server.js';
@@ -76,8 +76,10 @@ async function measureStorm(fleet: Fleet, storm: FleetStorm, report: Report): Pr
   const { locks, times } = fleet.clients;
   const before = countsOf(fleet);
   if (locks !== undefined) locks.longestGapMs = 0;
+  const cpuBefore = cpuUsByProcess(fleet);
   const damage = await STORMS[storm].strike(fleet);
   const recovery = await recover(fleet, damage);
+  const cpuUs = [...cpuUsByProcess(fleet)].reduce((sum, [pid, us]) => sum + us - (cpuBefore.get(pid) ?? 0), 0);
   const dead = await observe(fleet, damage, recovery);
   const after = countsOf(fleet);
   const added = (count: keyof typeof after): { value: number; unit: string } => ({
@@ -90,6 +92,7 @@ async function measureStorm(fleet: Fleet, storm: FleetStorm, report: Report): Pr
   };
   report({ title: 'consumers current after', value: recovery.consumersMs / 1000, unit: 's' });
   report({ title: 'converged after', value: recovery.convergedMs / 1000, unit: 's', ...goals });
+  report({ title: 'CPU time until then, with the generator', value: cpuUs / 1e6, unit: 's' });
   report({ title: 'live instances lost by watchers', ...added('disappeared'), valueMax: 0 });
   report({ title: 'live leases expired', ...added('expired'), valueMax: 0 });
   if (dead !== undefined) {
@@ -107,6 +110,12 @@ async function measureStorm(fleet: Fleet, storm: FleetStorm, report: Report): Pr
   report({ title: 'responses with 429', ...added('tooManyRequests') });
   const peakMb = Math.max(...platforms.map(({ pid }) => peakMemoryMb(pid)));
   report({ title: 'peak memory of a platform', value: peakMb, unit: 'MB' });
+}
+
+/** The CPU time so far of each running server and of the generator, by process id. */
+function cpuUsByProcess({ cluster }: Fleet): Map<number, number> {
+  const pids = [process.pid, ...cluster.servers.filter(({ isRunning }) => isRunning).map(({ pid }) => pid)];
+  return new Map(pids.map((pid) => [pid, cpuTimeUs(pid)]));
 }
 
 function countsOf({

@@ -5,13 +5,15 @@ import type { FleetStorm } from '../../options.js';
 import { diskUseMb } from '../../process-stats.js';
 import { measureSteadyState, measureStorms, STEADY_SECONDS } from '../measure-fleet.js';
 import { GOALS, type Report } from '../measurement.js';
-import { measureUsage, type Role, type Usage } from '../usage.js';
+import { measureUsage, type Role, type Usage, usageOf } from '../usage.js';
 import { CHANGE_SUBSCRIBERS, measureInstanceChange, measureRelease } from './change-cost.js';
 import { type CorralFleet, type CorralFleetOptions, newCorralFleet } from './clients.js';
 import { CorralCluster, type CorralClusterOptions } from './cluster.js';
 
 /** A server compiles code and collects garbage for a while after its start. */
 const STARTUP_MS = 25_000;
+/** One interval of the subscribers' heartbeats. */
+const SUBSCRIBERS_SECONDS = 5;
 
 export interface CorralRun extends CorralFleetOptions, Omit<CorralClusterOptions, 'sessionTimeoutMs'> {
   readonly progress: (line: string) => void;
@@ -41,7 +43,7 @@ export function measureCorral(run: CorralRun, { isComplete, storms }: CorralPart
     const { cluster } = fleet;
     if (storms.includes('restart')) await cluster.saveCompiledCode();
     const idle = isComplete ? await measureIdle(cluster, report) : undefined;
-    await fleet.build(progress);
+    await fleet.build(progress, () => measureWithoutInstances(cluster, report));
     const steady = await measureSteadyState(fleet, idle, report);
     const growthMax = GOALS.linearGrowth;
     const diskMb = diskUseMb(join(cluster.members[0]!.directory, 'data'));
@@ -59,6 +61,12 @@ async function measureIdle(cluster: CorralCluster, report: Report): Promise<Map<
     report({ title: `${role}, CPU without the fleet`, value: cpuPercent, unit: '% of a core' });
   }
   return idle;
+}
+
+/** No way of keeping instances can bring a platform below this figure. */
+async function measureWithoutInstances({ platforms }: CorralCluster, report: Report): Promise<void> {
+  const { memoryMb } = await usageOf(platforms, SUBSCRIBERS_SECONDS);
+  report({ title: 'platform, memory with only the subscribers', value: memoryMb / platforms.length, unit: 'MB' });
 }
 
 async function measureChanges(fleet: CorralFleet, report: Report): Promise<void> {
