@@ -146,7 +146,7 @@ export class LeaseKeeper {
     earlierKeepers.saw(leaseId, record);
     // The token may have been revoked while the request waited, as in an outage. The grant would then be mistaken for a renewal with
     // another token.
-    if (record.owner !== undefined && this.#parts.revokedOwners().has(record.owner))
+    if (record.owner !== undefined && this.isRevoked(record.owner))
       await this.#writes.end(leaseId, record, 0, true, true);
     if (override.isEvacuated) await this.#verifyEvacuation(instance);
     return leaseOf(leaseId, record);
@@ -217,6 +217,11 @@ export class LeaseKeeper {
     return (await this.#find(await this.#start(), leaseId)).record.owner;
   }
 
+  /** Whether this platform knows that the owner's token is revoked. */
+  isRevoked(owner: string): boolean {
+    return this.#parts.revokedOwners().has(owner);
+  }
+
   /**
    * Tells who is about to renew these leases. Just after a revocation, those of the revoked token pass to that caller in the background. At
    * any other time the call does nothing, so that a heartbeat needs no record.
@@ -265,7 +270,8 @@ export class LeaseKeeper {
   }
 
   /**
-   * Changes the instance and renews its lease. A new status ends the holder's own drain, but not an operator's.
+   * Changes the instance and renews its lease. A new status ends the holder's own drain, but not an operator's. Unlike a
+   * heartbeat, a change does not save the lease of a revoked token.
    * @throws LeaseNotFoundError, InvalidInstanceError
    */
   update(leaseId: string, patch: InstancePatch, options: Changer = {}): Promise<Lease> {

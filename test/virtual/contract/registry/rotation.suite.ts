@@ -52,13 +52,17 @@ describe('an instance whose token is rotated', () => {
     expect((await colleague.send('PATCH', `${WEB}/a`, { zone: 'eu' })).status).toBe(403);
     await revoke('team');
     expect((await colleague.send('PATCH', `${WEB}/a`, { zone: 'eu' })).status).toBe(200);
+    await beat();
+    await two.stage.sleep(1000);
     expect((await colleague.send('POST', WEB, SPEC)).status).toBe(201);
   });
 
   it.each([
     ['an admin has changed it', 'root', { zone: 'eu' }],
+    ['another writer has changed it', 'operator', { zone: 'eu' }],
     ['its weight was changed', 'colleague', { weight: 5 }],
   ])('passes to the new token although %s before the first heartbeat', async (_what, token, patch) => {
+    two.tokens.add({ name: 'operator', grants: [{ role: 'writer', services: 'shop-' }] });
     await register();
     await revoke('team');
     expect((await two.as(token, 1).send('PATCH', `${WEB}/a`, patch)).status).toBe(200);
@@ -70,6 +74,7 @@ describe('an instance whose token is rotated', () => {
   describe.each([0, 1] as const)('at platform %i', (at) => {
     it.each([
       ['changes its weight', 'colleague', 'PATCH', 'a', { weight: 0 }],
+      ['changes its zone as a writer', 'colleague', 'PATCH', 'a', { zone: 'eu' }],
       ['changes its zone as an admin', 'root', 'PATCH', 'a', { zone: 'eu' }],
       ['drains it', 'colleague', 'POST', 'a/drain', { graceMs: 200_000 }],
     ])('ends early although an operator %s', async (_what, token, method, path, body) => {

@@ -32,7 +32,7 @@ export class HeldRegistration {
     if (leaseId !== undefined) {
       try {
         checkSame(await instances.leases.get(leaseId), instance);
-        // The caller is the program itself, so it gets the lease of a revoked token even if it is an admin.
+        // The caller is the program itself, so it gets the lease of a revoked token, as it would with a heartbeat.
         await instances.leases.passOn(leaseId, ownerOf(caller));
         await instances.checkOwner(leaseId, service, caller);
         const resumed = new HeldRegistration(instances, await instances.leases.renew(leaseId));

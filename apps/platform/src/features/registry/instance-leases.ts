@@ -166,14 +166,13 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
 
   /**
    * Checks that the caller's token owns the lease, or is an admin of the service. The lease id proves nothing, because lists of instances
-   * show it. The lease of a revoked token passes to the caller, as with a heartbeat. @throws ProblemError, LeaseNotFoundError
+   * show it. Any writer may change the instance of a revoked token. It does not become the owner by that, because it may be an operator
+   * instead of the program with its new token. @throws ProblemError, LeaseNotFoundError
    */
   async checkOwner(leaseId: string, service: string, caller: Caller): Promise<void> {
-    const isAdmin = mayDo(caller, 'admin', { kind: 'service', service });
-    // An admin needs no ownership, and its change must not take the instance from the program's new token.
-    if (!isAdmin) await this.leases.passOn(leaseId, ownerOf(caller));
     const owner = await this.leases.ownerOf(leaseId);
-    if (owner === undefined || owner === caller.name || isAdmin) return;
+    if (owner === undefined || owner === caller.name || this.leases.isRevoked(owner)) return;
+    if (mayDo(caller, 'admin', { kind: 'service', service })) return;
     const detail = `another token has registered the instance; only that token or an admin of service "${service}" can change more than its status and weight`;
     throw new ProblemError('forbidden', detail);
   }
