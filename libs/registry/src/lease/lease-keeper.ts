@@ -141,7 +141,8 @@ export class LeaseKeeper {
     const instance = withOverride(own, override);
     const record: LeaseRecord = { instance, ttlMs, keeper: this.#registry.membership.id, owner: options.owner };
     const onCreated = this.#registry.expect(instance.service, instance.id);
-    await this.#writes.grant(leaseId, record, { mayReplace, onCreated }).finally(onCreated);
+    const isRevoked = (owner: string): boolean => this.isRevoked(owner);
+    await this.#writes.grant(leaseId, record, { isRevoked, mayReplace, onCreated }).finally(onCreated);
     presence.hear(leaseId, ttlMs);
     earlierKeepers.saw(leaseId, record);
     // The token may have been revoked while the request waited, as in an outage. The grant would then be mistaken for a renewal with

@@ -24,6 +24,16 @@ import { leaseIdIn, replacing } from './replacement.js';
  */
 export type WriteOutcome = 'done' | 'changed' | 'gone';
 
+/** What a grant needs from its caller. */
+interface GrantCallbacks {
+  /** Tells whether the grant may replace a registration whose lease still runs. */
+  readonly mayReplace: () => boolean;
+  /** Tells whether a token is revoked, so that any caller may replace its registration. */
+  readonly isRevoked: (owner: string) => boolean;
+  /** Gets the instance's znode when no registration was replaced. */
+  readonly onCreated?: (znode: Znode) => void;
+}
+
 /** A container znode may vanish between two steps, so a write is tried this often before the error counts as real. */
 const TRIES_MAX = 4;
 
@@ -55,15 +65,11 @@ export class LeaseWrites {
   }
 
   /**
-   * Creates a lease with its instance. `mayReplace` tells whether it may replace a registration whose lease still runs. `onCreated` gets
-   * the instance's znode when no registration was replaced.
+   * Creates a lease with its instance.
    * @returns the record as it was written. @throws InstanceExistsError
    */
-  async grant(
-    leaseId: string,
-    record: LeaseRecord,
-    { mayReplace, onCreated }: { readonly mayReplace: () => boolean; readonly onCreated?: (znode: Znode) => void },
-  ): Promise<LeaseRecord> {
+  async grant(leaseId: string, record: LeaseRecord, callbacks: GrantCallbacks): Promise<LeaseRecord> {
+    const { onCreated } = callbacks;
     const { service, id } = record.instance;
     const json = this.#json(record);
     const data = Buffer.from(json);
@@ -78,7 +84,7 @@ export class LeaseWrites {
       if (error === undefined) return record;
       const isTaken = error.cause instanceof NodeExistsError;
       if (!isTaken && !(error instanceof ConnectionLossError)) throw error;
-      const written = isTaken ? await this.#replace(leaseId, record, mayReplace) : undefined;
+      const written = isTaken ? await this.#replace(leaseId, record, callbacks) : undefined;
       if (written !== undefined) return written;
       if (tries < TRIES_MAX) continue;
       throw isTaken ? new InstanceExistsError(service, id, 'several processes register it at the same time') : error;
@@ -89,7 +95,11 @@ export class LeaseWrites {
    * Ends the running lease of the same instance and puts the new one in its place, in one step. Returns `undefined` if the instance has
    * changed meanwhile.
    */
-  async #replace(leaseId: string, record: LeaseRecord, mayReplace: () => boolean): Promise<LeaseRecord | undefined> {
+  async #replace(
+    leaseId: string,
+    record: LeaseRecord,
+    { isRevoked, mayReplace }: GrantCallbacks,
+  ): Promise<LeaseRecord | undefined> {
     const { service, id } = record.instance;
     const path = this.instancePath(record);
     await this.#client.sync(path);
@@ -103,7 +113,7 @@ export class LeaseWrites {
     // This lease is already in place, so an earlier write whose answer was lost has succeeded.
     if (runningId === leaseId) return runningRecord ?? record;
     if (!mayReplace()) throw new InstanceExistsError(service, id, 'another process has registered it meanwhile');
-    const next = runningRecord === undefined ? record : replacing(runningRecord, record);
+    const next = runningRecord === undefined ? record : replacing(runningRecord, record, isRevoked);
     const { ephemeralOwner, version } = znode.stat;
     const changes = [
       ops.create(this.recordPath(leaseId), encodeLeaseRecord(next)),

@@ -4,13 +4,18 @@ import type { LeaseRecord } from './lease-record.js';
 
 /**
  * The record of a registration that replaces one whose lease still runs, as that of a service that crashed and registers again. Another
- * caller may not replace it. Of two live processes with the same id the newer stays: the one that it replaced cannot replace it in turn,
+ * caller may not replace it, unless the owner's token is revoked. Of two live processes with the same id the newer stays: the one that it replaced cannot replace it in turn,
  * and learns so.
  * @throws InstanceExistsError
  */
-export function replacing(running: LeaseRecord, next: LeaseRecord): LeaseRecord {
+export function replacing(running: LeaseRecord, next: LeaseRecord, isRevoked: (owner: string) => boolean): LeaseRecord {
   const { service, id } = next.instance;
-  if (running.owner !== undefined && next.owner !== undefined && running.owner !== next.owner) {
+  if (
+    running.owner !== undefined &&
+    next.owner !== undefined &&
+    running.owner !== next.owner &&
+    !isRevoked(running.owner)
+  ) {
     throw new InstanceExistsError(service, id, 'another caller has registered it');
   }
   const [there, here] = [placeOf(running), placeOf(next)];

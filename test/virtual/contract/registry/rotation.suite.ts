@@ -50,11 +50,17 @@ describe('an instance whose token is rotated', () => {
     await register();
     expect(await beat()).toBe(200);
     expect((await colleague.send('PATCH', `${WEB}/a`, { zone: 'eu' })).status).toBe(403);
+    expect((await colleague.send('POST', WEB, SPEC)).status).toBe(409);
     await revoke('team');
     expect((await colleague.send('PATCH', `${WEB}/a`, { zone: 'eu' })).status).toBe(200);
-    await beat();
-    await two.stage.sleep(1000);
     expect((await colleague.send('POST', WEB, SPEC)).status).toBe(201);
+  });
+
+  it('reports the activity of its drain with the new token before the revocation', async () => {
+    await register();
+    const report = await two.as('colleague', 1).send('PATCH', `${WEB}/a`, { drain: { activity: 'idle' } });
+    expect(report.status).toBe(200);
+    expect(await listed(1)).toMatchObject([{ drain: { activity: 'idle' } }]);
   });
 
   it.each([
@@ -68,6 +74,7 @@ describe('an instance whose token is rotated', () => {
     expect((await two.as(token, 1).send('PATCH', `${WEB}/a`, patch)).status).toBe(200);
     await beat();
     await two.stage.sleep(1000);
+    expect((await two.as('operator', 1).send('POST', WEB, SPEC)).status).toBe(409);
     expect((await two.as('colleague', 1).send('POST', WEB, SPEC)).status).toBe(201);
   });
 

@@ -18,6 +18,11 @@ import { RegistryFeeds } from './registry-feeds.js';
 const TTL_MS_DEFAULT = 15_000;
 /** The answer to a write waits at most this long for the platform's own view to show the change. */
 const SHOWN_MS_MAX = 2_000;
+/**
+ * The fields that every writer of a service may change. Operators set the status and the weight. A program reports its activity in `drain`,
+ * and must be able to do so during a rotation, when its instance still belongs to the old token.
+ */
+const FIELDS_OF_EVERY_WRITER: ReadonlySet<string> = new Set(['status', 'weight', 'drain']);
 
 /** Serves the registrations of instances that have a lease instead of a session. */
 @Injectable()
@@ -148,12 +153,9 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
     return gone;
   }
 
-  /**
-   * Changes an instance in place. Every writer may change its status and weight, as operators do; other fields require its owner. @throws
-   * ProblemError
-   */
+  /** Changes an instance in place. Most fields require its owner. @throws ProblemError */
   async #update(registration: RegistrationRef, patch: UpdateInstanceDto, call: Call): Promise<Lease> {
-    const isAvailability = Object.keys(patch).every((field) => field === 'status' || field === 'weight');
+    const isAvailability = Object.keys(patch).every((field) => FIELDS_OF_EVERY_WRITER.has(field));
     const update = async (leaseId: string): Promise<Lease> => {
       if (!isAvailability) await this.checkOwner(leaseId, registration.service, call.caller);
       return this.leases.update(leaseId, patch, {
