@@ -1,4 +1,5 @@
 import { type Presence, REVOKED_GRACE_MS } from '@corral/presence/internal';
+import type { LeaseOwners } from './lease-owners.js';
 import { type LeaseParts, type LeaseRecords, TRIES_MAX } from './lease-records.js';
 import type { ListedLeases } from './listed-leases.js';
 
@@ -6,8 +7,7 @@ export interface EndingParts extends LeaseParts {
   readonly presence: Presence;
   readonly listed: ListedLeases;
   readonly records: LeaseRecords;
-  /** Returns the owners whose tokens are revoked. The same `Set` object is returned until they change. */
-  revokedOwners(): ReadonlySet<string>;
+  readonly owners: LeaseOwners;
   /** Runs a task that no caller waits for, and repeats it until it succeeds. */
   readonly later: (leaseId: string, task: () => Promise<unknown>) => void;
 }
@@ -48,14 +48,14 @@ export class LeaseEndings {
 
   constructor(parts: EndingParts) {
     this.#parts = parts;
-    this.#revoked = { owners: parts.revokedOwners(), sinceMs: -1 };
+    this.#revoked = { owners: parts.owners.revoked, sinceMs: -1 };
   }
 
   /** Whether a token was revoked so recently that it may still have leases. */
   get isRevoking(): boolean {
     const { owners, sinceMs } = this.#revoked;
     // A platform that returns from an outage searches before its first tick has noted the revocation.
-    if (this.#parts.revokedOwners() !== owners) return true;
+    if (this.#parts.owners.revoked !== owners) return true;
     return owners.size > 0 && this.#parts.presence.nowMs < sinceMs + REVOKING_MS;
   }
 
@@ -99,7 +99,7 @@ export class LeaseEndings {
 
   /** The first renewal after a revocation saves the lease for good, by passing it on. */
   noteRenewer(leaseId: string, caller: string): void {
-    if (this.#noted.has(leaseId) || this.#parts.revokedOwners().has(caller)) return;
+    if (this.#noted.has(leaseId) || this.#parts.owners.revoked.has(caller)) return;
     this.#noted.add(leaseId);
     this.#parts.later(leaseId, () => this.passOn(leaseId, caller));
   }
@@ -109,13 +109,13 @@ export class LeaseEndings {
    * lease would be suspected again when the platform leaves or another token is revoked.
    */
   async passOn(leaseId: string, caller: string): Promise<void> {
-    const { records, writes } = this.#parts;
-    const owners = this.#parts.revokedOwners();
-    if (owners.size === 0 || owners.has(caller)) return;
+    const { owners, records, writes } = this.#parts;
+    if (owners.revoked.has(caller)) return;
     for (let tries = 1; tries <= TRIES_MAX; tries += 1) {
       const stored = await records.read(leaseId);
-      if (stored?.record.owner === undefined || !owners.has(stored.record.owner)) return;
-      if ((await writes.touch(leaseId, { ...stored.record, owner: caller }, stored.version)) !== 'changed') return;
+      if (stored === undefined || !owners.isOrphan(stored.record)) return;
+      const passed = { ...stored.record, ...owners.ownershipOf(caller) };
+      if ((await writes.touch(leaseId, passed, stored.version)) !== 'changed') return;
     }
   }
 
@@ -126,7 +126,7 @@ export class LeaseEndings {
       drain.endsAtMs = Infinity;
       later(leaseId, () => this.#endDrained(leaseId, drain));
     }
-    const owners = this.#parts.revokedOwners();
+    const owners = this.#parts.owners.revoked;
     if (this.#noted.size > 0 && (owners !== this.#revoked.owners || !this.isRevoking)) this.#noted.clear();
     if (owners !== this.#revoked.owners) {
       this.#revoked = { owners, sinceMs: nowMs, monotonicMs: timers.nowMs() };

@@ -12,13 +12,12 @@ import { endWeightOverride, readAvailability } from '../registration/stored-avai
 import type { Registry } from '../registry.js';
 import type { Lease } from '../types.js';
 import { applyEvacuations } from './change-availability.js';
+import { LeaseOwners, type TokenNames } from './lease-owners.js';
 import { changedRecord, checkTtl, encodeLeaseRecord, leaseOf, type LeaseRecord } from './lease-record.js';
 import { type StoredLease, TRIES_MAX } from './lease-records.js';
 import { LeaseUpkeep, type UpkeepParts } from './lease-upkeep.js';
 import { LeaseWrites, type WriteOutcome } from './lease-writes.js';
 import type { LeasedInstance, RegistrationRef } from './listed-leases.js';
-
-const NO_OWNERS: ReadonlySet<string> = new Set();
 
 /** Options of `LeaseKeeper`. */
 export interface LeaseKeeperOptions {
@@ -28,8 +27,8 @@ export interface LeaseKeeperOptions {
   readonly wallClockMs?: () => number;
   /** Whether connections or requests wait for this process. Renewals may be among them, so no lease ends meanwhile, for up to a minute. */
   readonly isAccepting?: () => boolean;
-  /** The owners whose leases end unless they are renewed soon. `names` stays the same `Set` object until they change. */
-  readonly revocations?: { readonly names: ReadonlySet<string> } | undefined;
+  /** Tells which tokens are revoked. Their leases end, unless another token renews them soon. */
+  readonly revocations?: TokenNames | undefined;
   /** Tells whether an evacuation drains the instance, as far as this platform knows. The function must answer without a read. */
   readonly isEvacuated?: ((instance: RegisteredInstance) => boolean) | undefined;
 }
@@ -93,8 +92,8 @@ export class LeaseKeeper {
     this.#newId = newId;
     this.#wallClockMs = options.wallClockMs ?? clock.wallClockMs;
     this.#isEvacuated = options.isEvacuated ?? (() => false);
-    const revokedOwners = (): ReadonlySet<string> => revocations?.names ?? NO_OWNERS;
-    this.#parts = { client, registry, writes: this.#writes, timers, logger, isBehind: isAccepting, revokedOwners };
+    const owners = new LeaseOwners(revocations);
+    this.#parts = { client, registry, writes: this.#writes, timers, logger, isBehind: isAccepting, owners };
   }
 
   /** Begins to keep leases, including those that other platforms have granted. Starting again is no error. */
@@ -139,15 +138,16 @@ export class LeaseKeeper {
     const mayHaveRecord = own.incarnation !== undefined && this.#availabilities?.mayHave(own) === true;
     const override = { ...(mayHaveRecord && (await this.#readAvailability(own))), isEvacuated: this.#isEvacuated(own) };
     const instance = withOverride(own, override);
-    const record: LeaseRecord = { instance, ttlMs, keeper: this.#registry.membership.id, owner: options.owner };
+    const { owners } = this.#parts;
+    const keeper = this.#registry.membership.id;
+    const record: LeaseRecord = { instance, ttlMs, keeper, ...owners.ownershipOf(options.owner) };
     const onCreated = this.#registry.expect(instance.service, instance.id);
-    const isRevoked = (owner: string): boolean => this.isRevoked(owner);
-    await this.#writes.grant(leaseId, record, { isRevoked, mayReplace, onCreated }).finally(onCreated);
+    await this.#writes.grant(leaseId, record, { mayReplace, onCreated, owners }).finally(onCreated);
     presence.hear(leaseId, ttlMs);
     earlierKeepers.saw(leaseId, record);
     // The token may have been revoked while the request waited, as in an outage. The grant would then be mistaken for a renewal with
     // another token.
-    if (record.owner !== undefined && this.isRevoked(record.owner))
+    if (record.owner !== undefined && owners.revoked.has(record.owner))
       await this.#writes.end(leaseId, record, 0, true, true);
     if (override.isEvacuated) await this.#verifyEvacuation(instance);
     return leaseOf(leaseId, record);
@@ -215,12 +215,13 @@ export class LeaseKeeper {
 
   /** Returns the caller to which the lease was granted, if callers are identified. @throws LeaseNotFoundError */
   async ownerOf(leaseId: string): Promise<string | undefined> {
-    return (await this.#find(await this.#start(), leaseId)).record.owner;
+    return (await this.ownership(leaseId)).owner;
   }
 
-  /** Whether this platform knows that the owner's token is revoked. */
-  isRevoked(owner: string): boolean {
-    return this.#parts.revokedOwners().has(owner);
+  /** Returns the owner of the lease, and whether that owner's token is gone. @throws LeaseNotFoundError */
+  async ownership(leaseId: string): Promise<{ readonly owner: string | undefined; readonly isOrphan: boolean }> {
+    const { record } = await this.#find(await this.#start(), leaseId);
+    return { owner: record.owner, isOrphan: this.#parts.owners.isOrphan(record) };
   }
 
   /**

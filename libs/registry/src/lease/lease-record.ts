@@ -17,6 +17,8 @@ export interface LeaseRecord {
   readonly drainGraceMs?: number | undefined;
   /** The caller that registered the instance, if callers are identified. */
   readonly owner?: string | undefined;
+  /** Set if the token file listed the owner. The subjects of an OpenID provider are in no file, so their absence from it means nothing. */
+  readonly isOwnerListed?: true | undefined;
   /** The address of the instance whose registration this one replaced. */
   readonly replaced?: string | undefined;
   /** Release 263d0b71 sets this when half of the time has passed without a renewal. The next renewal removes it. */
@@ -54,9 +56,9 @@ export function changedRecord(
 
 /** `instanceJson` is the result of `encodeInstance`. A caller that already has it can pass it in. */
 export function encodeLeaseRecord(record: LeaseRecord, instanceJson = encodeInstance(record.instance)): string {
-  const { instance, ttlMs, keeper, drainGraceMs, owner, replaced, isSilent } = record;
+  const { instance, ttlMs, keeper, drainGraceMs, owner, isOwnerListed, replaced, isSilent } = record;
   const { service, id } = instance;
-  const lease = encodeRecord({ service, id, ttlMs, keeper, drainGraceMs, owner, replaced, isSilent });
+  const lease = encodeRecord({ service, id, ttlMs, keeper, drainGraceMs, owner, isOwnerListed, replaced, isSilent });
   return `${lease.slice(0, -1)},"instance":${instanceJson}}`;
 }
 
@@ -74,6 +76,7 @@ export function decodeLeaseRecord(data: Buffer): LeaseRecord | undefined {
       keeper,
       drainGraceMs: typeof drainGraceMs === 'number' ? drainGraceMs : undefined,
       owner: typeof owner === 'string' ? owner : undefined,
+      isOwnerListed: record['isOwnerListed'] === true || undefined,
       replaced: typeof replaced === 'string' ? replaced : undefined,
       isSilent: record['isSilent'] === true || undefined,
     };

@@ -4,6 +4,7 @@ import { NO_SESSION } from '@corral/primitives';
 import { type LeaseSearch, Presence } from '@corral/presence/internal';
 import { limits } from '../instance/limits.js';
 import { LeaseEndings } from './lease-endings.js';
+import type { LeaseOwners } from './lease-owners.js';
 import { type LeaseParts, LeaseRecords } from './lease-records.js';
 import { EarlierKeepers } from './legacy/earlier-keepers.js';
 import { ListedLeases } from './listed-leases.js';
@@ -15,7 +16,7 @@ const RETRY_MS = 1000;
 export interface UpkeepParts extends LeaseParts {
   /** Whether requests are waiting for this process, unread. */
   isBehind(): boolean;
-  revokedOwners(): ReadonlySet<string>;
+  readonly owners: LeaseOwners;
 }
 
 /** Does a platform's background work for the leases of instances, from its creation until `stop`. The membership must have been started. */

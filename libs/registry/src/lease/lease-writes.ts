@@ -15,6 +15,7 @@ import { InstanceExistsError } from '../errors.js';
 import { decodeInstance, encodeInstance, type PayloadStyle } from '../instance/curator-json.js';
 import type { Layout } from '../layout.js';
 import { rejectIfStatic } from '../registration/static-instances.js';
+import type { LeaseOwners } from './lease-owners.js';
 import { decodeLeaseRecord, encodeLeaseRecord, type LeaseRecord } from './lease-record.js';
 import { leaseIdIn, replacing } from './replacement.js';
 
@@ -29,7 +30,7 @@ interface GrantCallbacks {
   /** Tells whether the grant may replace a registration whose lease still runs. */
   readonly mayReplace: () => boolean;
   /** Tells whether a token is revoked, so that any caller may replace its registration. */
-  readonly isRevoked: (owner: string) => boolean;
+  readonly owners: LeaseOwners;
   /** Gets the instance's znode when no registration was replaced. */
   readonly onCreated?: (znode: Znode) => void;
 }
@@ -98,7 +99,7 @@ export class LeaseWrites {
   async #replace(
     leaseId: string,
     record: LeaseRecord,
-    { isRevoked, mayReplace }: GrantCallbacks,
+    { mayReplace, owners }: GrantCallbacks,
   ): Promise<LeaseRecord | undefined> {
     const { service, id } = record.instance;
     const path = this.instancePath(record);
@@ -113,7 +114,7 @@ export class LeaseWrites {
     // This lease is already in place, so an earlier write whose answer was lost has succeeded.
     if (runningId === leaseId) return runningRecord ?? record;
     if (!mayReplace()) throw new InstanceExistsError(service, id, 'another process has registered it meanwhile');
-    const next = runningRecord === undefined ? record : replacing(runningRecord, record, isRevoked);
+    const next = runningRecord === undefined ? record : replacing(runningRecord, record, owners);
     const { ephemeralOwner, version } = znode.stat;
     const changes = [
       ops.create(this.recordPath(leaseId), encodeLeaseRecord(next)),

@@ -1,20 +1,21 @@
 import { InstanceExistsError } from '../errors.js';
 import { decodeInstance } from '../instance/curator-json.js';
+import type { LeaseOwners } from './lease-owners.js';
 import type { LeaseRecord } from './lease-record.js';
 
 /**
  * The record of a registration that replaces one whose lease still runs, as that of a service that crashed and registers again. Another
- * caller may not replace it, unless the owner's token is revoked. Of two live processes with the same id the newer stays: the one that it replaced cannot replace it in turn,
- * and learns so.
+ * caller may not replace it, unless the owner's token is revoked. Of two live processes with the same id, the newer one stays. The process
+ * that it has replaced cannot replace it in turn, and gets an error that says so.
  * @throws InstanceExistsError
  */
-export function replacing(running: LeaseRecord, next: LeaseRecord, isRevoked: (owner: string) => boolean): LeaseRecord {
+export function replacing(running: LeaseRecord, next: LeaseRecord, owners: LeaseOwners): LeaseRecord {
   const { service, id } = next.instance;
   if (
     running.owner !== undefined &&
     next.owner !== undefined &&
     running.owner !== next.owner &&
-    !isRevoked(running.owner)
+    !owners.isOrphan(running)
   ) {
     throw new InstanceExistsError(service, id, 'another caller has registered it');
   }

@@ -11,7 +11,10 @@ describe('an instance whose token is rotated', () => {
   const two = new TwoPlatforms();
   const listed = async (at: 0 | 1 = 0) => (await two.as('root', at).get(WEB)).body.instances as unknown[];
   const register = async () =>
-    (await two.apis[0].send('POST', WEB, { ...SPEC, ttlMs: TTL_MS })).body.lease as { heartbeatEveryMs: number };
+    (await two.apis[0].send('POST', WEB, { ...SPEC, ttlMs: TTL_MS })).body.lease as {
+      heartbeatEveryMs: number;
+      leaseId: string;
+    };
   const beat = async () => (await two.as('colleague', 1).send('PUT', `${WEB}/a/heartbeat`)).status;
   const beatInBatch = () =>
     two.as('colleague', 1).send('POST', '/v1/registry/heartbeats', { heartbeats: [{ service: 'shop-web', id: 'a' }] });
@@ -102,6 +105,39 @@ describe('an instance whose token is rotated', () => {
       expect(await listed()).toHaveLength(1);
       await two.stage.sleep(15_000);
       expect(await listed()).toEqual([]);
+    });
+  });
+
+  describe('at a platform that has started after the revocation', () => {
+    const restartAll = async () => {
+      const environment = { CORRAL_PLATFORM_AUTH_TOKEN_FILE: two.tokens.path };
+      for (const platform of two.platforms) await two.stage.wait(platform.stop());
+      two.tokens.revoke('team');
+      return two.stage.cluster.startPlatform({ environment });
+    };
+
+    it('can be changed and replaced with the new token, and then belongs to it', async () => {
+      two.tokens.add({ name: 'operator', grants: [{ role: 'writer', services: 'shop-' }] });
+      await register();
+      const { url } = await restartAll();
+      const [colleague, operator] = [two.stage.http(url, 'colleague'), two.stage.http(url, 'operator')];
+      expect((await colleague.send('PATCH', `${WEB}/a`, { zone: 'eu' })).status).toBe(200);
+      expect((await colleague.send('POST', WEB, SPEC)).status).toBe(201);
+      expect((await operator.send('PATCH', `${WEB}/a`, { zone: 'us' })).status).toBe(403);
+      expect((await operator.send('POST', WEB, SPEC)).status).toBe(409);
+    });
+
+    it('resumes its gRPC stream with the new token, and then belongs to it', async () => {
+      two.tokens.add({ name: 'operator', grants: [{ role: 'writer', services: 'shop-' }] });
+      const { leaseId } = await register();
+      const { grpcAddress, url } = await restartAll();
+      const proto = 'corral/registry/v1/registry.proto';
+      const client = two.stage.grpc(grpcAddress, proto, 'corral.registry.v1.Registry', 'colleague');
+      const stream = client.duplex('Register');
+      stream.write({ instance: { ...SPEC, service: 'shop-web' }, leaseId });
+      expect(await stream.next()).toMatchObject({ leaseId });
+      expect((await two.stage.http(url, 'operator').send('PATCH', `${WEB}/a`, { zone: 'us' })).status).toBe(403);
+      client.close();
     });
   });
 

@@ -1,12 +1,17 @@
 /** The names that have left the token file since this platform started. A token that has only expired, or has a new secret, keeps its name. */
 export class Revocations {
   readonly #listeners: ((names: ReadonlySet<string>) => void)[] = [];
-  #present: readonly string[] = [];
+  #listed: ReadonlySet<string> = new Set();
   #names: ReadonlySet<string> = new Set();
 
   /** The same set until it changes. */
   get names(): ReadonlySet<string> {
     return this.#names;
+  }
+
+  /** The names that the file has now. */
+  get listed(): ReadonlySet<string> {
+    return this.#listed;
   }
 
   onChange(listener: (names: ReadonlySet<string>) => void): void {
@@ -15,9 +20,9 @@ export class Revocations {
 
   /** The file has these names now. */
   update(present: readonly string[]): void {
-    const names = new Set([...this.#names, ...this.#present]);
+    const names = new Set([...this.#names, ...this.#listed]);
     for (const name of present) names.delete(name);
-    this.#present = present;
+    this.#listed = new Set(present);
     if (names.size === this.#names.size && [...names].every((name) => this.#names.has(name))) return;
     this.#names = names;
     for (const listener of this.#listeners) listener(names);

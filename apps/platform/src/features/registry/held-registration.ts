@@ -9,7 +9,7 @@ export interface LeaseHolder {
   readonly leases: LeaseKeeper;
   readonly isConnected: boolean;
   register(service: string, input: RegisterDto, options: GrantOptions): Promise<Lease>;
-  checkOwner(leaseId: string, service: string, caller: Caller): Promise<void>;
+  checkOwner(leaseId: string, service: string, caller: Caller): Promise<{ readonly isOrphan: boolean }>;
   shown(lease: Lease): Promise<Lease>;
   explainLeaseEnd(lease: Lease, error: unknown): Promise<unknown>;
   end(lease: Lease): Promise<void>;
@@ -32,9 +32,9 @@ export class HeldRegistration {
     if (leaseId !== undefined) {
       try {
         checkSame(await instances.leases.get(leaseId), instance);
+        const { isOrphan } = await instances.checkOwner(leaseId, service, caller);
         // The caller is the program itself, so it gets the lease of a revoked token, as it would with a heartbeat.
-        await instances.leases.passOn(leaseId, ownerOf(caller));
-        await instances.checkOwner(leaseId, service, caller);
+        if (isOrphan) await instances.leases.passOn(leaseId, ownerOf(caller));
         const resumed = new HeldRegistration(instances, await instances.leases.renew(leaseId));
         await resumed.#apply(input, 'resume');
         return resumed;

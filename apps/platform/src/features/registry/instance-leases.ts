@@ -155,9 +155,9 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
 
   /** Changes an instance in place. Most fields require its owner. @throws ProblemError */
   async #update(registration: RegistrationRef, patch: UpdateInstanceDto, call: Call): Promise<Lease> {
-    const isAvailability = Object.keys(patch).every((field) => FIELDS_OF_EVERY_WRITER.has(field));
+    const needsOwner = Object.keys(patch).some((field) => !FIELDS_OF_EVERY_WRITER.has(field));
     const update = async (leaseId: string): Promise<Lease> => {
-      if (!isAvailability) await this.checkOwner(leaseId, registration.service, call.caller);
+      if (needsOwner) await this.checkOwner(leaseId, registration.service, call.caller);
       return this.leases.update(leaseId, patch, {
         caller: ownerOf(call.caller),
         checkWanted: () => call.checkConnected(),
@@ -171,11 +171,11 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
    * show it. Any writer may change the instance of a revoked token. It does not become the owner by that, because it may be an operator
    * instead of the program with its new token. @throws ProblemError, LeaseNotFoundError
    */
-  async checkOwner(leaseId: string, service: string, caller: Caller): Promise<void> {
-    const owner = await this.leases.ownerOf(leaseId);
-    if (owner === undefined || owner === caller.name || this.leases.isRevoked(owner)) return;
-    if (mayDo(caller, 'admin', { kind: 'service', service })) return;
-    const detail = `another token has registered the instance; only that token or an admin of service "${service}" can change more than its status and weight`;
+  async checkOwner(leaseId: string, service: string, caller: Caller): Promise<{ readonly isOrphan: boolean }> {
+    const { isOrphan, owner } = await this.leases.ownership(leaseId);
+    if (owner === undefined || owner === caller.name || isOrphan) return { isOrphan };
+    if (mayDo(caller, 'admin', { kind: 'service', service })) return { isOrphan };
+    const detail = `another token has registered the instance; only that token or an admin of service "${service}" can change more than its status, weight and drain`;
     throw new ProblemError('forbidden', detail);
   }
 
