@@ -58,7 +58,7 @@ export { applyEvacuations, changeAvailability } from './lease/change-availabilit
 export { takesWork } from './instance/instance.js';
 export { isHttpsPort, isPortName, namedPort, PORT_NAME_RULE } from './instance/named-ports.js';
 export { limits } from './instance/limits.js';
-export { type GrantOptions, LeaseKeeper } from './lease/lease-keeper.js';
+export { type Changer, type GrantOptions, LeaseKeeper } from './lease/lease-keeper.js';
 export { isLeasedInstance } from './lease/replacement.js';
 export type { RegistrationRef } from './lease/listed-leases.js';
 export { HealthChecker } from './health/health-checker.js';

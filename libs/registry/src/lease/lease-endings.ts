@@ -101,19 +101,18 @@ export class LeaseEndings {
   noteRenewer(leaseId: string, caller: string): void {
     if (this.#noted.has(leaseId) || this.#parts.owners.revoked.has(caller)) return;
     this.#noted.add(leaseId);
-    this.#parts.later(leaseId, () => this.passOn(leaseId, caller));
+    this.#parts.later(leaseId, () => this.#passOn(leaseId, caller));
   }
 
   /**
-   * Stores the caller as the owner of a revoked token's lease. Without that write, only this platform would know of the rotation, and the
+   * Stores the caller as the owner of an orphaned lease. Without that write, only this platform would know of the rotation, and the
    * lease would be suspected again when the platform leaves or another token is revoked.
    */
-  async passOn(leaseId: string, caller: string): Promise<void> {
+  async #passOn(leaseId: string, caller: string): Promise<void> {
     const { owners, records, writes } = this.#parts;
-    if (owners.revoked.has(caller)) return;
     for (let tries = 1; tries <= TRIES_MAX; tries += 1) {
       const stored = await records.read(leaseId);
-      if (stored === undefined || !owners.isOrphan(stored.record)) return;
+      if (stored === undefined || !owners.passesTo(caller, stored.record)) return;
       const passed = { ...stored.record, ...owners.ownershipOf(caller) };
       if ((await writes.touch(leaseId, passed, stored.version)) !== 'changed') return;
     }

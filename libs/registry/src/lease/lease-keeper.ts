@@ -12,8 +12,15 @@ import { endWeightOverride, readAvailability } from '../registration/stored-avai
 import type { Registry } from '../registry.js';
 import type { Lease } from '../types.js';
 import { applyEvacuations } from './change-availability.js';
-import { LeaseOwners, type TokenNames } from './lease-owners.js';
-import { changedRecord, checkTtl, encodeLeaseRecord, leaseOf, type LeaseRecord } from './lease-record.js';
+import { isOfAnother, LeaseOwners, type TokenNames } from './lease-owners.js';
+import {
+  changedFields,
+  changedRecord,
+  checkTtl,
+  encodeLeaseRecord,
+  leaseOf,
+  type LeaseRecord,
+} from './lease-record.js';
 import { type StoredLease, TRIES_MAX } from './lease-records.js';
 import { LeaseUpkeep, type UpkeepParts } from './lease-upkeep.js';
 import { LeaseWrites, type WriteOutcome } from './lease-writes.js';
@@ -35,7 +42,7 @@ export interface LeaseKeeperOptions {
 
 /** The owner of a new lease, and whether the lease may replace a registration. */
 export interface GrantOptions {
-  /** The identity of the caller, if callers are identified. Only the same caller can replace the registration while its lease runs. */
+  /** The identity of the caller, if callers are identified. While its token exists, no other caller can replace the registration. */
   readonly owner?: string | undefined;
   /** Whether a registration whose lease still runs may be replaced; `true` by default. */
   readonly mayReplace?: boolean;
@@ -53,14 +60,16 @@ interface Written {
 }
 
 /** Who changes an instance, and whether that caller still waits. */
-interface Changer extends Pick<GrantOptions, 'checkWanted'> {
+export interface Changer extends Pick<GrantOptions, 'checkWanted'> {
   /** The identity of the caller, if callers are identified. */
   readonly caller?: string | undefined;
+  /** Gets the fields that would change if the lease belongs to another token that still exists, and throws to refuse the change. */
+  readonly checkNonOwner?: (fields: readonly string[]) => void;
 }
 
 interface ChangeOptions extends Changer {
   readonly graceMs?: number;
-  readonly keepsWeightOverride?: boolean;
+  readonly isResume?: boolean;
 }
 
 /**
@@ -215,13 +224,7 @@ export class LeaseKeeper {
 
   /** Returns the caller to which the lease was granted, if callers are identified. @throws LeaseNotFoundError */
   async ownerOf(leaseId: string): Promise<string | undefined> {
-    return (await this.ownership(leaseId)).owner;
-  }
-
-  /** Returns the owner of the lease, and whether that owner's token is gone. @throws LeaseNotFoundError */
-  async ownership(leaseId: string): Promise<{ readonly owner: string | undefined; readonly isOrphan: boolean }> {
-    const { record } = await this.#find(await this.#start(), leaseId);
-    return { owner: record.owner, isOrphan: this.#parts.owners.isOrphan(record) };
+    return (await this.#find(await this.#start(), leaseId)).record.owner;
   }
 
   /**
@@ -235,11 +238,6 @@ export class LeaseKeeper {
       const leaseId = upkeep.listed.find(registration)?.lease.leaseId;
       if (leaseId !== undefined) upkeep.endings.noteRenewer(leaseId, caller);
     }
-  }
-
-  /** Makes the caller the owner of the lease, if the token of its present owner is revoked. */
-  async passOn(leaseId: string, caller: string | undefined): Promise<void> {
-    if (caller !== undefined) await (await this.#start()).endings.passOn(leaseId, caller);
   }
 
   /** Gives the lease its full time again, and returns it. The call waits while this platform has no session. @throws LeaseNotFoundError */
@@ -280,9 +278,12 @@ export class LeaseKeeper {
     return this.#change(leaseId, patch, options);
   }
 
-  /** `update` for a holder that repeats its whole registration after a reconnection. What an operator has set stays. */
-  resume(leaseId: string, patch: InstancePatch): Promise<Lease> {
-    return this.#change(leaseId, patch, { keepsWeightOverride: true });
+  /**
+   * `update` for a holder that repeats its whole registration after a reconnection. What an operator has set stays. The caller is the
+   * program itself, so it becomes the owner of an orphaned lease, as it would with a heartbeat.
+   */
+  resume(leaseId: string, patch: InstancePatch, changer: Changer = {}): Promise<Lease> {
+    return this.#change(leaseId, patch, { ...changer, isResume: true });
   }
 
   /**
@@ -321,18 +322,22 @@ export class LeaseKeeper {
   async #change(
     leaseId: string,
     patch: InstancePatch,
-    { caller, checkWanted, graceMs, keepsWeightOverride = false }: ChangeOptions = {},
+    { caller, checkNonOwner, checkWanted, graceMs, isResume = false }: ChangeOptions = {},
   ): Promise<Lease> {
     const upkeep = await this.#start();
+    const { owners } = this.#parts;
     let override: Override = {};
     const write = async (stored: StoredLease): Promise<Written> => {
       checkWanted?.();
+      if (isOfAnother(stored.record, caller) && !owners.isOrphan(stored.record))
+        checkNonOwner?.(changedFields(stored.record, patch));
       // An invalid patch must fail before it ends an override.
       changedRecord(stored.record, patch);
-      override = await this.#overrideOf(stored.record.instance, patch, keepsWeightOverride);
-      const record = { ...changedRecord(stored.record, patch, graceMs, override), isSilent: undefined };
+      override = await this.#overrideOf(stored.record.instance, patch, isResume);
+      const heir = isResume && owners.passesTo(caller, stored.record) && owners.ownershipOf(caller);
+      const record = { ...changedRecord(stored.record, patch, graceMs, override), ...heir, isSilent: undefined };
       // A stream that moves to another platform repeats its registration, which should cost no write.
-      const isSame = keepsWeightOverride && encodeLeaseRecord(record) === encodeLeaseRecord(stored.record);
+      const isSame = isResume && encodeLeaseRecord(record) === encodeLeaseRecord(stored.record);
       return { outcome: isSame ? 'done' : await this.#writes.change(leaseId, record, stored.version), record };
     };
     const lease = await this.#write(upkeep, leaseId, write, caller);
@@ -370,8 +375,7 @@ export class LeaseKeeper {
     for (let tries = 1; tries <= TRIES_MAX; tries += 1) {
       const { outcome, record } = await write(await this.#find(upkeep, leaseId));
       if (outcome !== 'done') continue;
-      const isByAnotherToken = caller !== undefined && record.owner !== undefined && caller !== record.owner;
-      if (!isByAnotherToken) upkeep.presence.hear(leaseId, record.ttlMs);
+      if (!isOfAnother(record, caller)) upkeep.presence.hear(leaseId, record.ttlMs);
       upkeep.earlierKeepers.saw(leaseId, record);
       return leaseOf(leaseId, record);
     }

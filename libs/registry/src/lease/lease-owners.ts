@@ -13,7 +13,12 @@ export interface TokenNames {
 /** The fields of a lease's record that say whose it is. */
 export type Ownership = Pick<LeaseRecord, 'owner' | 'isOwnerListed'>;
 
-/** Decides whether the owner of a lease still has a token. */
+/** Whether the caller and the owner of the lease are both identified, and differ. */
+export function isOfAnother({ owner }: Ownership, caller: string | undefined): boolean {
+  return caller !== undefined && owner !== undefined && caller !== owner;
+}
+
+/** Decides whether the owner of a lease still has a token. A lease whose owner has none is an orphan. */
 export class LeaseOwners {
   readonly #tokens: TokenNames;
 
@@ -41,5 +46,10 @@ export class LeaseOwners {
   isOrphan({ isOwnerListed, owner }: Ownership): boolean {
     if (owner === undefined) return false;
     return this.revoked.has(owner) || (isOwnerListed === true && this.#tokens.listed?.has(owner) === false);
+  }
+
+  /** Whether the lease passes to a caller that has shown that it is the program, by a heartbeat or by resuming its stream. */
+  passesTo(caller: string | undefined, lease: Ownership): boolean {
+    return caller !== undefined && !this.revoked.has(caller) && this.isOrphan(lease);
   }
 }

@@ -1,4 +1,5 @@
 import { decodeRecord, encodeRecord } from '@corral/primitives';
+import { isDeepStrictEqual } from 'node:util';
 import { whole } from '../check-value.js';
 import type { InstancePatch } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
@@ -44,14 +45,25 @@ export function changedRecord(
   override: Override = {},
 ): LeaseRecord {
   const { instance } = record;
-  const spec = { ...specOf(instance), ...patch, service: instance.service, id: instance.id };
-  const own = newInstance(spec, () => instance.id, instance.registeredAtMs, instance.lease);
+  const own = patched(instance, patch);
   const derived = withOverride(own, override);
   return {
     ...record,
     instance: patch.status === undefined ? withStatuses(derived, instance) : derived,
     drainGraceMs: own.status === 'DRAINING' ? graceMs : undefined,
   };
+}
+
+/** Returns the names of the fields to which the patch gives another value. @throws InvalidInstanceError */
+export function changedFields({ instance }: LeaseRecord, patch: InstancePatch): string[] {
+  const before: Record<string, unknown> = { ...specOf(patched(instance, {})) };
+  const after: Record<string, unknown> = { ...specOf(patched(instance, patch)) };
+  return Object.keys({ ...before, ...after }).filter((field) => !isDeepStrictEqual(before[field], after[field]));
+}
+
+function patched(instance: RegisteredInstance, patch: InstancePatch): RegisteredInstance {
+  const spec = { ...specOf(instance), ...patch, service: instance.service, id: instance.id };
+  return newInstance(spec, () => instance.id, instance.registeredAtMs, instance.lease);
 }
 
 /** `instanceJson` is the result of `encodeInstance`. A caller that already has it can pass it in. */

@@ -26,10 +26,10 @@ import { leaseIdIn, replacing } from './replacement.js';
 export type WriteOutcome = 'done' | 'changed' | 'gone';
 
 /** What a grant needs from its caller. */
-interface GrantCallbacks {
+interface GrantContext {
   /** Tells whether the grant may replace a registration whose lease still runs. */
   readonly mayReplace: () => boolean;
-  /** Tells whether a token is revoked, so that any caller may replace its registration. */
+  /** Knows which leases are orphans, whose registration any caller may replace. */
   readonly owners: LeaseOwners;
   /** Gets the instance's znode when no registration was replaced. */
   readonly onCreated?: (znode: Znode) => void;
@@ -69,8 +69,8 @@ export class LeaseWrites {
    * Creates a lease with its instance.
    * @returns the record as it was written. @throws InstanceExistsError
    */
-  async grant(leaseId: string, record: LeaseRecord, callbacks: GrantCallbacks): Promise<LeaseRecord> {
-    const { onCreated } = callbacks;
+  async grant(leaseId: string, record: LeaseRecord, context: GrantContext): Promise<LeaseRecord> {
+    const { onCreated } = context;
     const { service, id } = record.instance;
     const json = this.#json(record);
     const data = Buffer.from(json);
@@ -85,7 +85,7 @@ export class LeaseWrites {
       if (error === undefined) return record;
       const isTaken = error.cause instanceof NodeExistsError;
       if (!isTaken && !(error instanceof ConnectionLossError)) throw error;
-      const written = isTaken ? await this.#replace(leaseId, record, callbacks) : undefined;
+      const written = isTaken ? await this.#replace(leaseId, record, context) : undefined;
       if (written !== undefined) return written;
       if (tries < TRIES_MAX) continue;
       throw isTaken ? new InstanceExistsError(service, id, 'several processes register it at the same time') : error;
@@ -99,7 +99,7 @@ export class LeaseWrites {
   async #replace(
     leaseId: string,
     record: LeaseRecord,
-    { mayReplace, owners }: GrantCallbacks,
+    { mayReplace, owners }: GrantContext,
   ): Promise<LeaseRecord | undefined> {
     const { service, id } = record.instance;
     const path = this.instancePath(record);

@@ -5,7 +5,7 @@ import type { LeaseRecord } from './lease-record.js';
 
 /**
  * The record of a registration that replaces one whose lease still runs, as that of a service that crashed and registers again. Another
- * caller may not replace it, unless the owner's token is revoked. Of two live processes with the same id, the newer one stays. The process
+ * caller may not replace it, unless the owner's token is gone. Of two live processes with the same id, the newer one stays. The process
  * that it has replaced cannot replace it in turn, and gets an error that says so.
  * @throws InstanceExistsError
  */

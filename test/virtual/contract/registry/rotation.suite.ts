@@ -59,6 +59,12 @@ describe('an instance whose token is rotated', () => {
     expect((await colleague.send('POST', WEB, SPEC)).status).toBe(201);
   });
 
+  it('sets its status with the new token before the revocation', async () => {
+    await register();
+    expect((await two.as('colleague', 1).send('PATCH', `${WEB}/a`, { status: 'DOWN' })).status).toBe(200);
+    expect((await two.as('root', 1).get(`${WEB}/a`)).body).toMatchObject({ status: 'DOWN' });
+  });
+
   it('reports the activity of its drain with the new token before the revocation', async () => {
     await register();
     const report = await two.as('colleague', 1).send('PATCH', `${WEB}/a`, { drain: { activity: 'idle' } });
@@ -153,6 +159,7 @@ describe('an instance whose token is rotated', () => {
 
   it.each([
     ['the new token after the revocation', 'colleague', true],
+    ['the new token before the revocation', 'colleague', false],
     ['the token of an admin before the revocation', 'root', false],
   ])('resumes its gRPC stream with %s', async (_when, newToken, isRevokedFirst) => {
     const connect = (token: string) =>
@@ -163,7 +170,7 @@ describe('an instance whose token is rotated', () => {
         token,
       );
     const [before, after] = [connect('team'), connect(newToken)];
-    const instance = { ...SPEC, service: 'shop-web' };
+    const instance = { ...SPEC, service: 'shop-web', tags: ['v1'], metadata: { team: 'shop', tier: 'web' } };
     const first = before.duplex('Register');
     first.write({ instance, ttlMs: TTL_MS });
     const { leaseId } = await first.next();
@@ -175,5 +182,26 @@ describe('an instance whose token is rotated', () => {
     await two.stage.sleep(60_000);
     expect(await listed()).toMatchObject([{ lease: { leaseId } }]);
     for (const each of [before, after]) each.close();
+  });
+
+  it.each([
+    ['when it resumes', false],
+    ['later', true],
+  ])('cannot be moved by the gRPC stream of another writer %s', async (_when, isResumedFirst) => {
+    const { leaseId } = await register();
+    const proto = 'corral/registry/v1/registry.proto';
+    const client = two.stage.grpc(two.platforms[1].grpcAddress, proto, 'corral.registry.v1.Registry', 'colleague');
+    const instance = { ...SPEC, service: 'shop-web' };
+    const stream = client.duplex('Register');
+    if (isResumedFirst) {
+      stream.write({ instance, leaseId });
+      await stream.next();
+      stream.write({ instance: { ...instance, weight: 5, status: 'DRAINING' } });
+      expect(await stream.next()).toMatchObject({ instance: { weight: 5, status: 'DRAINING' } });
+    }
+    stream.write({ instance: { ...instance, address: '127.0.2.2' }, leaseId });
+    await expect(stream.next()).rejects.toThrow('another token has registered the instance');
+    expect(await listed(1)).toMatchObject([{ address: SPEC.address, lease: { leaseId } }]);
+    client.close();
   });
 });

@@ -1,15 +1,15 @@
 import { invalidField, type RegisterDto } from '@corral/api/internal';
 import { type Lease, LeaseNotFoundError } from '@corral/registry';
-import type { GrantOptions, LeaseKeeper } from '@corral/registry/internal';
+import type { Changer, GrantOptions, LeaseKeeper } from '@corral/registry/internal';
 import { type Caller, ownerOf } from '../../core/security/access.js';
 import type { InstanceInput, RegisterInput } from './dto/registry.input.js';
+import { changerOf } from './instance-changer.js';
 
 /** What a held registration needs of the platform's leases. */
 export interface LeaseHolder {
   readonly leases: LeaseKeeper;
   readonly isConnected: boolean;
   register(service: string, input: RegisterDto, options: GrantOptions): Promise<Lease>;
-  checkOwner(leaseId: string, service: string, caller: Caller): Promise<{ readonly isOrphan: boolean }>;
   shown(lease: Lease): Promise<Lease>;
   explainLeaseEnd(lease: Lease, error: unknown): Promise<unknown>;
   end(lease: Lease): Promise<void>;
@@ -18,9 +18,11 @@ export interface LeaseHolder {
 /** A registration that an open stream keeps alive. The caller has been authorized only for its service, so the service cannot change. */
 export class HeldRegistration {
   readonly #instances: LeaseHolder;
+  readonly #changer: Changer;
   #lease: Lease;
 
-  private constructor(instances: LeaseHolder, lease: Lease) {
+  private constructor(instances: LeaseHolder, caller: Caller, lease: Lease) {
+    this.#changer = changerOf(caller, lease.instance.service);
     this.#instances = instances;
     this.#lease = lease;
   }
@@ -32,10 +34,7 @@ export class HeldRegistration {
     if (leaseId !== undefined) {
       try {
         checkSame(await instances.leases.get(leaseId), instance);
-        const { isOrphan } = await instances.checkOwner(leaseId, service, caller);
-        // The caller is the program itself, so it gets the lease of a revoked token, as it would with a heartbeat.
-        if (isOrphan) await instances.leases.passOn(leaseId, ownerOf(caller));
-        const resumed = new HeldRegistration(instances, await instances.leases.renew(leaseId));
+        const resumed = new HeldRegistration(instances, caller, await instances.leases.renew(leaseId));
         await resumed.#apply(input, 'resume');
         return resumed;
       } catch (error) {
@@ -45,7 +44,7 @@ export class HeldRegistration {
     // A process whose lease has expired must not replace a newer registration, because two live processes would then replace each other
     // forever.
     const options = { owner: ownerOf(caller), mayReplace: leaseId === undefined };
-    return new HeldRegistration(instances, await instances.register(service, { ...fields, ttlMs }, options));
+    return new HeldRegistration(instances, caller, await instances.register(service, { ...fields, ttlMs }, options));
   }
 
   get lease(): Lease {
@@ -67,7 +66,8 @@ export class HeldRegistration {
       ...(clearChecks === true && { checks: [] }),
       ...fields,
     };
-    this.#lease = await this.#instances.shown(await this.#instances.leases[how](this.#lease.leaseId, patch));
+    const changed = await this.#instances.leases[how](this.#lease.leaseId, patch, this.#changer);
+    this.#lease = await this.#instances.shown(changed);
   }
 
   /** Renews the lease. Rejects with the reason if the lease has ended. */

@@ -8,21 +8,17 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { problemOf } from '../../core/errors/problem-of.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
-import { type Caller, mayDo, ownerOf } from '../../core/security/access.js';
+import { ownerOf } from '../../core/security/access.js';
 import type { RegisterInput } from './dto/registry.input.js';
 import { heartbeatIntervalMs } from './heartbeat-interval.js';
 import { HeldRegistration } from './held-registration.js';
+import { changerOf } from './instance-changer.js';
 import { RegistryFeeds } from './registry-feeds.js';
 
 /** How long an instance stays registered after its last heartbeat, unless it asks for another TTL. */
 const TTL_MS_DEFAULT = 15_000;
 /** The answer to a write waits at most this long for the platform's own view to show the change. */
 const SHOWN_MS_MAX = 2_000;
-/**
- * The fields that every writer of a service may change. Operators set the status and the weight. A program reports its activity in `drain`,
- * and must be able to do so during a rotation, when its instance still belongs to the old token.
- */
-const FIELDS_OF_EVERY_WRITER: ReadonlySet<string> = new Set(['status', 'weight', 'drain']);
 
 /** Serves the registrations of instances that have a lease instead of a session. */
 @Injectable()
@@ -155,28 +151,8 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
 
   /** Changes an instance in place. Most fields require its owner. @throws ProblemError */
   async #update(registration: RegistrationRef, patch: UpdateInstanceDto, call: Call): Promise<Lease> {
-    const needsOwner = Object.keys(patch).some((field) => !FIELDS_OF_EVERY_WRITER.has(field));
-    const update = async (leaseId: string): Promise<Lease> => {
-      if (needsOwner) await this.checkOwner(leaseId, registration.service, call.caller);
-      return this.leases.update(leaseId, patch, {
-        caller: ownerOf(call.caller),
-        checkWanted: () => call.checkConnected(),
-      });
-    };
-    return this.shown(await this.#withLease(registration, update));
-  }
-
-  /**
-   * Checks that the caller's token owns the lease, or is an admin of the service. The lease id proves nothing, because lists of instances
-   * show it. Any writer may change the instance of a revoked token. It does not become the owner by that, because it may be an operator
-   * instead of the program with its new token. @throws ProblemError, LeaseNotFoundError
-   */
-  async checkOwner(leaseId: string, service: string, caller: Caller): Promise<{ readonly isOrphan: boolean }> {
-    const { isOrphan, owner } = await this.leases.ownership(leaseId);
-    if (owner === undefined || owner === caller.name || isOrphan) return { isOrphan };
-    if (mayDo(caller, 'admin', { kind: 'service', service })) return { isOrphan };
-    const detail = `another token has registered the instance; only that token or an admin of service "${service}" can change more than its status, weight and drain`;
-    throw new ProblemError('forbidden', detail);
+    const changer = { ...changerOf(call.caller, registration.service), checkWanted: () => call.checkConnected() };
+    return this.shown(await this.#withLease(registration, (leaseId) => this.leases.update(leaseId, patch, changer)));
   }
 
   /** Revokes a lease, which deregisters its instance at once. */
