@@ -162,6 +162,7 @@ describe('an instance whose token is rotated', () => {
     ['the new token before the revocation', 'colleague', false],
     ['the token of an admin before the revocation', 'root', false],
   ])('resumes its gRPC stream with %s', async (_when, newToken, isRevokedFirst) => {
+    two.tokens.add({ name: 'operator', grants: [{ role: 'writer', services: 'shop-' }] });
     const connect = (token: string) =>
       two.stage.grpc(
         two.platforms[1].grpcAddress,
@@ -181,7 +182,21 @@ describe('an instance whose token is rotated', () => {
     if (!isRevokedFirst) await revoke('team');
     await two.stage.sleep(60_000);
     expect(await listed()).toMatchObject([{ lease: { leaseId } }]);
+    expect((await two.as('operator', 1).send('PATCH', `${WEB}/a`, { zone: 'us' })).status).toBe(403);
     for (const each of [before, after]) each.close();
+  });
+
+  it('is not renewed by a resume that is refused', async () => {
+    const { leaseId } = await register();
+    await two.stage.sleep(TTL_MS - 10_000);
+    const proto = 'corral/registry/v1/registry.proto';
+    const client = two.stage.grpc(two.platforms[1].grpcAddress, proto, 'corral.registry.v1.Registry', 'colleague');
+    const stream = client.duplex('Register');
+    stream.write({ instance: { ...SPEC, service: 'shop-web', address: '127.0.2.2' }, leaseId });
+    await expect(stream.next()).rejects.toThrow('another token has registered the instance');
+    await two.stage.sleep(15_000);
+    expect(await listed()).toEqual([]);
+    client.close();
   });
 
   it.each([

@@ -33,9 +33,10 @@ export class HeldRegistration {
     const { service, ...fields } = instance;
     if (leaseId !== undefined) {
       try {
-        checkSame(await instances.leases.get(leaseId), instance);
-        const resumed = new HeldRegistration(instances, caller, await instances.leases.renew(leaseId));
+        const resumed = new HeldRegistration(instances, caller, await instances.leases.get(leaseId));
+        // The renewal comes last, because a caller that is refused again and again must not keep the lease alive.
         await resumed.#apply(input, 'resume');
+        await instances.leases.renew(leaseId);
         return resumed;
       } catch (error) {
         if (!(error instanceof LeaseNotFoundError)) throw error;
@@ -74,8 +75,10 @@ export class HeldRegistration {
   async renew(): Promise<void> {
     // During an outage, renewals would only queue up. The first one afterwards finds out what became of the lease.
     if (!this.#instances.isConnected) return;
+    const { instance, leaseId } = this.#lease;
+    this.#instances.leases.noteRenewer([{ service: instance.service, id: instance.id, leaseId }], this.#changer.caller);
     try {
-      await this.#instances.leases.renew(this.#lease.leaseId);
+      await this.#instances.leases.renew(leaseId);
     } catch (error) {
       throw await this.#instances.explainLeaseEnd(this.#lease, error);
     }
