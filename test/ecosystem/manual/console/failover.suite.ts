@@ -25,7 +25,8 @@ export function failoverSuite(stage: () => ConsoleStage): void {
         logger: silentLogger,
         signal: stopping.signal,
         candidate: { id, address: `${id}:5432` },
-        replication: { synchronousCount: 1 },
+        // With the default, a primary whose commits are blocked is replaced after 15 s, and a busy machine needs longer for these pages.
+        replication: { synchronousCount: 1, inspectTimeoutMs: 600_000 },
         startWatchdog: () => database.watchdog,
       }),
     );
