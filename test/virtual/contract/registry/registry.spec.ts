@@ -1,6 +1,7 @@
 import './checks.suite.js';
 import './dns-aliases.suite.js';
 import './faults.suite.js';
+import './late-writes.suite.js';
 import './leases.suite.js';
 import './mesh-rules.suite.js';
 import './named-ports.suite.js';

@@ -21,7 +21,10 @@ export interface Call extends Requester {
    * already.
    */
   checkRoom?(): void;
-  /** Throws if the caller has hung up. */
+  /**
+   * Throws if the caller has hung up, or has been answered already. Work can outlast its answer when the ensemble is too slow. The caller
+   * has then moved on, so such work must call this method before it writes, or it could undo something newer.
+   */
   checkConnected(): void;
   /**
    * Runs work that may take long. The signal aborts when the caller hangs up, its token is revoked, or the platform stops.

@@ -119,6 +119,7 @@ export class GrpcCall implements Call, ArrivingCall {
     }
   }
 
+  /** grpc-js marks every closed stream as cancelled, also one that has been answered. */
   checkConnected(): void {
     if (this.stream.cancelled) throw new StreamBrokenError();
   }

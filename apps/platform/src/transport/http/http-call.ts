@@ -88,7 +88,7 @@ export class HttpCall implements Call, ArrivingCall {
 
   checkConnected(): void {
     const { destroyed, readableEnded } = this.#reply.request.socket;
-    if (destroyed || readableEnded) throw new WatcherGoneError();
+    if (destroyed || readableEnded || this.#reply.raw.writableEnded) throw new WatcherGoneError();
   }
 
   async whileConnected<T>(work: (signal: AbortSignal) => Promise<T>, undo?: (result: T) => void): Promise<T> {

@@ -131,7 +131,7 @@ export class ConsulCall implements Call, ArrivingCall {
 
   checkConnected(): void {
     const { destroyed, readableEnded } = this.request.socket;
-    if (destroyed || readableEnded) throw new WatcherGoneError();
+    if (destroyed || readableEnded || this.response.writableEnded) throw new WatcherGoneError();
   }
 
   async whileConnected<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {

@@ -92,7 +92,10 @@ export class ProxySubscriber {
         const facts = this.#facts;
         // A new stream may be that of a restarted proxy, which must not inherit what its predecessor ran.
         const request = { isStream: true, isResuming: this.#registration !== undefined };
-        const registration = await this.#ensemble.within(this.#hosted.host(scope, { ...subscriber, facts, request }));
+        const registration = await this.#attempt(
+          (checkWanted) => this.#hosted.host(scope, { ...subscriber, facts, request, checkWanted }),
+          (late) => late.end(),
+        );
         this.#registration = registration;
         if (this.#end.signal.aborted) registration.end();
         // The record is new, so the last report must be written again.
@@ -133,14 +136,14 @@ export class ProxySubscriber {
     const { scope } = this.#subscription;
     while ((this.#report !== this.#written || this.#facts !== this.#writtenFacts) && !this.#end.signal.aborted) {
       const [report, facts] = [this.#report, this.#facts];
-      const subscriber = { ...this.#subscription, facts };
       const acknowledgement = report && acknowledgementOf(report.revision, report.error?.slice(0, ERROR_LENGTH_MAX));
       try {
-        await this.#ensemble.within(
-          acknowledgement === undefined
+        await this.#attempt((checkWanted) => {
+          const subscriber = { ...this.#subscription, facts, checkWanted };
+          return acknowledgement === undefined
             ? this.#hosted.describe(scope, subscriber)
-            : this.#hosted.acknowledge(scope, subscriber, acknowledgement),
-        );
+            : this.#hosted.acknowledge(scope, subscriber, acknowledgement);
+        });
         this.#written = report;
         this.#writtenFacts = facts;
       } catch {
@@ -149,6 +152,22 @@ export class ProxySubscriber {
       }
     }
     this.#isWriting = false;
+  }
+
+  /**
+   * Waits for a write as long as the ensemble may take. A write that takes longer is given up, because the proxy may meanwhile report
+   * something newer to another platform. If it succeeds nevertheless, `undo` gets its result.
+   */
+  async #attempt<T>(write: (checkWanted: () => void) => Promise<T>, undo?: (late: T) => void): Promise<T> {
+    const givenUp = new AbortController();
+    const writing = write(() => givenUp.signal.throwIfAborted());
+    try {
+      return await this.#ensemble.within(writing);
+    } catch (error) {
+      givenUp.abort(error);
+      writing.then(undo).catch(() => undefined);
+      throw error;
+    }
   }
 
   #pause(): Promise<void> {
