@@ -195,10 +195,11 @@ function objectionTo(truth: Truth, process: Process, seenFor: SeenFor): Objectio
     .instancesOf(application)
     .filter((each) => Math.abs(each.life.toMs - life.toMs) <= ttlMs + PRESERVATION_MS);
   // The heartbeats that a failed platform has confirmed are unknown until its session has expired, and a short time to live leaves no room for that.
-  const isTakenOver = truth.platformFaults
+  const waitsMs = truth.platformFaults
     .flat()
-    .some((each) => overlaps(each, { fromMs: life.toMs, toMs: life.toMs + ttlMs }));
-  const takeoverMs = isTakenOver && !isDirect(process) ? Math.max(0, TAKEOVER_MS - ttlMs / 2) : 0;
+    .filter((each) => !isDirect(process) && overlaps(each, { fromMs: life.toMs, toMs: life.toMs + ttlMs }))
+    .map(({ fromMs, toMs }) => Math.max(TAKEOVER_MS, Math.min(toMs, sessionExpiryMs(truth, fromMs)) - fromMs));
+  const takeoverMs = Math.max(0, ...waitsMs.map((waitMs) => waitMs - ttlMs / 2));
   const lateMs = seenFor(sinceMs) - 2 * ttlMs - takeoverMs - (deadTogether.length >= 3 ? PRESERVATION_MS : 0);
   if (lateMs <= 0) return undefined;
   const heir = truth.processes.findLast((each) => keyOf(each) === keyOf(process))!;
@@ -246,11 +247,17 @@ function lastTakeoverMs(truth: Truth, revokedAtMs: number): number {
   return lastOfChain([...outagesOf(truth), ...takeoversOf(truth), ...crashes], revokedAtMs, REVOCATION_MS);
 }
 
-/** When the work of a failed platform had not yet moved to the other. Its session gets its whole timeout again under each new leader. */
-function takeoversOf({ outages, platformFaults }: Truth): Interval[] {
+/** When the work of a failed platform had not yet moved to the other. */
+function takeoversOf(truth: Truth): Interval[] {
+  return truth.platformFaults
+    .flat()
+    .map(({ fromMs, toMs }) => ({ fromMs, toMs: Math.min(toMs, sessionExpiryMs(truth, fromMs)) }));
+}
+
+/** By when the session of a platform that failed at `failedAtMs` has expired. It gets its whole timeout again under each new leader. */
+function sessionExpiryMs({ outages }: Truth, failedAtMs: number): number {
   const elections = outages.filter(({ of }) => of !== 'platforms');
-  const expiryMs = (fromMs: number): number => lastOfChain(elections, fromMs, TAKEOVER_MS) + TAKEOVER_MS;
-  return platformFaults.flat().map(({ fromMs, toMs }) => ({ fromMs, toMs: Math.min(toMs, expiryMs(fromMs)) }));
+  return lastOfChain(elections, failedAtMs, TAKEOVER_MS) + TAKEOVER_MS;
 }
 
 function lastRenewalMs({ outages }: Truth, { life, ttlMs }: Process): number {

@@ -218,7 +218,10 @@ function mayReport(truth: Truth, process: Process, releases: readonly Release[],
   );
 }
 
-/** While a supervisor stops a program that has failed after its trial, it is listed as rejecting those releases, and with the ones before them. */
+/**
+ * While a supervisor stops a program that has failed after its trial, it is listed as rejecting those releases, and with the ones before
+ * them. It may have tried a later release in between, and restored the failing program because that release did not start.
+ */
 function isRetracting(
   process: Process,
   rejected: readonly (Release | undefined)[],
@@ -230,9 +233,8 @@ function isRetracting(
   const recent = { fromMs: asked.fromMs - LATENCY_MS, toMs: asked.toMs };
   return (
     isSupervised(process) &&
-    process.runs.some(
-      (run, at) => at > 0 && overlaps(run, recent) && hasAll(run, rejected) && hasAll(process.runs[at - 1]!, claimed),
-    )
+    process.runs.some((run) => overlaps(run, recent) && hasAll(run, rejected)) &&
+    process.runs.some((run, at) => at > 0 && hasAll(run, rejected) && hasAll(process.runs[at - 1]!, claimed))
   );
 }
 
