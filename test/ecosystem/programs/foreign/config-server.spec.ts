@@ -104,7 +104,7 @@ describeWith('an import from a Spring Cloud Config Server', [needsCorral, needsJ
   }
 
   it.each(SEEDS)('serves the same values, or stops before it writes: repository %i', async (seed) => {
-    const { files, mayStop } = generateRepository(new Prng(seed));
+    const { files, mayMixSpellings, mayStop } = generateRepository(new Prng(seed));
     const namespace = `repository-${seed}`;
     for (const [path, text] of files) {
       mkdirSync(dirname(join(root, namespace, path)), { recursive: true });
@@ -141,8 +141,9 @@ describeWith('an import from a Spring Cloud Config Server', [needsCorral, needsJ
       combinations = [];
       command = await run();
     }
-    if (command.exitCode !== 0 && mayStop) {
-      expect(command.output).toMatch(/has no value in the source|need the profiles/u);
+    const isMixed = mayMixSpellings && command.output.includes('is written another way');
+    if (command.exitCode !== 0 && (mayStop || isMixed)) {
+      if (!isMixed) expect(command.output).toMatch(/has no value in the source|need the profiles/u);
       expect(await store.listNamespaces()).not.toContain(namespace);
       return;
     }

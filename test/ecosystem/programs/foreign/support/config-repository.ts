@@ -41,6 +41,8 @@ export interface Repository {
   readonly files: ReadonlyMap<string, string>;
   /** Whether the import may stop, because the repository has something that Corral cannot express. */
   readonly mayStop: boolean;
+  /** Whether one document may write a list in two ways, which the import refuses. */
+  readonly mayMixSpellings: boolean;
 }
 
 export function generateRepository(prng: Prng): Repository {
@@ -80,8 +82,12 @@ export function generateRepository(prng: Prng): Repository {
     const path = `${folder.replace('{application}', application).replace('{profile}', profile)}/${stem}.${ending}`;
     files.set(path.replace(/^\//u, ''), prng.chance(0.15) ? text.replaceAll('\n', '\r\n') : text);
   }
-  return { files, mayStop };
+  return { files, mayStop, mayMixSpellings: [...files.values()].some(mayMixSpellings) };
 }
+
+/** A comment after a separator joins two documents, which may then write one list both with indexes and with commas. */
+const mayMixSpellings = (text: string): boolean =>
+  /^[#!]---\s+# about/mu.test(text) && LISTS.some((key) => text.includes(`${key}[`) && text.includes(`${key}=`));
 
 const someOf = (prng: Prng, keys: readonly string[], min: number, max: number): string[] =>
   prng.shuffled(keys).slice(0, prng.between(min, max));
