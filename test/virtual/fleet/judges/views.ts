@@ -198,7 +198,10 @@ function objectionTo(truth: Truth, process: Process, seenFor: SeenFor): Objectio
   const waitsMs = truth.platformFaults
     .flat()
     .filter((each) => !isDirect(process) && overlaps(each, { fromMs: life.toMs, toMs: life.toMs + ttlMs }))
-    .map(({ fromMs, toMs }) => Math.max(TAKEOVER_MS, Math.min(toMs, sessionExpiryMs(truth, fromMs)) - fromMs));
+    .map(({ fromMs, toMs }) => {
+      const untilMs = Math.min(toMs, sessionExpiryMs(truth, fromMs));
+      return Math.max(TAKEOVER_MS, seenFor(Math.max(fromMs, life.toMs)) - seenFor(untilMs));
+    });
   const takeoverMs = Math.max(0, ...waitsMs.map((waitMs) => waitMs - ttlMs / 2));
   const lateMs = seenFor(sinceMs) - 2 * ttlMs - takeoverMs - (deadTogether.length >= 3 ? PRESERVATION_MS : 0);
   if (lateMs <= 0) return undefined;
