@@ -2,12 +2,27 @@
  * A platform that has lost the ensemble gives up on a write after five seconds, and its client then tells the other platform something
  * newer. The first write still waits for the ensemble, and must not undo the newer one when the ensemble is back.
  */
-import { beforeEach, describe, expect, it } from '@jest/globals';
+import { GrantLeases } from '@corral/presence/internal';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { TwoPlatforms } from '../support/two-platforms.js';
 
+const WEB = '/v1/registry/services/shop-web/instances';
 const CART = '/v1/config/namespaces/shop/applications/cart';
 const MESH = '/v1/config/namespaces/shop/applications/mesh';
 const LISTENER = 'type.googleapis.com/envoy.config.listener.v3.Listener';
+
+/** Returns a function that opens a gRPC stream to one of the platforms. Its client is closed after the test. */
+function streamsOf(two: TwoPlatforms, file: string, service: string, method: string) {
+  const clients: { close(): void }[] = [];
+  afterEach(() => {
+    for (const client of clients.splice(0)) client.close();
+  });
+  return (at: 0 | 1) => {
+    const client = two.stage.grpc(two.platforms[at].grpcAddress, file, service, 'team');
+    clients.push(client);
+    return client.duplex(method);
+  };
+}
 
 describe.each([
   ['keeps its session', 0],
@@ -15,13 +30,20 @@ describe.each([
 ])('a write that has timed out at a platform that %s', (_how, outageMs) => {
   const two = new TwoPlatforms();
   const sleep = (ms: number) => two.stage.sleep(ms);
+  const openSubscription = streamsOf(two, 'corral/config/v1/config.proto', 'corral.config.v1.Config', 'Subscribe');
+  const openDiscovery = streamsOf(
+    two,
+    'envoy/service/discovery/v3/discovery.proto',
+    'envoy.service.discovery.v3.AggregatedDiscoveryService',
+    'StreamAggregatedResources',
+  );
   const heal = async () => {
     await sleep(outageMs);
     two.platforms[0].heal();
     await sleep(5000);
   };
   const subscribersOf = async (application: string) =>
-    (await two.apis[1].get(`${application}/subscribers`)).body.subscribers;
+    (await two.apis[1].get(`${application}/subscribers`)).body.subscribers as unknown[];
   const publish = (application: string, name: string, content: string) =>
     two.apis[1].send('POST', `${application}/releases`, { changes: [{ name, format: 'yaml', content }] });
 
@@ -56,13 +78,7 @@ describe.each([
 
   it('does not set a subscriber back whose gRPC stream has moved', async () => {
     const subscribe = async (at: 0 | 1) => {
-      const api = two.stage.grpc(
-        two.platforms[at].grpcAddress,
-        'corral/config/v1/config.proto',
-        'corral.config.v1.Config',
-        'team',
-      );
-      const stream = api.duplex('Subscribe');
+      const stream = openSubscription(at);
       stream.write({ target: { namespace: 'shop', application: 'cart', instance: 'rs-1' }, incarnation: 'a1' });
       await stream.next();
       return stream;
@@ -78,11 +94,7 @@ describe.each([
   });
 
   const connectProxy = async (at: 0 | 1, id = 'edge') => {
-    const file = 'envoy/service/discovery/v3/discovery.proto';
-    const service = 'envoy.service.discovery.v3.AggregatedDiscoveryService';
-    const stream = two.stage
-      .grpc(two.platforms[at].grpcAddress, file, service, 'team')
-      .duplex('StreamAggregatedResources');
+    const stream = openDiscovery(at);
     const node = { id, metadata: { fields: { namespace: { stringValue: 'shop' } } } };
     const question = { typeUrl: LISTENER, resourceNames: ['shop-web'] };
     stream.write({ node, ...question });
@@ -94,19 +106,22 @@ describe.each([
     };
   };
 
-  it('does not repeat the rejection of a proxy that has since accepted the release', async () => {
-    const first = await connectProxy(0);
-    two.platforms[0].cutOff();
-    first.answer({ errorDetail: { message: 'out of memory' } });
-    await sleep(5000);
-    first.cancel();
-    (await connectProxy(1)).answer();
-    await sleep(100);
-    const accepted = await subscribersOf(MESH);
-    expect(accepted).toMatchObject([{ release: 1 }]);
-    await heal();
-    expect(await subscribersOf(MESH)).toEqual(accepted);
-  });
+  it.each([1000, 5000, 8000])(
+    'does not repeat the rejection of a proxy that has moved after %i ms, and accepted the release',
+    async (moveMs) => {
+      const first = await connectProxy(0);
+      two.platforms[0].cutOff();
+      first.answer({ errorDetail: { message: 'out of memory' } });
+      await sleep(moveMs);
+      first.cancel();
+      (await connectProxy(1)).answer();
+      await sleep(100);
+      const accepted = await subscribersOf(MESH);
+      expect(accepted).toMatchObject([{ release: 1 }]);
+      await heal();
+      expect(await subscribersOf(MESH)).toEqual(accepted);
+    },
+  );
 
   it('does not keep a proxy present after it has gone', async () => {
     await connectProxy(0, 'steady');
@@ -118,5 +133,74 @@ describe.each([
     late.cancel();
     await sleep(90_000);
     expect(await subscribersOf(MESH)).toMatchObject([{ instanceId: 'steady' }]);
+  });
+});
+
+describe('a write that its caller has given up while the platform was cut off', () => {
+  const two = new TwoPlatforms();
+  const sleep = (ms: number) => two.stage.sleep(ms);
+  const instance = { service: 'shop-web', id: 'a', address: '127.0.2.1', port: 8080 };
+  const register = streamsOf(two, 'corral/registry/v1/registry.proto', 'corral.registry.v1.Registry', 'Register');
+  const listedAfterHealing = async () => {
+    two.platforms[0].heal();
+    await sleep(3000);
+    return (await two.apis[1].get(`${WEB}/a`)).body as unknown;
+  };
+
+  it('does not replace the registration that a gRPC stream has repeated elsewhere', async () => {
+    const [first, second] = [register(0), register(1)];
+    two.platforms[0].cutOff();
+    first.write({ instance });
+    await sleep(1000);
+    first.cancel();
+    second.write({ instance });
+    const { leaseId } = await second.next();
+    expect(await listedAfterHealing()).toMatchObject({ lease: { leaseId } });
+  });
+
+  it('does not undo the status that a gRPC stream has set elsewhere', async () => {
+    const [first, second] = [register(0), register(1)];
+    first.write({ instance });
+    const { leaseId } = await first.next();
+    two.platforms[0].cutOff();
+    first.write({ instance: { ...instance, status: 'DOWN' } });
+    await sleep(1000);
+    first.cancel();
+    second.write({ instance: { ...instance, status: 'UP', weight: 5 }, leaseId });
+    await second.next();
+    expect(await listedAfterHealing()).toMatchObject({ status: 'UP' });
+  });
+
+  it('does not drain an instance that has been put back into service', async () => {
+    const { service: _service, ...fields } = instance;
+    await two.apis[0].send('POST', WEB, fields);
+    const client = two.stage.platformClient({ urls: [two.platforms[0].url], token: 'team' });
+    two.platforms[0].cutOff();
+    const late = client.request('post', '/v1/registry/services/{service}/instances/{id}/drain', {
+      path: { service: 'shop-web', id: 'a' },
+      body: { graceMs: 60_000 },
+      signal: two.stage.clock.timeout(1000),
+    });
+    await expect(two.stage.wait(late)).rejects.toThrow();
+    await two.apis[1].send('PATCH', `${WEB}/a`, { status: 'UP', weight: 5 });
+    expect(await listedAfterHealing()).toMatchObject({ status: 'UP' });
+  });
+
+  it('does not keep the id of a failover candidate', async () => {
+    const path = '/v1/failover/shop-jobs/candidates';
+    const body = { id: 'a', ttlMs: 60_000, data: '{"priority":0}' };
+    // A join reads the group first, and the cut must fall between that and its write.
+    const create = jest.spyOn(GrantLeases.prototype, 'create').mockImplementationOnce(function (
+      this: GrantLeases,
+      ...terms
+    ) {
+      create.mockRestore();
+      two.platforms[0].cutOff();
+      return this.create(...terms);
+    });
+    expect((await two.apis[0].send('POST', path, body)).status).toBe(503);
+    two.platforms[0].heal();
+    await sleep(3000);
+    expect((await two.apis[1].send('POST', path, body)).status).toBe(201);
   });
 });

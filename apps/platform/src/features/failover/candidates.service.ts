@@ -64,12 +64,17 @@ export class CandidatesService extends ApiService<CandidateOperations> {
     await this.#refuseDatabases(group);
     const askedAtMs = clock.nowMs();
     const path = layoutOf(group, {}).candidate(id);
-    const lease = await this.ensemble.within(
-      this.leases.create(path, data, { id, ttlMs, owner: ownerOf(call.caller) }),
-    );
-    if (lease === undefined) throw new ProblemError('held', `another process is candidate ${id}; wait for its end`);
-    const stat = await client.exists(path, { signal });
-    return { ...heldLeaseOf(lease, askedAtMs, clock), fence: { path, token: stat?.czxid ?? 0 } };
+    const creating = this.leases.create(path, data, { id, ttlMs, owner: ownerOf(call.caller) });
+    try {
+      const lease = await this.ensemble.within(creating);
+      if (lease === undefined) throw new ProblemError('held', `another process is candidate ${id}; wait for its end`);
+      const stat = await client.exists(path, { signal });
+      return { ...heldLeaseOf(lease, askedAtMs, clock), fence: { path, token: stat?.czxid ?? 0 } };
+    } catch (error) {
+      // The caller will never learn of the lease, which would refuse its next attempts until the time to live is over.
+      creating.then((lease) => lease && this.leases.release(lease)).catch(() => undefined);
+      throw error;
+    }
   }
 
   /**

@@ -1,7 +1,8 @@
 import { invalidField, type RegisterDto } from '@corral/api/internal';
 import { type Lease, LeaseNotFoundError } from '@corral/registry';
 import type { Changer, GrantOptions, LeaseKeeper } from '@corral/registry/internal';
-import { type Caller, ownerOf } from '../../core/security/access.js';
+import type { Call } from '../../core/operations/call.js';
+import { ownerOf } from '../../core/security/access.js';
 import type { InstanceInput, RegisterInput } from './dto/registry.input.js';
 import { changerOf } from './instance-changer.js';
 
@@ -21,19 +22,19 @@ export class HeldRegistration {
   readonly #changer: Changer;
   #lease: Lease;
 
-  private constructor(instances: LeaseHolder, caller: Caller, lease: Lease) {
-    this.#changer = changerOf(caller, lease.instance.service);
+  private constructor(instances: LeaseHolder, call: Call, lease: Lease) {
+    this.#changer = { ...changerOf(call.caller, lease.instance.service), checkWanted: () => call.checkConnected() };
     this.#instances = instances;
     this.#lease = lease;
   }
 
   /** Registers the instance, or resumes the lease of a stream that broke. */
-  static async open(instances: LeaseHolder, input: RegisterInput, caller: Caller): Promise<HeldRegistration> {
+  static async open(instances: LeaseHolder, input: RegisterInput, call: Call): Promise<HeldRegistration> {
     const { instance, leaseId, ttlMs } = input;
     const { service, ...fields } = instance;
     if (leaseId !== undefined) {
       try {
-        const resumed = new HeldRegistration(instances, caller, await instances.leases.get(leaseId));
+        const resumed = new HeldRegistration(instances, call, await instances.leases.get(leaseId));
         // The renewal comes last, because a caller that is refused again and again must not keep the lease alive.
         await resumed.#apply(input, 'resume');
         await instances.leases.renew(leaseId);
@@ -44,8 +45,12 @@ export class HeldRegistration {
     }
     // A process whose lease has expired must not replace a newer registration, because two live processes would then replace each other
     // forever.
-    const options = { owner: ownerOf(caller), mayReplace: leaseId === undefined };
-    return new HeldRegistration(instances, caller, await instances.register(service, { ...fields, ttlMs }, options));
+    const options = {
+      owner: ownerOf(call.caller),
+      mayReplace: leaseId === undefined,
+      checkWanted: () => call.checkConnected(),
+    };
+    return new HeldRegistration(instances, call, await instances.register(service, { ...fields, ttlMs }, options));
   }
 
   get lease(): Lease {

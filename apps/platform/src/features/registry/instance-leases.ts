@@ -49,7 +49,7 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
     drain: async (request, { actor, call }) => {
       const { graceMs, id, service } = request;
       const drain = (leaseId: string): Promise<Lease> =>
-        this.leases.drain(leaseId, graceMs, { caller: ownerOf(call.caller) });
+        this.leases.drain(leaseId, graceMs, { caller: ownerOf(call.caller), checkWanted: () => call.checkConnected() });
       const lease = await this.shown(await this.#withLease(request, drain));
       this.journal.record({ kind: 'service', name: service, text: `drained instance ${id}` }, actor.name);
       return viewOf(lease);
@@ -83,7 +83,7 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
   /** Serves `register` to a caller whose gRPC stream keeps the lease. */
   hold(call: Call, input: RegisterInput): Promise<HeldRegistration> {
     this.authorize(call, 'register', input.instance);
-    return HeldRegistration.open(this, input, call.caller);
+    return HeldRegistration.open(this, input, call);
   }
 
   /** Adds the results of the instance's checks to its lease, because the answer to a heartbeat is how an instance learns of them. */

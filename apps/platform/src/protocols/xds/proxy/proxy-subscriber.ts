@@ -104,6 +104,7 @@ export class ProxySubscriber {
         void this.#write();
         await aborted(AbortSignal.any([registration.lost, this.#end.signal]));
       } catch (error) {
+        if (this.#end.signal.aborted) return;
         const { kind } = problemOf(error);
         if (kind !== 'ensemble-away' && kind !== 'outcome-unknown') throw error;
         await this.#pause();
@@ -155,12 +156,15 @@ export class ProxySubscriber {
   }
 
   /**
-   * Waits for a write as long as the ensemble may take. A write that takes longer is given up, because the proxy may meanwhile report
-   * something newer to another platform. If it succeeds nevertheless, `undo` gets its result.
+   * Waits for a write as long as the ensemble may take. A write is given up if it takes longer or if the proxy's stream ends, because the
+   * proxy may then report something newer to another platform. If a write succeeds after its time, `undo` gets its result.
    */
   async #attempt<T>(write: (checkWanted: () => void) => Promise<T>, undo?: (late: T) => void): Promise<T> {
     const givenUp = new AbortController();
-    const writing = write(() => givenUp.signal.throwIfAborted());
+    const writing = write(() => {
+      givenUp.signal.throwIfAborted();
+      this.#end.signal.throwIfAborted();
+    });
     try {
       return await this.#ensemble.within(writing);
     } catch (error) {
