@@ -54,8 +54,12 @@ export function registryOperations(
       await changed(which, call, 'deregistered');
     },
     changeAvailability: async ({ id, service, ...change }, { actor, signal }) => {
-      const changing = changeAvailability(client, registry, { id, service }, { ...change, author: actor.name }, (act) =>
-        journal.record(act, actor.name),
+      const changing = changeAvailability(
+        client,
+        registry,
+        { id, service },
+        { ...change, author: actor.name, signal },
+        (act) => journal.record(act, actor.name),
       );
       if (!(await unlessAborted(changing, signal))) throw noInstance({ id, service });
       const view = registry.observe(service);

@@ -27,6 +27,8 @@ interface OverrideChange {
    */
   readonly endsUnattributed: boolean;
   readonly weight?: number | undefined;
+  /** Once this signal has aborted, no further attempt begins, because the operator may have made a newer change by then. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -38,7 +40,7 @@ export async function changeAvailability(
   client: Client,
   registry: Registry,
   key: InstanceKey,
-  { author, ...change }: OperatorChange & { readonly author?: string },
+  { author, signal, ...change }: OperatorChange & Pick<OverrideChange, 'signal'> & { readonly author?: string },
   record: (act: JournalAct) => void,
 ): Promise<boolean> {
   const recordOf: OverrideChange['recordOf'] = (instance, before) => {
@@ -46,7 +48,7 @@ export async function changeAvailability(
     return changed && { ...changed, by: author };
   };
   const { status, weight } = change;
-  const override = { recordOf, weight, derivesStatus: status !== undefined, endsUnattributed: status === 'UP' };
+  const override = { recordOf, weight, signal, derivesStatus: status !== undefined, endsUnattributed: status === 'UP' };
   if (!(await write(client, registry, key, override))) return false;
   const verb = status === 'DRAINING' ? 'drained' : 'changed status or weight of';
   record({ kind: 'service', name: key.service, text: `${verb} instance ${key.id}` });
@@ -89,6 +91,7 @@ async function write(
     const leaseId = instance.lease?.leaseId;
     const lease = leaseId === undefined ? undefined : await client.getOrUndefined(writes.recordPath(leaseId));
     const record = lease && decodeLeaseRecord(lease.data);
+    change.signal?.throwIfAborted();
     // The override is stored first, so that it also applies if the registration ends before the change and then returns.
     const statuses = await storeOverride(client, registry, record?.instance ?? instance, change);
     if (leaseId !== undefined && lease !== undefined && record !== undefined) {

@@ -186,6 +186,35 @@ describe('a write that its caller has given up while the platform was cut off', 
     expect(await listedAfterHealing()).toMatchObject({ status: 'UP' });
   });
 
+  it.each([0, 15_000])(
+    "does not undo an operator's later change if it arrives %i ms into the outage",
+    async (outageMs) => {
+      const change = async (at: 0 | 1, status: string) =>
+        (await two.apis[at].send('PATCH', `${WEB}/a/availability`, { status })).status;
+      const { service: _service, ...fields } = instance;
+      await two.apis[1].send('POST', WEB, { ...fields, ttlMs: 300_000 });
+      two.platforms[0].cutOff();
+      await sleep(outageMs);
+      expect([await change(0, 'DRAINING'), await change(1, 'DRAINING'), await change(1, 'UP')]).toEqual([
+        503, 200, 200,
+      ]);
+      expect(await listedAfterHealing()).toMatchObject({ status: 'UP' });
+    },
+  );
+
+  it('is still made if it was held up only for a moment, because a process may exit after its last status', async () => {
+    const stream = register(0);
+    stream.write({ instance });
+    await stream.next();
+    two.platforms[0].cutOff();
+    await two.apis[1].send('PATCH', `${WEB}/a`, { weight: 5 });
+    stream.write({ instance: { ...instance, status: 'DRAINING' } });
+    await sleep(10);
+    stream.cancel();
+    await sleep(10);
+    expect(await listedAfterHealing()).toMatchObject({ status: 'DRAINING' });
+  });
+
   it('does not keep the id of a failover candidate', async () => {
     const path = '/v1/failover/shop-jobs/candidates';
     const body = { id: 'a', ttlMs: 60_000, data: '{"priority":0}' };

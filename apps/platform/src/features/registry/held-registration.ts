@@ -1,14 +1,17 @@
 import { invalidField, type RegisterDto } from '@corral/api/internal';
+import type { HostClock } from '@corral/client/internal';
 import { type Lease, LeaseNotFoundError } from '@corral/registry';
 import type { Changer, GrantOptions, LeaseKeeper } from '@corral/registry/internal';
 import type { Call } from '../../core/operations/call.js';
 import { ownerOf } from '../../core/security/access.js';
 import type { InstanceInput, RegisterInput } from './dto/registry.input.js';
 import { changerOf } from './instance-changer.js';
+import { refuseLateChange } from './late-change.js';
 
 /** What a held registration needs of the platform's leases. */
 export interface LeaseHolder {
   readonly leases: LeaseKeeper;
+  readonly clock: HostClock;
   readonly isConnected: boolean;
   register(service: string, input: RegisterDto, options: GrantOptions): Promise<Lease>;
   shown(lease: Lease): Promise<Lease>;
@@ -19,11 +22,13 @@ export interface LeaseHolder {
 /** A registration that an open stream keeps alive. The caller has been authorized only for its service, so the service cannot change. */
 export class HeldRegistration {
   readonly #instances: LeaseHolder;
+  readonly #call: Call;
   readonly #changer: Changer;
   #lease: Lease;
 
   private constructor(instances: LeaseHolder, call: Call, lease: Lease) {
-    this.#changer = { ...changerOf(call.caller, lease.instance.service), checkWanted: () => call.checkConnected() };
+    this.#call = call;
+    this.#changer = changerOf(call.caller, lease.instance.service);
     this.#instances = instances;
     this.#lease = lease;
   }
@@ -72,7 +77,10 @@ export class HeldRegistration {
       ...(clearChecks === true && { checks: [] }),
       ...fields,
     };
-    const changed = await this.#instances.leases[how](this.#lease.leaseId, patch, this.#changer);
+    // A resume first reads its lease, and may have been held up there.
+    const checkWanted =
+      how === 'resume' ? () => this.#call.checkConnected() : refuseLateChange(this.#call, this.#instances.clock);
+    const changed = await this.#instances.leases[how](this.#lease.leaseId, patch, { ...this.#changer, checkWanted });
     this.#lease = await this.#instances.shown(changed);
   }
 

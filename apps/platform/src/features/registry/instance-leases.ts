@@ -1,5 +1,6 @@
 import { type GoneInstance, type HeartbeatsReport, type LeaseView, ProblemError } from '@corral/api';
 import { type LeaseOperations, LEASES, type RegisterDto, type UpdateInstanceDto } from '@corral/api/internal';
+import type { HostClock } from '@corral/client/internal';
 import { Journal } from '@corral/recipes/internal';
 import { type Lease, LeaseNotFoundError, Registry, type ServiceInstance } from '@corral/registry';
 import { type GrantOptions, hasChecks, LeaseKeeper, type RegistrationRef } from '@corral/registry/internal';
@@ -13,6 +14,7 @@ import type { RegisterInput } from './dto/registry.input.js';
 import { heartbeatIntervalMs } from './heartbeat-interval.js';
 import { HeldRegistration } from './held-registration.js';
 import { changerOf } from './instance-changer.js';
+import { refuseLateChange } from './late-change.js';
 import { RegistryFeeds } from './registry-feeds.js';
 
 /** How long an instance stays registered after its last heartbeat, unless it asks for another TTL. */
@@ -48,8 +50,9 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
     },
     drain: async (request, { actor, call }) => {
       const { graceMs, id, service } = request;
+      const checkWanted = refuseLateChange(call, this.clock);
       const drain = (leaseId: string): Promise<Lease> =>
-        this.leases.drain(leaseId, graceMs, { caller: ownerOf(call.caller), checkWanted: () => call.checkConnected() });
+        this.leases.drain(leaseId, graceMs, { caller: ownerOf(call.caller), checkWanted });
       const lease = await this.shown(await this.#withLease(request, drain));
       this.journal.record({ kind: 'service', name: service, text: `drained instance ${id}` }, actor.name);
       return viewOf(lease);
@@ -69,6 +72,11 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
   ) {
     super(LEASES, ensemble);
   }
+
+  get clock(): HostClock {
+    return this.ensemble.clock;
+  }
+
   get isConnected(): boolean {
     return this.ensemble.isConnected;
   }
