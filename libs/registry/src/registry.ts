@@ -140,6 +140,14 @@ export class Registry {
     };
   }
 
+  /**
+   * @internal Keeps instances listed between two sessions, as after an outage. A platform calls this at its start, because it often
+   * restarts together with the members, and cannot know how long they were down.
+   */
+  assumeOutage(): void {
+    this.#parts.renewals.assumeOutage(this.#timers.nowMs());
+  }
+
   /** @internal Whether a view of the service is open. */
   isWatching(service: string): boolean {
     return this.#caches.has(service);

@@ -19,6 +19,12 @@ export class SessionRenewals {
     this.#staleSinceMs = isStale ? (this.#staleSinceMs ?? nowMs) : undefined;
   }
 
+  /** Counts the time before now as a long outage, which ends when the consumer is current. */
+  assumeOutage(nowMs: number): void {
+    if (this.#staleSinceMs === undefined) this.#untilMs = nowMs + RECONNECT_MS;
+    else this.#staleSinceMs = -Infinity;
+  }
+
   /** Returns how long an instance stays listed if its ephemeral znode is found deleted now. */
   patienceMs(nowMs: number): number {
     return nowMs < this.#untilMs || this.#isInLongOutage(nowMs) ? RENEWAL_MS : 0;

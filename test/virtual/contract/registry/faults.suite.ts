@@ -81,6 +81,22 @@ describe('the registry under faults', () => {
     expect(await shown('lease')).toMatchObject([{ leaseId: lease.leaseId }]);
   });
 
+  it('lists an instance between two sessions, although the platform has restarted with the members', async () => {
+    const { cluster } = two.stage;
+    const old = cluster.client({ sessionTimeoutMs: 40_000 });
+    await two.stage.wait(
+      new Registry(old).register({ service: 'shop-web', id: 'a', address: '127.0.2.1', port: 8080 }),
+    );
+    await two.stage.wait(two.platforms[1].restart());
+    expect(await shown('id', 1)).toEqual(['a']);
+    // A client that has given up its session in an outage closes it, and only then registers in a new one.
+    await two.stage.wait(old.close());
+    await two.stage.sleep(200);
+    expect(await shown('id', 1)).toEqual(['a']);
+    await two.stage.sleep(1000);
+    expect(await shown('id', 1)).toEqual([]);
+  });
+
   it('does not preserve an instance that was drained while a platform was cut off', async () => {
     // Three undrained instances must vanish, or the platform that has seen it happen preserves none.
     for (const number of [1, 2, 3, 4]) {

@@ -52,6 +52,7 @@ type KeeperDependencies = [Ensemble, Registry, Logger, RequestQueue, Secrets, Ev
           logger: libraryLogger(log, 'registry'),
         });
         registry.membership.description = { name: `${ownHostName()}:${httpPort}`, version: PLATFORM_BUILD };
+        registry.assumeOutage();
         return registry;
       },
     },
