@@ -97,6 +97,7 @@ export class ServerFaults {
     outage.toMs = world.nowMs;
     await world.sleep(downMs);
     await platform.start();
+    world.truth.platformStartsAtMs[index]!.push(world.nowMs);
     platform.host.wallClockOffsetMs = world.drawSkewMs(this.#dice);
     this.#downCount -= 1;
     if (isOpen(this.#allDown)) this.#allDown!.toMs = world.nowMs;

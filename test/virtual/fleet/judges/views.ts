@@ -76,6 +76,7 @@ export function* violationsIn(truth: Truth, sighting: Sighting): Iterable<Violat
     if (entries.some((entry) => entry.isServing && keyOf(entry) === keyOf(process))) continue;
     if (seenFor(mustServeFromMs(truth, process, sighting.toMs)) <= LATENCY_MS) continue;
     if (view === 'Consul' && seenFor(firstVerdictAtMs(truth, process)) <= LATENCY_MS) continue;
+    if (mayBeUnseenBetweenSessions(truth, process, sighting)) continue;
     const wasCutOffAtUndo = process.machine.evacuations.some(({ liftedAtMs }) =>
       process.cutOffs.some(({ fromMs, toMs }) => fromMs <= liftedAtMs && liftedAtMs <= toMs + RETURN_MS),
     );
@@ -103,6 +104,23 @@ export function* violationsIn(truth: Truth, sighting: Sighting): Iterable<Violat
     const [invariant, why, circumstances] = objections.at(-1)!;
     yield violation(latest, [invariant, `serves ${describeProcess(latest)}, ${why}`, circumstances]);
   }
+}
+
+/**
+ * After a long outage of the members, a process closes its old session before it registers in a new one. A view that has seen the instance
+ * keeps it meanwhile, but the first list of a platform that has just started is read from the ensemble, which does not have it.
+ */
+function mayBeUnseenBetweenSessions(truth: Truth, process: Process, { fromMs, platform }: Sighting): boolean {
+  if (platform === undefined || !isDirect(process)) return false;
+  const long = truth.outages.filter((each) => each.of === 'members' && each.toMs - each.fromMs >= process.ttlMs / 2);
+  return long.some((outage) =>
+    truth.platformStartsAtMs[platform]!.some(
+      (startMs) =>
+        startMs > outage.fromMs &&
+        startMs < outage.toMs + RECOVERY_MS &&
+        fromMs < Math.max(startMs, outage.toMs) + RECOVERY_MS,
+    ),
+  );
 }
 
 function isMeant(entry: Entry, process: Process): boolean {

@@ -20,6 +20,8 @@ export class Truth {
   readonly outages: Outage[] = [];
   /** For each platform, when it was down, frozen or cut off. */
   readonly platformFaults: Interval[][] = [[], []];
+  /** For each platform, when it started again with empty memory. */
+  readonly platformStartsAtMs: number[][] = [[], []];
   /** When a platform crashed, which left its session open. */
   readonly platformCrashesAtMs: number[] = [];
   /** From when `may-stop` approved a stop, until the process that it was about had been replaced. */
