@@ -100,9 +100,16 @@ export function arrived(
   };
 }
 
-/** Whether a subscriber now reports a failure of the very releases that it has acknowledged. */
-export function takesBack(known: Ack, said: Acknowledgement): boolean {
-  return said.error !== undefined && known.failed == null && isSame(known, said);
+/**
+ * Whether an acknowledgement shows that the subscriber has not run its releases without a break. Either it now reports a failure of the very
+ * releases that it has acknowledged, or it returns to a release that it has left and rejected.
+ */
+export function showsBreak(known: Ack, said: Acknowledgement): boolean {
+  const { failed } = known;
+  if (said.error !== undefined) return failed == null && isSame(known, said);
+  const returnsTo = (level: keyof ReleaseNumbers): boolean =>
+    said[level] === failed?.[level] && said[level] > known[level];
+  return returnsTo('release') || returnsTo('defaultsRelease');
 }
 
 export function acknowledged(known: Ack, said: Acknowledgement): AckData {

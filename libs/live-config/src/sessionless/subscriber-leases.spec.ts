@@ -211,24 +211,31 @@ describe('the lease of a hosted subscriber', () => {
     expect(await stage.run(store.status(SCOPE))).toMatchObject({ release: 2 });
   });
 
-  it('starts its soak time again after a failure that is over before the controller has looked', async () => {
-    const { stage, operator, a } = await open();
-    const plain = { ...processNamed('plain'), request: STREAM };
-    await stage.run(a.host.host(SCOPE, plain));
-    const store = stage.store(operator);
-    new RolloutController(operator, store).start();
-    await stage.publish(store, 'a: 2', { rollout: { stages: [{ select: { percent: 100 }, soakMs: 20_000 }] } });
-    const say = (error?: string) =>
-      stage.run(a.host.acknowledge(SCOPE, plain, { release: 2, defaultsRelease: 0, error }));
-    await say();
-    await stage.pass(15_500);
-    await say('its checks fail');
-    await say();
-    await stage.pass(15_000);
-    expect(await stage.run(store.status(SCOPE))).toMatchObject({ release: 1, rollout: { release: 2 } });
-    await stage.pass(10_000);
-    expect(await stage.run(store.status(SCOPE))).toMatchObject({ release: 2 });
-  });
+  it.each([
+    ['keeps running the release', false],
+    ['has gone back to the release before', true],
+  ])(
+    'starts its soak time again after a failure that is over before the controller has looked, if it %s',
+    async (_how, goesBack) => {
+      const { stage, operator, a } = await open();
+      const plain = { ...processNamed('plain'), request: STREAM };
+      await stage.run(a.host.host(SCOPE, plain));
+      const store = stage.store(operator);
+      new RolloutController(operator, store).start();
+      await stage.publish(store, 'a: 2', { rollout: { stages: [{ select: { percent: 100 }, soakMs: 20_000 }] } });
+      const say = (error?: string) =>
+        stage.run(a.host.acknowledge(SCOPE, plain, { release: 2, defaultsRelease: 0, error }));
+      await say();
+      await stage.pass(15_500);
+      if (goesBack) await stage.run(a.host.acknowledge(SCOPE, plain, { release: 1, defaultsRelease: 0 }));
+      await say('its checks fail');
+      await say();
+      await stage.pass(15_000);
+      expect(await stage.run(store.status(SCOPE))).toMatchObject({ release: 1, rollout: { release: 2 } });
+      await stage.pass(10_000);
+      expect(await stage.run(store.status(SCOPE))).toMatchObject({ release: 2 });
+    },
+  );
 
   it('ends at the platform that has heard it last, also after a third one has left', async () => {
     const { stage, operator, a, b, platform } = await open();
