@@ -47,6 +47,11 @@ export interface Hosting {
    */
   readonly run: string;
   /**
+   * How often the subscriber has gone back to an earlier release of each level. The controller reads only once a second, and learns from
+   * this that the subscriber has left a release and returned to it meanwhile. The soak time of the other level goes on.
+   */
+  readonly setbacks?: { readonly own: number; readonly defaults: number } | undefined;
+  /**
    * Whether the subscriber has opened a stream or resumed from a revision. If so, a request without a revision comes from a new process.
    */
   readonly isFollowing?: boolean | undefined;

@@ -11,6 +11,7 @@ export type Proof = 'none' | 'unanswered' | 'soaked';
 
 interface Observation {
   readonly run: string | undefined;
+  readonly setbacks: number;
   readonly sinceMs: number;
   /** The first roll call that can begin after the subscriber's soak time. */
   rollCall?: number;
@@ -47,7 +48,9 @@ export class SoakEvidence {
     const { details, hosting, incarnation } = one;
     const hasConfirmed = details?.soaked?.includes(soakKey(trial)) === true;
     if (details !== undefined && incarnation !== undefined) return hasConfirmed ? 'soaked' : 'none';
-    const seen = known !== undefined && known.run === hosting?.run ? known : { run: hosting?.run, sinceMs: nowMs };
+    const [run, setbacks] = [hosting?.run, hosting?.setbacks?.[trial.level] ?? 0];
+    const isUnbroken = known !== undefined && known.run === run && known.setbacks === setbacks;
+    const seen: Observation = isUnbroken ? known : { run, setbacks, sinceMs: nowMs };
     this.#observed.set(key, seen);
     if (nowMs - seen.sinceMs < stageOf(trial.state).soakMs) return 'none';
     if (details !== undefined) return hasConfirmed ? 'soaked' : 'none';

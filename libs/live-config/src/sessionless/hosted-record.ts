@@ -100,16 +100,9 @@ export function arrived(
   };
 }
 
-/**
- * Whether an acknowledgement shows that the subscriber has not run its releases without a break. Either it now reports a failure of the very
- * releases that it has acknowledged, or it returns to a release that it has left and rejected.
- */
-export function showsBreak(known: Ack, said: Acknowledgement): boolean {
-  const { failed } = known;
-  if (said.error !== undefined) return failed == null && isSame(known, said);
-  const returnsTo = (level: keyof ReleaseNumbers): boolean =>
-    said[level] === failed?.[level] && said[level] > known[level];
-  return returnsTo('release') || returnsTo('defaultsRelease');
+/** Whether a subscriber now reports a failure of the very releases that it has acknowledged. */
+export function takesBack(known: Ack, said: Acknowledgement): boolean {
+  return said.error !== undefined && known.failed == null && isSame(known, said);
 }
 
 export function acknowledged(known: Ack, said: Acknowledgement): AckData {
@@ -124,7 +117,17 @@ export function acknowledged(known: Ack, said: Acknowledgement): AckData {
     unconfirmed: runs === known ? known.unconfirmed : said.unconfirmed === true || undefined,
     failed: error === undefined ? undefined : { release, defaultsRelease, error },
     details: known.details && { soaked, preflight, isHarmed, counts, ...(isStarting && { isServing: false }) },
+    hosting: known.hosting && withSetbacks(known.hosting, known, runs),
   };
+}
+
+function withSetbacks(hosting: Hosting, before: ReleaseNumbers, now: ReleaseNumbers): Hosting {
+  const { defaults = 0, own = 0 } = hosting.setbacks ?? {};
+  const setbacks = {
+    own: now.release < before.release ? own + 1 : own,
+    defaults: now.defaultsRelease < before.defaultsRelease ? defaults + 1 : defaults,
+  };
+  return setbacks.own + setbacks.defaults === 0 ? hosting : { ...hosting, setbacks };
 }
 
 /** @throws ForeignSubscriberError */

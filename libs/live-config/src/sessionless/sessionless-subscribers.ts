@@ -27,7 +27,7 @@ import {
   isOwnRecord,
   isPredecessor,
   type SessionlessSubscriber,
-  showsBreak,
+  takesBack,
 } from './hosted-record.js';
 import { HostedStarts } from './hosted-starts.js';
 import { KnownReleases } from './known-releases.js';
@@ -151,9 +151,9 @@ export class SessionlessSubscribers {
     const masked = await maskedAcknowledgement(this.#parts, this.#masker, before, said);
     const change = (known: Ack): AckData => {
       const next = acknowledged(known, masked);
-      // A break starts a new run, which restarts the soak time. The controller reads only once a second, and would miss a failure that
+      // A retraction starts a new run, which restarts the soak time. The controller reads only once a second, and would miss a failure that
       // is over by then.
-      if (!showsBreak(known, masked) || this.#records.leases.leaseOf(known) === undefined) return next;
+      if (!takesBack(known, masked) || this.#records.leases.leaseOf(known) === undefined) return next;
       return { ...next, hosting: { ...known.hosting!, run: this.#client.lifetime.host.newId() } };
     };
     await this.#update(path, scope, subscriber, change, read);

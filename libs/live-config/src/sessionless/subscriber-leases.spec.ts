@@ -237,6 +237,25 @@ describe('the lease of a hosted subscriber', () => {
     },
   );
 
+  it('keeps its soak time when it rejects, takes and leaves a release of the defaults', async () => {
+    const { stage, operator, a } = await open();
+    const plain = { ...processNamed('plain'), request: STREAM };
+    await stage.run(a.host.host(SCOPE, plain));
+    const store = stage.store(operator);
+    new RolloutController(operator, store).start();
+    await stage.publish(store, 'b: 1', { scope: { namespace: SCOPE.namespace } });
+    await stage.publish(store, 'a: 2', { rollout: { stages: [{ select: { percent: 100 }, soakMs: 20_000 }] } });
+    const say = (defaultsRelease: number, error?: string) =>
+      stage.run(a.host.acknowledge(SCOPE, plain, { release: 2, defaultsRelease, error }));
+    await say(0);
+    await stage.pass(15_500);
+    await say(1, 'its disk is full');
+    await say(1);
+    await say(0);
+    await stage.pass(10_000);
+    expect(await stage.run(store.status(SCOPE))).toMatchObject({ release: 2 });
+  });
+
   it('ends at the platform that has heard it last, also after a third one has left', async () => {
     const { stage, operator, a, b, platform } = await open();
     const third = await platform();
