@@ -122,8 +122,9 @@ export class ServiceCache {
     return this.#instances.get(`${this.#instances.root}/${id}`)?.stat;
   }
 
+  /** An instance that stays listed while its next session is awaited is not registered. */
   isRegistered(id: string): boolean {
-    return this.#state.isRegistered(id);
+    return this.#state.isRegistered(id) && !this.#deleted.has(id);
   }
 
   get isReady(): boolean {

@@ -35,4 +35,24 @@ describe('self-preservation', () => {
     await two.stage.sleep(20_000);
     expect(await listed()).toEqual(['i0']);
   });
+
+  it('is not ended by a platform that has just started, and still waits for the next sessions', async () => {
+    const { cluster } = two.stage;
+    const client = cluster.client({ sessionTimeoutMs: 40_000 });
+    const registry = new Registry(client);
+    for (let index = 0; index < 8; index += 1) {
+      const port = await two.stage.serve(createServer((_request, response) => response.end()));
+      const instance = { service: 'shop-web', id: `i${index}`, address: '127.0.0.1', port };
+      await two.stage.wait(registry.register({ ...instance, check: { kind: 'http' } }));
+    }
+    const view = new Registry(cluster.client()).view('shop-web');
+    await two.stage.sleep(20_000);
+    await two.stage.wait(two.platforms[1].restart());
+    await two.stage.sleep(3000);
+    const removed: unknown[] = [];
+    view.onChange((change) => removed.push(...change.removed));
+    await two.stage.wait(client.close());
+    await two.stage.sleep(5000);
+    expect([view.instances.length, removed]).toEqual([8, []]);
+  });
 });

@@ -108,7 +108,8 @@ export function* violationsIn(truth: Truth, sighting: Sighting): Iterable<Violat
 
 /**
  * After a long outage of the members, a process closes its old session before it registers in a new one. A view that has seen the instance
- * keeps it meanwhile, but the first list of a platform that has just started is read from the ensemble, which does not have it.
+ * keeps it meanwhile, but the first list of a platform that has just started is read from the ensemble, which does not have it. The judge
+ * cannot tell which list is the first, so it allows the time of a recovery.
  */
 function mayBeUnseenBetweenSessions(truth: Truth, process: Process, { fromMs, platform }: Sighting): boolean {
   if (platform === undefined || !isDirect(process)) return false;
