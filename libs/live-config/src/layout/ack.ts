@@ -43,7 +43,7 @@ export interface Hosting {
    */
   readonly claim?: string | undefined;
   /**
-   * This id changes whenever the subscriber's soak time must start from zero. It stands in for the incarnation of a client that sends none.
+   * This id changes when the soak times of both levels must start from zero. It stands in for the incarnation of a client that sends none.
    */
   readonly run: string;
   /**

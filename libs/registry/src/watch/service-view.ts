@@ -113,7 +113,7 @@ export class ServiceView {
     return this.vanishedIds;
   }
 
-  /** Whether the instance is registered now, and not only kept by self-preservation. */
+  /** Whether the instance is registered now, and not only kept by self-preservation or until its next session begins. */
   isRegistered(id: string): boolean {
     return this.#cache.isRegistered(id);
   }

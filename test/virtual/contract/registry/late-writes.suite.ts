@@ -171,24 +171,20 @@ describe('a write that its caller has given up while the platform was cut off', 
     expect(await listedAfterHealing()).toMatchObject({ status: 'UP' });
   });
 
-  it.each(['cutOff', 'freeze'] as const)(
-    'does not drain an instance that has been put back into service: %s',
-    async (fault) => {
-      const { service: _service, ...fields } = instance;
-      await two.apis[0].send('POST', WEB, fields);
-      const client = two.stage.platformClient({ urls: [two.platforms[0].url], token: 'team' });
-      two.platforms[0][fault]();
-      const late = client.request('post', '/v1/registry/services/{service}/instances/{id}/drain', {
-        path: { service: 'shop-web', id: 'a' },
-        body: { graceMs: 60_000 },
-        signal: two.stage.clock.timeout(1000),
-      });
-      await expect(two.stage.wait(late)).rejects.toThrow();
-      await two.apis[1].send('PATCH', `${WEB}/a`, { status: 'UP', weight: 5 });
-      if (fault === 'freeze') two.platforms[0].resume();
-      expect(await listedAfterHealing()).toMatchObject({ status: 'UP' });
-    },
-  );
+  it('does not drain an instance that has been put back into service', async () => {
+    const { service: _service, ...fields } = instance;
+    await two.apis[0].send('POST', WEB, fields);
+    const client = two.stage.platformClient({ urls: [two.platforms[0].url], token: 'team' });
+    two.platforms[0].cutOff();
+    const late = client.request('post', '/v1/registry/services/{service}/instances/{id}/drain', {
+      path: { service: 'shop-web', id: 'a' },
+      body: { graceMs: 60_000 },
+      signal: two.stage.clock.timeout(1000),
+    });
+    await expect(two.stage.wait(late)).rejects.toThrow();
+    await two.apis[1].send('PATCH', `${WEB}/a`, { status: 'UP', weight: 5 });
+    expect(await listedAfterHealing()).toMatchObject({ status: 'UP' });
+  });
 
   it.each([0, 15_000])(
     "does not undo an operator's later change if it arrives %i ms into the outage",

@@ -50,9 +50,7 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
     },
     drain: async (request, { actor, call }) => {
       const { graceMs, id, service } = request;
-      // A request may also have been held up before it arrived. Without a lease id, it could then drain a later run of the process.
-      const checkWanted =
-        request.leaseId === undefined ? () => call.checkConnected() : refuseLateChange(call, this.clock);
+      const checkWanted = refuseLateChange(call, this.clock);
       const drain = (leaseId: string): Promise<Lease> =>
         this.leases.drain(leaseId, graceMs, { caller: ownerOf(call.caller), checkWanted });
       const lease = await this.shown(await this.#withLease(request, drain));
