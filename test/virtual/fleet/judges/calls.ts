@@ -70,7 +70,13 @@ export function checkFailedCall(truth: Truth, plan: Plan, call: Call): void {
   const isAboutToRegister = (each: Process): boolean =>
     isSupervised(each) && call.fromMs < (each.fitness[0]?.fromMs ?? -Infinity) + REGISTRATION_MS;
   const successors = live.filter(({ leavingAtMs }) => leavingAtMs === Infinity);
-  if (answer === 'no instance' && successors.length > 0 && successors.every(isAboutToRegister)) return;
+  // A process whose machine was unplugged may have failed its checks or lost its registration, and needs time to be served again.
+  const isReturning = ({ cutOffs, ttlMs }: Process): boolean =>
+    cutOffs.some(
+      ({ fromMs, toMs }) => toMs - fromMs >= ttlMs / 2 && toMs <= call.fromMs && call.fromMs < toMs + RESTART_MS,
+    );
+  const isAbsent = (each: Process): boolean => isAboutToRegister(each) || isReturning(each);
+  if (answer === 'no instance' && successors.length > 0 && successors.every(isAbsent)) return;
 
   const subjects = process === undefined ? live : [process];
   const isEvacuated = ({ machine }: Process): boolean =>

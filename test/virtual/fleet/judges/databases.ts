@@ -93,12 +93,13 @@ export class DatabaseJudge {
     const lastCommitMs = this.#group.commits.at(-1)?.atMs ?? 0;
     const isWhole = this.#group.isWhole && lastCommitMs === world.nowMs;
     this.#wholeSinceMs = isWhole ? Math.min(this.#wholeSinceMs, world.nowMs) : Infinity;
+    world.judge(() => this.#checkCommits());
+    // A switchover may begin and end between two rounds, so its promotion is judged before the group counts as settled after it.
+    world.judge(() => this.#checkPromotions());
     if (this.isSettled) {
       this.#settledAtMs = world.nowMs;
       this.#forfeit();
     }
-    world.judge(() => this.#checkCommits());
-    world.judge(() => this.#checkPromotions());
     world.judge(() => this.#checkGap(lastCommitMs));
   }
 
