@@ -45,6 +45,8 @@ export class HeldRecord {
   claimsUnderWay = 0;
   /** Whether the subscriber's last connection was a stream. */
   isStreaming = false;
+  /** Whether the subscriber's last connection was a stream that stands in for its process while it is open. */
+  isVouchedForByStream = false;
   /** Whether the subscriber could connect to another platform without changing its record. */
   canMoveUnnoticed = false;
   readonly #parts: HostingParts;
@@ -137,7 +139,7 @@ export class HeldRecord {
     return () => this.#listeners?.delete(listener);
   }
 
-  /** Calls the listener when a poll must end, so that the subscriber proves with its next one that it is alive. Returns a function that removes it. */
+  /** Calls the listener when a poll or a stream must end, so that the subscriber proves with its next one that it is alive. Returns a function that removes it. */
   onRollCall(listener: () => void): () => void {
     (this.#polls ??= new Set()).add(listener);
     return () => this.#polls?.delete(listener);
@@ -159,8 +161,8 @@ export class HeldRecord {
     const answers = Object.fromEntries(called.map((trial) => [trialKey(trial), trial.state.rollCall!]));
     if (JSON.stringify(answers) === this.#answered) return;
     // An open poll is no sign of life, because it stays open when its host vanishes. Polls are therefore ended, so that the next one
-    // answers. A stream cannot give a better sign than being open.
-    if (hasArrived || this.isStreaming || this.#polls === undefined) void this.#answer(answers);
+    // answers, and so are the streams of subscribers that send heartbeats. Other streams cannot give a better sign than being open.
+    if (hasArrived || this.isVouchedForByStream || this.#polls === undefined) void this.#answer(answers);
     else for (const endPoll of [...this.#polls]) endPoll();
   }
 

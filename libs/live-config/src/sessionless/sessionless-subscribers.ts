@@ -114,6 +114,8 @@ export class SessionlessSubscribers {
     }
     record.canMoveUnnoticed = canShareLease(arrival);
     record.isStreaming = arrival.request?.isStream === true;
+    // Without an incarnation, a stream that is opened again could not be told from a restart.
+    record.isVouchedForByStream = record.isStreaming && (arrival.heartbeats !== true || incarnation === undefined);
     record.claimed({ ...tenant, path: claimedPath }, known);
     this.#records.followRecord(path, incarnation);
     const hasSaidNothing = known.release + known.defaultsRelease === 0 && known.failed === undefined;

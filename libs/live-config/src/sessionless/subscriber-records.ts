@@ -26,7 +26,7 @@ export interface SubscriberRegistration {
 export interface HostedConnection extends SubscriberRegistration {
   /** Calls the listener with the questions for a subscriber that confirms, now and after each change, until the connection is over. */
   onQuestions?(listener: (questions: Questions) => void): void;
-  /** Calls the listener when a poll should end without a change, because a rollout needs a new sign of life. */
+  /** Calls the listener when a poll or a stream should end without a change, because a rollout needs a new sign of life. */
   onRollCall?(listener: () => void): void;
   /** Whether a poll should be answered at once, so that a subscriber without any acknowledgement repeats it. */
   readonly isResendDue?: boolean;

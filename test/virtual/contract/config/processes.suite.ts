@@ -346,6 +346,26 @@ describe('a plain client of a platform', () => {
     expect(await outcome()).toContain(expected);
   });
 
+  it.each([
+    ['opens its stream again', true, 'completed'],
+    ['has vanished behind its open stream', false, 'rolled-back'],
+  ])(
+    'that has promised heartbeats passes a stage only with a new request, if it %s',
+    async (_what, isAlive, expected) => {
+      const query = '&incarnation=a1&heartbeats=true';
+      const say = (revision: string) => acknowledge(revision, { incarnation: 'a1' });
+      await watch(query);
+      await say('1.0');
+      await publish(2, { ...BY_LABEL, soakMs: 5000, gateTimeoutMs: 60_000 });
+      await say('2.0');
+      await sleep(12_000);
+      expect(await outcome()).toBe('soaking');
+      if (isAlive) await watch(query, { 'last-event-id': '2.0' });
+      await sleep(isAlive ? 5000 : LOST_MS);
+      expect(await outcome()).toContain(expected);
+    },
+  );
+
   it('is not set back by an acknowledgement that it has given up, and that arrives late', async () => {
     const stream = await watch();
     await stream.apply();

@@ -24,7 +24,7 @@ export interface EventStream {
   readonly ensemble: Pick<Ensemble, 'clock' | 'isConnected' | 'onConnection'>;
   /** The last revision that the watcher has; without it, the stream begins with the whole state. */
   readonly from: string | undefined;
-  /** Aborts when the session that the watcher is registered by is lost: the stream ends, and the watcher connects again. */
+  /** Aborts when the watcher must connect again, as after the loss of the session that it is registered by. The stream then ends. */
   readonly until?: AbortSignal | undefined;
 }
 

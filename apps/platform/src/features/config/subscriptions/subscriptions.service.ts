@@ -31,6 +31,13 @@ interface SubscriberOptions extends Pick<Arrival, 'confirms' | 'heartbeats' | 'h
 const runsNothing = (registration: SubscriberRegistration | undefined): boolean =>
   registration?.known.release === 0 && registration.known.defaultsRelease === 0;
 
+/** The signal aborts when the record is lost, or when a rollout needs the subscriber to prove with a new stream that it is alive. */
+function endOfStream(connection: HostedConnection): AbortSignal {
+  const called = new AbortController();
+  connection.onRollCall?.(() => called.abort());
+  return AbortSignal.any([connection.lost, called.signal]);
+}
+
 /** Masks the secrets for a caller that is only a viewer. */
 const asSeenBy = ({ caller }: Call, target: FeedTarget): FeedTarget =>
   hasRole(caller, 'reader', theNamespace(target)) ? target : { ...target, masksSecrets: true };
@@ -117,9 +124,11 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
     // A caller without room for its stream does not become a subscriber either.
     if (subscribing !== undefined) call.checkRoom?.();
     const registration = subscribing && (await this.#registerSubscriber(call, target, subscribing, true));
+    const answersRollCalls = subscribing?.heartbeats === true && subscribing.confirms !== true;
+    const until = registration && (answersRollCalls ? endOfStream(registration) : registration.lost);
     const serve = (configs: ConfigFeed): Promise<void> => {
       const feed = subscribing?.confirms === true ? this.#withQuestions(configs, target, registration!) : configs;
-      return follow(feed, registration && { from: resumeFrom(registration, revision), until: registration.lost });
+      return follow(feed, registration && { from: resumeFrom(registration, revision), until });
     };
     const isStarting = subscribing?.isResuming === false && runsNothing(registration);
     try {
