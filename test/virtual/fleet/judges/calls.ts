@@ -75,7 +75,13 @@ export function checkFailedCall(truth: Truth, plan: Plan, call: Call): void {
     cutOffs.some(
       ({ fromMs, toMs }) => toMs - fromMs >= ttlMs / 2 && toMs <= call.fromMs && call.fromMs < toMs + RESTART_MS,
     );
-  const isAbsent = (each: Process): boolean => isAboutToRegister(each) || isReturning(each);
+  // That excuses only an operator who has not asked Corral before taking the other instances away.
+  const wasCorralAsked =
+    truth.approvedStops.some((each) => overlaps(each, call)) ||
+    usable.some(({ machine }) =>
+      machine.evacuations.some(({ askedAtMs, liftedAtMs }) => overlaps({ fromMs: askedAtMs, toMs: liftedAtMs }, call)),
+    );
+  const isAbsent = (each: Process): boolean => isAboutToRegister(each) || (!wasCorralAsked && isReturning(each));
   if (answer === 'no instance' && successors.length > 0 && successors.every(isAbsent)) return;
 
   const subjects = process === undefined ? live : [process];
