@@ -1,6 +1,7 @@
 import { HostClock } from '@corral/client/internal';
 import type { PlatformClient } from '@corral/platform-client';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { ProblemError } from '../contract/problem.js';
 import { Connection } from './connection.js';
 import { LeasedRegistration } from './leased-registration.js';
 
@@ -53,4 +54,21 @@ it('calls a listener once that was added twice', async () => {
   await registration.update({ weight: 2 });
   await jest.advanceTimersByTimeAsync(0);
   expect(listener).toHaveBeenCalledTimes(1);
+});
+
+it.each([
+  ['replaces its own registration, whose answer was lost', instance, 3],
+  ['leaves the registration of a process at another address alone', { ...instance, address: '127.0.0.8' }, 2],
+  ['leaves the registration of another run alone', { ...instance, incarnation: 'later' }, 2],
+])('%s', async (_what, listed, expectedPosts) => {
+  let posts = 0;
+  const registration = await register(async (method) => {
+    if (method === 'get') return listed;
+    if (method === 'post' && ++posts === 2) throw new ProblemError('outcome-unknown', 'the answer was lost');
+    if (method === 'put' && posts < 3)
+      throw new ProblemError(posts === 1 ? 'not-found' : 'conflict', 'this lease is over');
+    return { instance, lease: { leaseId: `lease-${posts}`, ttlMs: 15_000, heartbeatEveryMs: 5_000 } };
+  });
+  await jest.advanceTimersByTimeAsync(16_000);
+  expect([posts, registration.isRegistered]).toEqual([expectedPosts, expectedPosts === 3]);
 });

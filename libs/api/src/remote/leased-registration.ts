@@ -4,7 +4,9 @@ import type { CheckReport, ServiceInstance } from '@corral/registry';
 import { validateInput } from '../contract/input/validate-input.js';
 import type { CallOptions } from '../contract/operation.js';
 import { isProblem, ProblemError, unlessMissing } from '../contract/problem.js';
+import { CALLER_HEADER } from '../contract/registry/caller-progress.js';
 import { CheckReportDto, type RegisterDto, UpdateInstanceDto } from '../contract/registry/inputs.js';
+import { INSTANCES } from '../contract/registry/instances.js';
 import { type LeaseOperations, type LeaseRef, LEASES } from '../contract/registry/leases.js';
 import { type RegisterOptions, type Registration, REGISTRY } from '../contract/registry/registry.js';
 import type { LeaseView } from '../contract/registry/responses.js';
@@ -44,6 +46,8 @@ export class LeasedRegistration implements Registration {
   #renewedAtMs = -Infinity;
   /** The registration in progress is shared, because a heartbeat and an update may both find that the lease has ended. */
   #registering: Promise<void> | undefined;
+  /** Whether the last registration got no answer, so that the instance may have a lease that this process does not know. */
+  #isUnanswered = false;
 
   constructor(connection: Connection, service: string, fields: RegisterDto) {
     this.#connection = connection;
@@ -122,7 +126,9 @@ export class LeasedRegistration implements Registration {
     };
     const post = (body: RegisterDto): Promise<LeaseView> =>
       this.#leases.register({ ...body, service: this.#service }, limit);
+    this.#isUnanswered = true;
     this.#setView(await registerCompatibly(this.#fields, post));
+    this.#isUnanswered = false;
     if (this.#fields.id === undefined) this.#fields = { ...this.#fields, id: this.#view.instance.id };
   }
 
@@ -170,7 +176,9 @@ export class LeasedRegistration implements Registration {
     try {
       if (!this.left.aborted) return void (await send(this.#lease, this.#limit(options)));
     } catch (error) {
-      if (!isProblem(error, 'not-found')) throw error;
+      const hasEnded =
+        isProblem(error, 'not-found') || (isProblem(error, 'conflict') && (await this.#hasReplacedItself(options)));
+      if (!hasEnded) throw error;
     }
     if (this.left.aborted) throw new ProblemError('stopping', 'the registration is closed');
     // The registration gets no signal, because `leave` must learn the new lease in order to end it.
@@ -178,6 +186,18 @@ export class LeasedRegistration implements Registration {
       this.#registering ??= this.#register({}).finally(() => (this.#registering = undefined));
     await unlessAborted(Promise.resolve(this.#registering), options?.signal);
     await send(this.#lease, this.#limit(options));
+  }
+
+  /**
+   * Whether the registration that has replaced this lease is this process's own, whose answer was lost. No heartbeat would renew that one.
+   * A registration of another process must stay, because the two would otherwise replace each other.
+   */
+  async #hasReplacedItself(options: CallOptions | undefined): Promise<boolean> {
+    if (!this.#isUnanswered) return false;
+    const { address, id, incarnation, port } = this.instance;
+    const reading = { ...this.#limit(options), headers: { [CALLER_HEADER]: 'kind=observer' } };
+    const listed = await routesOf(this.#connection, INSTANCES).get({ service: this.#service, id }, reading);
+    return listed.incarnation === incarnation && listed.address === address && listed.port === port;
   }
 
   get #lease(): LeaseRef {
