@@ -1,17 +1,21 @@
 import { HostClock } from '@corral/client/internal';
 import type { PlatformClient } from '@corral/platform-client';
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { ProblemError } from '../contract/problem.js';
 import { Connection } from './connection.js';
 import { LeasedRegistration } from './leased-registration.js';
 
-type Request = (method: string, path: string, input: { timeoutMs: number }) => Promise<unknown>;
+type Request = (
+  method: string,
+  path: string,
+  input: { timeoutMs: number; query?: { leaseId?: string } },
+) => Promise<unknown>;
 
 const instance = { id: 'p1', address: '127.0.0.7' };
 
-async function register(request: Request): Promise<LeasedRegistration> {
+async function register(request: Request, fields = instance): Promise<LeasedRegistration> {
   const connection = new Connection({ request } as unknown as PlatformClient, HostClock.system, () => 0.5, 'ada');
-  const registration = new LeasedRegistration(connection, 'pricing', instance);
+  const registration = new LeasedRegistration(connection, 'pricing', fields);
   await registration.start({}, undefined);
   return registration;
 }
@@ -56,19 +60,37 @@ it('calls a listener once that was added twice', async () => {
   expect(listener).toHaveBeenCalledTimes(1);
 });
 
-it.each([
-  ['replaces its own registration, whose answer was lost', instance, 3],
-  ['leaves the registration of a process at another address alone', { ...instance, address: '127.0.0.8' }, 2],
-  ['leaves the registration of another run alone', { ...instance, incarnation: 'later' }, 2],
-])('%s', async (_what, listed, expectedPosts) => {
-  let posts = 0;
-  const registration = await register(async (method) => {
-    if (method === 'get') return listed;
-    if (method === 'post' && ++posts === 2) throw new ProblemError('outcome-unknown', 'the answer was lost');
-    if (method === 'put' && posts < 3)
-      throw new ProblemError(posts === 1 ? 'not-found' : 'conflict', 'this lease is over');
-    return { instance, lease: { leaseId: `lease-${posts}`, ttlMs: 15_000, heartbeatEveryMs: 5_000 } };
+describe('a process whose second registration got no answer', () => {
+  const own = { ...instance, incarnation: 'run-1' };
+  const listedWith = (fields: object, leaseId = 'lease-2') => ({ ...fields, lease: { leaseId } });
+  async function loseAnswer(fields: typeof instance, listed: object) {
+    const seen = { posts: 0, ended: [] as string[] };
+    const registration = await register(async (method, _path, { query }) => {
+      if (method === 'get') return listed;
+      if (method === 'post' && ++seen.posts === 2) throw new ProblemError('outcome-unknown', 'the answer was lost');
+      if (query?.leaseId === 'lease-1')
+        throw new ProblemError(seen.posts === 1 ? 'not-found' : 'conflict', 'it is over');
+      if (method === 'delete') seen.ended.push(query!.leaseId!);
+      return { instance: fields, lease: { leaseId: `lease-${seen.posts}`, ttlMs: 15_000, heartbeatEveryMs: 5_000 } };
+    }, fields);
+    await jest.advanceTimersByTimeAsync(5_500);
+    return { registration, seen };
+  }
+
+  it.each([
+    ['replaces that registration', own, listedWith(own), 3],
+    ['leaves the registration of another run alone', own, listedWith({ ...own, incarnation: 'run-2' }), 2],
+    ['does not trust a list that still has its old lease', own, listedWith(own, 'lease-1'), 2],
+    ['cannot recognize itself without an incarnation', instance, listedWith(instance), 2],
+  ])('%s', async (_what, fields, listed, expectedPosts) => {
+    const { registration, seen } = await loseAnswer(fields, listed);
+    await jest.advanceTimersByTimeAsync(10_500);
+    expect([seen.posts, registration.isRegistered]).toEqual([expectedPosts, expectedPosts === 3]);
   });
-  await jest.advanceTimersByTimeAsync(16_000);
-  expect([posts, registration.isRegistered]).toEqual([expectedPosts, expectedPosts === 3]);
+
+  it('ends that registration when it leaves', async () => {
+    const { registration, seen } = await loseAnswer(own, listedWith(own));
+    await registration.leave();
+    expect(seen.ended).toEqual(['lease-2']);
+  });
 });

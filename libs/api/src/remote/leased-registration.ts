@@ -110,10 +110,18 @@ export class LeasedRegistration implements Registration {
   async leave(options?: CallOptions): Promise<void> {
     this.#left.abort();
     await unlessAborted(Promise.allSettled([this.#registering]), options?.signal);
-    await this.#leases.leave(this.#lease, this.#limit(options)).catch((error: unknown) => {
-      // A conflict means that another process has registered with this id, so there is nothing left to deregister.
-      if (!isProblem(error, 'conflict')) unlessMissing(error);
-    });
+    // A conflict means that another process has registered with this id, unless that registration is this process's own.
+    const leaveUnanswered = async (error: unknown): Promise<void> => {
+      if (!isProblem(error, 'conflict')) throw error;
+      const leaseId = await this.#findUnansweredLease(options);
+      if (leaseId !== undefined) await this.#leases.leave({ ...this.#lease, leaseId }, this.#limit(options));
+    };
+    await this.#leases
+      .leave(this.#lease, this.#limit(options))
+      .catch(leaveUnanswered)
+      .catch((error: unknown) => {
+        if (!isProblem(error, 'conflict')) unlessMissing(error);
+      });
   }
 
   async #register(options: CallOptions): Promise<void> {
@@ -177,7 +185,8 @@ export class LeasedRegistration implements Registration {
       if (!this.left.aborted) return void (await send(this.#lease, this.#limit(options)));
     } catch (error) {
       const hasEnded =
-        isProblem(error, 'not-found') || (isProblem(error, 'conflict') && (await this.#hasReplacedItself(options)));
+        isProblem(error, 'not-found') ||
+        (isProblem(error, 'conflict') && (await this.#findUnansweredLease(options)) !== undefined);
       if (!hasEnded) throw error;
     }
     if (this.left.aborted) throw new ProblemError('stopping', 'the registration is closed');
@@ -189,15 +198,17 @@ export class LeasedRegistration implements Registration {
   }
 
   /**
-   * Whether the registration that has replaced this lease is this process's own, whose answer was lost. No heartbeat would renew that one.
-   * A registration of another process must stay, because the two would otherwise replace each other.
+   * Finds the lease of this process's own registration, if its answer was lost. No heartbeat would renew that lease. Only an incarnation
+   * tells it from the registration of another process, which must stay, because the two would otherwise replace each other.
    */
-  async #hasReplacedItself(options: CallOptions | undefined): Promise<boolean> {
-    if (!this.#isUnanswered) return false;
-    const { address, id, incarnation, port } = this.instance;
+  async #findUnansweredLease(options: CallOptions | undefined): Promise<string | undefined> {
+    const { incarnation } = this.#fields;
+    if (!this.#isUnanswered || incarnation === undefined) return undefined;
+    const { id, leaseId, service } = this.#lease;
     const reading = { ...this.#limit(options), headers: { [CALLER_HEADER]: 'kind=observer' } };
-    const listed = await routesOf(this.#connection, INSTANCES).get({ service: this.#service, id }, reading);
-    return listed.incarnation === incarnation && listed.address === address && listed.port === port;
+    const listed = await routesOf(this.#connection, INSTANCES).get({ service, id }, reading);
+    // A platform that is cut off may still list the lease that has ended.
+    return listed.incarnation === incarnation && listed.lease?.leaseId !== leaseId ? listed.lease?.leaseId : undefined;
   }
 
   get #lease(): LeaseRef {
