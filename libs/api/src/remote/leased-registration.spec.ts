@@ -8,7 +8,7 @@ import { LeasedRegistration } from './leased-registration.js';
 type Request = (
   method: string,
   path: string,
-  input: { timeoutMs: number; query?: { leaseId?: string } },
+  input: { timeoutMs: number; onStale?: (isStale: boolean) => void; query?: { leaseId?: string } },
 ) => Promise<unknown>;
 
 const instance = { id: 'p1', address: '127.0.0.7' };
@@ -63,10 +63,14 @@ it('calls a listener once that was added twice', async () => {
 describe('a process whose second registration got no answer', () => {
   const own = { ...instance, incarnation: 'run-1' };
   const listedWith = (fields: object, leaseId = 'lease-2') => ({ ...fields, lease: { leaseId } });
-  async function loseAnswer(fields: typeof instance, listed: object) {
+  async function loseAnswer(
+    fields: typeof instance,
+    listed: object | ((onStale?: (isStale: boolean) => void) => object),
+  ) {
     const seen = { posts: 0, ended: [] as string[] };
-    const registration = await register(async (method, _path, { query }) => {
-      if (method === 'get') return listed;
+    const registration = await register(async (method, _path, { onStale, query }) => {
+      onStale?.(false);
+      if (method === 'get') return typeof listed === 'function' ? (listed(onStale) as object) : listed;
       if (method === 'post' && ++seen.posts === 2) throw new ProblemError('outcome-unknown', 'the answer was lost');
       if (query?.leaseId === 'lease-1')
         throw new ProblemError(seen.posts === 1 ? 'not-found' : 'conflict', 'it is over');
@@ -81,11 +85,24 @@ describe('a process whose second registration got no answer', () => {
     ['replaces that registration', own, listedWith(own), 3],
     ['leaves the registration of another run alone', own, listedWith({ ...own, incarnation: 'run-2' }), 2],
     ['does not trust a list that still has its old lease', own, listedWith(own, 'lease-1'), 2],
+    [
+      'does not trust a stale list',
+      own,
+      (onStale?: (isStale: boolean) => void) => (onStale?.(true), listedWith(own)),
+      2,
+    ],
     ['cannot recognize itself without an incarnation', instance, listedWith(instance), 2],
   ])('%s', async (_what, fields, listed, expectedPosts) => {
     const { registration, seen } = await loseAnswer(fields, listed);
     await jest.advanceTimersByTimeAsync(10_500);
     expect([seen.posts, registration.isRegistered]).toEqual([expectedPosts, expectedPosts === 3]);
+  });
+
+  it('leaves without an error if it cannot read who has the id', async () => {
+    const { registration } = await loseAnswer(own, () => {
+      throw new ProblemError('ensemble-away', 'there is no quorum');
+    });
+    await expect(registration.leave()).resolves.toBeUndefined();
   });
 
   it('ends that registration when it leaves', async () => {

@@ -46,7 +46,7 @@ export class LeasedRegistration implements Registration {
   #renewedAtMs = -Infinity;
   /** The registration in progress is shared, because a heartbeat and an update may both find that the lease has ended. */
   #registering: Promise<void> | undefined;
-  /** Whether the last registration got no answer, so that the instance may have a lease that this process does not know. */
+  /** Whether the last registration has not succeeded. Its answer may have been lost, so that the instance may have a lease that this process does not know. */
   #isUnanswered = false;
 
   constructor(connection: Connection, service: string, fields: RegisterDto) {
@@ -113,7 +113,8 @@ export class LeasedRegistration implements Registration {
     // A conflict means that another process has registered with this id, unless that registration is this process's own.
     const leaveUnanswered = async (error: unknown): Promise<void> => {
       if (!isProblem(error, 'conflict')) throw error;
-      const leaseId = await this.#findUnansweredLease(options);
+      // If the read fails, such a registration ends with its time to live.
+      const leaseId = await this.#findUnansweredLease(options).catch(() => undefined);
       if (leaseId !== undefined) await this.#leases.leave({ ...this.#lease, leaseId }, this.#limit(options));
     };
     await this.#leases
@@ -205,10 +206,13 @@ export class LeasedRegistration implements Registration {
     const { incarnation } = this.#fields;
     if (!this.#isUnanswered || incarnation === undefined) return undefined;
     const { id, leaseId, service } = this.#lease;
-    const reading = { ...this.#limit(options), headers: { [CALLER_HEADER]: 'kind=observer' } };
+    let isCurrent = true;
+    const onStale = (isStale: boolean): void => void (isCurrent = !isStale);
+    const reading = { ...this.#limit(options), onStale, headers: { [CALLER_HEADER]: 'kind=observer' } };
     const listed = await routesOf(this.#connection, INSTANCES).get({ service, id }, reading);
-    // A platform that is cut off may still list the lease that has ended.
-    return listed.incarnation === incarnation && listed.lease?.leaseId !== leaseId ? listed.lease?.leaseId : undefined;
+    // A platform that is cut off or lags may still list a lease that has ended.
+    const isOwn = isCurrent && listed.incarnation === incarnation && listed.lease?.leaseId !== leaseId;
+    return isOwn ? listed.lease?.leaseId : undefined;
   }
 
   get #lease(): LeaseRef {
