@@ -60,7 +60,7 @@ export function isPredecessor({ hosting, incarnation }: Ack, { request, ...arriv
 /**
  * Whether the subscriber may continue under the lease that it had at another platform, which costs no write. That is safe if its old
  * connection cannot count as a sign of life: a poll ends by itself, and a subscriber with heartbeats and confirmations gives its own signs.
- * Any other stream stands in for its process while it is open, so a newer stream must take a new lease.
+ * Any other stream may stand in for its process while it is open, so a newer stream must take a new lease.
  */
 export function canShareLease({ confirms, heartbeats, request }: Arrival): boolean {
   return request?.isStream === false || (heartbeats === true && confirms === true);

@@ -6,7 +6,8 @@ const PROMPT_MS = 500;
 
 /**
  * Returns the `checkWanted` of a change whose caller need not wait for the answer, such as the last status of a process that exits. The
- * change is dropped only if its caller is gone and it has also been held up, because only then could it undo a newer one.
+ * change is dropped if its caller is gone and this platform has held it up, because it could then undo a newer one. A delay before the
+ * platform read the request cannot be seen here.
  */
 export function refuseLateChange(call: Call, clock: HostClock): () => void {
   const receivedAtMs = clock.nowMs();
