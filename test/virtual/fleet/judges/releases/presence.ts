@@ -62,7 +62,9 @@ function reportsFromMs(process: Process): number | undefined {
   if (!isSupervised(process) || run === undefined || illness === undefined) return run?.fromMs;
   const hasCrashedBeforeIllness = run.crashedBy !== undefined && run.toMs < illness.fromMs;
   if (hasCrashedBeforeIllness) return run.fromMs;
-  const hasPassed = (fitness[0]?.toMs ?? 0) > run.fromMs + ownCheckMs + MIN_HEALTHY_MS;
+  // A program that falls ill while it warms up is first fit after that illness.
+  const fit = fitness.find(({ fromMs }) => fromMs < illness.toMs);
+  const hasPassed = (fit?.toMs ?? 0) > run.fromMs + ownCheckMs + MIN_HEALTHY_MS;
   return hasPassed ? run.fromMs : illness.toMs;
 }
 
