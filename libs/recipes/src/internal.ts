@@ -27,6 +27,7 @@ export {
 export { Journal, type JournalAct, type JournalEntry } from './shared-value/journal.js';
 export { derived32, hash32, hash64, unitOf } from './text-hash.js';
 export { BatchedReads } from './tree-cache/batched-reads.js';
+export { StaleCaches } from './tree-cache/stale-caches.js';
 export { whileConnected } from './while-connected.js';
 export { appendEvent, eventWrite } from './events/append-event.js';
 export * from './events/event.js';

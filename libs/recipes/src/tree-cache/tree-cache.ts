@@ -19,6 +19,7 @@ import { BatchedReads } from './batched-reads.js';
 import { CachedTree, depthBelow, type TreeChange } from './cached-tree.js';
 import { ReadBudget } from './read-budget.js';
 import { ReadQueue } from './read-queue.js';
+import { StaleCaches } from './stale-caches.js';
 import { TREE_CACHE_OPTIONS, type TreeCacheOptions } from './tree-cache-options.js';
 import { whenCaughtUp, whenReady } from './when-ready.js';
 
@@ -197,6 +198,7 @@ export class TreeCache {
     if (this.#state === state || this.#state === 'closed') return;
     this.#state = state;
     this.#stateListeners.emit(state);
+    StaleCaches.of(this.#client).note(this, this.#state === 'stale');
   }
 
   #listenerFailed(error: unknown): void {

@@ -1,4 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
+import { BatchedReads } from '@corral/recipes/internal';
+import { describe, expect, it, jest } from '@jest/globals';
 import { createServer } from 'node:http';
 import { TwoPlatforms } from '../support/two-platforms.js';
 import { CONSUL_ON, ConsulCaller } from './consul-caller.js';
@@ -38,6 +39,27 @@ describe("registration through Consul's API", () => {
     // The lost platform, which has heard the check too, must not prolong its TTL.
     await two.stage.sleep(10_500);
     expect(await first.health()).toEqual(['127.0.0.1 critical']);
+  });
+
+  it('takes a report at a platform that is still reading what it has missed', async () => {
+    await first.register({ ID: 'other' });
+    two.platforms[1].cutOff();
+    await two.stage.sleep(20_000);
+    await first.register({ Check: { TTL: '60s' } });
+    const { get } = BatchedReads.prototype;
+    const slow = jest.spyOn(BatchedReads.prototype, 'get').mockImplementation(async function (
+      this: BatchedReads,
+      path,
+    ) {
+      await two.stage.clock.sleep(500);
+      return get.call(this, path);
+    });
+    try {
+      two.platforms[1].heal();
+      expect((await second.put(PASS)).status).toBe(200);
+    } finally {
+      slow.mockRestore();
+    }
   });
 
   it("probes the caller's host for a check of localhost", async () => {
