@@ -18,6 +18,8 @@ export interface JobRoundsOptions {
   readonly clock: HostClock;
   /** Does one round. The signal aborts when the job ends on this platform. */
   readonly round: (signal: AbortSignal) => Promise<void>;
+  /** Called each time this platform gets the job, before the first round. */
+  readonly onElected?: (() => void) | undefined;
   /** Called when this platform stops running the rounds. */
   readonly onIdle?: (() => void) | undefined;
   readonly onFailed: (error: unknown) => void;
@@ -69,6 +71,7 @@ export class JobRounds {
   async #run({ fence, signal }: Term): Promise<void> {
     const { claim, clock, id, intervalMs, onFailed, round } = this.#options;
     this.#fence = fence;
+    this.#options.onElected?.();
     while (!signal.aborted) {
       try {
         this.#setActive(await claimZnode(this.#client, claim, id, signal));

@@ -185,6 +185,23 @@ describe('platforms', () => {
     expect(await stage.run(store.status(SCOPE))).toMatchObject({ release: 2, lastRollout: { outcome: 'completed' } });
   });
 
+  it('count no outage towards the timeout of a stage, even if the same one acts afterwards', async () => {
+    const own = await stage.client();
+    controller(own).start();
+    verdict = 'unknown';
+    const stages = [{ ...rollout.stages[0]!, gateTimeoutMs: 20_000 }];
+    await stage.publish(store, 'a: 2\n', { rollout: { stages } });
+    await stage.pass(3000);
+    stage.ensemble.cut(own);
+    await stage.pass(60_000);
+    stage.ensemble.heal(own);
+    await stage.pass(15_000);
+    expect(await stage.run(store.status(SCOPE))).toMatchObject({ rollout: { stage: 0 } });
+    verdict = 'pass';
+    await stage.pass(15_000);
+    expect(await stage.run(store.status(SCOPE))).toMatchObject({ lastRollout: { outcome: 'completed' } });
+  });
+
   it('that were held up change nothing that has moved on', async () => {
     let answer: (verdict: Awaited<ReturnType<Gate>>) => void = () => undefined;
     const slow: Gate = () => new Promise((resolve) => (answer = resolve));
