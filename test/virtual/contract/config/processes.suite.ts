@@ -366,6 +366,26 @@ describe('a plain client of a platform', () => {
     },
   );
 
+  it('begins its soak time again if it has restarted while its platform had no ensemble', async () => {
+    const former = await watch();
+    await former.apply();
+    await publish(2, { ...BY_LABEL, gateTimeoutMs: 60_000 });
+    await former.apply();
+    await sleep(8000);
+    await two.stage.killEnsemble();
+    former.close();
+    const successor = await watch();
+    await two.stage.restartEnsemble();
+    await sleep(4000);
+    successor.close();
+    await watch('', { 'last-event-id': '2.0' });
+    await acknowledge('2.0');
+    await sleep(SOAK_MS - 3000);
+    expect(await outcome()).toBe('soaking');
+    await sleep(8000);
+    expect(await outcome()).toContain('completed');
+  });
+
   it('is not set back by an acknowledgement that it has given up, and that arrives late', async () => {
     const stream = await watch();
     await stream.apply();

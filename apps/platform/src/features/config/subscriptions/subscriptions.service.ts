@@ -18,6 +18,7 @@ import { ConfigFeeds, type FeedTarget } from './config-feeds.js';
 import { FallbackFeed } from './fallback-feed.js';
 import { checkSubscriber, instanceOf, numbersOf, resumeFrom } from './hosted-watch.js';
 import type { AcknowledgementDto, EffectiveQuery, SubscriberQuery } from './inputs.js';
+import { MissedStarts } from './missed-starts.js';
 import { registerUnlessOutage } from './outage-registration.js';
 import { QuestionsFeed } from './questions-feed.js';
 import { type SubscriberRef, type SubscriptionOperations, SUBSCRIPTIONS } from './subscriptions.table.js';
@@ -45,6 +46,8 @@ const asSeenBy = ({ caller }: Call, target: FeedTarget): FeedTarget =>
 /** Serves effective configurations from memory, and hosts the subscribers that follow them without a session. */
 @Injectable()
 export class SubscriptionsService extends ApiService<SubscriptionOperations> {
+  readonly #missedStarts = new MissedStarts();
+
   protected readonly operations: Served<SubscriptionOperations> = {
     effective: (request, { call }, wait) => {
       const { acknowledge = false, earlier, index } = request;
@@ -182,25 +185,32 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
   }
 
   /** Registers the caller as a subscriber. `checkSubscriber` has already ensured that the target names its instance. */
-  #registerSubscriber(
+  async #registerSubscriber(
     call: Call,
     target: FeedTarget,
     { isResuming, ...process }: SubscriberOptions,
     isStream: boolean,
   ): Promise<HostedConnection> {
-    const { caller } = call;
     const { instanceId, labels, profiles, ...scope } = target;
-    return registerUnlessOutage(this.ensemble, target, () =>
-      this.hosted.host(scope, {
+    const owner = ownerOf(call.caller);
+    const key = JSON.stringify([scope.namespace, scope.application, profiles, instanceId, owner]);
+    let isRecorded = false;
+    const connection = await registerUnlessOutage(this.ensemble, target, async () => {
+      const hosted = await this.hosted.host(scope, {
         instanceId: instanceId!,
         labels,
         profiles,
-        owner: ownerOf(caller),
+        owner,
         ...process,
-        request: { isStream, isResuming },
+        request: { isStream, isResuming: isResuming && !this.#missedStarts.has(key) },
         checkWanted: () => call.checkConnected(),
-      }),
-    );
+      });
+      isRecorded = true;
+      this.#missedStarts.forget(key);
+      return hosted;
+    });
+    if (!isRecorded && !isResuming && process.incarnation === undefined) this.#missedStarts.note(key);
+    return connection;
   }
 
   /**
