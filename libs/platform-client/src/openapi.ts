@@ -1293,6 +1293,7 @@ export interface components {
       readonly untracedGroups?: readonly string[];
       readonly awaitsStart?: readonly string[];
       readonly rollCall?: number;
+      readonly lapsedInStage?: number;
       readonly requests?: {
         readonly stage: number;
         readonly groups: readonly {

@@ -10,6 +10,17 @@ interface Observation {
 /** Remembers whether the canaries of one stage have been serving. An idle canary cannot reveal a release that fails only on calls. */
 export class DutyRecord {
   readonly #observed = new Map<string, Observation>();
+  /** A lapse that may have been that of any canary. */
+  #inherited: Observation['lapse'];
+
+  get hasLapse(): boolean {
+    return [...this.#observed.values()].some(({ lapse }) => lapse !== undefined);
+  }
+
+  /** Notes that an earlier controller has seen a lapse. Which canary had it, and when, is unknown, so the worst is assumed. */
+  inheritLapse(nowMs: number): void {
+    this.#inherited = { atMs: nowMs, reason: 'a canary had a lapse before this controller took over' };
+  }
 
   get hasIdle(): boolean {
     return [...this.#observed.values()].some(({ isIdle }) => isIdle);
@@ -33,7 +44,7 @@ export class DutyRecord {
 
   /** Returns why the canary was not serving, or `undefined` if it has been serving in every round since `sinceMs`. */
   whyNotServing(key: string, sinceMs: number): string | undefined {
-    const lapse = this.#observed.get(key)?.lapse;
+    const lapse = this.#observed.get(key)?.lapse ?? this.#inherited;
     return lapse !== undefined && lapse.atMs >= sinceMs ? lapse.reason : undefined;
   }
 }

@@ -35,11 +35,15 @@ const ending = (how: Ending['ending'], trials = ['own:7']): Ending => ({
 class Scene {
   state;
   nowMs = 0;
-  readonly #judge = new StageJudge(0);
+  #judge = new StageJudge(0);
 
   constructor(stage: Partial<StageSpec> = {}) {
     const select = { labels: { tier: 'canary' } };
     this.state = startRollout(7, 6, [{ select, soakMs: SOAK_MS, gateTimeoutMs: TIMEOUT_MS, ...stage }], 0);
+  }
+
+  takeOver() {
+    this.#judge = new StageJudge(this.nowMs);
   }
 
   /** Lets `ms` pass, and returns the outcome if the rollout ends in that time. */
@@ -72,6 +76,21 @@ describe('StageJudge', () => {
     const scene = new Scene();
     expect(scene.pass(SOAK_MS + 10_000, [running])).toBeUndefined();
     expect(scene.pass(1000, [soaked])).toMatchObject({ outcome: 'completed' });
+  });
+
+  it.each([
+    ['serving', 'completed'],
+    ['ailing', undefined],
+  ] as const)('trusts a confirmation after a takeover only if the canary has had no lapse: %s', (duty, expected) => {
+    const registered = (duty: 'ailing' | 'serving') => ({
+      audience: { changedProfiles: [undefined], usedProfiles: new Map(), processes: [{ id: 'canary', duty }] },
+    });
+    const scene = new Scene();
+    scene.pass(SOAK_MS - 2000, [running], registered('serving'));
+    scene.pass(2000, [running], registered(duty));
+    scene.takeOver();
+    expect(scene.pass(SOAK_MS - 2000, [soaked], registered('serving'))?.outcome).toBe(expected);
+    expect(scene.pass(4000, [soaked], registered('serving'))).toMatchObject({ outcome: 'completed' });
   });
 
   it('rolls back when the canary has not confirmed by the end of the timeout', () => {

@@ -51,6 +51,7 @@ export class StageJudge {
   /** The subscribers that were selected first. Later ones do not prolong the stage, because a fleet that keeps growing would never pass. */
   #roster: ReadonlySet<string> | undefined;
   #sinceMs: number;
+  #hasBegun = false;
 
   constructor(nowMs: number) {
     this.#sinceMs = nowMs;
@@ -59,6 +60,9 @@ export class StageJudge {
   step(trial: Trial, facts: StageFacts): RolloutStep {
     const { state } = trial;
     const { fleet, nowMs, wallClockMs } = facts;
+    const isLapseStored = state.lapsedInStage === state.stage;
+    if (!this.#hasBegun && isLapseStored) this.#duties.inheritLapse(nowMs);
+    this.#hasBegun = true;
     const groups = groupsOf(fleet, facts.audience);
     const endings = facts.endings.filter(({ trials }) => trials.includes(trialKey(trial)));
     const reading = this.#gate.judge(state, facts.verdict, this.#uptake(trial, groups), nowMs);
@@ -92,6 +96,9 @@ export class StageJudge {
       this.#sinceMs = nowMs;
       return { kind: 'change', state: completed };
     }
+    // A canary's own confirmation outlasts this judge, so the doubt about it must do so too.
+    if (this.#duties.hasLapse && !isLapseStored)
+      return { kind: 'change', state: { ...state, lapsedInStage: state.stage } };
     if (needsRollCall) return { kind: 'change', state: { ...state, rollCall: (state.rollCall ?? 0) + 1 } };
     // The successor of a canary that has left needs the whole soak time again.
     const allowedMs = soakMs * (1 + Math.min(endings.length, DEPARTURES_MAX)) + Math.max(gateTimeoutMs, TIMEOUT_MS_MIN);

@@ -27,6 +27,8 @@ export interface RolloutState {
   readonly awaitsStart?: readonly string[] | undefined;
   /** The controller raises this number to ask the platforms which of the selected subscribers are still connected. */
   readonly rollCall?: number | undefined;
+  /** The last stage in which a canary was seen not serving. A controller that takes over that stage watches a whole soak time itself. */
+  readonly lapsedInStage?: number | undefined;
   /** What the gate `requests` has counted. */
   readonly requests?: RequestSurvey | undefined;
   /** When the stage began, by the wall clock. */
