@@ -104,7 +104,7 @@ export class RolloutController {
       intervalMs: options.intervalMs ?? INTERVAL_MS,
       clock: this.#clock,
       round: (signal) => this.#round(signal),
-      // The time between two terms was not observed, so it counts neither as soak time nor towards a timeout.
+      // The time between two terms was not observed, so the timeouts and the soak times that the controller measures begin again.
       onElected: () => this.#judges.clear(),
       onFailed: (error) => this.#logger('warn', 'failed to advance rollouts, will retry', { error: String(error) }),
     });

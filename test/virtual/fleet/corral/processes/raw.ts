@@ -137,7 +137,11 @@ export class RawSubscriber implements Launched {
       const revision = this.#running?.revision;
       const isHealthy = this.program.isHealthy;
       const rejection = this.#rejection;
+      // An error alone says that the last acknowledged release still runs, which is false if the client has gone back in vain.
+      const hasGoneBackInVain = !isHealthy && rejection !== undefined && rejection.revision !== revision;
       try {
+        if (revision !== undefined && hasGoneBackInVain)
+          await this.#protocol.acknowledge(this.#urlOf(this.#verdictCount++), { revision });
         if (revision !== undefined)
           await this.#protocol.acknowledge(this.#urlOf(this.#verdictCount++), { revision, ...(!isHealthy && FAILING) });
         if (rejection !== undefined && isHealthy && this.#isActive)
