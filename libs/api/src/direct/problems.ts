@@ -12,6 +12,7 @@ import {
   SessionExpiredError,
   TooManyRequestsError,
 } from '@corral/client';
+import { GrantLostError } from '@corral/recipes';
 import { invalidField, ProblemError, type ProblemExtras } from '../contract/problem.js';
 
 /** The problem behind an error of a module; `undefined` for other errors. */
@@ -37,6 +38,11 @@ export function ensembleProblem(error: unknown): ProblemError | undefined {
   }
   if (isAny(CallTimeoutError, ClientClosedError, SessionExpiredError))
     return new ProblemError('ensemble-away', message, { ...TRY_AGAIN, ...cause });
+  if (error instanceof GrantLostError) {
+    const detail =
+      'the operation has lost its lock before it was done, as happens in an outage of the ensemble; repeat it';
+    return new ProblemError('ensemble-away', detail, { ...TRY_AGAIN, ...cause });
+  }
   if (error instanceof TooManyRequestsError) {
     return new ProblemError('too-many-requests', 'too much waits for the ensemble already', { ...TRY_AGAIN, ...cause });
   }

@@ -1,7 +1,8 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { directApi } from '@corral/api';
 import { readMembers } from '@corral/client/internal';
 import { Failover, FailoverGroup } from '@corral/failover';
+import { GrantLostError, Mutex } from '@corral/recipes';
 import { Registry } from '@corral/registry';
 import { ShardGroup, ShardWorker } from '@corral/sharding';
 import { once } from 'node:events';
@@ -133,6 +134,26 @@ export function evacuateSuite(stage: CliStage): void {
       await evacuate('a', '--undo');
       stage.cluster.heal(a.host);
       await stage.becomes(scene.statuses, 'a UP, b UP, kept DRAINING');
+    });
+
+    it('goes on after an outage has cost it the lock of the host', async () => {
+      await scene.run(via, 'a', `--host ${scene.host('a')} --drain 15s`);
+      await scene.register('b');
+      const lock = jest.spyOn(Mutex.prototype, 'run');
+      const lost = stage
+        .newClient()
+        .lifetime.host.clock.sleep(3000)
+        .then(() => {
+          for (let count = 0; count < 3; count++)
+            lock.mockRejectedValueOnce(new GrantLostError('/lock', 'session-ended'));
+        });
+      try {
+        expect(await evacuate('a')).toEqual(saying(0, 'can be switched off'));
+        await stage.result(lost);
+        expect(lock.mock.results.length).toBeGreaterThan(3);
+      } finally {
+        lock.mockRestore();
+      }
     });
 
     it('is not ended for one instance by an enable', async () => {
