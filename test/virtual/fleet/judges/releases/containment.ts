@@ -12,7 +12,7 @@ import {
 } from '../../world/release.js';
 import type { Truth } from '../../world/truth.js';
 import { Violation } from '../../world/violation.js';
-import { isCalm, LATENCY_MS, mustBePresent, mustBePresentThroughout } from './presence.js';
+import { isCalm, LATENCY_MS, mayBePresent, mustBePresent, mustBePresentThroughout } from './presence.js';
 import { canSelectAmong, hasReceived, maySelect, mustSelect, sizeOf, standInsAmong } from './selection.js';
 
 const hasBeenStable = ({ isStaged, outcome }: Release): boolean => !isStaged || outcome?.kind === 'completed';
@@ -73,7 +73,11 @@ export function checkSuccessor(truth: Truth, release: Release, process: Process,
       // Without an incarnation, a crash looks like any restart, so the stage passes if the replica then survives a whole soak time.
       const hasPassed =
         each.incarnation === undefined && hasSoakedSince(truth, release, each, earlier.toMs, run.fromMs);
-      return hasCrashed && isKnown && !hasLeft && !hasPassed && each.replica !== process.replica;
+      // Each group gets a canary of its own, and Corral cannot hold that back for a crash that it has not learned of yet.
+      const isUnnoticedInOtherGroup =
+        each.hasProfile !== process.hasProfile && mayBePresent(truth, each, { fromMs: run.fromMs, toMs: run.fromMs });
+      const isExcused = hasLeft || hasPassed || isUnnoticedInOtherGroup;
+      return hasCrashed && isKnown && !isExcused && each.replica !== process.replica;
     }),
   );
   if (victim === undefined) return;
