@@ -223,7 +223,8 @@ function objectionTo(truth: Truth, process: Process, seenFor: SeenFor): Objectio
     });
   const takeoverMs = Math.max(0, ...waitsMs.map((waitMs) => waitMs - ttlMs / 2));
   const lateMs = seenFor(sinceMs) - 2 * ttlMs - takeoverMs - (deadTogether.length >= 3 ? PRESERVATION_MS : 0);
-  if (lateMs <= 0) return undefined;
+  const seriesEndMs = endOfCrashSeriesMs(truth, process);
+  if (lateMs <= 0 || (seriesEndMs > 0 && seenFor(seriesEndMs) <= ttlMs + LATENCY_MS)) return undefined;
   const heir = truth.processes.findLast((each) => keyOf(each) === keyOf(process))!;
   return heir.application === application
     ? ['DeadInstance', `which ended at ${inSeconds(life.toMs)}`]
@@ -267,6 +268,20 @@ function outagesOf({ outages, platformFaults: [first, second] }: Truth): Interva
 function lastTakeoverMs(truth: Truth, revokedAtMs: number): number {
   const crashes = truth.platformCrashesAtMs.map((fromMs) => ({ fromMs, toMs: fromMs + TAKEOVER_MS }));
   return lastOfChain([...outagesOf(truth), ...takeoversOf(truth), ...crashes], revokedAtMs, REVOCATION_MS);
+}
+
+/**
+ * When the session of the last platform expired, if several crashed in a row after the death of a process with a lease. A roll call waits for
+ * every platform with a session, so none is settled in between, and the lease's time begins again at the end. Otherwise it returns 0.
+ */
+function endOfCrashSeriesMs(truth: Truth, process: Process): number {
+  const { life, ttlMs } = process;
+  const [first, ...later] = truth.platformCrashesAtMs
+    .map((fromMs) => ({ fromMs, toMs: sessionExpiryMs(truth, fromMs) }))
+    .filter(({ toMs }) => toMs > life.toMs);
+  if (isDirect(process) || first === undefined || first.fromMs > life.toMs + ttlMs) return 0;
+  const endMs = lastOfChain(later, first.toMs, 0);
+  return endMs > first.toMs ? endMs : 0;
 }
 
 /** When the work of a failed platform had not yet moved to the other. */
