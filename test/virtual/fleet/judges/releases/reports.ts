@@ -123,7 +123,9 @@ function checkAcknowledgement(truth: Truth, asked: Report, report: Acknowledgeme
     new Violation('Acknowledgement', `${describeRelease(release)}: ${what}; "${report.summary}"`);
   const processes = truth.subscribersOf(asked.scope);
   const running = processes.filter(
-    (process) => mayStandForName(truth, process, asked) && mayReport(truth, process, [release], asked),
+    (process) =>
+      mayStandForName(truth, process, asked) &&
+      (mayReport(truth, process, [release], asked) || isReturningTo(process, release, asked)),
   );
   const runningCount = new Set(running.map(({ name }) => name)).size;
   if (report.acknowledged > runningCount) throw violation(`${report.acknowledged} are counted, ${runningCount} run it`);
@@ -153,7 +155,7 @@ function checkAcknowledgement(truth: Truth, asked: Report, report: Acknowledgeme
         ({ rollout }) =>
           mustSelect(truth, rollout!.stage, process) || hasReceived(process, release, asked.fromMs - LATENCY_MS),
       ) &&
-      !standIns.some((each) => mayReport(truth, process, [each], asked)),
+      !standIns.some((each) => mayReport(truth, process, [each], asked) || isReturningTo(process, each, asked)),
   );
   if (lagging !== undefined) throw violation(`it is said to have reached all, but not ${describeProcess(lagging)}`);
 }
@@ -235,6 +237,18 @@ function isRetracting(
     isSupervised(process) &&
     process.runs.some((run) => overlaps(run, recent) && hasAll(run, rejected)) &&
     process.runs.some((run, at) => at > 0 && hasAll(run, rejected) && hasAll(process.runs[at - 1]!, claimed))
+  );
+}
+
+/** A supervisor that is retracting a release is listed with the one before, so it is also counted for that. */
+function isReturningTo(process: Process, release: Release, asked: Interval): boolean {
+  const { illnesses, runs } = process;
+  const recent = { fromMs: asked.fromMs - LATENCY_MS, toMs: asked.toMs };
+  const isFailing = (run: Run): boolean =>
+    overlaps(run, recent) && illnesses.some((illness) => overlaps(illness, run) && overlaps(illness, recent));
+  return (
+    isSupervised(process) &&
+    runs.some((run, at) => at > 0 && isFailing(run) && holds(runs[at - 1]!.config, release, process))
   );
 }
 
