@@ -41,8 +41,8 @@ export class HeldRecord {
   claim: string | undefined;
   /** Whether a connection has claimed the record, by writing it or by finding it up to date. */
   isClaimed = false;
-  /** The number of connections that are claiming the record now. */
-  claimsUnderWay = 0;
+  /** One promise for each connection that is claiming the record now. It resolves when the claim has succeeded or failed. */
+  #claims: Set<Promise<void>> | undefined;
   /** Whether the subscriber's last connection was a stream. */
   isStreaming = false;
   /** Whether the subscriber's last connection was a stream that stands in for its process while it is open. */
@@ -77,7 +77,24 @@ export class HeldRecord {
   }
 
   get isClaiming(): boolean {
-    return this.claimsUnderWay > 0;
+    return this.#claims !== undefined;
+  }
+
+  /** Notes that a connection is claiming the record, until the returned function is called. */
+  beginClaim(): () => void {
+    let finish = (): void => undefined;
+    const claim = new Promise<void>((resolve) => (finish = resolve));
+    const claims = (this.#claims ??= new Set()).add(claim);
+    return () => {
+      claims.delete(claim);
+      if (claims.size === 0) this.#claims = undefined;
+      finish();
+    };
+  }
+
+  /** Resolves when the claims that are under way now have succeeded or failed. */
+  async awaitClaims(): Promise<void> {
+    await Promise.all([...(this.#claims ?? [])]);
   }
 
   get connections(): number {

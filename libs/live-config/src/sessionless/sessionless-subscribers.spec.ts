@@ -45,6 +45,21 @@ describe('hosted subscribers', () => {
     expect(reads).toHaveBeenCalledTimes(2);
   });
 
+  it('are gone if they leave while their registration is still being written', async () => {
+    const { stage, client, store, host } = await open();
+    await stage.run(host.host(SCOPE, { ...WHO, incarnation: 'former' }));
+    const set = client.set.bind(client);
+    jest.spyOn(client, 'set').mockImplementationOnce(async (...input) => {
+      await client.lifetime.host.clock.sleep(100);
+      return set(...input);
+    });
+    const successor = { ...WHO, incarnation: 'next' };
+    const connecting = host.host(SCOPE, successor);
+    await stage.pass(50);
+    await stage.runFor(1000, Promise.all([host.leave(SCOPE, successor), connecting]));
+    expect(await stage.run(store.subscribers(SCOPE))).toEqual([]);
+  });
+
   it('are gone when their host lets them go, some after a while', async () => {
     const { stage, store, host } = await open();
     const count = async (): Promise<number> => (await stage.run(store.subscribers(SCOPE))).length;

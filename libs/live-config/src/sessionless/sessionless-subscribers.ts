@@ -99,7 +99,7 @@ export class SessionlessSubscribers {
     const { end, record } = this.#records.hold(tenant, this.#client.sessionId, arrival.heartbeats === true);
     let known: Ack;
     let claimedPath: string;
-    record.claimsUnderWay += 1;
+    const endClaim = record.beginClaim();
     try {
       await record.settled;
       [known, claimedPath] = await this.#claim(tenant, arrival, record);
@@ -110,7 +110,7 @@ export class SessionlessSubscribers {
       if (isRefused) this.#records.drop(path, incarnation);
       throw error;
     } finally {
-      record.claimsUnderWay -= 1;
+      endClaim();
     }
     record.canMoveUnnoticed = canShareLease(arrival);
     record.isStreaming = arrival.request?.isStream === true;
@@ -219,6 +219,10 @@ export class SessionlessSubscribers {
       await recordEnding(this.#parts, applicationOf(scope), known, { ending, given: 'current' });
       await this.#client.delete(path, { version: znode.stat.version });
     };
+    // A process that stops right after its start would otherwise find no record yet, and be counted as lost later. Without an
+    // incarnation, the claim may be that of a successor.
+    if (subscriber.incarnation !== undefined)
+      await this.#records.find(usualPath, subscriber.incarnation)?.awaitClaims();
     await compareAndSet(leave, { triesMax: TRIES_MAX });
   }
 
