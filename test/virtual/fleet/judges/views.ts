@@ -271,7 +271,7 @@ function lastTakeoverMs(truth: Truth, revokedAtMs: number): number {
 }
 
 /**
- * When the session of the last platform expired, if several crashed in a row after the death of a process with a lease. A roll call waits for
+ * When the session of the last platform expired, if several crashed in a row around the death of a process with a lease. A roll call waits for
  * every platform with a session, so none is settled in between, and the lease's time begins again at the end. Otherwise it returns 0.
  */
 function endOfCrashSeriesMs(truth: Truth, process: Process): number {

@@ -12,7 +12,7 @@ import {
 } from '../../world/release.js';
 import type { Truth } from '../../world/truth.js';
 import { Violation } from '../../world/violation.js';
-import { isCalm, LATENCY_MS, mayBePresent, mustBePresent, mustBePresentThroughout } from './presence.js';
+import { isCalm, LATENCY_MS, mayBePresent, mustBePresent, mustBePresentThroughout, replacedAtMs } from './presence.js';
 import { canSelectAmong, hasReceived, maySelect, mustSelect, sizeOf, standInsAmong } from './selection.js';
 
 const hasBeenStable = ({ isStaged, outcome }: Release): boolean => !isStaged || outcome?.kind === 'completed';
@@ -75,7 +75,10 @@ export function checkSuccessor(truth: Truth, release: Release, process: Process,
         each.incarnation === undefined && hasSoakedSince(truth, release, each, earlier.toMs, run.fromMs);
       // Each group gets a canary of its own, and Corral cannot hold that back for a crash that it has not learned of yet.
       const isUnnoticedInOtherGroup =
-        each.hasProfile !== process.hasProfile && mayBePresent(truth, each, { fromMs: run.fromMs, toMs: run.fromMs });
+        each.hasProfile !== process.hasProfile &&
+        !isSupervised(each) &&
+        replacedAtMs(truth, each) > run.fromMs - LATENCY_MS &&
+        mayBePresent(truth, each, { fromMs: run.fromMs, toMs: run.fromMs });
       const isExcused = hasLeft || hasPassed || isUnnoticedInOtherGroup;
       return hasCrashed && isKnown && !isExcused && each.replica !== process.replica;
     }),

@@ -125,7 +125,7 @@ function checkAcknowledgement(truth: Truth, asked: Report, report: Acknowledgeme
   const running = processes.filter(
     (process) =>
       mayStandForName(truth, process, asked) &&
-      (mayReport(truth, process, [release], asked) || isReturningTo(process, release, asked)),
+      (mayReport(truth, process, [release], asked) || isReturningTo(truth, process, release, asked)),
   );
   const runningCount = new Set(running.map(({ name }) => name)).size;
   if (report.acknowledged > runningCount) throw violation(`${report.acknowledged} are counted, ${runningCount} run it`);
@@ -155,7 +155,7 @@ function checkAcknowledgement(truth: Truth, asked: Report, report: Acknowledgeme
         ({ rollout }) =>
           mustSelect(truth, rollout!.stage, process) || hasReceived(process, release, asked.fromMs - LATENCY_MS),
       ) &&
-      !standIns.some((each) => mayReport(truth, process, [each], asked) || isReturningTo(process, each, asked)),
+      !standIns.some((each) => mayReport(truth, process, [each], asked) || isReturningTo(truth, process, each, asked)),
   );
   if (lagging !== undefined) throw violation(`it is said to have reached all, but not ${describeProcess(lagging)}`);
 }
@@ -241,11 +241,18 @@ function isRetracting(
 }
 
 /** A supervisor that is retracting a release is listed with the one before, so it is also counted for that. */
-function isReturningTo(process: Process, release: Release, asked: Interval): boolean {
+function isReturningTo(truth: Truth, process: Process, release: Release, asked: Interval): boolean {
   const { illnesses, runs } = process;
   const recent = { fromMs: asked.fromMs - LATENCY_MS, toMs: asked.toMs };
+  const isCandidate = ({ isStaged, number, outcome, scope, withdrawnAtMs }: Release): boolean =>
+    scope === release.scope &&
+    number > release.number &&
+    isStaged &&
+    (outcome === undefined || withdrawnAtMs < Infinity);
   const isFailing = (run: Run): boolean =>
-    overlaps(run, recent) && illnesses.some((illness) => overlaps(illness, run) && overlaps(illness, recent));
+    overlaps(run, recent) &&
+    illnesses.some((illness) => overlaps(illness, run) && overlaps(illness, recent)) &&
+    truth.releases.some((later) => isCandidate(later) && holds(run.config, later, process));
   return (
     isSupervised(process) &&
     runs.some((run, at) => at > 0 && isFailing(run) && holds(runs[at - 1]!.config, release, process))
