@@ -60,6 +60,20 @@ it('calls a listener once that was added twice', async () => {
   expect(listener).toHaveBeenCalledTimes(1);
 });
 
+it('repeats an update that its own second registration has overtaken', async () => {
+  const seen = { posts: 0, updated: [] as string[] };
+  const registration = await register(async (method, _path, { query }) => {
+    if (method === 'post') seen.posts += 1;
+    if (method === 'patch' && query!.leaseId === 'lease-1') await new Promise((resolve) => setTimeout(resolve, 6_000));
+    if (query?.leaseId === 'lease-1') throw new ProblemError(seen.posts === 1 ? 'not-found' : 'conflict', 'it is over');
+    if (method === 'patch') seen.updated.push(query!.leaseId!);
+    return { instance, lease: { leaseId: `lease-${seen.posts}`, ttlMs: 15_000, heartbeatEveryMs: 5_000 } };
+  });
+  const failure = registration.update({ weight: 2 }).catch((error: Error) => error.message);
+  await jest.advanceTimersByTimeAsync(7_000);
+  expect([await failure, seen]).toEqual([undefined, { posts: 2, updated: ['lease-2'] }]);
+});
+
 describe('a process whose second registration got no answer', () => {
   const own = { ...instance, incarnation: 'run-1' };
   const listedWith = (fields: object, leaseId = 'lease-2') => ({ ...fields, lease: { leaseId } });

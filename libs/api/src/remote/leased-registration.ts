@@ -185,9 +185,10 @@ export class LeasedRegistration implements Registration {
     try {
       if (!this.left.aborted) return void (await send(this.#lease, this.#limit(options)));
     } catch (error) {
-      const hasEnded =
-        isProblem(error, 'not-found') ||
-        (isProblem(error, 'conflict') && (await this.#findUnansweredLease(options)) !== undefined);
+      // A conflict is no other process's doing if this one has registered again meanwhile.
+      const isOwnConflict = async (): Promise<boolean> =>
+        this.#view.lease.leaseId !== leaseId || (await this.#findUnansweredLease(options)) !== undefined;
+      const hasEnded = isProblem(error, 'not-found') || (isProblem(error, 'conflict') && (await isOwnConflict()));
       if (!hasEnded) throw error;
     }
     if (this.left.aborted) throw new ProblemError('stopping', 'the registration is closed');
