@@ -8,7 +8,7 @@ import { LeasedRegistration } from './leased-registration.js';
 type Request = (
   method: string,
   path: string,
-  input: { timeoutMs: number; onStale?: (isStale: boolean) => void; query?: { leaseId?: string } },
+  input: { timeoutMs: number; onStale?: (isStale: boolean) => void; query?: { leaseId?: string }; body?: object },
 ) => Promise<unknown>;
 
 const instance = { id: 'p1', address: '127.0.0.7' };
@@ -72,6 +72,24 @@ it('repeats an update that its own second registration has overtaken', async () 
   const failure = registration.update({ weight: 2 }).catch((error: Error) => error.message);
   await jest.advanceTimersByTimeAsync(7_000);
   expect([await failure, seen]).toEqual([undefined, { posts: 2, updated: ['lease-2'] }]);
+});
+
+it('does not undo a newer update when it repeats an older one', async () => {
+  const updates: unknown[] = [];
+  let posts = 0;
+  const registration = await register(async (method, _path, { body, query }) => {
+    if (method === 'post') posts += 1;
+    if (method === 'patch' && query!.leaseId === 'lease-1') await new Promise((resolve) => setTimeout(resolve, 6_000));
+    if (query?.leaseId === 'lease-1') throw new ProblemError('not-found', 'it is over');
+    if (method === 'patch') updates.push(body);
+    return { instance, lease: { leaseId: `lease-${posts}`, ttlMs: 15_000, heartbeatEveryMs: 5_000 } };
+  });
+  const older = registration.update({ status: 'UP' });
+  await jest.advanceTimersByTimeAsync(5_500);
+  await registration.update({ status: 'DRAINING' });
+  await jest.advanceTimersByTimeAsync(1_000);
+  await older;
+  expect(updates).toEqual([{ status: 'DRAINING' }, { status: 'DRAINING' }]);
 });
 
 describe('a process whose second registration got no answer', () => {

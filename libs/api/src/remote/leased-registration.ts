@@ -92,7 +92,9 @@ export class LeasedRegistration implements Registration {
     const wanted = (this.#fields = { ...before, ...body });
     try {
       await this.#withLease(options, async (lease, limit) => {
-        const view = await this.#leases.update({ ...body, ...lease }, limit);
+        // A repeated request sends the newest values of its fields, so that it cannot undo a later update.
+        const newest = Object.fromEntries(Object.entries(this.#fields).filter(([field]) => field in body));
+        const view = await this.#leases.update({ ...newest, ...lease }, limit);
         if (view.lease.leaseId === this.#view.lease.leaseId) this.#setView(view);
       });
     } catch (error) {
