@@ -353,8 +353,11 @@ describe.each(services)('every call of %s', (file, service) => {
   const withFields = byName.filter(([, { request }]) => request.field.length > 0);
   it.each(withFields)('%s names the field that is wrong', async (_, method) => {
     const wrong = proto.wrong(method.request, { messages: samples, texts });
-    const complaints = await Promise.all(wrong.map((message) => complaintsAbout(method, message)));
-    expect(complaints.flat()).toEqual([]);
+    // The messages go one at a time, because the platform limits the wait for a stream's first message in real time. Streams that are
+    // opened together share one connection, so on a busy machine the last ones would spend that time in its queue.
+    const complaints = [];
+    for (const message of wrong) complaints.push(...(await complaintsAbout(method, message)));
+    expect(complaints).toEqual([]);
     expect(wrong.length).toBeGreaterThan(5);
   });
 
