@@ -199,6 +199,22 @@ export class SessionlessSubscribers {
     await this.#update(this.#path(scope, subscriber), scope, subscriber, starting);
   }
 
+  /**
+   * @internal Restarts the soak time in a subscriber's record, for an arrival that could not be recorded when it happened. Nothing else
+   * changes, because the subscriber may have connected to another platform and acknowledged a release since.
+   */
+  async restartSoak(scope: Scope | string, arrival: Arrival): Promise<void> {
+    const usualPath = this.#path(scope, arrival);
+    const restart = async (): Promise<void> => {
+      const { known, path, znode } = await this.#reads.locate(usualPath, undefined, 'synced');
+      if (known?.hosting === undefined || known.incarnation !== undefined || !isPredecessor(known, arrival)) return;
+      checkOwner(known, arrival.owner);
+      const hosting = { ...known.hosting, run: this.#client.lifetime.host.newId() };
+      await this.#client.set(path, encodeAck({ ...known, hosting }), { version: znode!.stat.version });
+    };
+    await compareAndSet(restart, { triesMax: TRIES_MAX });
+  }
+
   /** Writes only the facts of a subscriber. @throws NotFoundError when it is not registered, ForeignSubscriberError */
   async describe(scope: Scope | string, subscriber: SessionlessSubscriber): Promise<void> {
     await this.#update(this.#path(scope, subscriber), scope, subscriber, (known) => known);

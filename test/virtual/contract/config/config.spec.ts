@@ -2,6 +2,7 @@ import './acknowledgement.suite.js';
 import './judgement.suite.js';
 import './leaks.suite.js';
 import './nest.suite.js';
+import './plain-clients.suite.js';
 import './processes.suite.js';
 import './secrets.suite.js';
 import './spring.suite.js';

@@ -46,7 +46,7 @@ const asSeenBy = ({ caller }: Call, target: FeedTarget): FeedTarget =>
 /** Serves effective configurations from memory, and hosts the subscribers that follow them without a session. */
 @Injectable()
 export class SubscriptionsService extends ApiService<SubscriptionOperations> {
-  readonly #missedStarts = new MissedStarts();
+  readonly #missedStarts: MissedStarts;
 
   protected readonly operations: Served<SubscriptionOperations> = {
     effective: (request, { call }, wait) => {
@@ -81,6 +81,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
     ensemble: Ensemble,
   ) {
     super(SUBSCRIPTIONS, ensemble);
+    this.#missedStarts = new MissedStarts(ensemble, hosted);
   }
 
   /** Reads or long-polls a configuration. With `subscribing`, the caller stays a subscriber for a while after the answer. */
@@ -192,24 +193,20 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
     isStream: boolean,
   ): Promise<HostedConnection> {
     const { instanceId, labels, profiles, ...scope } = target;
-    const owner = ownerOf(call.caller);
-    const key = JSON.stringify([scope.namespace, scope.application, profiles, instanceId, owner]);
+    const subscriber = { instanceId: instanceId!, labels, profiles, owner: ownerOf(call.caller), ...process };
     let isRecorded = false;
     const connection = await registerUnlessOutage(this.ensemble, target, async () => {
       const hosted = await this.hosted.host(scope, {
-        instanceId: instanceId!,
-        labels,
-        profiles,
-        owner,
-        ...process,
-        request: { isStream, isResuming: isResuming && !this.#missedStarts.has(key) },
+        ...subscriber,
+        request: { isStream, isResuming: isResuming && !this.#missedStarts.has(scope, subscriber) },
         checkWanted: () => call.checkConnected(),
       });
       isRecorded = true;
-      this.#missedStarts.forget(key);
+      this.#missedStarts.forget(scope, subscriber);
       return hosted;
     });
-    if (!isRecorded && !isResuming && process.incarnation === undefined) this.#missedStarts.note(key);
+    if (!isRecorded && !isResuming && process.incarnation === undefined)
+      this.#missedStarts.note(scope, { ...subscriber, request: { isStream, isResuming } });
     return connection;
   }
 
