@@ -36,7 +36,7 @@ public final class CorralServer {
         isMember = properties.containsKey("server.2");
         host = isMember ? hostOfMember(name, properties) : sharedHost();
         port = host.start(file);
-        if (isMember && QuorumPeerConfig.isReconfigEnabled()) StartingEnsembles.started(properties, port);
+        if (isMember) StartingEnsembles.started(properties, port);
     }
 
     private static synchronized ServerHost sharedHost() throws IOException {

@@ -12,8 +12,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Lets the start of an ensemble's last member wait until all members serve. The tests of reconfiguration change the ensemble at once, and
- * both Corral and ZooKeeper answer NewConfigNoQuorum while a member that the new quorum needs is still synchronizing.
+ * Lets the start of an ensemble's last member wait until all members serve, because tests disturb the ensemble at once.
+ *
+ * Some kill the leader. A Corral member that has never synchronized does not vote then, because it cannot be told from one that has lost
+ * its disk. Others change the ensemble, and both Corral and ZooKeeper answer NewConfigNoQuorum while a member that the new quorum needs is
+ * still synchronizing.
  */
 final class StartingEnsembles {
     /** After this time, the test goes on and reports the fault itself. */
