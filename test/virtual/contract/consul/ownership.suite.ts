@@ -165,6 +165,28 @@ describe("an instance from Consul's API", () => {
     expect(await reader.health()).toEqual(['127.0.0.2 critical']);
   });
 
+  it.each([
+    ["its predecessor's address of a load balancer", { registersAt: 9, reportsAt: 8, token: 'team' }],
+    ['an address of a load balancer that has registered nothing', { registersAt: 8, reportsAt: 9, token: 'colleague' }],
+  ])('returns alone from a network fault if it reports through %s', async (_where, route) => {
+    const [vanished, moved] = [new ServiceHost(two, '127.0.0.2'), new ServiceHost(two, '127.0.0.3')];
+    await from(8).register({ Address: vanished.address, Check });
+    await two.stage.sleep(3000);
+    vanished.cutOff();
+    await two.stage.sleep(40_000);
+    await from(route.registersAt, route.token).register({ Address: moved.address, Check });
+    await two.stage.sleep(3000);
+    moved.cutOff();
+    await two.stage.sleep(40_000);
+    moved.heal();
+    const report = () => from(route.reportsAt, route.token).put(PASS);
+    expect(await report()).toMatchObject({ status: 503, text: expect.stringContaining('TOKEN@NAME') });
+    expect(await reader.passing()).toEqual([]);
+    await two.stage.sleep(11_000);
+    expect((await report()).status).toBe(200);
+    expect(await reader.passing()).toEqual([moved.address]);
+  });
+
   it('gets no heartbeat of another host that has had the same id', async () => {
     for (const number of [2, 3]) await from(number).register({ Check });
     await from(2).put(DEREGISTER);

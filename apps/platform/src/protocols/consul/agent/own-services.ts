@@ -3,10 +3,11 @@ import { anyGrant, invalidField } from '@corral/api/internal';
 import { Injectable } from '@nestjs/common';
 import { type Caller, mayDo, ownerOf } from '../../../core/security/access.js';
 import { Catalog } from '../catalog/catalog.js';
+import { UndecidedError } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';
 import type { AgentService, IdKind } from './agent-index.js';
 import { HostEvidence } from './host-evidence.js';
-import { isNamed, isNodeCertain } from './host-identity.js';
+import { hasCommonId, isNamed, isNodeCertain } from './host-identity.js';
 
 export const NAME_YOUR_HOST = 'use a unique ID, or name each host: send the token as TOKEN@NAME';
 
@@ -17,6 +18,8 @@ export type Purpose = 'change' | 'read' | 'report';
 export function mayUse(caller: Caller, purpose: Purpose, { instance: { service } }: AgentService): boolean {
   return mayDo(caller, purpose === 'read' ? 'reader' : 'writer', { kind: 'service', service });
 }
+
+const isUnreachable = ({ instance }: AgentService): boolean => instance.hostProblem?.state === 'unreachable';
 
 /**
  * Resolves the ids of calls. An id means the instance on the caller's own node if there is one, as it does on that node's agent. Otherwise it
@@ -29,11 +32,16 @@ export class OwnServices {
     private readonly evidence: HostEvidence,
   ) {}
 
-  /** Returns the instance that the caller means, as far as this platform knows. @throws ProblemError if the id is ambiguous */
+  /** Returns the instance that the caller means, as far as this platform knows. @throws ProblemError or UndecidedError if the id is ambiguous */
   find(call: ConsulCall, purpose: Purpose, kind: IdKind, id: string): AgentService | undefined {
     const { agents } = this.catalog;
     const isAllowed = (entry: AgentService): boolean => mayUse(call.caller, purpose, entry);
     const onNode = agents.find(call.node, kind, id).filter(isAllowed);
+    if (purpose === 'report' && onNode.every(isUnreachable) && this.#isSenderUnknown(call, kind, id))
+      throw new UndecidedError(
+        `several instances have the ${kind} ID ${JSON.stringify(id)}, and all their hosts are unreachable; ` +
+          `try again when one answers Corral's probe, or ${NAME_YOUR_HOST}`,
+      );
     if (onNode.length > 0) {
       const chosen = this.#chooseOnNode(call, purpose, kind, onNode);
       return purpose === 'report' && chosen !== undefined
@@ -102,15 +110,32 @@ export class OwnServices {
    * into service. If the predecessor is only cut off, reports go to it again once it answers a probe.
    */
   #successorOf({ caller }: ConsulCall, holder: AgentService, kind: IdKind, id: string): AgentService | undefined {
-    if (holder.instance.hostProblem?.state !== 'unreachable' || isNodeCertain(holder)) return undefined;
+    if (!isUnreachable(holder) || isNodeCertain(holder)) return undefined;
     const { agents } = this.catalog;
     const [only, ...others] = agents
       .findAnywhere(kind, id)
-      .filter(
-        ({ instance }) => instance.service === holder.instance.service && instance.hostProblem?.state !== 'unreachable',
-      );
+      .filter((each) => each.instance.service === holder.instance.service && !isUnreachable(each));
     if (only === undefined || others.length > 0 || isNodeCertain(only)) return undefined;
     return only.record.owner === ownerOf(caller) && !agents.isShared(only, kind) ? only : undefined;
+  }
+
+  /**
+   * While a moved container is cut off too, nothing tells it from its predecessor, and the address of a load balancer is no evidence. A
+   * report is a sign of life, so a wrong guess would bring the predecessor back into service for good. The next probe of the hosts decides.
+   */
+  #isSenderUnknown(call: ConsulCall, kind: IdKind, id: string): boolean {
+    if (call.nodeName !== undefined) return false;
+    const { agents } = this.catalog;
+    const holders = agents.findAnywhere(kind, id).filter((each) => mayUse(call.caller, 'report', each));
+    const mayHaveMoved = (holder: AgentService): boolean =>
+      isUnreachable(holder) &&
+      holder.instance.service === holders[0]!.instance.service &&
+      holder.instance.address !== call.address &&
+      !isNodeCertain(holder) &&
+      !hasCommonId(holder) &&
+      !agents.isShared(holder, kind);
+    // If all holders are on the caller's node, its token tells them apart.
+    return holders.length > 1 && holders.some(({ record }) => record.node !== call.node) && holders.every(mayHaveMoved);
   }
 
   /** Leaves out the unreachable holders that have a successor, so that its id is unique at every address of a load balancer. */
