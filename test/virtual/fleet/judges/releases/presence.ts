@@ -39,7 +39,7 @@ export function isCalm(truth: Truth, interval: Interval, process?: Process): boo
  */
 export function mustBePresent(truth: Truth, process: Process, atMs: number): boolean {
   const startMs = reportsFromMs(process);
-  if (startMs === undefined || process.leavingAtMs <= atMs || replacedAtMs(truth, process) <= atMs) return false;
+  if (startMs === undefined || mayLeaveFromMs(process) <= atMs || replacedAtMs(truth, process) <= atMs) return false;
   const toleratedMs = TOLERATED_MS[isDirect(process) ? 'direct' : 'hosted'];
   let isKnown = false;
   let calmFromMs = startMs;
@@ -53,6 +53,18 @@ export function mustBePresent(truth: Truth, process: Process, atMs: number): boo
     calmFromMs = Math.max(calmFromMs, toMs);
   }
   return isKnown || atMs - calmFromMs >= LATENCY_MS;
+}
+
+/**
+ * A supervisor says goodbye when its program has crashed. The world learns that from the supervisor's exit, so it misses the goodbye of one
+ * that is killed between the two.
+ */
+function mayLeaveFromMs(process: Process): number {
+  const { death, leavingAtMs, life, runs } = process;
+  const run = runs.at(-1);
+  const isKilledAfterCrash =
+    isSupervised(process) && death !== undefined && run?.crashedBy !== undefined && run.toMs < life.toMs;
+  return isKilledAfterCrash ? Math.min(leavingAtMs, run.toMs) : leavingAtMs;
 }
 
 /** `corral run` first reports when its program has stayed healthy for a second, so an illness before that puts the report off. */
