@@ -2,7 +2,7 @@ import { runCommand } from '../corral/command.js';
 import type { Servers } from '../corral/servers.js';
 import { checkQuorum, checkRefusal } from '../judges/evacuations.js';
 import type { Dice } from '../world/dice.js';
-import { isOpen } from '../world/interval.js';
+import { isOpen, overlaps } from '../world/interval.js';
 import { ADMIN } from '../world/plan.js';
 import type { Machine } from '../world/process.js';
 import type { LiveProcess, Scheduler } from '../world/scheduler.js';
@@ -39,7 +39,12 @@ export class Evacuator {
     const undo = async (): Promise<void> => {
       evacuation.liftAskedAtMs = world.nowMs;
       // The command fails if nothing was evacuated, and during an outage. Only the second is worth another try.
-      const isDone = async (): Promise<boolean> => (await run('--undo')) === 0 || evacuation.doneAtMs === Infinity;
+      const isDone = async (): Promise<boolean> => {
+        const fromMs = world.nowMs;
+        if ((await run('--undo')) === 0) return true;
+        const hasMetOutage = world.truth.outages.some((each) => overlaps(each, { fromMs, toMs: world.nowMs }));
+        return evacuation.doneAtMs === Infinity && !hasMetOutage;
+      };
       for (let tries = 0; tries < 10 && !(await isDone()); tries += 1) await world.sleep(5000);
       evacuation.liftedAtMs = world.nowMs;
     };
