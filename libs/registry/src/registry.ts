@@ -119,7 +119,11 @@ export class Registry {
     const gaps = this.payload === 'spring' ? ['Spring Cloud clients may read instances without watching them'] : [];
     this.surveys = new CallerSurveys(client, this.layout, this.localCallers, gaps);
     const renewals = new SessionRenewals();
-    const followConnection = (): void => renewals.staleChanged(!isCurrent(client.state), this.#timers.nowMs());
+    const followConnection = (): void => {
+      renewals.staleChanged(!isCurrent(client.state), this.#timers.nowMs());
+      // A process that was frozen sees only the end of an outage, but its lost session shows how long it was out of touch.
+      if (client.state === 'lost') renewals.assumeOutage(this.#timers.nowMs());
+    };
     followConnection();
     onAbort(this.#end.signal, client.onState(followConnection));
     this.#parts = {

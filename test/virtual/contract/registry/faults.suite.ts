@@ -97,6 +97,24 @@ describe('the registry under faults', () => {
     expect(await shown('id', 1)).toEqual([]);
   });
 
+  it('lists an instance between two sessions, although the platform was frozen and has seen no outage', async () => {
+    const old = two.stage.cluster.client({ sessionTimeoutMs: 40_000 });
+    await two.stage.wait(
+      new Registry(old).register({ service: 'shop-web', id: 'a', address: '127.0.2.1', port: 8080 }),
+    );
+    await two.stage.sleep(20_000);
+    expect(await shown('id', 1)).toEqual(['a']);
+    two.platforms[1].freeze();
+    await two.stage.sleep(20_000);
+    two.platforms[1].resume();
+    await two.stage.sleep(2000);
+    await two.stage.wait(old.close());
+    await two.stage.sleep(200);
+    expect(await shown('id', 1)).toEqual(['a']);
+    await two.stage.sleep(1000);
+    expect(await shown('id', 1)).toEqual([]);
+  });
+
   it('does not preserve an instance that was drained while a platform was cut off', async () => {
     // Three undrained instances must vanish, or the platform that has seen it happen preserves none.
     for (const number of [1, 2, 3, 4]) {
