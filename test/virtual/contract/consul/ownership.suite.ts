@@ -165,26 +165,51 @@ describe("an instance from Consul's API", () => {
     expect(await reader.health()).toEqual(['127.0.0.2 critical']);
   });
 
-  it.each([
-    ["its predecessor's address of a load balancer", { registersAt: 9, reportsAt: 8, token: 'team' }],
-    ['an address of a load balancer that has registered nothing', { registersAt: 8, reportsAt: 9, token: 'colleague' }],
-  ])('returns alone from a network fault if it reports through %s', async (_where, route) => {
-    const [vanished, moved] = [new ServiceHost(two, '127.0.0.2'), new ServiceHost(two, '127.0.0.3')];
-    await from(8).register({ Address: vanished.address, Check });
-    await two.stage.sleep(3000);
-    vanished.cutOff();
-    await two.stage.sleep(40_000);
-    await from(route.registersAt, route.token).register({ Address: moved.address, Check });
-    await two.stage.sleep(3000);
-    moved.cutOff();
-    await two.stage.sleep(40_000);
-    moved.heal();
-    const report = () => from(route.reportsAt, route.token).put(PASS);
-    expect(await report()).toMatchObject({ status: 503, text: expect.stringContaining('TOKEN@NAME') });
-    expect(await reader.passing()).toEqual([]);
-    await two.stage.sleep(11_000);
-    expect((await report()).status).toBe(200);
-    expect(await reader.passing()).toEqual([moved.address]);
+  describe('that has moved behind a load balancer with two addresses', () => {
+    /** The predecessor registers through 127.0.0.8 and vanishes. Then its successor registers through `balancer`. */
+    const move = async (balancer: ConsulCaller): Promise<ServiceHost> => {
+      const [vanished, moved] = [new ServiceHost(two, '127.0.0.2'), new ServiceHost(two, '127.0.0.3')];
+      await from(8).register({ Address: vanished.address, Check });
+      await two.stage.sleep(3000);
+      vanished.cutOff();
+      await two.stage.sleep(40_000);
+      await balancer.register({ Address: moved.address, Check });
+      await two.stage.sleep(3000);
+      return moved;
+    };
+
+    it.each([
+      ["its predecessor's address", { registersAt: 9, reportsAt: 8, token: 'team' }],
+      ['an address that has registered nothing', { registersAt: 8, reportsAt: 9, token: 'colleague' }],
+    ])('returns alone from a network fault if it reports through %s', async (_where, route) => {
+      const moved = await move(from(route.registersAt, route.token));
+      moved.cutOff();
+      await two.stage.sleep(40_000);
+      moved.heal();
+      expect((await from(route.reportsAt, route.token).put(PASS)).status).toBe(200);
+      expect(await reader.passing()).toEqual([moved.address]);
+    });
+
+    it('returns through its own address although probes no longer reach it', async () => {
+      const moved = await move(from(9));
+      moved.cutOff();
+      await two.stage.sleep(40_000);
+      expect((await from(9).put(PASS)).status).toBe(200);
+      expect(await reader.passing()).toEqual([moved.address]);
+    });
+
+    it('does not keep a third container from learning that it must register again', async () => {
+      (await move(from(9))).cutOff();
+      await two.stage.sleep(40_000);
+      expect(await from(10).put(PASS)).toMatchObject({ status: 404, text: expect.stringMatching(/^Unknown check ID/) });
+      expect(await reader.passing()).toEqual([]);
+    });
+
+    it('gets its heartbeats at both addresses after the rotation of its token', async () => {
+      const moved = await move(from(9));
+      expect((await from(8, 'colleague').put(PASS)).status).toBe(200);
+      expect(await reader.passing()).toEqual([moved.address]);
+    });
   });
 
   it('gets no heartbeat of another host that has had the same id', async () => {

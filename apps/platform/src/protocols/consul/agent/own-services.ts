@@ -3,13 +3,15 @@ import { anyGrant, invalidField } from '@corral/api/internal';
 import { Injectable } from '@nestjs/common';
 import { type Caller, mayDo, ownerOf } from '../../../core/security/access.js';
 import { Catalog } from '../catalog/catalog.js';
-import { UndecidedError } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';
 import type { AgentService, IdKind } from './agent-index.js';
 import { HostEvidence } from './host-evidence.js';
-import { hasCommonId, isNamed, isNodeCertain } from './host-identity.js';
+import { isNamed, isNodeCertain } from './host-identity.js';
 
 export const NAME_YOUR_HOST = 'use a unique ID, or name each host: send the token as TOKEN@NAME';
+
+/** A moved container leaves at most one predecessor for each address of a load balancer and each token, so a few probes are enough. */
+const SENDERS_MAX = 8;
 
 /** What a caller wants to do with an instance. It determines whether an id may refer to an instance on another node. */
 export type Purpose = 'change' | 'read' | 'report';
@@ -32,26 +34,18 @@ export class OwnServices {
     private readonly evidence: HostEvidence,
   ) {}
 
-  /** Returns the instance that the caller means, as far as this platform knows. @throws ProblemError or UndecidedError if the id is ambiguous */
+  /**
+   * Returns the instance that the caller means, as far as this platform knows without a probe.
+   * @throws ProblemError if the id is ambiguous
+   */
   find(call: ConsulCall, purpose: Purpose, kind: IdKind, id: string): AgentService | undefined {
-    const { agents } = this.catalog;
-    const isAllowed = (entry: AgentService): boolean => mayUse(call.caller, purpose, entry);
-    const onNode = agents.find(call.node, kind, id).filter(isAllowed);
-    if (purpose === 'report' && onNode.every(isUnreachable) && this.#isSenderUnknown(call, kind, id))
-      throw new UndecidedError(
-        `several instances have the ${kind} ID ${JSON.stringify(id)}, and all their hosts are unreachable; ` +
-          `try again when one answers Corral's probe, or ${NAME_YOUR_HOST}`,
-      );
-    if (onNode.length > 0) {
-      const chosen = this.#chooseOnNode(call, purpose, kind, onNode);
-      return purpose === 'report' && chosen !== undefined
-        ? (this.#successorOf(call, chosen, kind, id) ?? chosen)
-        : chosen;
-    }
-    const atAddress = call.nodeName === undefined ? agents.findAt(call.address, kind, id).filter(isAllowed) : [];
-    if (atAddress.length === 1) return atAddress[0];
-    const [only, ...others] = this.#withoutSucceeded(call, kind, id, agents.findAnywhere(kind, id).filter(isAllowed));
-    return only !== undefined && others.length === 0 && this.#reaches(call, purpose, kind, only) ? only : undefined;
+    const found = this.#resolve(call, purpose, kind, id);
+    const isInDoubt =
+      purpose === 'report' &&
+      found !== undefined &&
+      isUnreachable(found) &&
+      this.#possibleSenders(call, kind, id).length > 0;
+    return isInDoubt ? undefined : found;
   }
 
   /**
@@ -63,7 +57,8 @@ export class OwnServices {
     call.authorize(anyGrant());
     await this.catalog.catchUp();
     const found =
-      this.find(call, purpose, kind, id) ??
+      (purpose === 'report' ? await this.#findListeningSender(call, kind, id) : undefined) ??
+      this.#resolve(call, purpose, kind, id) ??
       (purpose === 'change' ? await this.#findChangeable(call, kind, id) : undefined);
     if (found !== undefined) return found;
     const { agents } = this.catalog;
@@ -83,6 +78,22 @@ export class OwnServices {
     call.authorize(anyGrant());
     await this.catalog.catchUp();
     return this.catalog.agents.onNode(call.node).filter((each) => mayUse(call.caller, 'read', each));
+  }
+
+  #resolve(call: ConsulCall, purpose: Purpose, kind: IdKind, id: string): AgentService | undefined {
+    const { agents } = this.catalog;
+    const isAllowed = (entry: AgentService): boolean => mayUse(call.caller, purpose, entry);
+    const onNode = agents.find(call.node, kind, id).filter(isAllowed);
+    if (onNode.length > 0) {
+      const chosen = this.#chooseOnNode(call, purpose, kind, onNode);
+      return purpose === 'report' && chosen !== undefined
+        ? (this.#successorOf(call, chosen, kind, id) ?? chosen)
+        : chosen;
+    }
+    const atAddress = call.nodeName === undefined ? agents.findAt(call.address, kind, id).filter(isAllowed) : [];
+    if (atAddress.length === 1) return atAddress[0];
+    const [only, ...others] = this.#withoutSucceeded(call, kind, id, agents.findAnywhere(kind, id).filter(isAllowed));
+    return only !== undefined && others.length === 0 && this.#reaches(call, purpose, kind, only) ? only : undefined;
   }
 
   /** Callers behind one address can share an id if their tokens differ. Only then does the name of a token matter. */
@@ -116,15 +127,17 @@ export class OwnServices {
       .findAnywhere(kind, id)
       .filter((each) => each.instance.service === holder.instance.service && !isUnreachable(each));
     if (only === undefined || others.length > 0 || isNodeCertain(only)) return undefined;
-    return only.record.owner === ownerOf(caller) && !agents.isShared(only, kind) ? only : undefined;
+    // After the rotation of a token, the caller owns neither of the two, but one token has registered both.
+    const isSameProgram = [ownerOf(caller), holder.record.owner].includes(only.record.owner);
+    return isSameProgram && !agents.isShared(only, kind) ? only : undefined;
   }
 
   /**
-   * While a moved container is cut off too, nothing tells it from its predecessor, and the address of a load balancer is no evidence. A
-   * report is a sign of life, so a wrong guess would bring the predecessor back into service for good. The next probe of the hosts decides.
+   * Returns the holders of an id if nothing on record tells which of them reports. That happens when a moved container is cut off, so that it
+   * is as unreachable as its predecessor, because the address of a load balancer is no evidence.
    */
-  #isSenderUnknown(call: ConsulCall, kind: IdKind, id: string): boolean {
-    if (call.nodeName !== undefined) return false;
+  #possibleSenders(call: ConsulCall, kind: IdKind, id: string): AgentService[] {
+    if (call.nodeName !== undefined) return [];
     const { agents } = this.catalog;
     const holders = agents.findAnywhere(kind, id).filter((each) => mayUse(call.caller, 'report', each));
     const mayHaveMoved = (holder: AgentService): boolean =>
@@ -132,10 +145,16 @@ export class OwnServices {
       holder.instance.service === holders[0]!.instance.service &&
       holder.instance.address !== call.address &&
       !isNodeCertain(holder) &&
-      !hasCommonId(holder) &&
       !agents.isShared(holder, kind);
-    // If all holders are on the caller's node, its token tells them apart.
-    return holders.length > 1 && holders.some(({ record }) => record.node !== call.node) && holders.every(mayHaveMoved);
+    return holders.length > 1 && holders.length <= SENDERS_MAX && holders.every(mayHaveMoved) ? holders : [];
+  }
+
+  /** A report is a sign of life, so a wrong guess would bring a vanished predecessor back into service. A probe shows which one is back. */
+  async #findListeningSender(call: ConsulCall, kind: IdKind, id: string): Promise<AgentService | undefined> {
+    const senders = this.#possibleSenders(call, kind, id);
+    const answers = await Promise.all(senders.map((each) => this.evidence.isListening(each)));
+    const [only, ...others] = senders.filter((_sender, at) => answers[at] === true);
+    return others.length === 0 ? only : undefined;
   }
 
   /** Leaves out the unreachable holders that have a successor, so that its id is unique at every address of a load balancer. */

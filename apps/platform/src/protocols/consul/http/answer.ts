@@ -22,8 +22,3 @@ export const jsonAnswer = (value: unknown): Answer => textAnswer(JSON.stringify(
 export class NotServedError extends Error {
   override readonly name = 'NotServedError';
 }
-
-/** A call that Corral cannot carry out until it has more evidence. Nothing was changed, and the same call may succeed later. */
-export class UndecidedError extends Error {
-  override readonly name = 'UndecidedError';
-}

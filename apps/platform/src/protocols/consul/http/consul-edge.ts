@@ -15,7 +15,7 @@ import type { PlatformConfig } from '../../../core/settings/load-platform-config
 import { WatcherGoneError } from '../../../transport/http/event-stream.js';
 import { RequestEdge } from '../../../transport/http/request-edge.js';
 import { UnreadAnswers } from '../../../transport/http/unread-answers.js';
-import { jsonAnswer, NotServedError, textAnswer, UndecidedError } from './answer.js';
+import { jsonAnswer, NotServedError, textAnswer } from './answer.js';
 import { ConsulCall } from './consul-call.js';
 import { credentialsOf } from './credentials.js';
 import { findRoute, type Route } from './router.js';
@@ -88,10 +88,6 @@ export class ConsulEdge {
     if (error instanceof NotServedError) {
       call.problem = 'not-served';
       return call.send(textAnswer(error.message, 501));
-    }
-    if (error instanceof UndecidedError) {
-      call.problem = 'undecided';
-      return call.send(textAnswer(error.message, 503));
     }
     const { detail, extras, kind, status } = problemOf(error);
     if (kind === 'internal-error') this.log.error({ path: call.path, err: error }, 'failed to answer a Consul request');
