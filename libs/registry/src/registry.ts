@@ -121,8 +121,8 @@ export class Registry {
     const renewals = new SessionRenewals();
     const followConnection = (): void => {
       renewals.staleChanged(!isCurrent(client.state), this.#timers.nowMs());
-      // A process that was frozen sees only the end of an outage, but its lost session shows how long it was out of touch.
-      if (client.state === 'lost') renewals.assumeOutage(this.#timers.nowMs());
+      // A process that was frozen sees only the end of an outage, so the time before its connection ended counts too.
+      if (client.state === 'suspended' && client.lifetime.wasOutOfTouch) renewals.assumeOutage(this.#timers.nowMs());
     };
     followConnection();
     onAbort(this.#end.signal, client.onState(followConnection));

@@ -9,6 +9,9 @@ export type HeartbeatAction =
 
 const WAIT_MS_MIN = 1;
 
+/** A client gives up a connection that has been silent for this long. */
+export const silenceMsMax = (sessionTimeoutMs: number): number => (sessionTimeoutMs * 2) / 3;
+
 /**
  * Decides when to ping and when to give up a connection: ping after a third of the session timeout without sending, give up after two thirds
  * without receiving. At least one ping went unanswered by then.
@@ -20,7 +23,7 @@ export function nextHeartbeat(
   sessionTimeoutMs: number,
 ): HeartbeatAction {
   const pingInMs = lastSentMs + sessionTimeoutMs / 3 - nowMs;
-  const deadInMs = lastHeardMs + (sessionTimeoutMs * 2) / 3 - nowMs;
+  const deadInMs = lastHeardMs + silenceMsMax(sessionTimeoutMs) - nowMs;
   if (deadInMs <= 0) return { kind: 'dead' };
   if (pingInMs <= 0) return { kind: 'ping' };
   return { kind: 'wait', delayMs: Math.max(Math.ceil(Math.min(pingInMs, deadInMs)), WAIT_MS_MIN) };

@@ -15,7 +15,7 @@ import { ConnectTimeoutError } from '../errors/connection-errors.js';
 import { errorOfCode } from '../errors/error-of-code.js';
 import type { Timers } from '../ports/timers.js';
 import type { Channel, HostAddress, Transport } from '../ports/transport.js';
-import { nextHeartbeat } from './heartbeat.js';
+import { nextHeartbeat, silenceMsMax } from './heartbeat.js';
 
 /** The answer to a handshake is longer. */
 const REPLY_HEADER_SIZE_BYTES = 16;
@@ -47,6 +47,9 @@ export interface ServerConnectionOptions {
   readonly replySizeBytesMax: number;
 }
 
+/** A process that resumes has read what waited in its socket, including the end of the connection, within this time. */
+const BACKLOG_MS = 1000;
+
 /** One connection to one server: frames in and out, one write for each turn of the event loop, pings, timeouts. */
 export class ServerConnection {
   readonly address: HostAddress;
@@ -61,6 +64,8 @@ export class ServerConnection {
   #phase: 'opening' | 'handshake' | 'open' | 'down' = 'opening';
   #lastSentMs: number;
   #sessionTimeoutMs = 0;
+  /** When bytes last ended a silence that is too long for a running process, which shows that this one was frozen. */
+  #resumedAtMs = -Infinity;
   #timer: unknown;
   #flushIsDue = false;
   #full = false;
@@ -160,7 +165,9 @@ export class ServerConnection {
 
   #take(chunk: Buffer): void {
     if (this.#phase === 'down') return;
-    this.lastHeardMs = this.#in.timers.nowMs();
+    const nowMs = this.#in.timers.nowMs();
+    if (this.#isSilentAt(nowMs)) this.#resumedAtMs = nowMs;
+    this.lastHeardMs = nowMs;
     try {
       this.#splitter.push(chunk, this.#onFrame);
     } catch (error) {
@@ -199,6 +206,16 @@ export class ServerConnection {
     reader.readLong();
     const error = errorOfCode(reader.readInt(), 'connect', undefined);
     this.#down(new Error(`handshake rejected: ${error.message}`, { cause: error }));
+  }
+
+  /** Whether the server has not been heard for long. Bytes that have waited in the socket of a frozen process do not count, as they are old. */
+  get isOutOfTouch(): boolean {
+    const nowMs = this.#in.timers.nowMs();
+    return this.#isSilentAt(nowMs) || nowMs - this.#resumedAtMs < BACKLOG_MS;
+  }
+
+  #isSilentAt(nowMs: number): boolean {
+    return this.#sessionTimeoutMs > 0 && nowMs - this.lastHeardMs >= silenceMsMax(this.#sessionTimeoutMs);
   }
 
   /** Starts the pings. */

@@ -44,6 +44,8 @@ export class SessionDriver {
   readonly #closing = new Closing();
   /** The time of the last reply on the connection that was lost most recently. */
   lostContactAtMs = -Infinity;
+  /** Whether that connection had been silent for most of a session timeout. */
+  wasOutOfTouch = false;
   #phase: 'idle' | 'waiting' | 'connecting' | 'retiring' | 'restoring' | 'ready' | 'closed' = 'idle';
   #connection: ServerConnection | undefined;
 
@@ -279,6 +281,7 @@ export class SessionDriver {
     this.#restore.connectionLost();
     if (worked) {
       this.lostContactAtMs = connection.lastHeardMs;
+      this.wasOutOfTouch = connection.isOutOfTouch;
       // Without a reply for the whole session timeout, the session must be presumed to have expired.
       this.#deadline.set(connection.lastHeardMs + this.session.timeoutMs, () => {
         this.#lose('no reply for the session timeout');

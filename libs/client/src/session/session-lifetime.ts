@@ -50,6 +50,11 @@ export class SessionLifetime implements CallClient {
     return this.#driver.lostContactAtMs;
   }
 
+  /** @internal Whether the last connection ended after most of a session timeout without news, as when the process was frozen. */
+  get wasOutOfTouch(): boolean {
+    return this.#driver.wasOutOfTouch;
+  }
+
   /** The shortest useful interval between calls of `confirm`. Confirming more often does not extend the lifetime. */
   get confirmIntervalMs(): number {
     return reportDelayMs(this.#driver.session.timeoutMs);

@@ -97,20 +97,30 @@ describe('the registry under faults', () => {
     expect(await shown('id', 1)).toEqual([]);
   });
 
-  it('lists an instance between two sessions, although the platform was frozen and has seen no outage', async () => {
-    const old = two.stage.cluster.client({ sessionTimeoutMs: 40_000 });
-    await two.stage.wait(
-      new Registry(old).register({ service: 'shop-web', id: 'a', address: '127.0.2.1', port: 8080 }),
-    );
+  it.each([
+    ['has lost its session', false],
+    ['finds an old event in its socket, and the restarted members still have its session', true],
+  ])('lists an instance between two sessions, although the platform was frozen and %s', async (_what, isOutage) => {
+    const { cluster } = two.stage;
+    const old = cluster.client({ sessionTimeoutMs: 40_000 });
+    const register = (id: string) =>
+      two.stage.wait(new Registry(old).register({ service: 'shop-web', id, address: '127.0.2.1', port: 8080 }));
+    await register('a');
     await two.stage.sleep(20_000);
     expect(await shown('id', 1)).toEqual(['a']);
     two.platforms[1].freeze();
+    if (isOutage) {
+      await register('b');
+      await two.stage.sleep(100);
+      cluster.ensemble.stop();
+    }
     await two.stage.sleep(20_000);
+    if (isOutage) cluster.ensemble.restart();
     two.platforms[1].resume();
-    await two.stage.sleep(2000);
+    await two.stage.sleep(5000);
     await two.stage.wait(old.close());
     await two.stage.sleep(200);
-    expect(await shown('id', 1)).toEqual(['a']);
+    expect(await shown('id', 1)).toContain('a');
     await two.stage.sleep(1000);
     expect(await shown('id', 1)).toEqual([]);
   });
