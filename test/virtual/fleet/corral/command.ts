@@ -20,6 +20,11 @@ export interface CommandLine {
   };
 }
 
+export interface CommandOutcome {
+  readonly code: number;
+  readonly complaint: string | undefined;
+}
+
 export function startCommand(servers: Servers, host: TestHost, dice: Dice, line: CommandLine): TestCommand {
   const { isDirect, program, token = TEAM, words } = line;
   const { world } = servers;
@@ -49,6 +54,11 @@ export function startCommand(servers: Servers, host: TestHost, dice: Dice, line:
 
 /** Runs an operator's command to its end, and resolves with its exit code. */
 export async function runCommand(servers: Servers, dice: Dice, line: CommandLine): Promise<number> {
+  return (await runCommandForOutcome(servers, dice, line)).code;
+}
+
+/** Works like `runCommand`, and also gives the command's error message. */
+export async function runCommandForOutcome(servers: Servers, dice: Dice, line: CommandLine): Promise<CommandOutcome> {
   const { world } = servers;
   const host = world.newHost(dice);
   const text = `corral ${line.words.join(' ')}`;
@@ -58,5 +68,5 @@ export async function runCommand(servers: Servers, dice: Dice, line: CommandLine
   const complaint = command.stderr.split('corral: ')[1]?.trim().replaceAll(/\s+/g, ' ');
   world.log(`operator: ${text} exits with ${code}${complaint === undefined ? '' : `: ${complaint}`}`);
   world.cluster.crash(host);
-  return code;
+  return { code, complaint };
 }

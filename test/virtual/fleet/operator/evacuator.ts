@@ -1,8 +1,8 @@
-import { runCommand } from '../corral/command.js';
+import { type CommandOutcome, runCommand, runCommandForOutcome } from '../corral/command.js';
 import type { Servers } from '../corral/servers.js';
 import { checkQuorum, checkRefusal } from '../judges/evacuations.js';
 import type { Dice } from '../world/dice.js';
-import { isOpen, overlaps } from '../world/interval.js';
+import { isOpen } from '../world/interval.js';
 import { ADMIN } from '../world/plan.js';
 import type { Machine } from '../world/process.js';
 import type { LiveProcess, Scheduler } from '../world/scheduler.js';
@@ -30,8 +30,8 @@ export class Evacuator {
     const world = this.#world;
     const evacuation = drainFrom(world.nowMs);
     const event = this.administrator?.group.begin('switchover');
-    const run = (...flags: string[]): Promise<number> =>
-      runCommand(this.servers, dice, {
+    const run = (...flags: string[]): Promise<CommandOutcome> =>
+      runCommandForOutcome(this.servers, dice, {
         words: ['evacuate', machine.name, ...flags],
         isDirect: dice.chance(0.3),
         token: ADMIN,
@@ -40,16 +40,14 @@ export class Evacuator {
       evacuation.liftAskedAtMs = world.nowMs;
       // The command fails if nothing was evacuated, and during an outage. Only the second is worth another try.
       const isDone = async (): Promise<boolean> => {
-        const fromMs = world.nowMs;
-        if ((await run('--undo')) === 0) return true;
-        const hasMetOutage = world.truth.outages.some((each) => overlaps(each, { fromMs, toMs: world.nowMs }));
-        return evacuation.doneAtMs === Infinity && !hasMetOutage;
+        const { code, complaint } = await run('--undo');
+        return code === 0 || (evacuation.doneAtMs === Infinity && complaint?.includes('is not evacuated') === true);
       };
       for (let tries = 0; tries < 10 && !(await isDone()); tries += 1) await world.sleep(5000);
       evacuation.liftedAtMs = world.nowMs;
     };
     machine.evacuations.push(evacuation);
-    if ((await run('--timeout', '40s')) === 0) {
+    if ((await run('--timeout', '40s')).code === 0) {
       evacuation.doneAtMs = world.nowMs;
       world.count('evacuations');
       const downMs = dice.between(8000, 25_000);
