@@ -62,8 +62,8 @@ export function mustBePresent(truth: Truth, process: Process, atMs: number): boo
 function mayLeaveFromMs(process: Process): number {
   const { death, leavingAtMs, life, runs } = process;
   const run = runs.at(-1);
-  const isKilledAfterCrash =
-    isSupervised(process) && death !== undefined && run?.crashedBy !== undefined && run.toMs < life.toMs;
+  if (!isSupervised(process) || death === undefined || run?.crashedBy === undefined) return leavingAtMs;
+  const isKilledAfterCrash = run.toMs < life.toMs && life.toMs <= run.toMs + LATENCY_MS;
   return isKilledAfterCrash ? Math.min(leavingAtMs, run.toMs) : leavingAtMs;
 }
 
