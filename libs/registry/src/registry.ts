@@ -121,7 +121,7 @@ export class Registry {
     const renewals = new SessionRenewals();
     const followConnection = (): void => {
       renewals.staleChanged(!isCurrent(client.state), this.#timers.nowMs());
-      // A process that was frozen sees only the end of an outage, so the time before its connection ended counts too.
+      // A process that was frozen, or whose network failed silently, notices an outage late, so the silence before that counts too.
       if (client.state === 'suspended' && client.lifetime.wasOutOfTouch) renewals.assumeOutage(this.#timers.nowMs());
     };
     followConnection();
