@@ -205,6 +205,21 @@ describe("an instance from Consul's API", () => {
       expect(await reader.passing()).toEqual([]);
     });
 
+    it('stays when an operator tries to remove its predecessor by their id', async () => {
+      const moved = await move(from(9));
+      expect((await from(10, 'colleague').put(DEREGISTER)).status).toBe(404);
+      expect(await reader.passing()).toEqual([moved.address]);
+    });
+
+    it('gets no heartbeat that the token and the address of the other holder identify', async () => {
+      const moved = await move(from(9, 'colleague'));
+      moved.cutOff();
+      await two.stage.sleep(40_000);
+      moved.heal();
+      expect((await from(8).put(PASS)).status).toBe(200);
+      expect(await reader.passing()).toEqual(['127.0.0.2']);
+    });
+
     it('gets its heartbeats at both addresses after the rotation of its token', async () => {
       const moved = await move(from(9));
       expect((await from(8, 'colleague').put(PASS)).status).toBe(200);

@@ -87,12 +87,18 @@ export class OwnServices {
     if (onNode.length > 0) {
       const chosen = this.#chooseOnNode(call, purpose, kind, onNode);
       return purpose === 'report' && chosen !== undefined
-        ? (this.#successorOf(call, chosen, kind, id) ?? chosen)
+        ? (this.#successorOf(call, purpose, chosen, kind, id) ?? chosen)
         : chosen;
     }
     const atAddress = call.nodeName === undefined ? agents.findAt(call.address, kind, id).filter(isAllowed) : [];
     if (atAddress.length === 1) return atAddress[0];
-    const [only, ...others] = this.#withoutSucceeded(call, kind, id, agents.findAnywhere(kind, id).filter(isAllowed));
+    const [only, ...others] = this.#withoutSucceeded(
+      call,
+      purpose,
+      kind,
+      id,
+      agents.findAnywhere(kind, id).filter(isAllowed),
+    );
     return only !== undefined && others.length === 0 && this.#reaches(call, purpose, kind, only) ? only : undefined;
   }
 
@@ -120,15 +126,23 @@ export class OwnServices {
    * address of a load balancer, and report through the one that its predecessor used. Those reports must not bring the predecessor back
    * into service. If the predecessor is only cut off, reports go to it again once it answers a probe.
    */
-  #successorOf({ caller }: ConsulCall, holder: AgentService, kind: IdKind, id: string): AgentService | undefined {
+  #successorOf(
+    { caller }: ConsulCall,
+    purpose: Purpose,
+    holder: AgentService,
+    kind: IdKind,
+    id: string,
+  ): AgentService | undefined {
     if (!isUnreachable(holder) || isNodeCertain(holder)) return undefined;
     const { agents } = this.catalog;
     const [only, ...others] = agents
       .findAnywhere(kind, id)
       .filter((each) => each.instance.service === holder.instance.service && !isUnreachable(each));
     if (only === undefined || others.length > 0 || isNodeCertain(only)) return undefined;
-    // After the rotation of a token, the caller owns neither of the two, but one token has registered both.
-    const isSameProgram = [ownerOf(caller), holder.record.owner].includes(only.record.owner);
+    // After the rotation of a token, a program owns neither of the two, but one token has registered both. That is enough only for a
+    // report, because a change with another token may come from an operator who means the predecessor.
+    const { owner } = only.record;
+    const isSameProgram = owner === ownerOf(caller) || (purpose === 'report' && owner === holder.record.owner);
     return isSameProgram && !agents.isShared(only, kind) ? only : undefined;
   }
 
@@ -140,6 +154,8 @@ export class OwnServices {
     if (call.nodeName !== undefined) return [];
     const { agents } = this.catalog;
     const holders = agents.findAnywhere(kind, id).filter((each) => mayUse(call.caller, 'report', each));
+    const own = holders.filter(({ record }) => record.owner === ownerOf(call.caller));
+    if (own.length === 1 && own[0]!.record.node === call.node) return [];
     const mayHaveMoved = (holder: AgentService): boolean =>
       isUnreachable(holder) &&
       holder.instance.service === holders[0]!.instance.service &&
@@ -154,13 +170,21 @@ export class OwnServices {
     const senders = this.#possibleSenders(call, kind, id);
     const answers = await Promise.all(senders.map((each) => this.evidence.isListening(each)));
     const [only, ...others] = senders.filter((_sender, at) => answers[at] === true);
-    return others.length === 0 ? only : undefined;
+    if (only === undefined || others.length > 0) return undefined;
+    // The instance may have been changed or removed during the probes.
+    return this.#possibleSenders(call, kind, id).find(({ instance }) => instance.id === only.instance.id);
   }
 
   /** Leaves out the unreachable holders that have a successor, so that its id is unique at every address of a load balancer. */
-  #withoutSucceeded(call: ConsulCall, kind: IdKind, id: string, holders: AgentService[]): AgentService[] {
+  #withoutSucceeded(
+    call: ConsulCall,
+    purpose: Purpose,
+    kind: IdKind,
+    id: string,
+    holders: AgentService[],
+  ): AgentService[] {
     if (call.nodeName !== undefined) return holders;
-    return holders.filter((holder) => this.#successorOf(call, holder, kind, id) === undefined);
+    return holders.filter((holder) => this.#successorOf(call, purpose, holder, kind, id) === undefined);
   }
 
   /**
@@ -174,7 +198,7 @@ export class OwnServices {
     const [only, ...others] =
       onNode.length > 0
         ? onNode
-        : this.#withoutSucceeded(call, kind, id, agents.findAnywhere(kind, id).filter(isAllowed));
+        : this.#withoutSucceeded(call, 'change', kind, id, agents.findAnywhere(kind, id).filter(isAllowed));
     if (only === undefined || others.length > 0) return undefined;
     const mayBeOwn = onNode.length === 0 && call.nodeName === undefined && !agents.isShared(only, kind);
     const isChangeable = (mayBeOwn && (await this.evidence.mayBeBalanced(only))) || (await this.evidence.isDead(only));
