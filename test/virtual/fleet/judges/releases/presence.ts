@@ -56,7 +56,7 @@ export function mustBePresent(truth: Truth, process: Process, atMs: number): boo
 }
 
 /**
- * A supervisor says goodbye when its program has crashed. The world learns that from the supervisor's exit, so it misses the goodbye of one
+ * A supervisor may say goodbye after its program has crashed. The world learns that from the supervisor's exit, so it misses the goodbye of one
  * that is killed between the two.
  */
 function mayLeaveFromMs(process: Process): number {
@@ -64,7 +64,7 @@ function mayLeaveFromMs(process: Process): number {
   const run = runs.at(-1);
   if (!isSupervised(process) || death === undefined || run?.crashedBy === undefined) return leavingAtMs;
   const isKilledAfterCrash = run.toMs < life.toMs && life.toMs <= run.toMs + LATENCY_MS;
-  return isKilledAfterCrash ? Math.min(leavingAtMs, run.toMs) : leavingAtMs;
+  return isKilledAfterCrash ? Math.min(leavingAtMs, run.toMs + 1) : leavingAtMs;
 }
 
 /** `corral run` first reports when its program has stayed healthy for a second, so an illness before that puts the report off. */
