@@ -153,7 +153,7 @@ function verdictAtMs(truth: Truth, process: Process, sinceMs: number, count: (ch
 function firstVerdictAtMs(truth: Truth, process: Process): number {
   if (checkOf(process) === undefined || isSupervised(process)) return 0;
   const readyAtMs = Math.max(process.registeredAtMs, process.fitness[0]?.fromMs ?? 0);
-  return lastOfChain(takeoversOf(truth), readyAtMs, LATENCY_MS);
+  return lastOfChain([...takeoversOf(truth), ...orphanedSessionsOf(truth)], readyAtMs, LATENCY_MS);
 }
 
 const drainsOf = (process: Process): Drain[] => [...process.drains, ...process.machine.evacuations];
@@ -276,9 +276,7 @@ function lastTakeoverMs(truth: Truth, revokedAtMs: number): number {
  */
 function endOfCrashSeriesMs(truth: Truth, process: Process): number {
   const { life, ttlMs } = process;
-  const [first, ...later] = truth.platformCrashesAtMs
-    .map((fromMs) => ({ fromMs, toMs: sessionExpiryMs(truth, fromMs) }))
-    .filter(({ toMs }) => toMs > life.toMs);
+  const [first, ...later] = orphanedSessionsOf(truth).filter(({ toMs }) => toMs > life.toMs);
   if (isDirect(process) || first === undefined || first.fromMs > life.toMs + ttlMs) return 0;
   const endMs = lastOfChain(later, first.toMs, 0);
   return endMs > first.toMs ? endMs : 0;
@@ -289,6 +287,11 @@ function takeoversOf(truth: Truth): Interval[] {
   return truth.platformFaults
     .flat()
     .map(({ fromMs, toMs }) => ({ fromMs, toMs: Math.min(toMs, sessionExpiryMs(truth, fromMs)) }));
+}
+
+/** When the session of a crashed platform was still alive. It keeps its share of the checks, even if the platform has restarted. */
+function orphanedSessionsOf(truth: Truth): Interval[] {
+  return truth.platformCrashesAtMs.map((fromMs) => ({ fromMs, toMs: sessionExpiryMs(truth, fromMs) }));
 }
 
 /** By when the session of a platform that failed at `failedAtMs` has expired. It gets its whole timeout again under each new leader. */
