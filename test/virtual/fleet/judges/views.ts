@@ -223,7 +223,7 @@ function objectionTo(truth: Truth, process: Process, seenFor: SeenFor): Objectio
     });
   const takeoverMs = Math.max(0, ...waitsMs.map((waitMs) => waitMs - ttlMs / 2));
   const lateMs = seenFor(sinceMs) - 2 * ttlMs - takeoverMs - (deadTogether.length >= 3 ? PRESERVATION_MS : 0);
-  const seriesEndMs = endOfCrashSeriesMs(truth, process);
+  const seriesEndMs = endOfFailureSeriesMs(truth, process);
   if (lateMs <= 0 || (seriesEndMs > 0 && seenFor(seriesEndMs) <= ttlMs + LATENCY_MS)) return undefined;
   const heir = truth.processes.findLast((each) => keyOf(each) === keyOf(process))!;
   return heir.application === application
@@ -271,14 +271,19 @@ function lastTakeoverMs(truth: Truth, revokedAtMs: number): number {
 }
 
 /**
- * When the session of the last platform expired, if several crashed in a row around the death of a process with a lease. A roll call waits for
- * every platform with a session, so none is settled in between, and the lease's time begins again at the end. Otherwise it returns 0.
+ * When the last platform was gone, if several failed in a row around the death of a process with a lease. Otherwise it returns 0. The first
+ * failure starts the lease's time again, and the roll call that would settle it comes after half of that time. A roll call waits for every
+ * platform with a session, so none is settled while further failures overlap, and the lease's time begins again at their end.
  */
-function endOfCrashSeriesMs(truth: Truth, process: Process): number {
+function endOfFailureSeriesMs(truth: Truth, process: Process): number {
   const { life, ttlMs } = process;
-  const [first, ...later] = orphanedSessionsOf(truth).filter(({ toMs }) => toMs > life.toMs);
+  const others = takeoversOf(truth).filter(({ fromMs }) => !truth.platformCrashesAtMs.includes(fromMs));
+  const [first, second, ...later] = [...orphanedSessionsOf(truth), ...others]
+    .filter(({ toMs }) => toMs > life.toMs)
+    .toSorted((a, b) => a.fromMs - b.fromMs);
   if (isDirect(process) || first === undefined || first.fromMs > life.toMs + ttlMs) return 0;
-  const endMs = lastOfChain(later, first.toMs, 0);
+  if (second === undefined || second.fromMs > first.toMs + ttlMs / 2 + LATENCY_MS) return 0;
+  const endMs = lastOfChain(later, Math.max(first.toMs, second.toMs), 0);
   return endMs > first.toMs ? endMs : 0;
 }
 
