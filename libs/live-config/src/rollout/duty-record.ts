@@ -27,12 +27,12 @@ export class DutyRecord {
   }
 
   /** Call it in each round for each canary. `hasSurvived` means that the canary has run the release for the soak time. */
-  note(key: string, { duty, reason = duty }: Duty, hasSurvived: boolean, nowMs: number): void {
+  note(key: string, { duty, isAssumed = false, reason = duty }: Duty, hasSurvived: boolean, nowMs: number): void {
     const known = this.#observed.get(key);
-    const wasRegistered = known?.wasRegistered === true || duty !== 'unregistered';
+    const wasRegistered = known?.wasRegistered === true || (duty !== 'unregistered' && !isAssumed);
     this.#observed.set(key, {
       wasRegistered,
-      isIdle: hasSurvived && (duty === 'withheld' || !wasRegistered),
+      isIdle: hasSurvived && (duty === 'withheld' || (duty === 'unregistered' && !wasRegistered)),
       lapse: duty === 'serving' ? known?.lapse : { atMs: nowMs, reason },
     });
   }

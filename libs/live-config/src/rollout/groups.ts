@@ -9,6 +9,8 @@ export type Fleet = ReadonlyMap<string, readonly Ack[]>;
 export interface Duty {
   readonly duty: RegisteredProcess['duty'] | 'unregistered';
   readonly reason?: string | undefined;
+  /** Whether the subscriber counts as serving only because no member of its group is registered at the moment. */
+  readonly isAssumed?: boolean;
 }
 
 /** The facts that decide which subscribers a release affects, and which of them are serving. */
@@ -30,7 +32,7 @@ export interface Group {
   readonly members: ReadonlyMap<Ack, Duty>;
 }
 
-const SERVING: Duty = { duty: 'serving' };
+const ASSUMED_SERVING: Duty = { duty: 'serving', isAssumed: true };
 const UNREGISTERED: Duty = { duty: 'unregistered', reason: 'it is not registered, unlike its peers' };
 export const DUTY_RANKS: Readonly<Record<Duty['duty'], number>> = {
   serving: 0,
@@ -57,7 +59,7 @@ export function groupsOf(fleet: Fleet, { changedProfiles, processes, usedProfile
   for (const { members } of groups.values()) {
     // If no member of a group is registered, all count as serving, because workers and jobs do their work without registering.
     if ([...members.values()].some((duty) => duty !== UNREGISTERED)) continue;
-    for (const one of members.keys()) members.set(one, SERVING);
+    for (const one of members.keys()) members.set(one, ASSUMED_SERVING);
   }
   return [...groups.values()];
 }

@@ -93,6 +93,26 @@ describe('StageJudge', () => {
     expect(scene.pass(4000, [soaked], registered('serving'))).toMatchObject({ outcome: 'completed' });
   });
 
+  it.each([
+    ['adds a serving canary to one that has never been registered', [], ['canary-web']],
+    ['adds no canary to one that has lost its registration', ['canary'], []],
+  ])('%s, when a peer returns from a restart', (_what, registeredFirst, added) => {
+    const registered = (ids: string[]) => ({
+      audience: {
+        changedProfiles: [undefined],
+        usedProfiles: new Map(),
+        processes: ids.map((id) => ({ id, duty: 'serving' as const })),
+      },
+    });
+    const peer = subscriber('canary-web');
+    const scene = new Scene({ select: { percent: 0.001 } });
+    scene.state = { ...scene.state, canaries: ['canary'] };
+    scene.pass(3000, [running, peer], registered(registeredFirst));
+    scene.pass(SOAK_MS, [running, peer], registered(['canary-web']));
+    scene.pass(3000, [soaked, peer], registered(['canary-web']));
+    expect(scene.state.canaries).toEqual(['canary', ...added]);
+  });
+
   it('rolls back when the canary has not confirmed by the end of the timeout', () => {
     const scene = new Scene();
     expect(scene.pass(SOAK_MS + TIMEOUT_MS, [running])).toBeUndefined();
