@@ -42,6 +42,8 @@ const RECOVERY_MS = 8000;
 const RETURN_MS = 30_000;
 /** The session of a failed platform has expired within this time. */
 const TAKEOVER_MS = 12_000;
+/** The session of a platform survives a fault that is shorter than this. */
+const SESSION_LOSS_MS_MIN = 6000;
 /** A platform that has come back works fully after this time. */
 const PLATFORM_START_MS = 9000;
 /** A platform suspects its own network only if at least this many of its probes fail. */
@@ -277,7 +279,10 @@ function lastTakeoverMs(truth: Truth, revokedAtMs: number): number {
  */
 function endOfFailureSeriesMs(truth: Truth, process: Process): number {
   const { life, ttlMs } = process;
-  const others = takeoversOf(truth).filter(({ fromMs }) => !truth.platformCrashesAtMs.includes(fromMs));
+  // A platform that is frozen or cut off for a short time keeps its session, so it does not leave.
+  const hasLeft = ({ fromMs, toMs }: Interval): boolean =>
+    toMs - fromMs >= SESSION_LOSS_MS_MIN || truth.platformStartsAtMs.flat().includes(toMs);
+  const others = takeoversOf(truth).filter((each) => hasLeft(each) && !truth.platformCrashesAtMs.includes(each.fromMs));
   const [first, second, ...later] = [...orphanedSessionsOf(truth), ...others]
     .filter(({ toMs }) => toMs > life.toMs)
     .toSorted((a, b) => a.fromMs - b.fromMs);
