@@ -30,14 +30,17 @@ export class DutyRecord {
   note(key: string, { duty, isAssumed = false, reason = duty }: Duty, hasSurvived: boolean, nowMs: number): void {
     const known = this.#observed.get(key);
     const wasRegistered = known?.wasRegistered === true || (duty !== 'unregistered' && !isAssumed);
+    // The release may be what has ended the group's last registration, so the assumption holds only for a group that never had one.
+    const isDisproved = isAssumed && (wasRegistered || known?.lapse !== undefined);
+    const lapse = { atMs: nowMs, reason: isDisproved ? 'its group is no longer registered' : reason };
     this.#observed.set(key, {
       wasRegistered,
       isIdle: hasSurvived && (duty === 'withheld' || (duty === 'unregistered' && !wasRegistered)),
-      lapse: duty === 'serving' ? known?.lapse : { atMs: nowMs, reason },
+      lapse: duty === 'serving' && !isDisproved ? known?.lapse : lapse,
     });
   }
 
-  /** Whether the canary gets no calls for a reason that is not the release, so that another may try it. */
+  /** Whether the canary is withheld from calls or was never seen registered. The release is then an unlikely cause, so another may try it. */
   isIdle(key: string): boolean {
     return this.#observed.get(key)?.isIdle === true;
   }

@@ -69,6 +69,14 @@ class Scene {
   }
 }
 
+const serving = (ids: string[]) => ({
+  audience: {
+    changedProfiles: [undefined],
+    usedProfiles: new Map(),
+    processes: ids.map((id) => ({ id, duty: 'serving' as const })),
+  },
+});
+
 const rolledBack = (reason: string) => ({ outcome: 'rolled-back', reason: expect.stringContaining(reason) });
 
 describe('StageJudge', () => {
@@ -97,20 +105,25 @@ describe('StageJudge', () => {
     ['adds a serving canary to one that has never been registered', [], ['canary-web']],
     ['adds no canary to one that has lost its registration', ['canary'], []],
   ])('%s, when a peer returns from a restart', (_what, registeredFirst, added) => {
-    const registered = (ids: string[]) => ({
-      audience: {
-        changedProfiles: [undefined],
-        usedProfiles: new Map(),
-        processes: ids.map((id) => ({ id, duty: 'serving' as const })),
-      },
-    });
     const peer = subscriber('canary-web');
     const scene = new Scene({ select: { percent: 0.001 } });
-    scene.state = { ...scene.state, canaries: ['canary'] };
-    scene.pass(3000, [running, peer], registered(registeredFirst));
-    scene.pass(SOAK_MS, [running, peer], registered(['canary-web']));
-    scene.pass(3000, [soaked, peer], registered(['canary-web']));
+    scene.state = { ...scene.state, canaries: ['canary'], hasSelected: true };
+    scene.pass(3000, [running, peer], serving(registeredFirst));
+    scene.pass(SOAK_MS, [running, peer], serving(['canary-web']));
+    scene.pass(3000, [soaked, peer], serving(['canary-web']));
     expect(scene.state.canaries).toEqual(['canary', ...added]);
+  });
+
+  it.each([
+    ['its own', 'canary'],
+    ['that of its peer', 'canary-web'],
+  ])('does not pass on a canary whose group has lost its only registration, which was %s', (_whose, id) => {
+    const peer = subscriber('canary-web');
+    const scene = new Scene({ select: { percent: 0.001 } });
+    scene.state = { ...scene.state, canaries: ['canary'], hasSelected: true };
+    scene.pass(3000, [running, peer], serving([id]));
+    scene.pass(SOAK_MS, [running, peer], serving([]));
+    expect(scene.pass(2 * TIMEOUT_MS, [soaked, peer], serving([]))).toMatchObject(rolledBack('no longer registered'));
   });
 
   it('rolls back when the canary has not confirmed by the end of the timeout', () => {
