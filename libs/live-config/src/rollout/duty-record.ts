@@ -1,4 +1,5 @@
-import type { Duty } from './groups.js';
+import type { Ack } from '../layout/ack.js';
+import type { Duty, Group } from './groups.js';
 
 interface Observation {
   readonly wasRegistered: boolean;
@@ -7,9 +8,16 @@ interface Observation {
   readonly lapse: { readonly atMs: number; readonly reason: string } | undefined;
 }
 
+const DEREGISTERED: Duty = { duty: 'ailing', isAssumed: true, reason: 'its group is no longer registered' };
+
+const isRegistered = ({ duty, isAssumed }: Duty): boolean => duty !== 'unregistered' && isAssumed !== true;
+const nameOf = ({ key }: Group, { instanceId }: Ack): string => JSON.stringify([key, instanceId]);
+
 /** Remembers whether the canaries of one stage have been serving. An idle canary cannot reveal a release that fails only on calls. */
 export class DutyRecord {
   readonly #observed = new Map<string, Observation>();
+  /** The subscribers that have been seen registered, by name, because a release may restart them. */
+  readonly #registered = new Set<string>();
   /** A lapse that may have been that of any canary. */
   #inherited: Observation['lapse'];
 
@@ -26,17 +34,33 @@ export class DutyRecord {
     return [...this.#observed.values()].some(({ isIdle }) => isIdle);
   }
 
+  /** Call it first in each round, because a member may deregister as soon as it has become a canary. */
+  noteRegistrations(groups: readonly Group[]): void {
+    for (const group of groups)
+      for (const [one, duty] of group.members) if (isRegistered(duty)) this.#registered.add(nameOf(group, one));
+  }
+
+  /**
+   * Returns the duty of each canary of a group. A group without registered members counts as serving, but not if one of its canaries has
+   * been registered, because the release may be what has ended that.
+   */
+  dutiesOf(group: Group, canaries: readonly Ack[]): [Ack, Duty][] {
+    const hadRegistration = canaries.some((one) => this.#registered.has(nameOf(group, one)));
+    return canaries.map((one) => {
+      const duty = group.members.get(one)!;
+      return [one, duty.isAssumed === true && hadRegistration ? DEREGISTERED : duty];
+    });
+  }
+
   /** Call it in each round for each canary. `hasSurvived` means that the canary has run the release for the soak time. */
-  note(key: string, { duty, isAssumed = false, reason = duty }: Duty, hasSurvived: boolean, nowMs: number): void {
+  note(key: string, present: Duty, hasSurvived: boolean, nowMs: number): void {
+    const { duty, reason = duty } = present;
     const known = this.#observed.get(key);
-    const wasRegistered = known?.wasRegistered === true || (duty !== 'unregistered' && !isAssumed);
-    // The release may be what has ended the group's last registration, so the assumption holds only for a group that never had one.
-    const isDisproved = isAssumed && (wasRegistered || known?.lapse !== undefined);
-    const lapse = { atMs: nowMs, reason: isDisproved ? 'its group is no longer registered' : reason };
+    const wasRegistered = known?.wasRegistered === true || isRegistered(present);
     this.#observed.set(key, {
       wasRegistered,
       isIdle: hasSurvived && (duty === 'withheld' || (duty === 'unregistered' && !wasRegistered)),
-      lapse: duty === 'serving' && !isDisproved ? known?.lapse : lapse,
+      lapse: duty === 'serving' ? known?.lapse : { atMs: nowMs, reason },
     });
   }
 

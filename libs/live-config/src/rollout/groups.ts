@@ -9,7 +9,7 @@ export type Fleet = ReadonlyMap<string, readonly Ack[]>;
 export interface Duty {
   readonly duty: RegisteredProcess['duty'] | 'unregistered';
   readonly reason?: string | undefined;
-  /** Whether the subscriber counts as serving only because no member of its group is registered at the moment. */
+  /** Whether the duty is only assumed, because no member of the group is registered at the moment. */
   readonly isAssumed?: boolean;
 }
 

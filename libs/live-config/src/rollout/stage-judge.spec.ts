@@ -115,15 +115,17 @@ describe('StageJudge', () => {
   });
 
   it.each([
-    ['its own', 'canary'],
-    ['that of its peer', 'canary-web'],
-  ])('does not pass on a canary whose group has lost its only registration, which was %s', (_whose, id) => {
+    ['the canary', 'canary', ['canary'], rolledBack('no longer registered')],
+    ['a second canary', 'canary-web', ['canary', 'canary-web'], rolledBack('no longer registered')],
+    ['a peer without the release', 'canary-web', ['canary'], { outcome: 'completed' }],
+  ])("doubts a canary only if the group's last registration was a canary's: %s", (_whose, id, canaries, outcome) => {
     const peer = subscriber('canary-web');
     const scene = new Scene({ select: { percent: 0.001 } });
     scene.state = { ...scene.state, canaries: ['canary'], hasSelected: true };
-    scene.pass(3000, [running, peer], serving([id]));
+    scene.pass(1000, [running, peer], serving([id]));
+    scene.state = { ...scene.state, canaries };
     scene.pass(SOAK_MS, [running, peer], serving([]));
-    expect(scene.pass(2 * TIMEOUT_MS, [soaked, peer], serving([]))).toMatchObject(rolledBack('no longer registered'));
+    expect(scene.pass(2 * TIMEOUT_MS, [soaked, peer], serving([]))).toMatchObject(outcome);
   });
 
   it('rolls back when the canary has not confirmed by the end of the timeout', () => {

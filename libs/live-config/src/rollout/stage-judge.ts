@@ -38,7 +38,10 @@ interface Shortfall {
   readonly needsRollCall: boolean;
 }
 
-/** Decides one stage of a rollout, round by round. A controller that takes over starts with a new judge, which can only delay the stage. */
+/**
+ * Decides one stage of a rollout, round by round. A controller that takes over starts with a new judge. That can only delay the stage, except
+ * that the new judge takes a group whose registrations have all ended for one of workers.
+ */
 export class StageJudge {
   readonly #evidence = new SoakEvidence();
   readonly #duties = new DutyRecord();
@@ -64,6 +67,7 @@ export class StageJudge {
     if (!this.#hasBegun && isLapseStored) this.#duties.inheritLapse(nowMs);
     this.#hasBegun = true;
     const groups = groupsOf(fleet, facts.audience);
+    this.#duties.noteRegistrations(groups);
     const endings = facts.endings.filter(({ trials }) => trials.includes(trialKey(trial)));
     const reading = this.#gate.judge(state, facts.verdict, this.#uptake(trial, groups), nowMs);
     const failure =
@@ -137,9 +141,8 @@ export class StageJudge {
       canariesOf.set(group.key, []);
     }
     for (const group of groups) {
-      for (const [one, duty] of group.members) {
+      for (const [one, duty] of this.#duties.dutiesOf(group, selectedOf(state, group))) {
         const key = keyOf(group, one);
-        if (!selected.has(key)) continue;
         this.#duties.note(key, duty, proofs.get(key) !== 'none', nowMs);
         canariesOf
           .set(group.key, canariesOf.get(group.key) ?? [])
