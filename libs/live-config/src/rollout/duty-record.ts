@@ -1,14 +1,18 @@
 import type { Ack } from '../layout/ack.js';
 import type { Duty, Group } from './groups.js';
 
-interface Observation {
+interface CanaryDuty extends Duty {
+  /** Whether a subscriber with the canary's name has been seen registered in this stage. */
   readonly wasRegistered: boolean;
+}
+
+interface Observation {
   readonly isIdle: boolean;
   /** The last time at which the canary was not serving, and why. */
   readonly lapse: { readonly atMs: number; readonly reason: string } | undefined;
 }
 
-const DEREGISTERED: Duty = { duty: 'ailing', isAssumed: true, reason: 'its group is no longer registered' };
+const DEREGISTERED: Duty = { duty: 'ailing', reason: 'its group is no longer registered' };
 
 const isRegistered = ({ duty, isAssumed }: Duty): boolean => duty !== 'unregistered' && isAssumed !== true;
 const nameOf = ({ key }: Group, { instanceId }: Ack): string => JSON.stringify([key, instanceId]);
@@ -44,21 +48,20 @@ export class DutyRecord {
    * Returns the duty of each canary of a group. A group without registered members counts as serving, but not if one of its canaries has
    * been registered, because the release may be what has ended that.
    */
-  dutiesOf(group: Group, canaries: readonly Ack[]): [Ack, Duty][] {
-    const hadRegistration = canaries.some((one) => this.#registered.has(nameOf(group, one)));
+  dutiesOf(group: Group, canaries: readonly Ack[]): [Ack, CanaryDuty][] {
+    const wasRegistered = (one: Ack): boolean => this.#registered.has(nameOf(group, one));
+    const hadRegistration = canaries.some(wasRegistered);
     return canaries.map((one) => {
-      const duty = group.members.get(one)!;
-      return [one, duty.isAssumed === true && hadRegistration ? DEREGISTERED : duty];
+      const shown = group.members.get(one)!;
+      const duty = shown.isAssumed === true && hadRegistration ? DEREGISTERED : shown;
+      return [one, { ...duty, wasRegistered: wasRegistered(one) }];
     });
   }
 
   /** Call it in each round for each canary. `hasSurvived` means that the canary has run the release for the soak time. */
-  note(key: string, present: Duty, hasSurvived: boolean, nowMs: number): void {
-    const { duty, reason = duty } = present;
+  note(key: string, { duty, reason = duty, wasRegistered }: CanaryDuty, hasSurvived: boolean, nowMs: number): void {
     const known = this.#observed.get(key);
-    const wasRegistered = known?.wasRegistered === true || isRegistered(present);
     this.#observed.set(key, {
-      wasRegistered,
       isIdle: hasSurvived && (duty === 'withheld' || (duty === 'unregistered' && !wasRegistered)),
       lapse: duty === 'serving' ? known?.lapse : { atMs: nowMs, reason },
     });

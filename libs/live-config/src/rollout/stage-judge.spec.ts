@@ -128,6 +128,17 @@ describe('StageJudge', () => {
     expect(scene.pass(2 * TIMEOUT_MS, [soaked, peer], serving([]))).toMatchObject(outcome);
   });
 
+  it('adds no canary to one that has restarted on the release and has not registered again', () => {
+    const peer = subscriber('canary-web');
+    const restarted = { incarnation: 'canary-2' };
+    const scene = new Scene({ select: { percent: 0.001 } });
+    scene.state = { ...scene.state, canaries: ['canary'], hasSelected: true };
+    scene.pass(2000, [running, peer], serving(['canary']));
+    scene.pass(SOAK_MS, [{ ...running, ...restarted }, peer], serving(['canary-web']));
+    scene.pass(3000, [{ ...soaked, ...restarted }, peer], serving(['canary-web']));
+    expect(scene.state.canaries).toEqual(['canary']);
+  });
+
   it('rolls back when the canary has not confirmed by the end of the timeout', () => {
     const scene = new Scene();
     expect(scene.pass(SOAK_MS + TIMEOUT_MS, [running])).toBeUndefined();
