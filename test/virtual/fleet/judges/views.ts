@@ -179,16 +179,20 @@ function mustServeFromMs(truth: Truth, process: Process, nowMs: number): number 
     ...truth.outages.filter((each) => each.mayEndSessions === true && each.toMs > life.fromMs),
   ];
   const readyAtMs = hasRecovered ? verdictAtMs(truth, process, fit!.fromMs, ({ rise }) => rise) : fit!.fromMs;
-  // A supervisor reports through a platform, and tries the other only after its request to a failed one has timed out.
-  const isReportDelayed =
-    process.transport === 'run-remote' &&
-    truth.platformFaults.flat().some((each) => overlaps(each, { fromMs: fit!.fromMs, toMs: readyAtMs + LATENCY_MS }));
   return Math.max(
     registeredAtMs,
-    readyAtMs + (isReportDelayed ? TAKEOVER_MS : 0),
+    readyAtMs + reportDelayMs(truth, process, { fromMs: fit!.fromMs, toMs: readyAtMs }),
     ...absences.map(({ toMs }) => toMs + RETURN_MS - LATENCY_MS),
     ...drainsOf(process).map(({ liftedAtMs }) => liftedAtMs),
   );
+}
+
+/** A supervisor reports its verdict through a platform, and tries the other only after its request to a failed one has timed out. */
+function reportDelayMs(truth: Truth, process: Process, { fromMs, toMs }: Interval): number {
+  const isDelayed =
+    process.transport === 'run-remote' &&
+    truth.platformFaults.flat().some((each) => overlaps(each, { fromMs, toMs: toMs + LATENCY_MS }));
+  return isDelayed ? TAKEOVER_MS : 0;
 }
 
 /** Why the process must get no calls by now. */
@@ -245,7 +249,7 @@ function objectionToLive(truth: Truth, process: Process, seenFor: SeenFor): Obje
   const illCount = truth.processes.filter(({ illnesses }) => illnesses.some(isMeanwhile)).length;
   if (!isSupervised(process) && illCount >= SELF_DOUBT_FAILURES && outagesOf(truth).some(isMeanwhile))
     dueAtMs = verdictAtMs(truth, process, sinceMs, ({ fall }) => fall + truth.platformFaults.length);
-  if (seenFor(dueAtMs) <= LATENCY_MS) return undefined;
+  if (seenFor(dueAtMs + reportDelayMs(truth, process, meanwhile)) <= LATENCY_MS) return undefined;
   const circumstances = circumstancesOf({
     'enabled by an operator': drains.some((each) => each.liftedAtMs > sinceMs && each.liftAskedAtMs < Infinity),
   });
