@@ -15,7 +15,8 @@ interface Observation {
 const DEREGISTERED: Duty = { duty: 'ailing', reason: 'its group is no longer registered' };
 
 const isRegistered = ({ duty, isAssumed }: Duty): boolean => duty !== 'unregistered' && isAssumed !== true;
-const nameOf = ({ key }: Group, { instanceId }: Ack): string => JSON.stringify([key, instanceId]);
+const nameOf = ({ application }: Group, { instanceId, profiles }: Ack): string =>
+  JSON.stringify([application, profiles, instanceId]);
 
 /** Remembers whether the canaries of one stage have been serving. An idle canary cannot reveal a release that fails only on calls. */
 export class DutyRecord {

@@ -40,7 +40,7 @@ interface Shortfall {
 
 /**
  * Decides one stage of a rollout, round by round. A controller that takes over starts with a new judge. That can only delay the stage, except
- * that the new judge counts a group that has lost all its registrations as serving.
+ * that the new judge does not know which canaries were registered earlier.
  */
 export class StageJudge {
   readonly #evidence = new SoakEvidence();
