@@ -158,6 +158,17 @@ describe('a write that its caller has given up while the platform was cut off', 
     expect(await listedAfterHealing()).toMatchObject({ lease: { leaseId } });
   });
 
+  it('does not list an instance whose process may have exited since', async () => {
+    const stream = register(0);
+    two.platforms[0].cutOff();
+    await sleep(8000);
+    stream.write({ instance });
+    await sleep(500);
+    stream.cancel();
+    await sleep(100);
+    expect(await listedAfterHealing()).toMatchObject({ status: 404 });
+  });
+
   it('does not undo the status that a gRPC stream has set elsewhere', async () => {
     const [first, second] = [register(0), register(1)];
     first.write({ instance });

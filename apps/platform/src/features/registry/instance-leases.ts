@@ -83,7 +83,11 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
 
   /** Registers an instance under a lease. @throws InvalidInstanceError, InstanceExistsError */
   async register(service: string, input: RegisterDto, options: GrantOptions): Promise<Lease> {
-    if (!this.isConnected) await this.ensemble.connected();
+    if (!this.isConnected) {
+      await this.ensemble.connected();
+      // A process that has given up meanwhile may have exited, and would be listed for a whole time to live.
+      options.checkWanted?.();
+    }
     const granted = this.leases.grant(Object.assign({}, input, { service }), input.ttlMs ?? TTL_MS_DEFAULT, options);
     return this.shown(await this.ensemble.within(granted));
   }
