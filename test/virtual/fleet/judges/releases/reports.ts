@@ -207,7 +207,21 @@ function mayStandForName(truth: Truth, process: Process, asked: Interval): boole
   const isReplaced = successors.some(
     (each) => each.name === process.name && mustBePresentThroughout(truth, each, asked),
   );
-  return !isReplaced && mayBePresent(truth, process, asked);
+  return (!isReplaced || mayHaveOwnRecord(truth, process)) && mayBePresent(truth, process, asked);
+}
+
+/**
+ * A failed platform may read a request late, after its sender has been succeeded. It sees no end of the connection if the sender's host was
+ * cut off, so two processes seem to share the name. The living one then gets a record of its own, which no successor replaces.
+ */
+function mayHaveOwnRecord(truth: Truth, process: Process): boolean {
+  const predecessors = truth.processes.slice(0, truth.processes.indexOf(process));
+  return predecessors.some(
+    ({ cutOffs, life, name }) =>
+      name === process.name &&
+      cutOffs.some(({ fromMs, toMs }) => fromMs <= life.toMs && toMs > process.life.fromMs) &&
+      truth.platformFaults.flat().some(({ fromMs, toMs }) => fromMs < life.toMs && toMs > process.life.fromMs),
+  );
 }
 
 /** Whether the last report of the process that Corral can have received may name these releases. */
