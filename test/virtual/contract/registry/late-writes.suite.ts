@@ -159,9 +159,9 @@ describe('a write that its caller has given up while the platform was cut off', 
   });
 
   it('does not list an instance whose process may have exited since', async () => {
-    const stream = register(0);
     two.platforms[0].cutOff();
     await sleep(8000);
+    const stream = register(0);
     stream.write({ instance });
     await sleep(500);
     stream.cancel();
