@@ -139,6 +139,17 @@ describe('StageJudge', () => {
     expect(scene.state.canaries).toEqual(['canary']);
   });
 
+  it('remembers that a canary was registered when another release moves it to a new group', () => {
+    const profiles = ['eu'];
+    const regrouped = { audience: { ...serving([]).audience, usedProfiles: new Map([['cart', new Set(profiles)]]) } };
+    const scene = new Scene();
+    scene.pass(2000, [{ ...running, profiles }], serving(['canary']));
+    scene.pass(SOAK_MS, [{ ...running, profiles }], regrouped);
+    expect(scene.pass(2 * TIMEOUT_MS, [{ ...soaked, profiles }], regrouped)).toMatchObject(
+      rolledBack('no longer registered'),
+    );
+  });
+
   it('rolls back when the canary has not confirmed by the end of the timeout', () => {
     const scene = new Scene();
     expect(scene.pass(SOAK_MS + TIMEOUT_MS, [running])).toBeUndefined();
