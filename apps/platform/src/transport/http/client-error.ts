@@ -3,8 +3,10 @@ import type { Socket } from 'node:net';
 
 /** Answers bytes that are no HTTP request, or none that Node reads, and hangs up. */
 export function answerClientError(error: Error & { readonly code?: string }, socket: Socket): void {
-  // The client is gone, or this would end up inside an answer under way.
-  if (error.code === 'ECONNRESET' || !socket.writable || socket.bytesWritten > 0) {
+  // Browsers and proxies open connections in advance, and would take an answer that waits there for that of their first request.
+  const isUnused = socket.bytesRead === 0;
+  // In the other cases the client is gone, or this would end up inside an answer under way.
+  if (isUnused || error.code === 'ECONNRESET' || !socket.writable || socket.bytesWritten > 0) {
     socket.destroy();
     return;
   }
