@@ -20,6 +20,11 @@ export const WAIT_MS = 10_000;
 /** A process that waits for a job asks again after a tenth of the time that it has waited, within these limits. */
 const POLL_MS_MIN = 100;
 const POLL_MS_MAX = 5000;
+/**
+ * A process that gives up waits this long for the answer to a request that takes no place in line. The answer may already carry a lease,
+ * which would block the others for its whole time to live unless the process reads and releases it.
+ */
+const LAST_ANSWER_MS = 1000;
 
 export interface Contender extends Holdable {
   readonly id: string;
@@ -111,9 +116,15 @@ async function requestLease(
   signal: AbortSignal,
 ): Promise<HeldLease | undefined> {
   const request = { kind, name, id, ttlMs: TTL_MS, waitMs };
+  const [givenUp, ended] = [new AbortController(), new AbortController()];
+  const giveUp = (): void => givenUp.abort(signal.reason);
+  const stopListening = onAbort(signal, () => {
+    if (waitMs > 0) giveUp();
+    else connection.clock.sleep(LAST_ANSWER_MS, ended.signal).then(giveUp, () => undefined);
+  });
   try {
     return await untilAnswered(connection, signal, () =>
-      routes.acquire(request, { timeoutMs: waitMs + TTL_MS / 2, signal }),
+      routes.acquire(request, { timeoutMs: waitMs + TTL_MS / 2, signal: givenUp.signal }),
     );
   } catch (error) {
     if (isProblem(error, 'held')) return undefined;
@@ -121,6 +132,9 @@ async function requestLease(
     throw new ProblemError('not-found', `the platform has no route for ${name}; upgrade the platforms`, {
       cause: error,
     });
+  } finally {
+    stopListening();
+    ended.abort();
   }
 }
 
