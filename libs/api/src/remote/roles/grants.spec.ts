@@ -35,6 +35,6 @@ it('releases a lease whose answer was on its way when the process stopped, and d
   expect(await stopWhileAsking(50)).toEqual(['post', 'delete', 'stopped']);
 });
 
-it('does not let a platform that hangs delay the stop for more than a second', async () => {
+it('waits only a second for the answer of a platform that hangs', async () => {
   expect(await stopWhileAsking(60_000)).toEqual(['post', 'stopped']);
 });
