@@ -92,6 +92,8 @@ export class HttpCall implements Call, ArrivingCall {
   }
 
   async whileConnected<T>(work: (signal: AbortSignal) => Promise<T>, undo?: (result: T) => void): Promise<T> {
+    // The listeners below would miss a caller that has hung up while its handler was waiting for something else.
+    this.checkConnected();
     const { raw } = this.#reply;
     this.isPinned = true;
     const stream = this.#streams.enter(this);
