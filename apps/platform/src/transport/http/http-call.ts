@@ -103,9 +103,9 @@ export class HttpCall implements Call, ArrivingCall {
     raw.socket?.setKeepAlive(true, KEEPALIVE_MS);
     try {
       const result = await work(stream.signal);
-      raw.once('close', () => {
-        if (!raw.writableFinished) undo?.(result);
-      });
+      // Work that ignores the signal can succeed after the response has closed, and no further event follows then.
+      if (raw.destroyed) undo?.(result);
+      else raw.once('close', () => raw.writableFinished || undo?.(result));
       return result;
     } finally {
       raw.off('close', gone);
