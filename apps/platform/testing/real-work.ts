@@ -26,6 +26,7 @@ export function realWork(): Promise<unknown> | undefined {
   return offLoopWork.size === 0 ? undefined : Promise.allSettled(offLoopWork);
 }
 
+/** Node.js 26 does not list `readFile(path)` and `writeFile(path)` among its active resources, so their callers must use `offLoop`. */
 export function isWaitingForFiles(): boolean {
   return process.getActiveResourcesInfo().some((kind) => kind.startsWith('FSReq') || kind === 'CloseReq');
 }

@@ -1,3 +1,4 @@
+import { offLoop } from '@corral/client/internal';
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
@@ -15,7 +16,7 @@ export class FileCopy {
 
   async read(): Promise<Uint8Array | undefined> {
     try {
-      return await readFile(this.name);
+      return await offLoop(readFile(this.name));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
       throw error;

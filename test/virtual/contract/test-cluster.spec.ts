@@ -1,7 +1,12 @@
 /** These tests cover the properties of `TestCluster` that simulations rely on. */
+import { KeyRing } from '@corral/live-config';
 import { TestCluster } from '@corral/platform/testing';
+import { FileCopy } from '@corral/recipes/internal';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { decode, encode } from 'dns-packet';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Prng } from '../../harness/prng.js';
 
 const SERVICE = '/v1/registry/services/web/instances';
@@ -124,5 +129,23 @@ describe('a test cluster', () => {
 
   it('fails a wait that nothing ends', async () => {
     await expect(open().wait(new Promise(() => undefined), 5000)).rejects.toThrow('still waiting after 5000 ms');
+  });
+
+  it.each([
+    ['a key file', (path: string): Promise<unknown> => KeyRing.fromFile(path)],
+    ['a local copy', (path: string): Promise<unknown> => new FileCopy(path).read()],
+  ])('lets no time pass while %s is read, because a slow disk must not change a result', async (_what, read) => {
+    const cluster = open();
+    const directory = mkdtempSync(join(tmpdir(), 'corral-time-'));
+    const path = join(directory, 'file');
+    writeFileSync(path, `1:${Buffer.alloc(32).toString('base64')}\n`);
+    const startedAtMs = cluster.clock.nowMs();
+    try {
+      // A single read often ends before the simulation looks for its next timer.
+      for (let round = 0; round < 300; round += 1) expect(await cluster.wait(read(path))).toBeDefined();
+    } finally {
+      rmSync(directory, { recursive: true });
+    }
+    expect(cluster.clock.nowMs() - startedAtMs).toBe(0);
   });
 });

@@ -1,5 +1,4 @@
 import { readFileSync, statSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { KeyRingError } from '../errors.js';
 
@@ -79,7 +78,7 @@ export class KeyRing {
     const followed = { path: resolve(file), stamp: stampOf(file) };
     let text: string;
     try {
-      text = await readFile(file, 'utf8');
+      text = readFileSync(file, 'utf8');
     } catch (cause) {
       throw new KeyRingError(`key file ${file} cannot be read`, { cause });
     }

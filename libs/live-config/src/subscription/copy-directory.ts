@@ -1,3 +1,4 @@
+import { offLoop } from '@corral/client/internal';
 import { decodeRecord } from '@corral/primitives';
 import { FileCopy } from '@corral/recipes/internal';
 import { readFile, rm, stat } from 'node:fs/promises';
@@ -34,7 +35,7 @@ const changedAtMs = async (path: string): Promise<number> =>
 
 async function readLegacy(path: string): Promise<EffectiveState> {
   type Legacy = { value?: { revision?: unknown; values?: ConfigTree; documents?: ConfigTree } };
-  const { documents, revision, values } = decodeRecord<Legacy>(await readFile(path, 'utf8'))?.value ?? {};
+  const { documents, revision, values } = decodeRecord<Legacy>(await offLoop(readFile(path, 'utf8')))?.value ?? {};
   if (typeof revision !== 'string' || !values || !documents) throw new IntegrityError(path, 'is damaged');
   const [release = 0, defaultsRelease = 0] = revision.split('.').map(Number);
   return {

@@ -1,4 +1,5 @@
 import { ProblemError } from '@corral/api';
+import { offLoop } from '@corral/client/internal';
 import { readFile } from 'node:fs/promises';
 import { createLocalJWKSet, createRemoteJWKSet, errors, type JSONWebKeySet, type JWTVerifyGetKey } from 'jose';
 import type { Issuer } from './token-file-issuers.js';
@@ -29,7 +30,7 @@ export function keysOf({ issuer, keysFile }: Pick<Issuer, 'issuer' | 'keysFile'>
 }
 
 async function readKeys(file: string): Promise<JWTVerifyGetKey> {
-  return createLocalJWKSet(JSON.parse(await readFile(file, 'utf8')) as JSONWebKeySet);
+  return createLocalJWKSet(JSON.parse(await offLoop(readFile(file, 'utf8'))) as JSONWebKeySet);
 }
 
 async function discover(issuer: string): Promise<JWTVerifyGetKey> {
