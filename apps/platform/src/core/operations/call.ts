@@ -28,7 +28,7 @@ export interface Call extends Requester {
   checkConnected(): void;
   /**
    * Runs work that may take long. The signal aborts when the caller hangs up, its token is revoked, or the platform stops.
-   * `undo` gets a result that did not reach the caller.
+   * `undo` gets a result that did not reach the caller. If the caller has left already, the work might not begin.
    */
   whileConnected<T>(work: (signal: AbortSignal) => Promise<T>, undo?: (result: T) => void): Promise<T>;
 }

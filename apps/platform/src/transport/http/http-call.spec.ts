@@ -15,10 +15,10 @@ async function arrivedCall() {
   const streams = { enter: () => Object.assign(new AbortController(), { leave: () => undefined }) };
   const hangUp = async () => {
     client.destroy();
-    await once(raw, 'close');
+    if (!raw.closed) await once(raw, 'close');
     server.close();
   };
-  return { call: new HttpCall({ request, raw } as never, streams as never, undefined as never), hangUp };
+  return { call: new HttpCall({ request, raw } as never, streams as never, undefined as never), hangUp, raw };
 }
 
 it('begins no work for a caller that has already hung up, because nothing would undo that work', async () => {
@@ -34,4 +34,21 @@ it('undoes work that has succeeded although its caller hung up meanwhile', async
   const undo = jest.fn();
   await call.whileConnected(() => hangUp().then(() => 'lease'), undo);
   expect(undo.mock.calls).toEqual([['lease']]);
+});
+
+it('undoes work whose caller hangs up between its end and the answer', async () => {
+  const { call, hangUp } = await arrivedCall();
+  const undo = jest.fn();
+  await call.whileConnected(() => Promise.resolve('lease'), undo);
+  expect(undo).not.toHaveBeenCalled();
+  await hangUp();
+  expect(undo.mock.calls).toEqual([['lease']]);
+});
+
+it('does not undo work whose answer was sent', async () => {
+  const { call, hangUp, raw } = await arrivedCall();
+  const undo = jest.fn();
+  await once(raw.end(await call.whileConnected(() => Promise.resolve('lease'), undo)), 'close');
+  await hangUp();
+  expect(undo).not.toHaveBeenCalled();
 });
