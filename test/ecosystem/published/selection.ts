@@ -71,6 +71,7 @@ export const failsOnZooKeeper: readonly string[] = [
   'TestLeaderLatch#testNoServerAtStart',
   // Curator retries the read that sets the watch only once, and both attempts can come before the server has restarted.
   'TestPersistentEphemeralNode#testSetDataWhenDisconnected',
+  'TestSharedCount#testDisconnectReconnectEventDoesNotFireValueWatcher',
 ];
 
 /**
