@@ -51,7 +51,19 @@ export function standbyCanDoBetter(group: GroupState, policy: FailoverPolicy, no
   const { synchronousCount } = record.replication ?? NO_REPLICATION;
   const continuesAlone = group.candidates.every(({ replication }) => replication?.abilities?.continuesAlone);
   const couldCommit = continuesAlone || countSurvivingStandbys(group, record) >= synchronousCount;
-  return couldCommit && whyFailoverWouldWait(group, record, policy, nowMs) === undefined;
+  // An asynchronous failover would also promote a standby that lacks writes, which is worse than a primary whose disk may recover.
+  const candidates = synchronousCount === 0 ? withAllWrites(group, record) : group.candidates;
+  return couldCommit && whyFailoverWouldWait({ ...group, candidates }, record, policy, nowMs) === undefined;
+}
+
+/** Returns the candidates that have everything up to the active's last reported position, or all of them if it reports none. */
+function withAllWrites({ candidates }: GroupState, { lastActive }: GroupRecord): readonly CandidateReport[] {
+  const written = candidates.find(({ id }) => id === lastActive?.id)?.replication?.position;
+  if (written === undefined) return candidates;
+  return candidates.filter(({ replication }) => {
+    const { joined, position, storedOffset = position?.offset ?? '0' } = replication ?? {};
+    return joined === written.timeline && BigInt(storedOffset) >= BigInt(written.offset);
+  });
 }
 
 /** The group after the active has vanished and the standbys have detached. Only those in `ahead` have received its last write. */

@@ -118,6 +118,7 @@ function publicPartOf(report: CandidateReport): Candidate {
     abilities: _abilities,
     condition,
     isCutOff: _isCutOff,
+    storedOffset: _storedOffset,
     mark: _mark,
     received: _received,
     watched: _watched,

@@ -20,7 +20,10 @@ const CAUSES = {
 /** Judges a primary by whether its commits complete. A server with a hung disk still answers queries from memory. */
 export class CommitWatch {
   readonly #context: ReplicaContext;
+  /** Everything that an operator should hear of, including missing standbys that only some clients wait for, as with Redis's `WAIT`. */
   readonly #stalls = new Stalls();
+  /** Only what keeps the database from answering writes. Replacing a primary that still answers them would lose those writes. */
+  readonly #blocks = new Stalls();
   /** Since when the group has shown enough standbys to commit without this primary. */
   #standbysSeenAtMs: number | undefined;
 
@@ -30,11 +33,15 @@ export class CommitWatch {
 
   /** Records one inspection of the primary. `condition` is the primary's latest condition. */
   note({ waiting }: Inspection, condition: Condition | undefined): void {
+    const { lifecycle, nowMs, recorded } = this.#context;
     // Commits that are held for a rival do not wait because of any fault of this primary or its standbys.
-    const isHeld = this.#context.recorded?.rival !== undefined;
+    const isHeld = recorded?.rival !== undefined;
     const standbys = isHeld ? undefined : (waiting?.standbys ?? this.#offsetWhileTooFew(condition));
-    this.#stalls.note({ ...waiting, standbys }, this.#context.nowMs);
-    this.#standbysSeenAtMs = this.#seesStandbys ? (this.#standbysSeenAtMs ?? this.#context.nowMs) : undefined;
+    const doCommitsWait =
+      waiting === undefined ? lifecycle.commitsRequireStandbys === true : waiting.standbys !== undefined;
+    this.#stalls.note({ ...waiting, standbys }, nowMs);
+    this.#blocks.note({ ...waiting, standbys: doCommitsWait ? standbys : undefined }, nowMs);
+    this.#standbysSeenAtMs = this.#seesStandbys ? (this.#standbysSeenAtMs ?? nowMs) : undefined;
   }
 
   get #seesStandbys(): boolean {
@@ -43,7 +50,7 @@ export class CommitWatch {
     return countSurvivingStandbys(state, state.record) >= (state.record.replication?.synchronousCount ?? 0);
   }
 
-  /** While the database counts too few standbys, no commit can complete. The standbys' own reports then show whether they are catching up. */
+  /** While the database counts too few standbys, no write is replicated synchronously. The standbys' own reports then show whether they are catching up. */
   #offsetWhileTooFew(condition: Condition | undefined): bigint | undefined {
     const { recorded, view } = this.#context;
     if ((condition?.acknowledgingCount ?? Infinity) >= (recorded?.synchronousCount ?? 0)) return undefined;
@@ -60,7 +67,7 @@ export class CommitWatch {
 
   /** Why commits are blocked, if they have been for long enough to tell an operator. */
   get stall(): string | undefined {
-    return this.#stalledFor({ storage: REPORT_AFTER, standbys: REPORT_AFTER });
+    return this.#stalledFor(this.#stalls, { storage: REPORT_AFTER, standbys: REPORT_AFTER });
   }
 
   /**
@@ -73,16 +80,19 @@ export class CommitWatch {
     // After an outage of their own, standbys may reach the ensemble before their databases have connected again.
     const mayReconnect = nowMs - (this.#standbysSeenAtMs ?? nowMs) < inspectTimeoutMs;
     const waitsForStandbys = continuesAlone || mayReconnect;
-    const cause = this.#stalledFor(waitsForStandbys ? { ...REPLACE_AFTER, standbys: Infinity } : REPLACE_AFTER);
+    const cause = this.#stalledFor(
+      this.#blocks,
+      waitsForStandbys ? { ...REPLACE_AFTER, standbys: Infinity } : REPLACE_AFTER,
+    );
     if (cause === undefined || view.isStale) return undefined;
     return standbyCanDoBetter(view.state, settings.policy, settings.wallClockMs())
       ? `it could not commit: ${cause}`
       : undefined;
   }
 
-  #stalledFor(timeouts: typeof REPLACE_AFTER): string | undefined {
+  #stalledFor(stalls: Stalls, timeouts: typeof REPLACE_AFTER): string | undefined {
     const resource = (['storage', 'standbys'] as const).find(
-      (each) => this.#stalls.durationMs(each) >= timeouts[each] * this.#context.inspectTimeoutMs,
+      (each) => stalls.durationMs(each) >= timeouts[each] * this.#context.inspectTimeoutMs,
     );
     return resource && CAUSES[resource];
   }

@@ -72,7 +72,10 @@ export interface Inspection extends Pick<Lineage, 'system' | 'history'> {
    * this field a healthy primary would step down in its favour.
    */
   readonly storageProblem?: string;
-  /** The work that is waiting. Without this field, a database that answers inspections counts as making progress. */
+  /**
+   * The work that is waiting. Without this field, a database that answers inspections counts as making progress, unless its life cycle has
+   * `commitsRequireStandbys` and it reports too low an `acknowledgingCount`.
+   */
   readonly waiting?: Waiting;
   /**
    * On a primary whose life cycle has `commitsRequireStandbys`, this maps the id of each connected standby that counts for a commit to a

@@ -27,6 +27,46 @@ it.each([
   },
 );
 
+it.each([
+  ['reports nothing that waits', { reportsWaiting: false }],
+  ['reports that no commit waits, although it could make them wait', { canOutlast: true }],
+])('keeps a primary that answers writes while no standby receives them, if it %s', async (_name, driver) => {
+  const stage = await ReplicaStage.start({ ...OPTIONS, ...driver, answersAlone: true });
+  cutLinks(stage);
+  await stage.pass(10 * SESSION_TIMEOUT_MS);
+  expect((await stage.status()).readiness?.state).toBe('not-ready');
+  stage.node('a').isIsolated = false;
+  await stage.pass(15_000);
+  expect([stage.primaries, stage.node('a').demotions, stage.missingAt('b')]).toEqual([['a'], 0, []]);
+});
+
+it('replaces a cut-off primary whose commits require standbys, if it reports only their number', async () => {
+  const stage = await ReplicaStage.start({ ...OPTIONS, canOutlast: true, reportsWaiting: false });
+  cutLinks(stage);
+  await stage.pass(4 * SESSION_TIMEOUT_MS);
+  expect([stage.primaries, stage.missingAt('b'), stage.violations]).toEqual([['b'], [], []]);
+});
+
+it('keeps an asynchronous primary through a pause of its disk while the standbys lack writes', async () => {
+  const stage = await ReplicaStage.start({ ...OPTIONS, replication: { synchronousCount: 0 } });
+  cutLinks(stage);
+  await stage.pass(500);
+  hangDisk(stage);
+  await stage.pass(4 * SESSION_TIMEOUT_MS);
+  Object.assign(stage.node('a'), { isDiskHung: false, isIsolated: false });
+  await stage.pass(15_000);
+  expect([stage.primaries, stage.node('a').demotions, stage.missingAt('b')]).toEqual([['a'], 0, []]);
+});
+
+it('replaces an asynchronous primary whose disk hangs with the standby that has every write', async () => {
+  const stage = await ReplicaStage.start({ ...OPTIONS, replication: { synchronousCount: 0 } });
+  stage.node('b').isIsolated = true;
+  await stage.pass(500);
+  hangDisk(stage);
+  await stage.pass(3 * SESSION_TIMEOUT_MS);
+  expect([stage.primaries, stage.missingAt('c')]).toEqual([['c'], []]);
+});
+
 it('replaces a cut-off primary after its standbys have given up following it', async () => {
   const stage = await ReplicaStage.start(OPTIONS);
   await stage.ensemble.result(stage.failover.pause(GROUP));

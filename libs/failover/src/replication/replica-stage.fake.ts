@@ -6,7 +6,7 @@ import { FailoverGroup } from '../candidate/failover-group.js';
 import { Failover } from '../failover.js';
 import type { GroupStatus } from '../group/group-status.js';
 import type { CandidateOptions } from '../options.js';
-import type { Condition, Failsafe, Lifecycle, ReplicationOptions, Standbys } from './lifecycle.js';
+import type { Condition, Failsafe, Lifecycle, ReplicationOptions, Standbys, Waiting } from './lifecycle.js';
 import type { TimelineMark } from './lineage.js';
 import type { Position } from './position.js';
 
@@ -90,6 +90,10 @@ export interface StageOptions {
   readonly hasLineage?: boolean;
   /** Whether the databases report the replies of their standbys, and can be left running and observed. Requires `hasLineage`. */
   readonly canOutlast?: boolean;
+  /** Whether a primary answers every write at once, as Redis does, and only counts its standbys. */
+  readonly answersAlone?: boolean;
+  /** Whether the databases report what waits inside them. Default: true. */
+  readonly reportsWaiting?: boolean;
   /** Breaks a rule on purpose, to show that the judge notices. */
   readonly sabotage?: 'detach keeps replicating' | 'promises are assumed';
 }
@@ -249,7 +253,8 @@ export class ReplicaStage {
     const followers = this.#followersOf(primary).filter(({ isDiskHung }) => !isDiskHung);
     for (const follower of followers) Object.assign(follower, copyOf(primary));
     const { acknowledging, synchronousCount } = primary.standbys;
-    if (followers.filter(({ id }) => acknowledging.includes(id)).length < synchronousCount) return;
+    const isReplicated = followers.filter(({ id }) => acknowledging.includes(id)).length >= synchronousCount;
+    if (!isReplicated && this.options.answersAlone !== true) return;
     this.acknowledged.push(write);
     primary.committed = primary.log.length;
     if (primary.timeline < this.#latest.timeline)
@@ -292,6 +297,11 @@ export class ReplicaStage {
     };
     const isStreaming = (): boolean =>
       [...this.nodes.values()].some((other) => this.#followersOf(other).includes(node));
+    const waiting = (): Waiting => ({
+      storage: node.isDiskHung || node.isDiskSlow ? position().offset : undefined,
+      standbys: node.isPrimary && node.committed < node.log.length ? BigInt(node.committed) : undefined,
+      replay: node.stuckAt === undefined ? undefined : BigInt(node.stuckAt),
+    });
     const outlasting: Partial<Lifecycle> = {
       commitsRequireStandbys: true,
       reseed: async ({ id }, onProgress, signal) => {
@@ -315,6 +325,9 @@ export class ReplicaStage {
     return {
       ...(this.options.canOutlast === true && outlasting),
       ...(hasLineage && withLineage),
+      ...((this.options.answersAlone === true || this.options.reportsWaiting === false) && {
+        maintain: async () => (node.isPrimary ? { acknowledgingCount: this.#followersOf(node).length } : {}),
+      }),
       promote: async ({ isResumed, standbys, timeline }, signal) => {
         if (node.promoteError !== undefined) throw new Error(node.promoteError);
         const begun = isResumed === true ? { isPrimary: true, canResume: false } : branched(node, timeline);
@@ -340,11 +353,7 @@ export class ReplicaStage {
           isStreaming: isStreaming() || (node.hidesLostLink && node.upstream !== undefined),
           receivedOffset: node.isPrimary ? undefined : position().offset,
           storageProblem: node.isDiskFull ? 'its disk is full' : undefined,
-          waiting: {
-            storage: node.isDiskHung || node.isDiskSlow ? position().offset : undefined,
-            standbys: node.isPrimary && node.committed < node.log.length ? BigInt(node.committed) : undefined,
-            replay: node.stuckAt === undefined ? undefined : BigInt(node.stuckAt),
-          },
+          waiting: this.options.reportsWaiting === false ? undefined : waiting(),
           ...(hasLineage && { system: node.system, history: node.history }),
           standbyReplies: Object.fromEntries(
             this.#followersOf(node)

@@ -64,6 +64,8 @@ export interface ReplicaReport extends ReplicaState {
   readonly mark?: TimelineMark;
   /** The standby receives nothing from the active, but its own database answers and has room, so it would take part in a failover. */
   readonly isCutOff?: boolean;
+  /** The end of what a standby has stored, in decimal. It may lie beyond `position`, which shows only what the standby has replayed. */
+  readonly storedOffset?: string;
   /**
    * The database accepts nothing more from the active with this token, and has acknowledged nothing beyond this position. Its replay may
    * still be running.

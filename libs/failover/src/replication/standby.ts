@@ -476,6 +476,7 @@ export class Standby {
           condition: this.#condition,
           stall,
           storageProblem,
+          storedOffset: inspection.receivedOffset?.toString(),
           isCutOff: this.#isCutOff || undefined,
         });
       // A switchover waits for this report.

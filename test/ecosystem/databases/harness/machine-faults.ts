@@ -109,6 +109,14 @@ export const MACHINE_FAULTS = {
     await askReadiness();
     const [path] = group.paths.get(primary)!;
     path!.isolate();
+    if (primary.database.name === 'redis') {
+      // Redis answers writes without its replicas, so only an operator may give those writes up.
+      await delay(3 * group.sessionTimeoutMs);
+      const writable = await Promise.all(group.hosts.map(({ database, port }) => database.isWritable(port)));
+      if (group.hosts.some((host, at) => writable[at] !== (host === primary)))
+        throw new Error('a primary that answered writes was replaced');
+      await primary.agent.stop('SIGTERM');
+    }
     await replaced();
     path!.cut();
   },
