@@ -338,6 +338,22 @@ tests:
         eval_time: 13m
         exp_samples: []
 
+  - name: shards lack an owner during a scale-in, and then for long
+    interval: 30s
+    input_series:
+      - { series: 'corral_platform_shards_unserved{instance="p1"}', values: '0x3 4x2 0x3 4x10 0x10' }
+      - { series: 'corral_platform_shards_unserved{instance="p2"}', values: '0x32' }
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="CorralShardsUnserved", alertstate="firing"})'
+        eval_time: 3m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="CorralShardsUnserved", alertstate="firing"})'
+        eval_time: 9m
+        exp_samples: [{ labels: '{}', value: 1 }]
+      - expr: 'count(ALERTS{alertname="CorralShardsUnserved", alertstate="firing"})'
+        eval_time: 13m
+        exp_samples: []
+
   - name: self-preservation keeps instances
     interval: 1m
     input_series:

@@ -144,6 +144,13 @@ groups:
         annotations:
           summary: '{{ $value }} services have callers and no serving instance'
           action: 'Their calls fail. The log of the platforms names them, and "corral service status NAME" shows why.'
+      - alert: CorralShardsUnserved
+        expr: 'max(corral_platform_shards_unserved) > 0'
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $value }} shards have no owner, or a handler that fails'
+          action: 'The log of the platforms names the groups, and "corral shard status GROUP" shows why. "corral shard reassign GROUP" moves the shards of lost workers. Delete a group that is no longer used.'
       - alert: CorralSelfPreservation
         expr: 'max(corral_platform_instances_preserved) > 0'
         labels: { severity: warning }

@@ -169,6 +169,7 @@ const groupChange = {
   split,
   merge: ['0', '1'],
   isPaused: true,
+  reassign: true,
 };
 const groupOptions = {
   replicas: 2,

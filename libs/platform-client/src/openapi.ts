@@ -544,6 +544,7 @@ export interface components {
       readonly split?: components['schemas']['SplitDto'];
       readonly merge?: readonly string[];
       readonly isPaused?: boolean;
+      readonly reassign?: boolean;
     };
     readonly ApplyDto: {
       readonly without?: readonly string[];
@@ -555,6 +556,7 @@ export interface components {
       readonly split?: components['schemas']['SplitDto'];
       readonly merge?: readonly string[];
       readonly isPaused?: boolean;
+      readonly reassign?: boolean;
       readonly hash?: string;
     };
     readonly MoveDto: {

@@ -75,22 +75,6 @@ describe('the workers of a group', () => {
     expect([w1, w2, w3].map(epochsOf)).toEqual(before);
   });
 
-  it('wait when most of them vanish one after the other, though there is no patience', async () => {
-    await stage.close();
-    stage = await ShardingStage.open({ patienceMs: 0 });
-    for (const id of ['w1', 'w2', 'w3', 'w4', 'w5']) await stage.worker(id);
-    for (const actor of stage.actors.slice(2)) {
-      stage.kill(actor);
-      await stage.ensemble.pass(SESSION_TIMEOUT_MS / 4);
-    }
-    await stage.ensemble.pass(5 * PATIENCE_MS);
-    const { maintenance, unserved } = await stage.done(stage.group.status());
-    expect([maintenance?.lostWorkers, unserved.length]).toEqual([['w3', 'w4', 'w5'], 4]);
-    await stage.worker('w5');
-    await stage.ensemble.pass(1000);
-    expect((await stage.done(stage.group.status())).unserved).toEqual([]);
-  });
-
   it('lose their shards with their session, and get them back', async () => {
     const [shard, { fence, signal }] = [...w2.owned][0]!;
     stage.ensemble.expire(w2.client);
@@ -99,6 +83,79 @@ describe('the workers of a group', () => {
     expect(w2.owned.get(shard)!.fence.token).toBeGreaterThan(fence.token);
     expect(stage.counts).toEqual({ w1: 4, w2: 4, w3: 4 });
     await expect(stage.done(w2.client.create('/late', '', { fence }))).rejects.toBeInstanceOf(FencedError);
+  });
+});
+
+describe('when most workers of a group are lost at once', () => {
+  const LOST = ['w3', 'w4', 'w5'];
+  const unserved = async (): Promise<number> => (await stage.done(stage.group.status())).unserved.length;
+
+  async function lose(
+    patienceMs: number,
+    end: (actor: Actor) => unknown = (actor) => stage.kill(actor),
+  ): Promise<void> {
+    await stage.close();
+    stage = await ShardingStage.open({ patienceMs });
+    for (const id of ['w1', 'w2', ...LOST]) await stage.worker(id);
+    for (const actor of stage.actors.slice(2)) {
+      await end(actor);
+      await stage.ensemble.pass(SESSION_TIMEOUT_MS / 4);
+    }
+    await stage.ensemble.pass(2 * PATIENCE_MS);
+  }
+
+  it('the others wait for them although there is no patience, and go on when enough are back', async () => {
+    await lose(0);
+    const { maintenance } = await stage.done(stage.group.status());
+    expect([maintenance?.lostWorkers, await unserved()]).toEqual([LOST, 4]);
+    await stage.worker('w5');
+    await stage.ensemble.pass(1000);
+    expect(await unserved()).toBe(0);
+  });
+
+  it.each<[string, (actor: Actor) => unknown]>([
+    ['crashed', (actor) => stage.kill(actor)],
+    ['were scaled in', ({ worker }) => stage.done(worker.stop())],
+  ])('the others take every shard after 30 s if they %s', async (_name, end) => {
+    await lose(0, end);
+    expect(await unserved()).toBe(4);
+    await stage.ensemble.pass(PATIENCE_MS + SESSION_TIMEOUT_MS);
+    expect(stage.counts).toEqual({ w1: 6, w2: 6, w3: 0, w4: 0, w5: 0 });
+    expect((await stage.done(stage.group.status())).maintenance).toBeUndefined();
+  });
+
+  it.each([0, 3_600_000])('an operator can end the wait at once, with a patience of %d ms', async (patienceMs) => {
+    await lose(patienceMs);
+    expect(await unserved()).toBeGreaterThan(0);
+    await stage.done(stage.group.reassign());
+    await stage.ensemble.pass(1000);
+    expect(stage.counts).toEqual({ w1: 6, w2: 6, w3: 0, w4: 0, w5: 0 });
+  });
+
+  it('a worker that returns after a reassignment gets shards, and patience when it is lost again', async () => {
+    await lose(3_600_000);
+    await stage.done(stage.group.reassign());
+    await stage.ensemble.pass(1000);
+    const returned = await stage.worker('w5');
+    await stage.ensemble.pass(1000);
+    expect(returned.owned.size).toBe(4);
+    stage.kill(returned);
+    await stage.ensemble.pass(60_000);
+    expect(await unserved()).toBe(4);
+  });
+
+  it('draining one of them moves its shards', async () => {
+    await lose(3_600_000);
+    const before = await unserved();
+    await stage.done(stage.group.drain('w5'));
+    await stage.ensemble.pass(1000);
+    expect(await unserved()).toBe(before - 2);
+  });
+
+  it('a paused group refuses a reassignment', async () => {
+    await lose(0);
+    await stage.done(stage.group.pause());
+    await expect(stage.done(stage.group.reassign())).rejects.toThrow('resume it first');
   });
 });
 

@@ -14,6 +14,7 @@ export function changeInWords(change: ChangeGroupDto): string {
     split !== undefined && `split shard ${split.shard}`,
     merge !== undefined && `merged shards ${merge[0]} and ${merge[1]}`,
     isPaused !== undefined && `${isPaused ? 'paused' : 'resumed'} the group`,
+    change.reassign === true && 'reassigned the shards of lost workers',
   ].filter((part) => part !== false);
   if (parts.length === 0) return 'applied an empty change';
   // All entries of the journal share one znode.

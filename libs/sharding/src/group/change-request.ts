@@ -31,6 +31,8 @@ export interface ChangeRequest {
   /** Merges two adjacent key ranges. */
   readonly merge?: Merge;
   readonly isPaused?: boolean;
+  /** Stops waiting for the workers that are away now, so that their shards move at once. A worker that returns gets shards as usual. */
+  readonly reassign?: boolean;
 }
 
 const REQUEST: OptionNames<ChangeRequest> = {
@@ -42,6 +44,7 @@ const REQUEST: OptionNames<ChangeRequest> = {
   split: true,
   merge: true,
   isPaused: true,
+  reassign: true,
 };
 const PIN: OptionNames<Pin> = { shard: true, worker: true, role: true };
 
@@ -52,15 +55,18 @@ export type Decided = Pick<GroupState, 'group' | 'settings'>;
 export function changedBy(state: GroupState, request: ChangeRequest): Decided {
   checkOptionNames(request, REQUEST);
   const { group, settings } = state;
-  const { isPaused, pin, unpin, without } = request;
+  const { isPaused, pin, reassign, unpin, without } = request;
   checkFlag('isPaused', isPaused);
+  checkFlag('reassign', reassign);
   for (const id of listed('without', without)) checkWorker('without', state, id);
   if (pin !== undefined) checkPin(pin, state);
   if (typeof unpin === 'string' && !settings.pins.some(({ shard }) => shard === unpin))
     checkShard('unpin', group, unpin);
   if (typeof unpin === 'number') checkShard('unpin', group, unpin);
   const nextGroup = changedGroup(group, request);
-  const changed = { group: nextGroup, settings: changedSettings(settings, request, nextGroup) };
+  const changed = { group: nextGroup, settings: changedSettings(state, request, nextGroup) };
+  if (reassign === true && changed.settings.isPaused)
+    throw new InvalidOptionError('reassign', 'cannot move shards while the group is paused; resume it first');
   // New shards have no workers before there is a plan, and a worker that restarts would leave its former ones.
   if (changed.group !== group && changed.settings.isPaused) {
     const option = (['shards', 'split', 'merge'] as const).find((name) => request[name] !== undefined)!;
@@ -113,7 +119,7 @@ function changedGroup(group: GroupDefinition, { merge, shards: wanted, split }: 
 }
 
 function changedSettings(
-  settings: OperatorSettings,
+  { record, settings }: GroupState,
   request: ChangeRequest,
   { shards }: GroupDefinition,
 ): OperatorSettings {
@@ -127,11 +133,16 @@ function changedSettings(
   if (pin !== undefined) {
     pins = [...pins.filter((old) => !excludes(pin, old)), pin];
   }
+  const abandoned =
+    request.reassign === true
+      ? record.roster.flatMap(({ awaySinceMs, id }) => (awaySinceMs === undefined ? [] : { id, awaySinceMs }))
+      : settings.abandoned;
   const changed = {
     isPaused,
     draining,
     pins: inheritedPins(pins, shards),
     ...(settings.drainingHosts && { drainingHosts: settings.drainingHosts }),
+    ...(abandoned && { abandoned }),
   };
   return JSON.stringify(changed) === JSON.stringify(settings) ? settings : changed;
 }

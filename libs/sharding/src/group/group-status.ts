@@ -28,7 +28,7 @@ export interface GroupStatus {
   readonly movingCount: number;
   /** Shards with too few replicas. */
   readonly shortages: readonly Shortage[];
-  /** The vanished workers, if there are enough of them to suspend all moves. */
+  /** The vanished workers, if they exceed `lostWorkersMax` and the group still waits for them. */
   readonly maintenance?: Plan['maintenance'];
 }
 

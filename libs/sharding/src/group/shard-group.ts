@@ -145,6 +145,14 @@ export class ShardGroup {
     return this.#change({ isPaused: false }, call);
   }
 
+  /**
+   * Gives the shards of all workers that are away to the others, without waiting for `patienceMs` or `lostWorkersMax`.
+   * @throws InvalidOptionError if the group is paused
+   */
+  reassign(call?: CallOptions): Promise<void> {
+    return this.#change({ reassign: true }, call);
+  }
+
   /** Pins a shard to a worker until `unpin()`, while that worker can serve it. */
   pin(pin: Pin, call?: CallOptions): Promise<void> {
     return this.#changeOne('pin', pin, call);

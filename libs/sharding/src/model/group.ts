@@ -43,7 +43,10 @@ export interface GroupDefinition {
   readonly loadTolerance: number;
   /** How long a disconnected worker keeps its shards. */
   readonly patienceMs: number;
-  /** The fraction of all workers that may vanish at once. When more do, the group is in maintenance: nothing moves until enough are back. @fractional */
+  /**
+   * The fraction of all workers that may vanish at once. When more do, the group is in maintenance: they keep their shards for 30 s, or for
+   * `patienceMs` if that is longer. @fractional
+   */
   readonly lostWorkersMax: number;
   readonly handoffs: HandoffLimits;
 }

@@ -54,8 +54,8 @@ export interface Plan {
   /** The load of each worker, sorted by worker id. */
   readonly loads: readonly LoadChange[];
   readonly shortages: readonly Shortage[];
-  /** The vanished workers, if there are enough of them to suspend all moves. */
+  /** The vanished workers, if they exceed `lostWorkersMax` and the group still waits for them. */
   readonly maintenance?: { readonly lostWorkers: readonly string[] };
-  /** When the `patienceMs` of a disconnected worker ends, which may change the plan. */
+  /** When the wait for a disconnected worker ends, which may change the plan. */
   readonly expiresAtMs?: number;
 }

@@ -80,12 +80,23 @@ describe('a plan', () => {
     expect(countsIn(planAssignment(inputs({ group, workers, current })))).toEqual([12, 0, 0, 0]);
   });
 
+  it('moves the shards of a long lost worker although others keep vanishing', () => {
+    const { assignment: current } = planAssignment(inputs({ workers: workersOf(6) }));
+    const awaySinceMs = [50_000, 99_000, 99_000, 99_000];
+    const workers = workersOf(6, (number) => (number < 4 ? { awaySinceMs: awaySinceMs[number]! } : {}));
+    const plan = planAssignment(
+      inputs({ group: groupOf(12, { lostWorkersMax: 0.3 }), workers, current, nowMs: 100_000 }),
+    );
+    expect(plan).toMatchObject({ maintenance: expect.anything(), expiresAtMs: 129_000 });
+    expect(plan.moves.map(({ from }) => from?.worker)).toEqual(['w0', 'w0']);
+  });
+
   it('ends the maintenance in one plan when pins take the shards of lost workers', () => {
     const current = ['w3', 'w1', 'w0'].map((worker, shard) => ({
       shard: String(shard),
       replicas: [{ worker, role: 'online' }],
     }));
-    const awaySinceMs = [99_990, 50_000, 99_990];
+    const awaySinceMs = [99_990, 80_000, 99_990];
     const workers = workersOf(4, (number) => (number < 3 ? { awaySinceMs: awaySinceMs[number]! } : {}));
     const late = inputs({ group: groupOf(3), workers, current, nowMs: 100_000 });
     expect(planAssignment(late)).toMatchObject({ moves: [], maintenance: { lostWorkers: ['w0', 'w1', 'w2'] } });

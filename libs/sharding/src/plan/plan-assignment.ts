@@ -21,7 +21,7 @@ export function planAssignment(inputs: PlanInputs): Plan {
   const lostWorkers = lostWorkersIn(group, workers, current);
   const plan = planWith(inputs, lostWorkers);
   if (lostWorkers === undefined || lostWorkersIn(group, workers, plan.assignment) !== undefined) return plan;
-  // Pins take the shards of so many lost workers that the maintenance ends with this plan.
+  // So many lost workers lose their shards, to pins or because the wait for them is over, that the maintenance ends with this plan.
   return planWith(inputs, undefined);
 }
 

@@ -5,6 +5,8 @@ import { compareTexts } from './order.js';
 
 /** With fewer workers lost, the others go on, whatever part of all they were. */
 const LOST_WORKERS_MIN = 3;
+/** Workers that vanish together keep their shards at least this long. The wait must end, because a scale-in looks the same as an outage. */
+const MAINTENANCE_PATIENCE_MS = 30_000;
 
 /**
  * What a plan may do with a worker. `active`: it takes and gives shards. `away`: it keeps its shards, for it may be back soon. `leaving`: its shards go to
@@ -22,7 +24,7 @@ export interface Roster {
   readonly zones: Int32Array;
   readonly zoneCount: number;
   readonly weights: Float64Array;
-  /** The workers that vanished, if they are so many that nothing moves. */
+  /** The workers that vanished, if they are so many that the others wait for them. */
   readonly lostWorkers?: readonly string[];
   readonly expiresAtMs?: number;
 }
@@ -34,11 +36,12 @@ export function rosterOf(
   nowMs: number,
 ): Roster {
   const workers = [...listed].sort((a, b) => compareTexts(a.id, b.id));
-  const standings = workers.map((worker) => standingOf(group, worker, nowMs, lostWorkers !== undefined));
+  const patienceMs = Math.max(group.patienceMs, lostWorkers === undefined ? 0 : MAINTENANCE_PATIENCE_MS);
+  const standings = workers.map((worker) => standingOf(group, worker, nowMs, patienceMs));
   const zoneNames = [...new Set(workers.map(({ zone = '' }) => zone))].sort(compareTexts);
   const zoneNumbers = new Map(zoneNames.map((zone, number) => [zone, number]));
   const expiries = workers.flatMap(({ awaySinceMs }, number) =>
-    awaySinceMs !== undefined && standings[number] === 'away' ? [awaySinceMs + group.patienceMs] : [],
+    awaySinceMs !== undefined && standings[number] === 'away' ? [awaySinceMs + patienceMs] : [],
   );
   return {
     workers,
@@ -48,15 +51,15 @@ export function rosterOf(
     zoneCount: zoneNames.length,
     weights: Float64Array.from(workers, ({ weight = 1 }) => weight),
     ...(lostWorkers && { lostWorkers }),
-    ...(!lostWorkers && expiries.length > 0 && { expiresAtMs: Math.min(...expiries) }),
+    ...(expiries.length > 0 && { expiresAtMs: Math.min(...expiries) }),
   };
 }
 
-function standingOf(group: GroupDefinition, worker: Worker, nowMs: number, isMaintenance: boolean): Standing {
+function standingOf(group: GroupDefinition, worker: Worker, nowMs: number, patienceMs: number): Standing {
   const { awaySinceMs, isDraining = false, tags = [], weight = 1 } = worker;
   const isWanted = !isDraining && weight > 0 && group.tags.every((tag) => tags.includes(tag));
   if (awaySinceMs === undefined) return isWanted ? 'active' : 'leaving';
-  return isMaintenance || (isWanted && nowMs - awaySinceMs < group.patienceMs) ? 'away' : 'gone';
+  return isWanted && nowMs - awaySinceMs < patienceMs ? 'away' : 'gone';
 }
 
 /**

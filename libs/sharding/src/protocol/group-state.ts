@@ -41,6 +41,8 @@ export interface OperatorSettings {
   readonly draining: readonly string[];
   /** Evacuated hosts. Their workers are drained, also those that start later under a new id. */
   readonly drainingHosts?: readonly string[] | undefined;
+  /** Absences that an operator has stopped waiting for. Each entry names the start of one absence, so it does not apply to a later one. */
+  readonly abandoned?: readonly { readonly id: string; readonly awaySinceMs: number }[] | undefined;
 }
 
 /** What controllers keep in the ensemble, so that each can go on where the last one has stopped. */

@@ -1,17 +1,13 @@
 import type { Assignment } from '../model/assignment.js';
 import { AT_ONCE_MS, type Worker } from '../model/worker.js';
-import type { GroupState } from './group-state.js';
+import type { GroupState, OperatorSettings } from './group-state.js';
 
 /**
  * All workers that a plan has to know of: those with a session, and those without one that have shards in the assignment or had some lately. `awaySinceMs` of the
  * latter is when a controller first saw that the session had ended.
  */
 export function rosterOf({ record, settings, workers }: GroupState, nowMs: number): Worker[] {
-  const roster = [...workers.values()].map(({ worker }) =>
-    settings.draining.includes(worker.id) || settings.drainingHosts?.includes(worker.host ?? '') === true
-      ? { ...worker, isDraining: true }
-      : worker,
-  );
+  const roster = [...workers.values()].map(({ worker }) => worker);
   const assigned = workersIn(record.assignment);
   const last = new Map(record.roster.map((worker) => [worker.id, worker]));
   const missing = record.roster.filter(({ id }) => !workers.has(id));
@@ -22,7 +18,16 @@ export function rosterOf({ record, settings, workers }: GroupState, nowMs: numbe
     // The wall clock may have been set back.
     roster.push({ ...worker, awaySinceMs: Math.min(awaySinceMs, nowMs) });
   }
-  return roster.sort((a, b) => (a.id < b.id ? -1 : 1));
+  return roster
+    .map((worker) => (isDrained(worker, settings) ? { ...worker, isDraining: true } : worker))
+    .sort((a, b) => (a.id < b.id ? -1 : 1));
+}
+
+/** Whether an operator wants the worker's shards to move. Nobody waits for the return of such a worker. */
+function isDrained({ awaySinceMs = Infinity, host = '', id }: Worker, settings: OperatorSettings): boolean {
+  const { abandoned = [], draining, drainingHosts = [] } = settings;
+  const isAbandoned = abandoned.some((absence) => absence.id === id && awaySinceMs <= absence.awaySinceMs);
+  return isAbandoned || draining.includes(id) || drainingHosts.includes(host);
 }
 
 /** What is kept of the roster: the workers that could be missed, and those that just were, without the loads that they report. */

@@ -42,6 +42,7 @@ export interface DrainOptions {
  * | --- | --- |
  * | The connection drops | Stay. Without a reconnect, their signals abort before the session can expire |
  * | It crashes or stalls | Move after the session timeout plus `patienceMs` |
+ * | More than `lostWorkersMax` of the workers vanish at once | Move after 30 s, or after `patienceMs` if that is longer |
  * | It restarts with the same id within `patienceMs` | Return to it |
  * | `drain()` | Move to other workers first, for up to `moveTimeoutMs` (30 s) |
  * | `stop()` | Are released, and `patienceMs` starts |

@@ -41,4 +41,33 @@ export function shardCommandSuite(stage: CliStage): void {
     expect(await corral(`drain ${name} w9`)).toEqual([1, expect.stringContaining('such as w1, w2, not w9')]);
     expect((await corral('pause'))[0]).toBe(2);
   });
+
+  it.each(VIAS)('reassigns the shards of a lost worker, which the metrics count, through the %s', async (via) => {
+    const name = stage.newName();
+    const corral = (line: string) => stage.run(via, `shard ${line}`);
+    const group = new ShardGroup(stage.client, name);
+    const headers = { authorization: 'Bearer secret-of-guest' };
+    const unserved = async (): Promise<number> => {
+      await stage.pass(6000);
+      const response = await stage.result(stage.cluster.fetch(`${stage.platforms[0]!.url}/metrics`, { headers }));
+      return Number(/^corral_platform_shards_unserved (\d+)$/m.exec(await stage.result(response.text()))?.[1]);
+    };
+    // The workers of earlier tests lose their sessions.
+    await stage.pass(60_000);
+    const others = await unserved();
+    await stage.result(group.create({ shards: 8, patienceMs: 3_600_000 }));
+    expect((await unserved()) - others).toBe(8);
+    const workers = ['w1', 'w2'].map((id) => new ShardWorker(stage.newClient(), name, { id }));
+    for (const worker of workers) void worker.serve(() => undefined);
+    expect((await unserved()) - others).toBe(0);
+    await stage.result(workers[1]!.stop());
+    expect((await unserved()) - others).toBe(4);
+
+    await corral(`pause ${name}`);
+    expect(await corral(`reassign ${name}`)).toEqual([1, expect.stringContaining('paused; resume it first')]);
+    await corral(`resume ${name}`);
+    expect(await corral(`reassign ${name}`)).toEqual([0, '4 shards move\n']);
+    expect((await unserved()) - others).toBe(0);
+    expect(await corral(`status ${name}`)).toEqual([0, expect.stringMatching(/^w1 +serving +8 /m)]);
+  });
 }

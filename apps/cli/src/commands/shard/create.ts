@@ -31,7 +31,7 @@ export function defineCreate(parent: Command): void {
     )
     .option('--load-tolerance <part>', 'how far loads may differ before shards move; 0.1 by default', Number)
     .option('--patience <duration>', 'how long a lost worker keeps its shards; 0 by default', durationMs)
-    .option('--lost-workers-max <part>', 'pause moves if a larger share is lost at once; 0.5 by default', Number)
+    .option('--lost-workers-max <part>', 'wait 30 s if a larger share is lost at once; 0.5 by default', Number)
     .option('--handoffs <n>', 'maximum concurrent moves; 100 by default', wholeNumber)
     .option('--handoffs-per-worker <n>', 'maximum concurrent moves per worker; 10 by default', wholeNumber)
     .addHelpText(

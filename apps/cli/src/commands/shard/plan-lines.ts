@@ -17,7 +17,7 @@ export function planLines(group: string, { names, without = [], ...change }: Cha
     '',
     ...(maintenance === undefined
       ? []
-      : [`maintenance: ${maintenance.lostWorkers.length} workers are lost, nothing moves`]),
+      : [`maintenance: ${maintenance.lostWorkers.length} workers are lost, and keep their shards for now`]),
     ...(shortages.length === 0 ? [] : [`${shortages.length} shards have too few replicas`]),
     `${moves.length} moves; to apply: corral shard apply ${group} ${hash}${options.join('')}`,
   ];

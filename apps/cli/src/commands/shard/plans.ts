@@ -35,6 +35,15 @@ export function definePlans(parent: Command): void {
         `drains ${worker}: ${new Set(moves.map(({ shard }) => shard)).size} shards move`,
       ]);
     });
+  ofGroup(parent, 'reassign', 'move the shards of lost workers now')
+    .description('Stop waiting for the workers that are away, and give their shards to the others.')
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: ['corral shard reassign indexer'] }))
+    .action(async (name, options) => {
+      const { moves } = await onGroup(options, 'apply', { group: name, reassign: true });
+      const moved = new Set(moves.filter(({ to }) => to !== undefined).map(({ shard }) => shard));
+      await show(options, { moves }, () => [`${moved.size} shards move`]);
+    });
   ofGroup(parent, 'enable', 'let a drained worker have shards again')
     .alias('undrain')
     .argument('<worker>', 'its id')

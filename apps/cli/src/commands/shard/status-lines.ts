@@ -22,7 +22,7 @@ export function statusLines({
     workers.length === 0 && 'no worker has joined the group yet',
     isPaused && 'paused: nothing moves (corral shard resume)',
     maintenance &&
-      `maintenance: ${maintenance.lostWorkers.length} workers are lost, nothing moves until enough are back`,
+      `maintenance: ${maintenance.lostWorkers.length} workers are lost, and keep their shards for now (corral shard reassign)`,
     movingCount > 0 && `moving: ${movingCount} shards`,
     unserved.length > 0 && `not served: ${listOf(unserved)}`,
     short.length > 0 && `too few replicas: ${listOf(short)}`,

@@ -7,8 +7,9 @@ import { withApi } from '../../platform/with-api.js';
 
 const TIMEOUT_MS = 30_000;
 /** The fields of a change, as the command line knows them. */
-const ARGUMENTS = new Map([
+const ARGUMENTS = new Map<string, string>([
   ...['with', 'without', 'pin.worker'].map((field) => [field, 'the worker'] as const),
+  ['reassign', 'reassign'],
   ...['unpin', 'pin.shard', 'split.shard'].map((field) => [field, 'the shard'] as const),
 ]);
 

@@ -31,7 +31,7 @@ export function GroupPage({ group }: { readonly group: string }): React.JSX.Elem
     <Page title={group} up="All groups" info={<StateBadge status={status} />} actions={<PauseButton status={status} />}>
       <ProblemNotice problem={problem} />
       {status.maintenance !== undefined && (
-        <Alert color="yellow" title="Nothing moves until enough workers are back">
+        <Alert color="yellow" title="Lost workers keep their shards for now">
           Many vanished at once: {status.maintenance.lostWorkers.join(', ')}
         </Alert>
       )}

@@ -10,6 +10,7 @@ import { GroupThreads } from './group-threads.js';
 import { OwnersFeeds } from './owners-feeds.js';
 import { OwnersService, SHARD_OWNERS } from './owners.service.js';
 import { ShardControllers } from './shard-controllers.js';
+import { ShardMetrics } from './shard-metrics.js';
 import { ShardWorkers } from './shard-workers.js';
 import { SHARD_WORKERS } from './shard-workers.table.js';
 import { ShardingGrpcController } from './sharding.grpc-controller.js';
@@ -35,6 +36,7 @@ import { ShardingService } from './sharding.service.js';
     OwnersService,
     AssignmentFeeds,
     ShardControllers,
+    ShardMetrics,
     ShardWorkers,
     ShardingService,
   ],

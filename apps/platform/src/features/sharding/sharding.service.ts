@@ -55,7 +55,7 @@ export class ShardingService extends ApiService<ShardingOperations> {
     };
   }
 
-  /** Counts the unserved shards of a group, for the platform's overview. @throws UnknownGroupError */
+  /** Counts the unserved shards of a group, for the platform's overview and metrics. @throws UnknownGroupError */
   async unservedCount(group: string): Promise<number> {
     if (await this.#isLarge({ group })) return this.threads.call('unservedCount', group, undefined);
     const call = { actor: actorOf(ANONYMOUS), signal: this.ensemble.deadline() };

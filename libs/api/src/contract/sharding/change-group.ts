@@ -83,6 +83,9 @@ export class ChangeGroupDto {
   @Converted({ mayBeEmpty: true })
   @FlagField({ description: 'true: no worker loses a shard that it has. false: shards move again', optional: true })
   readonly isPaused?: boolean;
+
+  @FlagField({ description: 'true: move the shards of the workers that are away at once', optional: true })
+  readonly reassign?: boolean;
 }
 
 /** A request to apply changes to a group. Omitted fields stay unchanged. */

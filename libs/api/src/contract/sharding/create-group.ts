@@ -107,7 +107,8 @@ export class CreateGroupDto {
   readonly patienceMs?: number;
 
   @NumberField({
-    description: 'If a larger fraction of the workers vanishes at once, no shard moves. Default: 0.5',
+    description:
+      'If a larger fraction of the workers vanishes at once, they keep their shards for at least 30 s. Default: 0.5',
     optional: true,
     min: 0.001,
     max: 1,
