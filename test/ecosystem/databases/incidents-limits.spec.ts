@@ -7,7 +7,7 @@ import { describeWith } from '../../harness/requirements.js';
 import { FreezableDisk, whyNoFreezableDisk } from './harness/freezable-disk.js';
 import { makeHostDirectory, makeOwnedDirectory } from './harness/host.js';
 import { Group, needsPostgres } from './incidents/group.js';
-import { run } from './incidents/server.js';
+import { run, type Server, type Setup } from './incidents/server.js';
 
 describeWith('PostgreSQL within limits', [needsPostgres], () => {
   const group = new Group();
@@ -40,6 +40,34 @@ describeWith('PostgreSQL within limits', [needsPostgres], () => {
         disk.remove();
       }
     });
+  });
+
+  /** Lets a primary rejoin after a commit that only it has, and returns the copy that its agent has kept. */
+  async function diverge(setup: Setup): Promise<{ readonly a: Server; readonly copy: string }> {
+    const [a, b] = await group.startPair(setup);
+    await b.driver.detach(AbortSignal.timeout(30_000));
+    await a.sql('set synchronous_commit = local', 'insert into writes values (-1)');
+    await group.failOverTo(b);
+    await group.follow(a);
+    expect(await group.writesOn(a)).toEqual(group.written);
+    const copy = join(a.directory, a.driver.divergedCopies()[0]!);
+    expect(readdirSync(copy)).toContainEqual(expect.stringMatching(/^[\dA-F]{24}$/));
+    return { a, copy };
+  }
+
+  it('keeps a database in which a diverged commit can be queried, with the diverged WAL at its top', async () => {
+    const { a, copy } = await diverge({});
+    rmSync(join(copy, 'standby.signal'), { force: true });
+    const postgres = a.tool('postgres');
+    const script = 'echo "select min(id) from writes" | "$0" --single -D "$1" postgres';
+    expect(await run({ ...postgres, program: 'sh', args: ['-c', script, postgres.program, copy] })).toContain(
+      'min = "-1"',
+    );
+  });
+
+  it('keeps only the diverged WAL if it is told to', async () => {
+    const { copy } = await diverge({ divergedCopy: 'wal' });
+    expect(existsSync(join(copy, 'base'))).toBe(false);
   });
 
   it('is not ready while max_slot_wal_keep_size has cost a standby WAL that is not archived', async () => {

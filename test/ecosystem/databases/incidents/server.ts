@@ -16,6 +16,7 @@ const SETTINGS = { shared_buffers: '16MB', wal_keep_size: '32MB', min_wal_size: 
 /** What differs from the usual `postgres` section of an agent's file. */
 export interface Setup {
   readonly dataDirectory?: string;
+  readonly divergedCopy?: 'database' | 'wal';
   readonly initdbArguments?: readonly string[];
   readonly settings?: Readonly<Record<string, string>>;
 }
@@ -50,12 +51,13 @@ export class Server {
     readonly id: string,
     readonly directory: string,
     readonly port: number,
-    { dataDirectory = 'data', initdbArguments = [], settings }: Setup,
+    { dataDirectory = 'data', divergedCopy, initdbArguments = [], settings }: Setup,
   ) {
     this.data = join(directory, dataDirectory);
     this.agentFile = join(directory, 'agent.yaml');
     const postgres = {
       dataDirectory,
+      divergedCopy,
       passwordFile: 'password',
       binDirectory: BIN,
       initdbArguments: ['--wal-segsize=1', '--no-sync', ...initdbArguments],

@@ -89,7 +89,7 @@ export class DataBuilder {
 
   /**
    * Stops the server, and keeps a copy of its diverged data if the policy says so, once for each `content`. If the `segments` with the diverged WAL are
-   * known and all there, they are enough. Otherwise the whole database is copied.
+   * known and all there, they are kept in any case, and the server rejoins even if there is no room for the whole database.
    * @throws if the data must stay as it is
    */
   async setAside(active: Upstream, content: string, signal: AbortSignal, segments?: readonly string[]): Promise<void> {
@@ -101,36 +101,45 @@ export class DataBuilder {
     if (onDiverged === 'discard') return logger('warn', 'discarding diverged data', { active: id });
     if (data.state.current.copiedContent === content) return;
     const copy = data.sibling(divergedSuffix());
-    const isWalEnough = segments?.every((name) => data.has('pg_wal', name)) === true;
+    const hasWal = segments?.every((name) => data.has('pg_wal', name)) === true;
+    const removeCopy = (): Promise<void> => rm(copy, { recursive: true, force: true });
+    let hasDatabase = !hasWal || data.options.divergedCopy !== 'wal';
     try {
-      await (isWalEnough ? this.#copyWal(segments, copy, signal) : this.#copyAll(copy, signal));
+      if (hasDatabase) await this.#copyAll(copy, signal);
     } catch (error) {
-      await rm(copy, { recursive: true, force: true });
+      await removeCopy();
+      if (!hasWal || signal.aborted) throw error;
+      logger('warn', 'failed to copy the diverged database; keeping only its WAL', { error: (error as Error).message });
+      hasDatabase = false;
+    }
+    try {
+      if (hasWal) await this.#keepWal(segments, copy, hasDatabase, signal);
+    } catch (error) {
+      await removeCopy();
       throw error;
     }
     data.state.update({ copiedContent: content });
     logger('warn', 'kept a copy of diverged data', {
       active: id,
       path: copy,
-      content: isWalEnough ? 'WAL' : 'database',
+      content: hasDatabase ? 'database' : 'WAL',
     });
   }
 
   /**
-   * Copies the segments with their history files. Together they serve as the end of an archive, from which a backup can recover the
-   * diverged commits.
+   * Puts the segments with their history files at the top of the copy. Together they serve as the end of an archive, from which a backup
+   * can recover the diverged commits. They are separate files even beside a copied database, which recycles its own WAL when it runs.
    */
-  async #copyWal(segments: readonly string[], copy: string, signal: AbortSignal): Promise<void> {
+  async #keepWal(segments: readonly string[], copy: string, hasDatabase: boolean, signal: AbortSignal): Promise<void> {
     const data = this.#data;
     const histories = timelinesIn(data)
       .filter((timeline) => !isReserved(data, timeline))
       .map(historyName);
     const names = [...segments, ...histories];
-    checkRoom(
-      dirname(copy),
-      names.reduce((sum, name) => sum + statSync(data.path('pg_wal', name)).size, 0),
-    );
-    const script = 'umask 077; mkdir "$0" && cp -p "$@" "$0" && sync -f "$0"';
+    const sizeBytes = names.reduce((sum, name) => sum + statSync(data.path('pg_wal', name)).size, 0);
+    // A copy of the database has left at least its own size free, and that size includes these files.
+    if (!hasDatabase) checkRoom(dirname(copy), sizeBytes);
+    const script = 'umask 077; mkdir -p "$0" && cp -p "$@" "$0" && sync -f "$0"';
     await runTool({ ...data.asOwner('sh', '-c', script, copy, ...names), cwd: data.path('pg_wal') }, signal);
   }
 

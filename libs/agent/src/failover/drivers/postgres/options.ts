@@ -23,6 +23,8 @@ export interface PostgresOptions {
   readonly initdbArguments: readonly string[];
   /** Written to `postgresql.auto.conf`. */
   readonly settings: Readonly<Record<string, string>>;
+  /** What `onDiverged: keep` saves: the `database` with its diverged WAL if there is room, or only that `wal`. Default: `database`. */
+  readonly divergedCopy?: 'database' | 'wal';
   /** The most WAL that one of the agent's slots may keep. */
   readonly slotBytesMax: number;
   /** How long the slot of a standby that does not connect is kept. */

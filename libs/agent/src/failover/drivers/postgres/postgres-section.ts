@@ -1,4 +1,4 @@
-import { integerRule, textRule } from '@corral/primitives';
+import { choiceRule, integerRule, textRule } from '@corral/primitives';
 import { entriesOf, IsDefined, Obeys, readSection } from '@corral/server-kit';
 import { parseAddress } from '../../address.js';
 import type { SectionReader } from '../../agent-settings.js';
@@ -32,6 +32,7 @@ class PostgresSettings {
   @IsLine osUser = 'postgres';
   @IsLine configFile?: string;
   @IsWords initdbArguments: string[] = [];
+  @Obeys(choiceRule(['database', 'wal'])) divergedCopy?: 'database' | 'wal';
   @IsPositive slotSizeMaxMb = 10_240;
   @IsPositive slotRetentionMs = 1_800_000;
   settings: unknown;
