@@ -23,7 +23,7 @@ export function rosterOf({ record, settings, workers }: GroupState, nowMs: numbe
     .sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** Whether an operator wants the worker's shards to move. Nobody waits for the return of such a worker. */
+/** Whether an operator wants the worker's shards to move. The controller does not wait for the return of such a worker. */
 function isDrained({ awaySinceMs = Infinity, host = '', id }: Worker, settings: OperatorSettings): boolean {
   const { abandoned = [], draining, drainingHosts = [] } = settings;
   const isAbandoned = abandoned.some((absence) => absence.id === id && awaySinceMs <= absence.awaySinceMs);
