@@ -21,6 +21,14 @@ export function ownStatusOf({ ownStatus, status }: Statuses): InstanceStatus {
   return ownStatus ?? status;
 }
 
+/**
+ * Whether the instance has a single status, which the last writer sets. A lease without an incarnation is often registered by a script on a
+ * program's behalf, so there may be no process that will ever say that it is ready.
+ */
+export function hasSingleStatus({ incarnation, lease }: RegisteredInstance): boolean {
+  return lease !== undefined && incarnation === undefined;
+}
+
 /** The status that callers see. It is UP only if the process is ready and there is no override. */
 export function statusUnder(ownStatus: InstanceStatus, { isEvacuated = false, status }: Override): InstanceStatus {
   return status ?? (isEvacuated && ownStatus === 'UP' ? 'DRAINING' : ownStatus);

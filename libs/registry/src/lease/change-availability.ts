@@ -3,7 +3,7 @@ import { isOvertaken, type JournalAct } from '@corral/recipes/internal';
 import { type AvailabilityRecord, changedAvailability, changeFor } from '../instance/availability-record.js';
 import { decodeInstance, type RegisteredInstance } from '../instance/curator-json.js';
 import { applyOperatorChange, type OperatorChange } from '../instance/operator-change.js';
-import { type Statuses, statusUnder, withStatuses } from '../instance/override.js';
+import { hasSingleStatus, ownStatusOf, type Statuses, statusUnder, withStatuses } from '../instance/override.js';
 import { isEvacuated } from '../registration/evacuated.js';
 import { updateAvailability } from '../registration/stored-availability.js';
 import type { Registry } from '../registry.js';
@@ -26,6 +26,8 @@ interface OverrideChange {
    * releases, because they have no `ownStatus`.
    */
   readonly endsUnattributed: boolean;
+  /** Whether an operator enables the instance, which also makes it ready if it has a single status. */
+  readonly isEnable?: boolean;
   readonly weight?: number | undefined;
   /** Once this signal has aborted, no further attempt begins, because the operator may have made a newer change by then. */
   readonly signal?: AbortSignal | undefined;
@@ -33,7 +35,8 @@ interface OverrideChange {
 
 /**
  * Overrides the status or weight of an instance that another process has registered, with a session or with a lease. The status UP ends the
- * override, after which the instance has the status that its process gives it. `record` gets the entry for the journal.
+ * override, after which the instance has the status that its process gives it, or is UP if it has a single status.
+ * `record` gets the entry for the journal.
  * @returns whether there is such an instance. @throws InvalidInstanceError, InstanceFormatError, NoAuthError
  */
 export async function changeAvailability(
@@ -48,7 +51,9 @@ export async function changeAvailability(
     return changed && { ...changed, by: author };
   };
   const { status, weight } = change;
-  const override = { recordOf, weight, signal, derivesStatus: status !== undefined, endsUnattributed: status === 'UP' };
+  const isEnable = status === 'UP';
+  const derivesStatus = status !== undefined;
+  const override = { recordOf, weight, signal, derivesStatus, isEnable, endsUnattributed: isEnable };
   if (!(await write(client, registry, key, override))) return false;
   const verb = status === 'DRAINING' ? 'drained' : 'changed status or weight of';
   record({ kind: 'service', name: key.service, text: `${verb} instance ${key.id}` });
@@ -98,7 +103,7 @@ async function write(
       // The lease's record must change too, because a platform writes the instance from that record.
       const weighted = changedRecord(record, weight === undefined ? {} : { weight });
       const changed = { ...weighted, instance: withStatuses(weighted.instance, statuses ?? record.instance) };
-      const drainGraceMs = changed.instance.status === 'UP' ? undefined : changed.drainGraceMs;
+      const drainGraceMs = ownStatusOf(changed.instance) === 'UP' ? undefined : changed.drainGraceMs;
       if ((await writes.change(leaseId, { ...changed, drainGraceMs }, lease.stat.version)) === 'done') return true;
       if (tries < TRIES_MAX) continue;
     }
@@ -116,7 +121,7 @@ async function storeOverride(
   client: Client,
   { layout }: Registry,
   instance: RegisteredInstance,
-  { derivesStatus, endsUnattributed, recordOf }: OverrideChange,
+  { derivesStatus, endsUnattributed, isEnable = false, recordOf }: OverrideChange,
 ): Promise<Statuses | undefined> {
   // A static instance never registers again, so its znode is its only record.
   const isStatic = instance.serviceType === 'PERMANENT';
@@ -124,7 +129,8 @@ async function storeOverride(
     ? recordOf(instance)
     : await updateAvailability(client, layout, instance, (before) => recordOf(instance, before));
   if (!derivesStatus) return undefined;
-  const ownStatus = instance.ownStatus ?? (instance.status === 'UP' || endsUnattributed ? 'UP' : undefined);
+  const reported = isEnable && hasSingleStatus(instance) ? 'UP' : instance.ownStatus;
+  const ownStatus = reported ?? (instance.status === 'UP' || endsUnattributed ? 'UP' : undefined);
   const override = {
     status: changeFor(instance, record)?.status,
     isEvacuated: await isEvacuated(client, layout, instance),

@@ -4,11 +4,11 @@ import { LeaseNotFoundError, RegistryClosedError } from '../errors.js';
 import { checkGrace } from '../instance/check-instance.js';
 import type { RegisteredInstance } from '../instance/curator-json.js';
 import type { InstancePatch, InstanceSpec } from '../instance/instance.js';
-import { type Override, withOverride } from '../instance/override.js';
+import { hasSingleStatus, type Override, withOverride } from '../instance/override.js';
 import { Availabilities } from '../platform/availabilities.js';
 import { isEvacuated } from '../registration/evacuated.js';
 import { newInstance } from '../registration/new-instance.js';
-import { endWeightOverride, readAvailability } from '../registration/stored-availability.js';
+import { endOverride, readAvailability } from '../registration/stored-availability.js';
 import type { Registry } from '../registry.js';
 import type { Lease } from '../types.js';
 import { applyEvacuations } from './change-availability.js';
@@ -65,6 +65,11 @@ export interface Changer extends Pick<GrantOptions, 'checkWanted'> {
   readonly caller?: string | undefined;
   /** Gets the fields that would change if the lease belongs to another token that still exists, and throws to refuse the change. */
   readonly checkNonOwner?: (fields: readonly string[]) => void;
+  /**
+   * Whether the request names only the instance and not its lease, so that it may come from an operator's script. If the instance has a
+   * single status, the status of such a request replaces an operator's.
+   */
+  readonly mayBeOperator?: boolean;
 }
 
 interface ChangeOptions extends Changer {
@@ -270,8 +275,8 @@ export class LeaseKeeper {
   }
 
   /**
-   * Changes the instance and renews its lease. A new status ends the holder's own drain, but not an operator's. Unlike a
-   * heartbeat, a change does not save the lease of a revoked token.
+   * Changes the instance and renews its lease. A new status ends the holder's own drain, but not an operator's; see
+   * `mayBeOperator` for the exception. Unlike a heartbeat, a change does not save the lease of a revoked token.
    * @throws LeaseNotFoundError, InvalidInstanceError
    */
   update(leaseId: string, patch: InstancePatch, options: Changer = {}): Promise<Lease> {
@@ -295,13 +300,16 @@ export class LeaseKeeper {
     await applyEvacuations(this.#client, this.#registry, instance);
   }
 
-  async #overrideOf(instance: RegisteredInstance, patch: InstancePatch, keepsWeight: boolean): Promise<Override> {
+  async #overrideOf(instance: RegisteredInstance, patch: InstancePatch, options: ChangeOptions): Promise<Override> {
     if (patch.status === undefined && patch.weight === undefined) return {};
     const evacuation = { isEvacuated: this.#isEvacuated(instance) };
     // An operator writes the record before the lease, so a lease that is not UP may be ahead of this platform's copy of the records.
     if (instance.status === 'UP' && this.#availabilities?.mayHave(instance) !== true) return evacuation;
-    if (patch.weight !== undefined && !keepsWeight)
-      await endWeightOverride(this.#client, this.#registry.layout, instance);
+    const { layout } = this.#registry;
+    if (patch.weight !== undefined && options.isResume !== true)
+      await endOverride(this.#client, layout, instance, 'weight');
+    if (patch.status !== undefined && options.mayBeOperator === true && hasSingleStatus(instance))
+      await endOverride(this.#client, layout, instance, 'status');
     return { ...(await this.#readAvailability(instance)), ...evacuation };
   }
 
@@ -319,11 +327,8 @@ export class LeaseKeeper {
     return this.#change(leaseId, { status: 'DRAINING' }, { ...changer, graceMs });
   }
 
-  async #change(
-    leaseId: string,
-    patch: InstancePatch,
-    { caller, checkNonOwner, checkWanted, graceMs, isResume = false }: ChangeOptions = {},
-  ): Promise<Lease> {
+  async #change(leaseId: string, patch: InstancePatch, options: ChangeOptions = {}): Promise<Lease> {
+    const { caller, checkNonOwner, checkWanted, graceMs, isResume = false } = options;
     const upkeep = await this.#start();
     const { owners } = this.#parts;
     let override: Override = {};
@@ -333,7 +338,7 @@ export class LeaseKeeper {
         checkNonOwner?.(changedFields(stored.record, patch));
       // An invalid patch must fail before it ends an override.
       changedRecord(stored.record, patch);
-      override = await this.#overrideOf(stored.record.instance, patch, isResume);
+      override = await this.#overrideOf(stored.record.instance, patch, options);
       const heir = isResume && owners.passesTo(caller, stored.record) && owners.ownershipOf(caller);
       const record = { ...changedRecord(stored.record, patch, graceMs, override), ...heir, isSilent: undefined };
       // A stream that moves to another platform repeats its registration, which should cost no write.

@@ -36,7 +36,7 @@ import { newInstance, specOf } from './new-instance.js';
 import { deregister } from './deregister.js';
 import type { ServiceParents } from './service-parents.js';
 import { rejectIfStatic } from './static-instances.js';
-import { endWeightOverride, readAvailability } from './stored-availability.js';
+import { endOverride, readAvailability } from './stored-availability.js';
 import { type DrainDependencies, drainRegistration } from './drain-registration.js';
 import { withOwnStatus } from './patched-status.js';
 import type { CallerSurveys } from '../callers/caller-surveys.js';
@@ -333,7 +333,7 @@ export class SessionRegistration implements Registration {
     const [instance, own, reports] = [this.#instance, this.#data, this.#checks?.reports];
     // Before the first write, no operator can have seen the process.
     const isFirst = this.#written === undefined;
-    if (this.#hasSetWeight) await endWeightOverride(client, layout, instance, { signal });
+    if (this.#hasSetWeight) await endOverride(client, layout, instance, 'weight', { signal });
     if (instance === this.#instance) this.#hasSetWeight = false;
     for (let override = await this.#readOverride(isFirst, signal); ;) {
       await this.#putData(encodeInstance(withOverride(instance, override), payload, reports), signal);

@@ -54,18 +54,20 @@ export async function updateAvailability(
   return record;
 }
 
-/** A process that sets its own weight ends the weight that an operator has set. The operator's status stays. */
-export async function endWeightOverride(
+/** Ends the weight or the status that an operator has set. The other one stays. */
+export async function endOverride(
   client: Client,
   layout: Layout,
   instance: RegisteredInstance,
+  field: 'status' | 'weight',
   call?: CallOptions,
 ): Promise<void> {
-  const withoutWeight = (before: AvailabilityRecord | undefined): AvailabilityRecord | undefined => {
-    if (changeFor(instance, before)?.weight === undefined) return before;
-    return before?.status === undefined ? undefined : { ...before, weight: undefined };
+  const withoutField = (before: AvailabilityRecord | undefined): AvailabilityRecord | undefined => {
+    if (before === undefined || changeFor(instance, before)?.[field] === undefined) return before;
+    const rest = { ...before, [field]: undefined };
+    return rest.status === undefined && rest.weight === undefined ? undefined : rest;
   };
-  await updateAvailability(client, layout, instance, withoutWeight, call);
+  await updateAvailability(client, layout, instance, withoutField, call);
 }
 
 export async function removeAvailability(

@@ -75,6 +75,54 @@ export function readinessSuite(stage: CliStage): void {
     });
   });
 
+  describe('an instance that a script registers over HTTP', () => {
+    /** Registers the instance as DOWN. Returns its lease's id, and a function that sends a request about it. */
+    async function registerDown(more = {}) {
+      const path = `/v1/registry/services/${scene.name}/instances`;
+      const body = { id: 'a', address: '127.0.0.1', port: 1, status: 'DOWN', ttlMs: 60_000, ...more };
+      const { lease } = (await (await scene.request(0, 'POST', path, { body })).json()) as {
+        lease: { leaseId: string };
+      };
+      const send = async (method: string, rest: string, fields: object): Promise<void> =>
+        expect((await scene.request(1, method, `${path}/a${rest}`, { body: fields })).status).toBe(200);
+      return { leaseId: lease.leaseId, send };
+    }
+
+    it.each(VIAS)('is put in service by an enable through the %s, and stays so when it changes', async (via) => {
+      const { send } = await registerDown();
+      await stage.run(via, `service enable ${scene.name} a`);
+      expect(await released('a')).toEqual(['UP', true]);
+      await send('PATCH', '', { version: '2' });
+      expect(await released('a')).toEqual(['UP', true]);
+    });
+
+    it('keeps its lease if it is enabled during its own drain', async () => {
+      const { send } = await registerDown();
+      await send('POST', '/drain', { graceMs: 5000 });
+      await stage.run('platform', `service enable ${scene.name} a`);
+      await stage.pass(10_000);
+      expect(await released('a')).toEqual(['UP', true]);
+    });
+
+    it("returns from an operator's drain with the script's UP, but not with that of the lease's holder", async () => {
+      const { leaseId, send } = await registerDown();
+      await stage.run('platform', `service drain ${scene.name} a`);
+      await send('PATCH', `?leaseId=${leaseId}`, { status: 'UP' });
+      expect(await released('a')).toEqual(['DRAINING', false]);
+      await send('PATCH', '', { status: 'UP' });
+      expect(await released('a')).toEqual(['UP', true]);
+    });
+
+    it("keeps its readiness and an operator's drain apart if it has an incarnation", async () => {
+      const { send } = await registerDown({ incarnation: 'run-1' });
+      await stage.run('platform', `service enable ${scene.name} a`);
+      expect(await released('a')).toEqual(['DOWN', false]);
+      await stage.run('platform', `service drain ${scene.name} a`);
+      await send('PATCH', '', { status: 'UP' });
+      expect(await released('a')).toEqual(['DRAINING', false]);
+    });
+  });
+
   it('the drain of an earlier release, which names no own status, ends with an enable', async () => {
     await scene.register('a');
     const path = `/services/${scene.name}/a`;

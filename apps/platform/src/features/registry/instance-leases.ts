@@ -51,8 +51,8 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
     drain: async (request, { actor, call }) => {
       const { graceMs, id, service } = request;
       const checkWanted = refuseLateChange(call, this.clock);
-      const drain = (leaseId: string): Promise<Lease> =>
-        this.leases.drain(leaseId, graceMs, { caller: ownerOf(call.caller), checkWanted });
+      const changer = { caller: ownerOf(call.caller), checkWanted, mayBeOperator: request.leaseId === undefined };
+      const drain = (leaseId: string): Promise<Lease> => this.leases.drain(leaseId, graceMs, changer);
       const lease = await this.shown(await this.#withLease(request, drain));
       this.journal.record({ kind: 'service', name: service, text: `drained instance ${id}` }, actor.name);
       return viewOf(lease);
@@ -163,7 +163,11 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
 
   /** Changes an instance in place. Most fields require its owner. @throws ProblemError */
   async #update(registration: RegistrationRef, patch: UpdateInstanceDto, call: Call): Promise<Lease> {
-    const changer = { ...changerOf(call.caller, registration.service), checkWanted: () => call.checkConnected() };
+    const changer = {
+      ...changerOf(call.caller, registration.service),
+      checkWanted: () => call.checkConnected(),
+      mayBeOperator: registration.leaseId === undefined,
+    };
     return this.shown(await this.#withLease(registration, (leaseId) => this.leases.update(leaseId, patch, changer)));
   }
 

@@ -273,7 +273,8 @@ export class InstanceFieldsDto {
   readonly hostAddresses?: readonly string[];
 
   @ChoiceField({
-    description: "What the process says of itself; it does not end an operator's override. Default: UP",
+    description:
+      "What the process says of itself. With an incarnation, it is kept apart from an operator's override. Default: UP",
     optional: true,
     choices: ['UP', 'DOWN', 'DRAINING'],
   })
