@@ -90,8 +90,21 @@ describeWith('the chart', [needsHelm], () => {
     expect(render('--set', 'platformPreStopSeconds=0')).not.toContain('preStop');
   });
 
+  it('accepts a key of its own at the top of a values file, and warns that it has no effect', () => {
+    const install = [
+      'install',
+      'corral',
+      CHART,
+      '--dry-run=client',
+      '--set',
+      'member=5,global.team=shop,enabled=true,initialMembers=3',
+    ];
+    const warnings = execFileSync('helm', install, { encoding: 'utf8' }).match(/^WARNING.*/gm);
+    expect(warnings).toEqual([expect.stringContaining('no value "member"')]);
+    expect(render('--set', 'member=5')).toBe(render());
+  });
+
   it.each([
-    ['member=5', 'member'],
     ['storage.class=fast', 'class'],
     ['members=three', 'members'],
     ['serviceAccounts.grants.pricing[0].role=writer', 'pricing'],
