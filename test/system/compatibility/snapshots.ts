@@ -18,7 +18,18 @@ import { readTypescriptApis } from './surface/typescript-api.js';
 const SNAPSHOTS = join(repositoryRoot(), 'test/system/compatibility/snapshots');
 
 /** The packages that applications import. Of those that make up the servers, only the exported names are recorded. */
-const APPLICATION_PACKAGES = ['model', 'client', 'recipes', 'registry', 'live-config', 'failover', 'sharding', 'nest'];
+const APPLICATION_PACKAGES = [
+  'model',
+  'client',
+  'recipes',
+  'registry',
+  'live-config',
+  'failover',
+  'sharding',
+  'nest',
+  'api',
+  'platform-client',
+];
 
 async function readSurfaces(root: string): Promise<Map<string, Surface>> {
   const { layers } = createRequire(import.meta.url)(join(root, 'config/tooling/layers.cjs')) as LayerTable;
