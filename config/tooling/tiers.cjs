@@ -80,6 +80,8 @@ const suites = [
     // The snapshots load the public packages by a computed path, and `@corral/nest` is not in the command's bundle.
     reads: ['libs/nest/src'],
     place: 'disk',
+    variables: { CORRAL_BEHAVIOUR_SEEDS: 100 },
+    ciVariables: { CORRAL_BEHAVIOUR_SEEDS: 10 },
     ci: ALL,
   },
   {
@@ -185,6 +187,7 @@ const suites = [
       'test/ecosystem/manual/console/console.spec.ts': ['drains an instance, which consumers notice'],
       'test/ecosystem/manual/examples.spec.ts': ['of README.md work', 'docs/run.md work'],
       'test/ecosystem/manual/quick-start/quick-start.spec.ts': ALL,
+      'test/ecosystem/manual/released-examples.spec.ts': ['263d0b71 in docs/service-discovery.md'],
     },
   },
   {

@@ -22,7 +22,11 @@ const TODAY = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 const RECORD_PATH = '/failover/cache/record';
 
 /** `recordsPromotions` says whether the release stores the id of each promotion, by which agents tell two histories apart. */
-export function failoverAgentsSuite(built: () => BuiltRelease, recordsPromotions: boolean): void {
+export function failoverAgentsSuite(
+  built: () => BuiltRelease,
+  recordsPromotions: boolean,
+  hasMaintenance: boolean,
+): void {
   describeWith('with failover agents', [redis.whyMissing], () => {
     let directory: string;
     let ports: number[];
@@ -108,6 +112,25 @@ export function failoverAgentsSuite(built: () => BuiltRelease, recordsPromotions
         '+OK',
         ':1',
       ]);
+    });
+
+    if (!hasMaintenance) return;
+
+    it("leaves a group in maintenance mode, which today's agents respect and today's command ends", async () => {
+      const maintenance = async (mainFile: string, verb: string): Promise<void> => {
+        const line = `failover maintenance ${verb} cache --server 127.0.0.1:${server.clientPort}`;
+        expect(await new TestProcess(process.execPath, [mainFile, ...line.split(' ')]).ended()).toMatchObject({
+          code: 0,
+        });
+      };
+      const status = (): Promise<GroupStatus> => new Failover(client).status('cache');
+      const { active } = await untilReplicating();
+      await maintenance(built().mainFile, 'start');
+      expect((await status()).maintenance).toBeDefined();
+      await maintenance(TODAY, 'end');
+      expect(await untilReplicating()).toMatchObject({ active: { id: active!.id } });
+      expect((await status()).maintenance).toBeUndefined();
+      expect(await call(active!.id, 'SET key again')).toEqual(['+OK']);
     });
   });
 }

@@ -27,7 +27,8 @@ interface EventPage {
   readonly isRecording: boolean;
 }
 
-export function fleetDataSuite(built: () => BuiltRelease): void {
+/** `storesStops` says whether the release stores readiness, hosts' addresses, approved stops and keys that Consul's clients write. */
+export function fleetDataSuite(built: () => BuiltRelease, storesStops: boolean): void {
   describe("with a fleet, and then today's server and platform on its files", () => {
     let directory: string;
     let server: RunningServer | undefined;
@@ -97,6 +98,21 @@ export function fleetDataSuite(built: () => BuiltRelease): void {
       await sendAsNode('node-1', 'PUT', 'agent/service/register', { ...CONSUL_SERVICE, Check: { TTL: '10m' } });
       await sendAsNode('node-1', 'PUT', 'agent/check/pass/service:shop-1');
       await untilListed('shop', [{ health: 'passing' }]);
+
+      if (storesStops) {
+        await register('slow', { ...LEASED, id: 'a', incarnation: 'first', status: 'DOWN' });
+        await send('PATCH', 'registry/services/slow/instances/a/availability', { status: 'DRAINING' });
+        await register('pair', {
+          ...LEASED,
+          id: 'pair-1',
+          address: '127.0.0.8',
+          host: 'web-8',
+          hostAddresses: ['127.0.8.8'],
+        });
+        await register('pair', { ...LEASED, id: 'pair-2', address: '127.0.0.9', host: 'web-9' });
+        expect(await send('POST', 'stops/pair-1', { reserveMs: 600_000 })).toMatchObject({ mayStop: true });
+        await sendAsNode('node-1', 'PUT', 'kv/config/shop/limits?flags=7', { rate: 5 });
+      }
 
       // The host has an address of its own, because an evacuation also covers the servers at the addresses of its instances.
       await register('web', { ...LEASED, id: 'a', address: '127.0.0.7', host: 'web-7' });
@@ -183,6 +199,28 @@ export function fleetDataSuite(built: () => BuiltRelease): void {
         await earlier.stop();
       }
     });
+
+    if (storesStops) {
+      it("keeps a process's readiness apart from an operator's drain", async () => {
+        await untilListed('slow', [{ status: 'DRAINING', ownStatus: 'DOWN' }]);
+        await send('PATCH', 'registry/services/slow/instances/a/availability', { status: 'UP' });
+        await untilListed('slow', [{ status: 'DOWN' }]);
+      });
+
+      it('keeps its approved stop, so the only peer may not stop too', async () => {
+        expect(await send('POST', 'stops/pair-2', { reserveMs: 0 })).toMatchObject({ mayStop: false, isKnown: true });
+      });
+
+      it('finds a host by an address that its instance has reported', async () => {
+        const plan = await send('PUT', 'evacuations/127.0.8.8', { dryRun: true });
+        expect(JSON.stringify(plan)).toContain('pair-1');
+      });
+
+      it("keeps a key that one of Consul's clients has written", async () => {
+        const stored = await sendAsNode('node-1', 'GET', 'kv/config/shop/limits');
+        expect(stored).toMatchObject([{ Flags: 7, Value: btoa('{"rate":5}') }]);
+      });
+    }
 
     it('keeps its host evacuated until the evacuation is undone', async () => {
       expect(oldEvacuations).toMatchObject({ evacuations: [{ host: 'web-7' }] });

@@ -67,9 +67,9 @@ describe.each(selectedReleases())('release %s', (release) => {
   describe('on three members', () => ensembleSuite(release));
   if (!isSince(release, '14f5a8b7')) return;
   platformDataSuite(() => builds.get(release)!);
-  failoverAgentsSuite(() => builds.get(release)!, isSince(release, '263d0b71'));
+  failoverAgentsSuite(() => builds.get(release)!, isSince(release, '263d0b71'), isSince(release, 'd1a46699'));
   rolloutsSuite(() => builds.get(release)!);
-  if (isSince(release, '263d0b71')) fleetDataSuite(() => builds.get(release)!);
+  if (isSince(release, '263d0b71')) fleetDataSuite(() => builds.get(release)!, isSince(release, 'd1a46699'));
   if (isSince(release, '263d0b71')) consulKeysSuite(() => builds.get(release)!);
 });
 
@@ -294,6 +294,18 @@ function ensembleSuite(release: Release): void {
       expect(JSON.parse(listed)).toMatchObject({
         instances: [{ status: 'DRAINING', checkResults: [{ name: 'export', health: 'warning' }] }],
       });
+    });
+  }
+
+  if (isSince(release, 'd1a46699')) {
+    it("has a process that is not ready, which learns of today's drain and stays down after today's enable", async () => {
+      for (const [status, shown] of [
+        ['DRAINING', 'DRAINING'],
+        ['UP', 'DOWN'],
+      ]) {
+        await send('PATCH', `registry/services/${NAME}-slow/instances/own/availability`, { status });
+        await sees({ slow: { status: shown, isServing: false } });
+      }
     });
   }
 

@@ -1,7 +1,10 @@
 /** The released commits, oldest first. Add each new one here, with a program in `programs/`. */
-const RELEASES = ['4de507f', 'd3729813', '14f5a8b7', '263d0b71'] as const;
+const RELEASES = ['4de507f', 'd3729813', '14f5a8b7', '263d0b71', 'd1a46699'] as const;
 
 export type Release = (typeof RELEASES)[number];
+
+/** Today's build is compared with these releases in behaviour, and not only in names and stored data. */
+export const LAST_TWO_RELEASES: readonly Release[] = RELEASES.slice(-2);
 
 export const isSince = (release: Release, first: Release): boolean =>
   RELEASES.indexOf(release) >= RELEASES.indexOf(first);

@@ -1,0 +1,47 @@
+/** The only ways in which today's build may answer differently from a release. Each one corrects a wrong result. */
+import type { Release } from '../releases.js';
+import type { Step } from './sequences.js';
+
+/** The first step of a sequence after which the two builds differ. */
+export interface Divergence {
+  readonly step: Step;
+  /** The steps before it, oldest first. */
+  readonly history: readonly Step[];
+}
+
+export interface AllowedDifference {
+  readonly release: Release;
+  /** The wrong result of that release. */
+  readonly corrects: string;
+  readonly applies: (divergence: Divergence) => boolean;
+}
+
+const hasIncarnation = ({ history }: Divergence): boolean => history[0]?.body?.['incarnation'] !== undefined;
+const isScripted = ({ history }: Divergence): boolean =>
+  history[0]?.body?.['ttlMs'] !== undefined && history[0].body['incarnation'] === undefined;
+
+/** Whether the latest of these acts was the first one. */
+const isLatest = ({ history }: Divergence, act: string, ...others: string[]): boolean =>
+  history.findLast((step) => [act, ...others].includes(step.act))?.act === act;
+
+export const ALLOWED_DIFFERENCES: readonly AllowedDifference[] = [
+  {
+    release: '263d0b71',
+    corrects: 'An enable sent calls to a process that had said that it was not ready.',
+    applies: (at) => hasIncarnation(at) && at.step.act === 'enable',
+  },
+  {
+    release: '263d0b71',
+    corrects: "A process that reported its status ended an operator's drain.",
+    applies: (at) =>
+      hasIncarnation(at) && at.step.act === 'own status' && isLatest(at, 'override', 'enable', 'register'),
+  },
+  {
+    release: 'd1a46699',
+    corrects:
+      "A script's enable or status was answered with 200, but had no effect on the instance that it had registered.",
+    applies: (at) =>
+      isScripted(at) &&
+      (at.step.act === 'enable' || (at.step.act === 'own status' && isLatest(at, 'override', 'enable', 'register'))),
+  },
+];
