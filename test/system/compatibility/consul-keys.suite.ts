@@ -21,7 +21,8 @@ const PATHS = [
   'config/application/region',
 ];
 
-export function consulKeysSuite(built: () => BuiltRelease): void {
+/** `keepsNames` says whether the release imports a key under its own name, instead of turning its dots into folders. */
+export function consulKeysSuite(built: () => BuiltRelease, keepsNames: boolean): void {
   describe("beside today's platform", () => {
     const ends: (() => unknown)[] = [];
 
@@ -56,7 +57,7 @@ export function consulKeysSuite(built: () => BuiltRelease): void {
       const entries = Object.entries(IMPORTED).map(([key, value]) => ({ key, flags: 0, value: btoa(value) }));
       writeFileSync(join(directory, 'keys.json'), JSON.stringify(entries));
       await oldCommand('import consul keys.json --namespace config');
-      expect(await read(today, 'config/shop/log/level?raw')).toBe('info');
+      expect(await read(today, `config/shop/${keepsNames ? 'log.level' : 'log/level'}?raw`)).toBe('info');
       for (const path of PATHS) expect([path, await read(today, path)]).toEqual([path, await read(old, path)]);
 
       const index = (await send(old, 'config/shop/log.level')).headers.get('x-consul-index');

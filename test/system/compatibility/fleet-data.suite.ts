@@ -116,7 +116,8 @@ export function fleetDataSuite(built: () => BuiltRelease, storesStops: boolean):
 
       // The host has an address of its own, because an evacuation also covers the servers at the addresses of its instances.
       await register('web', { ...LEASED, id: 'a', address: '127.0.0.7', host: 'web-7' });
-      await send('PUT', 'evacuations/web-7', { minHealthy: 0 });
+      // Release 0.3.0 refuses without `force`, because the other instances name no host.
+      await send('PUT', 'evacuations/web-7', { minHealthy: 0, ...(storesStops && { force: true }) });
       oldTimeline = await until('the evacuation is complete', readTimeline, (page) =>
         hasEvent(page, 'evacuation.completed', 'web-7'),
       );

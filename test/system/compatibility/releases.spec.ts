@@ -70,7 +70,7 @@ describe.each(selectedReleases())('release %s', (release) => {
   failoverAgentsSuite(() => builds.get(release)!, isSince(release, '263d0b71'), isSince(release, 'd1a46699'));
   rolloutsSuite(() => builds.get(release)!);
   if (isSince(release, '263d0b71')) fleetDataSuite(() => builds.get(release)!, isSince(release, 'd1a46699'));
-  if (isSince(release, '263d0b71')) consulKeysSuite(() => builds.get(release)!);
+  if (isSince(release, '263d0b71')) consulKeysSuite(() => builds.get(release)!, isSince(release, 'd1a46699'));
 });
 
 function ensembleSuite(release: Release): void {
