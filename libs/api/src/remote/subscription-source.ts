@@ -18,6 +18,7 @@ import {
 import type { PlatformClient } from '@corral/platform-client';
 import { jitteredMs } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
+import type { CallOptions } from '../contract/operation.js';
 import { isTransient } from '../contract/problem.js';
 import { remoteProblem } from './connection.js';
 import { earlierProtocol, type Protocol } from './legacy/subscription-protocols.js';
@@ -109,7 +110,8 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   }
 
   async stable(): Promise<ReleaseNumbers | undefined> {
-    return this.#reports === undefined ? this.wanted : this.#readStable();
+    // The subscription may close meanwhile, but its local copy still needs the answer.
+    return this.#reports === undefined ? this.wanted : this.#readStable({});
   }
 
   async open(state: SubscriberState, origin: Origin): Promise<ConfigSnapshot> {
@@ -242,19 +244,22 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     return undefined;
   }
 
-  async #readStable(): Promise<EffectiveState | undefined> {
+  async #readStable(call?: CallOptions): Promise<EffectiveState | undefined> {
     const { wanted } = this;
-    const stable = await this.#read({});
+    const stable = await this.#read({}, call);
     if (this.wanted === wanted) this.#stable = stable;
     return stable;
   }
 
   /** Reads the effective configuration. Resolves with `undefined` if no platform answers. */
-  async #read(query: { readonly secrets?: 'masked'; readonly earlier?: number }): Promise<EffectiveState | undefined> {
+  async #read(
+    query: { readonly secrets?: 'masked'; readonly earlier?: number },
+    { signal }: CallOptions = { signal: this.#subscriber.closed },
+  ): Promise<EffectiveState | undefined> {
     const input = { path: this.#path, query: { profiles: this.#profiles, ...query }, timeoutMs: READ_MS_MAX };
     const read = this.#parts.platform.request('get', `${APPLICATION}/effective`, {
       ...input,
-      signal: this.#subscriber.closed,
+      signal,
     });
     return (await read.catch(() => undefined)) as EffectiveState | undefined;
   }

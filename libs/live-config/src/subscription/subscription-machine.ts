@@ -50,6 +50,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   readonly #backoff: Backoff;
   readonly #abort = new AbortController();
   readonly #starting = new AbortController();
+  readonly #saves = new Set<Promise<void>>();
   #cancelCopyTimer: (() => void) | undefined;
   /** The releases that it skipped at its start, because other instances reject them. */
   #deferred: Releases | undefined;
@@ -201,7 +202,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     if (!isHealthy || this.#hasStarted) return;
     this.#hasStarted = true;
     if (this.#judged !== undefined) this.source.report();
-    if (this.#unsaved !== undefined) void this.#saveIfStable();
+    if (this.#unsaved !== undefined) void this.#save();
   }
 
   markUnconfirmed(): void {
@@ -231,6 +232,8 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#cancelSaveRetry?.();
     this.stream.close();
     await this.source.close(ending);
+    // A job can end before its release is in the local copy, and its next run may meet an outage.
+    await Promise.allSettled(this.#saves);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -240,7 +243,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   changed(): void {
     const { source } = this;
     const { wanted } = source;
-    if (this.#unsaved !== undefined) void this.#saveIfStable();
+    if (this.#unsaved !== undefined) void this.#save();
     if (wanted === undefined || this.#isJudged(wanted)) return;
     if (!source.isSame(this.#judging, wanted)) this.#applier?.supersede();
     this.#schedule.want();
@@ -314,11 +317,17 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       // release that was delivered last is the best that is known.
       if (this.#isUnconfirmed && this.#hasConfirmed) return;
       this.#unsaved = { state: accepted.state, numbers: accepted.snapshot, isFallback: rejected !== undefined };
-      await this.#saveIfStable();
+      await this.#save();
     } else if (rejected !== undefined) {
       this.#fail(rejected, rejected.error);
       if (this.#current === undefined) void this.#endStart(rejections, releases);
     }
+  }
+
+  #save(): Promise<void> {
+    const saving = this.#saveIfStable().finally(() => this.#saves.delete(saving));
+    this.#saves.add(saving);
+    return saving;
   }
 
   /** A staged release may yet be withdrawn, and a start during an outage would bring it back. */
@@ -338,7 +347,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#unsaved ??= unsaved;
     this.#cancelSaveRetry?.();
     this.#cancelSaveRetry = this.#settings.clock.after(SAVE_RETRY_MS, () => {
-      if (this.#unsaved !== undefined) void this.#saveIfStable();
+      if (this.#unsaved !== undefined) void this.#save();
     });
   }
 
