@@ -1,6 +1,8 @@
 /** Groups subscribers by the effective configuration that they run, because a canary proves something only about its own configuration. */
 import type { Ack } from '../layout/ack.js';
 import type { RegisteredProcess } from './registered-process.js';
+import { hasLabels } from './select.js';
+import type { StageSelector } from './spec.js';
 
 /** The present subscribers of each application that has any. */
 export type Fleet = ReadonlyMap<string, readonly Ack[]>;
@@ -9,7 +11,7 @@ export type Fleet = ReadonlyMap<string, readonly Ack[]>;
 export interface Duty {
   readonly duty: RegisteredProcess['duty'] | 'unregistered';
   readonly reason?: string | undefined;
-  /** Whether the duty is only assumed, because no member of the group is registered at the moment. */
+  /** Whether the duty is only assumed, because no member that the stage can select is registered at the moment. */
   readonly isAssumed?: boolean;
 }
 
@@ -62,6 +64,21 @@ export function groupsOf(fleet: Fleet, { changedProfiles, processes, usedProfile
     for (const one of members.keys()) members.set(one, ASSUMED_SERVING);
   }
   return [...groups.values()];
+}
+
+/**
+ * Lets the subscribers that a stage's labels pick count as serving if none of them is registered. The operator has then set aside a copy
+ * for trials, and the stage could never reach a registered member of that group.
+ */
+export function withChosenCopies(groups: readonly Group[], select: StageSelector): Group[] {
+  return groups.map((group) => {
+    const labelled = [...group.members].filter(([one]) => hasLabels(select, one));
+    if (labelled.some(([, duty]) => duty !== UNREGISTERED)) return group;
+    return {
+      ...group,
+      members: new Map([...group.members, ...labelled.map(([one]) => [one, ASSUMED_SERVING] as const)]),
+    };
+  });
 }
 
 /** Ids are unique only within a service, so an instance on another host is another process, unless the incarnations agree. */

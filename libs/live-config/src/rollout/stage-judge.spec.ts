@@ -128,6 +128,17 @@ describe('StageJudge', () => {
     expect(scene.pass(2 * TIMEOUT_MS, [soaked, peer], serving([]))).toMatchObject(outcome);
   });
 
+  it.each([
+    ['passes a stage whose labels pick only it', [], { outcome: 'completed' }],
+    ['does not pass it if it was registered when the stage began', ['canary'], rolledBack('no longer registered')],
+  ])('an unregistered canary with registered peers %s', (_what, registeredFirst, outcome) => {
+    const peer = subscriber('web');
+    const scene = new Scene({ select: { labels: { tier: 'canary' } } });
+    scene.pass(2000, [running, peer], serving(['web', ...registeredFirst]));
+    scene.pass(SOAK_MS, [running, peer], serving(['web']));
+    expect(scene.pass(2 * TIMEOUT_MS, [soaked, peer], serving(['web']))).toMatchObject(outcome);
+  });
+
   it('adds no canary to one that has restarted on the release and has not registered again', () => {
     const peer = subscriber('canary-web');
     const restarted = { incarnation: 'canary-2' };

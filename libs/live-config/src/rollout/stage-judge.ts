@@ -6,7 +6,7 @@ import { needsRestart } from '../subscription/needs-restart.js';
 import { APPLIED, CONFIRMED, groupsOnTrial, selectedOf, untracedOf, withCanaries, withStandIns } from './canaries.js';
 import { DutyRecord } from './duty-record.js';
 import { type GateAnswer, GateWatch, type Uptake } from './gate-watch.js';
-import { type Audience, type Fleet, type Group, groupsOf } from './groups.js';
+import { type Audience, type Fleet, type Group, groupsOf, withChosenCopies } from './groups.js';
 import { isEntangled, isRejecting, isRunning, type Proof, SoakEvidence } from './soak-evidence.js';
 import { GATE_TIMEOUT_MS_DEFAULT } from './spec.js';
 import { withStartingCanaries } from './starting-canaries.js';
@@ -66,7 +66,7 @@ export class StageJudge {
     const isLapseStored = state.lapsedInStage === state.stage;
     if (!this.#hasBegun && isLapseStored) this.#duties.inheritLapse(nowMs);
     this.#hasBegun = true;
-    const groups = groupsOf(fleet, facts.audience);
+    const groups = withChosenCopies(groupsOf(fleet, facts.audience), stageOf(state).select);
     this.#duties.noteRegistrations(groups);
     const endings = facts.endings.filter(({ trials }) => trials.includes(trialKey(trial)));
     const reading = this.#gate.judge(state, facts.verdict, this.#uptake(trial, groups), nowMs);
