@@ -45,6 +45,8 @@ export interface DocumentWrite extends DocumentKey {
   /**
    * The content of the document. A string value that begins with `{encrypt}` is encrypted at rest, as in `password: '{encrypt}hunter2'`. A
    * token that is already encrypted for the same place stays as it is, so a document can be read, changed elsewhere and published again.
+   * A value that replaces or overrides an encrypted one is encrypted too, unless it begins with `{unencrypted}`, and the value
+   * `{encrypted}` keeps the secret that its key has.
    */
   readonly content: string;
   /** Encrypts the whole document. By default, a document that is encrypted whole stays so. */

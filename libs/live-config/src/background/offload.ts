@@ -1,13 +1,10 @@
 /** Operations on documents that run inline for small input, and in a worker thread for large input. */
 import { type DiffableDocument, diffDocuments, type DocumentDiff } from '../diff/documents.js';
 import type { DocumentWrite } from '../documents.js';
-import {
-  type EncryptableDocument,
-  hasEncryptedValues,
-  mayHaveSecrets,
-  tokensOf,
-} from '../encryption/encrypted-document.js';
+import { type EncryptableDocument, hasEncryptedValues, mayHaveSecrets } from '../encryption/encrypted-document.js';
+import { isEncrypted } from '../encryption/encrypted-value.js';
 import type { EncryptionKey, KeyRing } from '../encryption/key-ring.js';
+import { type NamedValue, namedValuesOf } from '../encryption/named-values.js';
 import { toStoredFormat } from '../formats/convert.js';
 import { documentId, type Scope } from '../names.js';
 import { isSame, maskedDiff, type StoredPair } from '../plan/masked-diff.js';
@@ -46,11 +43,18 @@ export async function convertInBackground(
   >;
 }
 
-/** As `tokensOf`. */
+/** As `namedValuesOf`. */
+export async function namedValuesInBackground(document: EncryptableDocument, scope: Scope): Promise<NamedValue[]> {
+  if (3 * workOf(document.format, document.content) <= 1) return namedValuesOf(document);
+  const task = { kind: 'named-values', document } as const;
+  return (await runWithin(task, budgetOf(scope, Infinity), documentId(document))) as NamedValue[];
+}
+
+/** Returns the encrypted values of a document by their pointers. */
 export async function tokensInBackground(document: EncryptableDocument, scope: Scope): Promise<Map<string, string>> {
-  if (!hasEncryptedValues(document.content) || rewriteWorkOf(document) <= 1) return tokensOf(document);
-  const task = { kind: 'tokens', document } as const;
-  return new Map((await runWithin(task, budgetOf(scope, Infinity), documentId(document))) as [string, string][]);
+  if (!hasEncryptedValues(document.content)) return new Map();
+  const values = await namedValuesInBackground(document.encrypted ? { ...document, format: 'text' } : document, scope);
+  return new Map(values.filter(({ text }) => isEncrypted(text)).map(({ pointer, text }) => [pointer, text]));
 }
 
 /** The primary key is the first. Each is copied, because a view would send its whole buffer. */

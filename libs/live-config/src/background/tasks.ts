@@ -2,6 +2,7 @@ import { type DiffableDocument, diffDocuments } from '../diff/documents.js';
 import type { DocumentFormat, SourceFormat } from '../documents.js';
 import * as secrets from '../encryption/encrypted-document.js';
 import { type EncryptionKey, KeyRing } from '../encryption/key-ring.js';
+import { namedValuesOf } from '../encryption/named-values.js';
 import { toStoredFormat } from '../formats/convert.js';
 import { parseContent, parseNewContent, parseTexts } from '../formats/parse.js';
 import type { Scope } from '../names.js';
@@ -38,7 +39,7 @@ export interface ParseTask {
 export type Task =
   | ParseTask
   | { readonly kind: 'convert'; readonly format: SourceFormat; readonly content: string; readonly document: string }
-  | { readonly kind: 'tokens'; readonly document: secrets.EncryptableDocument }
+  | { readonly kind: 'named-values'; readonly document: secrets.EncryptableDocument }
   | { readonly kind: 'compile'; readonly schema: string; readonly field: string }
   /** Each document of `scopes` is JSON, which is sent faster than a structured clone. */
   | ({ readonly kind: 'schemas'; readonly scopes: readonly (readonly string[])[] } & Omit<SchemaCheck, 'scopes'>)
@@ -64,8 +65,8 @@ export function perform(task: Task, onSchema?: (name: string) => void): unknown 
       return PARSERS[task.how](task.format, task.content, task.document);
     case 'convert':
       return toStoredFormat(task.format, task.content, task.document);
-    case 'tokens':
-      return [...secrets.tokensOf(task.document)];
+    case 'named-values':
+      return namedValuesOf(task.document);
     case 'compile':
       compileSchema(JSON.parse(task.schema), task.field);
       return true;

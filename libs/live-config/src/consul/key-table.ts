@@ -7,7 +7,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { hash } from 'node:crypto';
-import { ENCRYPT_MARK, hasEncryptedValues } from '../encryption/encrypted-document.js';
+import { ENCRYPT_MARK, hasEncryptedValues, UNENCRYPTED_MARK } from '../encryption/encrypted-document.js';
 import { NewerFormatError } from '../errors.js';
 import { describeScope, type Scope } from '../names.js';
 import { baseOfKeys, isSameScope, scopeOfKey } from './key-place.js';
@@ -64,7 +64,10 @@ export const digestOfText = (text: string): string => hash('sha256', text, 'hex'
 
 /** Whether a document can hold the value without taking a part of it for a secret. */
 export const isPlainText = (value: KeyValue): value is string =>
-  typeof value === 'string' && !value.includes(ENCRYPT_MARK) && !hasEncryptedValues(value);
+  typeof value === 'string' &&
+  !value.includes(ENCRYPT_MARK) &&
+  !value.includes(UNENCRYPTED_MARK) &&
+  !hasEncryptedValues(value);
 
 /** Writes one row on each line, so that the difference between two releases shows the keys that have changed. */
 export function encodeKeyTable(scope: Scope, { deletedSecrets, hidden, rows }: KeyTable): string {

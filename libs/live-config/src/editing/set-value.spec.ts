@@ -65,7 +65,7 @@ describe('one value of a document', () => {
     ['db: # later\n', 'db.port', '1', 'db: {"port": 1} # later\n'],
     ['db: {}\n', 'db.port', '1', 'db: {"port": 1}\n'],
     ['a: 1\r\n', 'b', '2', 'a: 1\r\nb: 2\r\n'],
-    ['password: "{aes-gcm:k}abc"\n', 'password', '1234', 'password: "{encrypt}1234"\n'],
+    ['password: "{aes-gcm:k}abc"\n', 'password', '1234', 'password: "1234"\n'],
   ])('changes nothing else in %j with %s=%s', (text, name, value, written) => {
     expect(setValue(text, name, value)).toBe(written);
   });

@@ -1,7 +1,6 @@
 /** Changes one value in the text of a document. The comments, order and layout of all other values stay as they are. */
 import { isDeepStrictEqual } from 'node:util';
 import type { DocumentFormat } from '../documents.js';
-import { ENCRYPT_MARK } from '../encryption/encrypted-document.js';
 import { isEncrypted } from '../encryption/encrypted-value.js';
 import { LiveConfigError } from '../errors.js';
 import { parseContent } from '../formats/parse.js';
@@ -76,9 +75,7 @@ function jsonOf(given: string, format: SettableFormat, isSecret: boolean, type: 
     typeof parsed === 'string' ||
     (typeof parsed === 'number' && (type ?? (isRespelled(given) && 'string')) === 'string');
   if (!isText && format !== 'properties' && !isSecret) return given.trim();
-  const text = typeof parsed === 'string' ? parsed : given;
-  const needsMark = isSecret && !text.startsWith(ENCRYPT_MARK) && !isEncrypted(text);
-  return JSON.stringify(needsMark ? ENCRYPT_MARK + text : text);
+  return JSON.stringify(typeof parsed === 'string' ? parsed : given);
 }
 
 function propertyEdits(content: string, steps: readonly Step[], value: string): string[] {

@@ -7,6 +7,8 @@ import { isEncrypted, encryptText, keyIdOf, decryptText } from './encrypted-valu
 
 /** What a value begins with that is to be encrypted. */
 export const ENCRYPT_MARK = '{encrypt}';
+/** A value that begins with this mark is stored as plain text, without the mark, even if its key is secret. */
+export const UNENCRYPTED_MARK = '{unencrypted}';
 /** Found in every document with a marked or an encrypted value, whose letters may be written as escapes. Parsing a long one takes time. */
 const MAY_HAVE_SECRETS = /\{encrypt\}|\{aes-gcm:|\\[uxU\r\n]/u;
 /** In properties each character may have a backslash before it. */
@@ -62,22 +64,6 @@ function unmarked({ format, content, ...key }: EncryptableDocument, place: strin
   );
 }
 
-/** The encrypted values of a document, by their pointers. @throws ParseError */
-export function tokensOf(document: EncryptableDocument): Map<string, string> {
-  const tokens = new Map<string, string>();
-  if (!hasEncryptedValues(document.content)) return tokens;
-  rewriteStrings(
-    document.encrypted ? 'text' : document.format,
-    document.content,
-    documentId(document),
-    (text, pointer) => {
-      if (isEncrypted(text)) tokens.set(pointer, text);
-      return text;
-    },
-  );
-  return tokens;
-}
-
 /** A document in the clear that is encrypted again wherever it is published: values are marked, and `encrypted` stays. @throws as `decryptDocument` */
 export function revealDocument(
   document: EncryptableDocument,
@@ -130,7 +116,8 @@ export function hasEncryptedValues(content: string): boolean {
   return content.includes('{aes-gcm:');
 }
 
-function placeOf(scope: Scope, document: DocumentKey): string {
+/** A ciphertext is bound to this text, followed by the pointer of its value. */
+export function placeOf(scope: Scope, document: DocumentKey): string {
   return `${describeScope(scope)}:${documentId(document)}#`;
 }
 

@@ -8,6 +8,8 @@ import type { ScalarReading } from './scalars.js';
 export interface JsonObserver {
   /** A text value: where its quotes begin and end, and its JSON pointer. */
   onText?(text: string, pointer: string, start: number, end: number): void;
+  /** A number, a boolean or null, as it is written. */
+  onLiteral?(source: string, pointer: string, start: number, end: number): void;
   /** A key that its object has already. */
   onDuplicateKey?(key: string, start: number): void;
 }
@@ -64,8 +66,12 @@ class JsonReader {
         this.#observer.onText?.(text, pointer, start, this.#at);
         return text;
       }
-      default:
-        return this.#scalar();
+      default: {
+        const start = this.#at;
+        const value = this.#scalar();
+        this.#observer.onLiteral?.(this.#text.slice(start, this.#at), pointer, start, this.#at);
+        return value;
+      }
     }
   }
 

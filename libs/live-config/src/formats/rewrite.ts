@@ -1,4 +1,5 @@
 import type { DocumentFormat } from '../documents.js';
+import { MASK } from '../encryption/encrypted-value.js';
 import { pointerStep } from '../values/json-pointer.js';
 import { parseJson } from './json.js';
 import { parseContent } from './parse.js';
@@ -10,11 +11,21 @@ import { readYaml } from './yaml.js';
 /** Changes one text value; told where it is. What it returns unchanged stays untouched in the document. */
 export type StringChange = (text: string, pointer: string) => string;
 
-/** A part of a document and what takes its place. */
-interface Replacement {
+/** A value as a document has it, with the range of its characters. */
+export interface WrittenScalar {
+  readonly pointer: string;
+  /** `other` is a boolean or null. */
+  readonly kind: 'string' | 'number' | 'other';
+  /** The value of a string, and otherwise the characters as they are written. */
+  readonly text: string;
   readonly start: number;
   readonly end: number;
-  readonly text: string;
+}
+
+/** A value of a document, and the characters that take its place. */
+export interface Replacement {
+  readonly scalar: WrittenScalar;
+  readonly literal: string;
 }
 
 /**
@@ -28,43 +39,72 @@ export function rewriteStrings(
   document: string,
   change: StringChange,
 ): string {
-  if (format === 'text') return change(content, '');
+  const replacements = scalarsOf(format, content, document).flatMap((scalar) => {
+    const changed = scalar.kind === 'string' ? change(scalar.text, scalar.pointer) : scalar.text;
+    return changed === scalar.text ? [] : { scalar, literal: literalOf(format, changed) };
+  });
+  return replaceScalars(content, replacements);
+}
+
+/** Returns the values of a document in the order of its text. A text document is one value. @throws as `parseContent` */
+export function scalarsOf(format: DocumentFormat, content: string, document: string): WrittenScalar[] {
+  if (format === 'text') return [{ pointer: '', kind: 'string', text: content, start: 0, end: content.length }];
   parseContent(format, content, document);
+  return SCALARS[format](content, document);
+}
+
+/** Returns a string as a document of this format has to write it. */
+export function literalOf(format: DocumentFormat, text: string): string {
+  if (format === 'text') return text;
+  return format === 'properties' ? escapePropertyValue(text) : JSON.stringify(text);
+}
+
+/** Keeps every other character of the content. The replacements must be in the order of the text. */
+export function replaceScalars(content: string, replacements: readonly Replacement[]): string {
   let rewritten = '';
   let copiedTo = 0;
-  for (const { start, end, text } of REPLACEMENTS[format](content, document, change)) {
-    rewritten += content.slice(copiedTo, start) + text;
-    copiedTo = end;
+  for (const { literal, scalar } of replacements) {
+    rewritten += content.slice(copiedTo, scalar.start) + literal;
+    copiedTo = scalar.end;
   }
   return rewritten + content.slice(copiedTo);
 }
 
-const REPLACEMENTS = { json: inJson, yaml: inYaml, properties: inProperties } as const;
+const SCALARS = { json: inJson, yaml: inYaml, properties: inProperties } as const;
 
-function inJson(content: string, document: string, change: StringChange): Replacement[] {
-  const replacements: Replacement[] = [];
-  const onText = (text: string, pointer: string, start: number, end: number): void => {
-    const changed = change(text, pointer);
-    if (changed !== text) replacements.push({ start, end, text: JSON.stringify(changed) });
-  };
-  parseJson(content, document, asValues, { onText });
-  return replacements;
+function inJson(content: string, document: string): WrittenScalar[] {
+  const scalars: WrittenScalar[] = [];
+  parseJson(content, document, asValues, {
+    onText: (text, pointer, start, end) => void scalars.push({ pointer, kind: 'string', text, start, end }),
+    onLiteral: (text, pointer, start, end) =>
+      void scalars.push({ pointer, kind: /\d/u.test(text) ? 'number' : 'other', text, start, end }),
+  });
+  return scalars;
 }
 
-function inYaml(content: string, document: string, change: StringChange): Replacement[] {
-  const replacements: Replacement[] = [];
-  yamlPackage().visit(readYaml(content, document), {
+function inYaml(content: string, document: string): WrittenScalar[] {
+  const scalars: WrittenScalar[] = [];
+  const { visit } = yamlPackage();
+  visit(readYaml(content, document), {
     Scalar(key, { value, range }, path) {
-      if (key === 'key' || typeof value !== 'string' || range == null) return;
-      const changed = change(value, yamlPointer(key, path as readonly YamlStep[]));
-      if (changed === value) return;
-      const [start, end] = range;
-      // A block ends with the end of its last line.
-      const lineEnd = content[end - 1] === '\n' ? '\n' : '';
-      replacements.push({ start, end, text: JSON.stringify(changed) + lineEnd });
+      if (key === 'key' || range == null) return;
+      const [start] = range;
+      // The range of a block includes the end of its last line, which must stay.
+      const end = range[1] > start && content[range[1] - 1] === '\n' ? range[1] - 1 : range[1];
+      const pointer = yamlPointer(key, path as readonly YamlStep[]);
+      if (typeof value === 'string') return void scalars.push({ pointer, kind: 'string', text: value, start, end });
+      const kind = typeof value === 'number' ? 'number' : 'other';
+      scalars.push({ pointer, kind, text: content.slice(start, end), start, end });
+    },
+    // Without quotes, YAML takes the mask for a map.
+    Map(key, { range }, path) {
+      if (range == null || range[1] - range[0] !== MASK.length || !content.startsWith(MASK, range[0])) return undefined;
+      const pointer = yamlPointer(key, path as readonly YamlStep[]);
+      scalars.push({ pointer, kind: 'other', text: MASK, start: range[0], end: range[1] });
+      return visit.SKIP;
     },
   });
-  return replacements;
+  return scalars;
 }
 
 type YamlStep = { readonly key?: { readonly value?: unknown }; readonly items?: readonly unknown[] };
@@ -83,9 +123,12 @@ function yamlPointer(key: unknown, ancestors: readonly YamlStep[]): string {
   return pointer;
 }
 
-function inProperties(content: string, document: string, change: StringChange): Replacement[] {
-  return [...propertyLines(content, document)].flatMap(({ key, value, valueStart, valueEnd }) => {
-    const changed = change(value, pointerStep(key));
-    return changed === value ? [] : [{ start: valueStart, end: valueEnd, text: escapePropertyValue(changed) }];
-  });
+function inProperties(content: string, document: string): WrittenScalar[] {
+  return [...propertyLines(content, document)].map(({ key, value, valueStart, valueEnd }) => ({
+    pointer: pointerStep(key),
+    kind: 'string',
+    text: value,
+    start: valueStart,
+    end: valueEnd,
+  }));
 }

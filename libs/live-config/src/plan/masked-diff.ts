@@ -1,6 +1,11 @@
 import { diffValues, type DocumentDiff, leavesIn } from '../diff/documents.js';
 import { unifiedDiff } from '../diff/lines.js';
-import { type EncryptableDocument, ENCRYPT_MARK, revealDocument } from '../encryption/encrypted-document.js';
+import {
+  type EncryptableDocument,
+  ENCRYPT_MARK,
+  revealDocument,
+  UNENCRYPTED_MARK,
+} from '../encryption/encrypted-document.js';
 import { isEncrypted, MASK } from '../encryption/encrypted-value.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { Scope } from '../names.js';
@@ -18,11 +23,21 @@ export function maskedDiff(stored: StoredPair, scope: Scope, keys: KeyRing | und
   const { name, profile } = (after ?? before)!;
   const isWholeSecret = [before, after].some((one) => one !== undefined && (one.encrypted || isSecret(one.content)));
   const [old, fresh] = [leavesIn(before), leavesIn(after)];
-  const values = diffValues(old, fresh).map((change) => {
-    // A value that becomes a secret, or ceases to be one, may be the same on both sides.
-    if (!isWholeSecret && !isSecret(old.get(change.path)) && !isSecret(fresh.get(change.path))) return change;
-    return { ...change, ...('before' in change && { before: MASK }), ...('after' in change && { after: MASK }) };
-  });
+  // A document that gains or loses its encryption changes every value, although their texts are the same.
+  const isTurned = before !== undefined && after !== undefined && before.encrypted !== after.encrypted;
+  const values = diffValues(isTurned ? new Map([...old.keys()].map((path) => [path, { path }])) : old, fresh).map(
+    (change) => {
+      if (!isWholeSecret && !isSecret(old.get(change.path)) && !isSecret(fresh.get(change.path))) return change;
+      // A value that becomes a secret, or ceases to be one, may be the same on both sides, so its plain side is hidden too.
+      const maskOf = (document: EncryptableDocument | undefined, value: ConfigValue | undefined): string =>
+        document?.encrypted === true || isSecret(value) ? MASK : UNENCRYPTED_MARK;
+      return {
+        ...change,
+        ...('before' in change && { before: maskOf(before, old.get(change.path)) }),
+        ...('after' in change && { after: maskOf(after, fresh.get(change.path)) }),
+      };
+    },
+  );
   const isText = !isWholeSecret && [before, after].every((one) => one === undefined || one.format === 'text');
   return [
     {

@@ -82,8 +82,10 @@ export class Planner {
         .map((scope) => this.#read(scope, desired.get(scope.application), signal));
       found.push(...(await Promise.all(reads)));
     }
-    const loaded = await inTurns(found, (one) => this.#compare(one, request, signal), signal);
-    const [defaults, applications] = [loaded[0]!, loaded.slice(1)];
+    const defaults = await this.#compare(found[0]!, request, [], signal);
+    const { documents: inherited } = defaults.after;
+    const applications = await inTurns(found.slice(1), (one) => this.#compare(one, request, inherited, signal), signal);
+    const loaded = [defaults, ...applications];
     const subscribers = applications.flatMap((application) => application.subscribers);
     const errors = hasChanges(defaults) ? await this.#errorsOf(defaults, [defaults.after]) : [];
     const plans = [
@@ -131,13 +133,14 @@ export class Planner {
   async #compare(
     found: StoredScope,
     { partial = false, prune = false }: PlanRequest,
+    inherited: ScopeContent['documents'],
     signal: AbortSignal | undefined,
   ): Promise<ComparedScope> {
     const { keys, reader } = this.#in;
     const { desired, record, scope } = found;
     const isIgnored = partial && desired === undefined;
     try {
-      const context = { scope, reader, keys, signal };
+      const context = { scope, reader, keys, signal, inherited };
       const comparison = await compareScope(record, desired ?? { documents: [] }, prune && !isIgnored, context);
       return { ...found, ...comparison, ...(isIgnored && { unmanaged: [], outsideEdits: [] }), errors: [] };
     } catch (error) {

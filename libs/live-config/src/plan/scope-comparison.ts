@@ -42,6 +42,8 @@ export interface ComparisonContext {
   readonly reader: ScopeReader;
   readonly keys: KeyRing | undefined;
   readonly signal: AbortSignal | undefined;
+  /** The documents that the namespace's defaults will have when the scope is released. */
+  readonly inherited: readonly EncryptableDocument[];
 }
 
 /** Compares a release with what is desired, which passes the checks of `publish`. @throws every error of a bad document or schema */
@@ -126,8 +128,8 @@ async function storedFormsOf(
     forms.set(documentId(document), there);
     return false;
   });
-  for (const prepared of await prepareChanges(changed, context.scope, context.keys, budgetOf(context.scope))) {
-    const change = await keepSecrets(prepared, record, context);
+  const prepared = await prepareChanges(changed, context.scope, context.keys, budgetOf(context.scope));
+  for (const change of await keepSecrets(prepared, record, context.inherited, context)) {
     if (change.entry === undefined) continue;
     forms.set(change.id, change.stored);
     warnings.push(...change.warnings);

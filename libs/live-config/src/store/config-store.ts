@@ -21,7 +21,9 @@ import {
 } from '../names.js';
 import { checkOptionNames } from '../option-names.js';
 import { checkMs } from '../subscription/subscription-settings.js';
-import type { Draft } from './publishing/draft.js';
+import type { ReleaseRecord } from '../layout/record.js';
+import type { Draft, DraftBuilder } from './publishing/draft.js';
+import { keepRestoredSecrets } from './publishing/keep-secrets.js';
 import { withdrawalsSince } from './reading/withdrawals.js';
 import { type Candidate, Preflight, type PreflightOptions, type PreflightReport } from './subscribers/preflight.js';
 import { Planner } from '../plan/planner.js';
@@ -43,7 +45,7 @@ import { changeSchema, checkSchemaName, reencryptAll, repeatRelease } from './pu
 import { ReleaseWriter } from './publishing/release-writer.js';
 import { ReleaseCheck } from './publishing/release-check.js';
 import { checkRelease, type HistoryOptions, ReleaseHistory } from './reading/release-history.js';
-import { Publisher } from './publishing/publisher.js';
+import { Publisher, type ReleaseOptions } from './publishing/publisher.js';
 import { Remover } from './publishing/remover.js';
 import { Repairer } from './maintenance/repairer.js';
 import { Rollouts } from './publishing/rollouts.js';
@@ -302,7 +304,7 @@ export class ConfigStore {
     await this.#reader.sync(checked, signal);
     const old = await this.#reader.recordOf(checked, release, signal);
     const make = repeatRelease(this.#reader, checked, old, options);
-    return this.#maker.make(checked, make, old.documents.map(documentId), { ...options, comment, repeats: old });
+    return this.#restore(checked, make, { ...options, comment, repeats: old });
   }
 
   /**
@@ -329,7 +331,30 @@ export class ConfigStore {
     }
     const make = repeatRelease(this.#reader, checked, old, { signal });
     const options = { author, comment: reason, signal, wait, repeats: old, isEmergency: true };
-    return this.#maker.make(checked, make, old.documents.map(documentId), options);
+    return this.#restore(checked, make, options);
+  }
+
+  /**
+   * Releases the draft of a rollback. The encryption of a key may itself be what has to be undone, because a subscriber lacks the key ring.
+   * So nothing is encrypted anew in an emergency, or while a subscriber rejects a release.
+   */
+  async #restore(
+    scope: Scope,
+    repeat: DraftBuilder,
+    options: ReleaseOptions & { readonly repeats: ReleaseRecord },
+  ): Promise<ReleaseResult> {
+    const { isEmergency, repeats, signal } = options;
+    const mayEncrypt = async (): Promise<boolean> =>
+      isEmergency !== true && (await this.#subscribers.list(scope, signal)).every(({ failed }) => failed === undefined);
+    const keys = this.#keys !== undefined && (await mayEncrypt()) ? this.#keys : undefined;
+    let warnings: string[] = [];
+    const make: DraftBuilder = async (base) => {
+      const kept = await keepRestoredSecrets(await repeat(base), base, { scope, keys, reader: this.#reader, signal });
+      ({ warnings } = kept);
+      return kept.draft;
+    };
+    const result = await this.#maker.make(scope, make, repeats.documents.map(documentId), options);
+    return warnings.length === 0 ? result : { ...result, warnings: [...warnings, ...(result.warnings ?? [])] };
   }
 
   /**

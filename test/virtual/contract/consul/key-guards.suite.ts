@@ -41,6 +41,31 @@ describe("writes to keys of Consul's API keep", () => {
     await set('shop/till,eu.yml', 'workers: 6');
   });
 
+  it.each([
+    ['a new value', 'till', 'shop/till/pin', 'second', 'second'],
+    ['a value that overrides the defaults', '_defaults', 'shop/till/pin', 'second', 'second'],
+    ['a value that looks like a mark', 'till', 'shop/till/pin', '{unencrypted}x', '{unencrypted}x'],
+    ['the mask', 'till', 'shop/till/pin', '{encrypted}', 'first'],
+    ['the mask of an inherited key', '_defaults', 'shop/till/pin', '{encrypted}', 'first'],
+  ])('a key secret if they write %s', async (_what, application, key, value, expected) => {
+    await publish([yaml('name: till', 'more')]);
+    await publish([yaml('pin: "{encrypt}first"')], application);
+    await set(key, value);
+    const masked = (await config('till/effective?secrets=masked')).values as unknown;
+    expect([masked, await effective()]).toMatchObject([{ pin: '{encrypted}' }, { pin: expected }]);
+  });
+
+  it.each([
+    ['shop/till/pin', 'second'],
+    ['shop/till.yml', 'pin: second'],
+  ])("a key of the defaults' keys secret if the new key %s overrides it", async (key, value) => {
+    await set('shop/application/pin', 'plain');
+    await publish([properties('pin={encrypt}first')], '_defaults');
+    await set(key, value);
+    expect(JSON.stringify(await config('till/effective?secrets=masked'))).not.toContain('second');
+    expect(await effective()).toEqual({ pin: 'second' });
+  });
+
   it('the encryption of a key that is deleted and written again', async () => {
     const viewer = await addViewer();
     await set('shop/till/token', 'plain');

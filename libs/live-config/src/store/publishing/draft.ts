@@ -5,11 +5,13 @@ import { checkFlag, checkOneOf } from '../../check-value.js';
 import { type DocumentChange, type DocumentWrite, SOURCE_FORMATS } from '../../documents.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import { ENCRYPT_MARK, type EncryptableDocument } from '../../encryption/encrypted-document.js';
-import { isEncrypted } from '../../encryption/encrypted-value.js';
+import { isEncrypted, MASK } from '../../encryption/encrypted-value.js';
 import { InvalidInputError, NotFoundError, TooLargeError } from '../../errors.js';
 import { isLarge, parseInBackground, valueCache } from '../../ensemble/content-cache.js';
+import type { CurrentZnode } from '../../ensemble/scope-reader.js';
 import { parseNewContent } from '../../formats/parse.js';
 import { type EncodedContent, encodeLargeContent } from '../../layout/content.js';
+import type { CurrentRelease } from '../../layout/current-release.js';
 import type { DocumentEntry, ReleaseRecord } from '../../layout/record.js';
 import { limits } from '../../limits.js';
 import { checkDocumentKey, documentId, type Scope } from '../../names.js';
@@ -33,22 +35,34 @@ export interface Draft {
   readonly sources?: readonly number[];
 }
 
+/** What has been read ahead of a release, and saves its builder from reading it. */
+export interface AtHand {
+  /** The contents that ride along in the scope's current release. */
+  readonly inline: CurrentRelease['inline'];
+  readonly defaults: CurrentZnode | undefined;
+}
+
 /** Makes the draft from the release that it follows. Called again when another client released first. */
-export type DraftBuilder = (base: ReleaseRecord) => Draft | Promise<Draft>;
+export type DraftBuilder = (base: ReleaseRecord, atHand?: AtHand) => Draft | Promise<Draft>;
 
 /** A document that was checked, encrypted and encoded: it does not depend on the release it goes into. */
-export type PreparedChange =
-  | {
-      readonly id: string;
-      readonly entry: DocumentEntry;
-      readonly content: EncodedContent;
-      /** As it will be stored. */
-      readonly stored: EncryptableDocument;
-      /** The request did not say whether the whole document is encrypted. */
-      readonly inheritsEncryption: boolean;
-      readonly warnings: readonly string[];
-    }
-  | { readonly id: string; readonly entry: undefined };
+export interface PreparedWrite {
+  readonly id: string;
+  readonly entry: DocumentEntry;
+  readonly content: EncodedContent;
+  /** The document in a format that is stored, before anything in it was encrypted. */
+  readonly given: EncryptableDocument;
+  /** As it will be stored. */
+  readonly stored: EncryptableDocument;
+  /** The request did not say whether the whole document is encrypted. */
+  readonly inheritsEncryption: boolean;
+  readonly warnings: readonly string[];
+}
+
+export type PreparedChange = PreparedWrite | { readonly id: string; readonly entry: undefined };
+
+/** Viewers get this content for a document that is one secret. */
+export const isDocumentMask = ({ content }: Pick<EncryptableDocument, 'content'>): boolean => content.trim() === MASK;
 
 /** Checks changes, encrypts what is marked, and reads each document once. @throws every error of a bad document, naming the field. */
 export async function prepareChanges(
@@ -87,6 +101,33 @@ async function prepare(
   const encrypted = source.encrypted || isToken;
   const given = { ...key, format, content: isToken ? content.trim() : content, encrypted };
   await pace.before(rewriteWorkOf(given));
+  return { ...(await prepareWrite(given, scope, keys, budget)), inheritsEncryption: change.encrypted === undefined };
+}
+
+/** Encrypts, parses and encodes one document. @throws every error of a bad document */
+export async function prepareWrite(
+  given: EncryptableDocument,
+  scope: Scope,
+  keys: KeyRing | undefined,
+  budget: TimeBudget,
+): Promise<PreparedWrite> {
+  const { content: _content, ...described } = given;
+  const { encrypted, format } = given;
+  const id = documentId(given);
+  if (isDocumentMask(given) && format !== 'text') {
+    // A mask is not in the document's format, and `keepSecrets` replaces or refuses it.
+    const content = await encodeLargeContent(given.content);
+    const entry = { ...described, content: content.ref };
+    return {
+      id,
+      entry,
+      content,
+      given,
+      stored: { ...given, encrypted: false },
+      inheritsEncryption: false,
+      warnings: [],
+    };
+  }
   const stored = await rewriteSecrets('encrypt', given, scope, keys, budget);
   const clear = encrypted ? (await rewriteSecrets('decrypt', stored, scope, keys, budget)).content : stored.content;
   const encoded = await encodeLargeContent(stored.content);
@@ -95,9 +136,9 @@ async function prepare(
     : parseNewContent(format, clear, id);
   // The validation and the subscribers of this process need not parse it again. What was decrypted is not kept.
   if (clear === stored.content && format !== 'text') valueCache.set(encoded.ref.hash, format, value, clear.length);
-  const entry = { ...key, format, encrypted, content: encoded.ref };
+  const entry = { ...described, content: encoded.ref };
   const warnings = stored.content.includes(ENCRYPT_MARK) ? misplacedMarks(id, value) : [];
-  return { id, entry, content: encoded, stored, inheritsEncryption: change.encrypted === undefined, warnings };
+  return { id, entry, content: encoded, given, stored, inheritsEncryption: false, warnings };
 }
 
 /** `value` has been encrypted, so every mark in it is one without effect. The warnings name no value. */

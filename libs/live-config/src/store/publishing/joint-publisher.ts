@@ -13,6 +13,7 @@ import { keepSecrets } from './keep-secrets.js';
 import type { Precondition } from './precondition.js';
 import { ReleaseCheck } from './release-check.js';
 import { type Commit, ReleaseWriter } from './release-writer.js';
+import { readInherited } from './secret-holders.js';
 
 /**
  * One scope of a joint release. A part without changes creates no release, and only requires that its scope is still at `expectedRelease`.
@@ -85,7 +86,7 @@ export class JointPublisher {
       subscribers: notStaged,
       audience: notStaged,
       make: async (base) =>
-        applyChanges(base, await Promise.all(prepared.map((change) => keepSecrets(change, base, secrets)))),
+        applyChanges(base, await keepSecrets(prepared, base, await readInherited(secrets), secrets)),
       touches: prepared.map(({ id }) => id),
       validate: (record, draft) => this.#check.check(scope, record, draft, { signal, budget, warnings: new Set() }),
       signal,

@@ -1,52 +1,154 @@
-import { rewriteSecrets, tokensInBackground } from '../../background/offload.js';
-import type { KeyRing } from '../../encryption/key-ring.js';
-import type { ScopeReader } from '../../ensemble/scope-reader.js';
+/** Every way of publishing passes its documents through this file, which applies the rule of `secret-rule.ts` to them. */
+import {
+  namedValuesInBackground,
+  rewriteSecrets,
+  rewriteWorkOf,
+  tokensInBackground,
+} from '../../background/offload.js';
+import { Pace } from '../../background/pace.js';
+import { budgetOf } from '../../background/run-in-background.js';
+import type { EncryptableDocument } from '../../encryption/encrypted-document.js';
+import { isEncrypted } from '../../encryption/encrypted-value.js';
+import { applySecretRule, hasRuleMarks, KEYS_REMEDY, type SecretHolder } from '../../encryption/secret-rule.js';
 import { InvalidInputError } from '../../errors.js';
 import { encodeLargeContent } from '../../layout/content.js';
 import type { ReleaseRecord } from '../../layout/record.js';
-import { documentId, type Scope } from '../../names.js';
-import type { PreparedChange } from './draft.js';
+import { documentId } from '../../names.js';
+import { type Draft, isDocumentMask, type PreparedChange, type PreparedWrite, prepareWrite } from './draft.js';
+import { holdersAmong, readInherited, readIntact, type SecretsContext } from './secret-holders.js';
 
-const KEYS_REMEDY = 'set the option keys, --key-file or CORRAL_CONFIG_KEYS';
-
-export interface SecretsContext {
-  readonly scope: Scope;
-  readonly keys: KeyRing | undefined;
-  readonly reader: ScopeReader;
-  readonly signal: AbortSignal | undefined;
+/** What the rule needs to know about the release before, and about the rest of the new one. */
+interface Surroundings extends SecretsContext {
+  readonly before: ReadonlyMap<string, EncryptableDocument>;
+  readonly holders: readonly SecretHolder[];
+  readonly pace: Pace;
 }
 
 /**
- * A change as it applies to the release before it. A document that is encrypted whole stays so. Without keys, encrypted values can
- * only be carried along: one that is new at its place may have been encrypted for another, and no subscriber could read it.
- * @throws InvalidInputError
+ * Returns the changes as they apply to the release before them. `inherited` are the documents of the namespace's defaults.
+ * @throws InvalidInputError | KeyMissingError | IntegrityError
  */
 export async function keepSecrets(
-  change: PreparedChange,
+  changes: readonly PreparedChange[],
   base: ReleaseRecord,
-  { scope, keys, reader, signal }: SecretsContext,
-): Promise<PreparedChange> {
-  if (change.entry === undefined || change.entry.encrypted) return change;
-  const { id, entry, stored, inheritsEncryption } = change;
-  const before = base.documents.find((document) => documentId(document) === id);
-  if (before?.encrypted === true && inheritsEncryption) {
-    if (keys === undefined)
-      throw new InvalidInputError(id, `is encrypted as a whole, and there is no key ring: ${KEYS_REMEDY}`);
-    const whole = await rewriteSecrets('encrypt', { ...stored, encrypted: true }, scope, keys);
-    const content = await encodeLargeContent(whole.content);
-    return {
-      ...change,
-      stored: whole,
-      content,
-      warnings: [],
-      entry: { ...entry, encrypted: true, content: content.ref },
-    };
+  inherited: readonly EncryptableDocument[],
+  context: SecretsContext,
+): Promise<PreparedChange[]> {
+  const written = changes.flatMap((change) => (change.entry === undefined ? [] : change.stored));
+  if (written.length === 0) return [...changes];
+  const around = await surroundingsOf(base, written, inherited, context);
+  const kept: PreparedChange[] = [];
+  for (const change of changes) kept.push(change.entry === undefined ? change : await keep(change, base, around));
+  return kept;
+}
+
+/**
+ * Encrypts the values that a rollback restores for keys that have become secret since. A rollback must work in an incident, so a value
+ * that cannot be encrypted is restored as it was, with a warning.
+ */
+export async function keepRestoredSecrets(
+  draft: Draft,
+  base: ReleaseRecord,
+  context: SecretsContext,
+): Promise<{ draft: Draft; warnings: string[] }> {
+  const current = new Set(base.documents.map((entry) => `${documentId(entry)} ${entry.content.hash}`));
+  const changed = draft.documents.filter(
+    (entry) => !entry.encrypted && !current.has(`${documentId(entry)} ${entry.content.hash}`),
+  );
+  const around = await surroundingsOf(base, [], await readInherited(context), context);
+  let { contents, documents } = draft;
+  const warnings: string[] = [];
+  for (const old of around.holders.length === 0 ? [] : await readIntact(changed, context)) {
+    const id = documentId(old);
+    const encrypted = around.before.get(id)?.encrypted === true && context.keys !== undefined;
+    const ruled = await ruleOn({ ...old, encrypted }, around, true);
+    if (!encrypted && around.before.get(id)?.encrypted === true)
+      warnings.push(`${id} is no longer encrypted as a whole`);
+    warnings.push(...ruled.warnings);
+    if (!encrypted && ruled.content === old.content) continue;
+    const marked = { ...old, encrypted, content: ruled.content };
+    const stored = await rewriteSecrets('encrypt', marked, context.scope, context.keys);
+    const content = await encodeLargeContent(stored.content);
+    documents = documents.map((each) =>
+      documentId(each) === id ? { ...each, encrypted, content: content.ref } : each,
+    );
+    contents = [...contents, content];
   }
-  const tokens = keys === undefined ? await tokensInBackground(stored, scope) : new Map<string, string>();
-  if (tokens.size === 0) return change;
-  const known =
-    before &&
-    (await tokensInBackground({ ...before, content: await reader.content(scope, before.content, {}, signal) }, scope));
+  const used = new Set(documents.map(({ content }) => content.hash));
+  return { draft: { ...draft, documents, contents: contents.filter(({ ref }) => used.has(ref.hash)) }, warnings };
+}
+
+async function surroundingsOf(
+  base: ReleaseRecord,
+  written: readonly EncryptableDocument[],
+  inherited: readonly EncryptableDocument[],
+  context: SecretsContext,
+): Promise<Surroundings> {
+  const { keys, scope } = context;
+  const pace = new Pace();
+  const stored = await readIntact(base.documents, context);
+  const holders = [
+    // A document needs no comparison with itself, so a single one is not parsed again.
+    ...(await holdersAmong([...(written.length > 1 ? written : []), ...stored], scope, keys, pace)),
+    ...(await holdersAmong(inherited, { namespace: scope.namespace }, keys, pace)),
+  ];
+  return { ...context, before: new Map(stored.map((document) => [documentId(document), document])), holders, pace };
+}
+
+async function keep(change: PreparedWrite, base: ReleaseRecord, around: Surroundings): Promise<PreparedWrite> {
+  const { keys, scope } = around;
+  const { given, id, inheritsEncryption } = change;
+  const entry = base.documents.find((each) => documentId(each) === id);
+  const before = around.before.get(id);
+  if (isDocumentMask(given) && before !== undefined && isEncrypted(before.content)) {
+    const content = await encodeLargeContent(before.content);
+    return { ...change, entry: { ...entry!, content: content.ref }, content, stored: before, warnings: [] };
+  }
+  if (isDocumentMask(given) && given.format !== 'text')
+    throw new InvalidInputError(id, 'is only a mask, and replaces no encrypted document; give its values');
+  if (given.encrypted && isEncrypted(given.content)) return change;
+  const encrypted = given.encrypted || (inheritsEncryption && entry?.encrypted === true);
+  if (encrypted && keys === undefined)
+    throw new InvalidInputError(id, `is encrypted as a whole, and there is no key ring: ${KEYS_REMEDY}`);
+  const { content, warnings } = await ruleOn({ ...given, encrypted }, around, false);
+  const isAsGiven = content === given.content && encrypted === given.encrypted;
+  const kept = isAsGiven ? change : await prepareWrite({ ...given, content, encrypted }, scope, keys, budgetOf(scope));
+  if (keys === undefined) await checkCarriedAlong(kept.stored, around);
+  return { ...kept, warnings: [...kept.warnings, ...warnings] };
+}
+
+async function ruleOn(
+  document: EncryptableDocument,
+  { before, holders, keys, pace, scope }: Surroundings,
+  isRestored: boolean,
+): Promise<{ content: string; warnings: string[] }> {
+  const { content, encrypted } = document;
+  if (!hasRuleMarks(content) && (encrypted || holders.length === 0)) return { content, warnings: [] };
+  const id = documentId(document);
+  const old = before.get(id);
+  await pace.before(2 * rewriteWorkOf(document));
+  const oldValues = old === undefined || old.encrypted ? [] : await namedValuesInBackground(old, scope);
+  const plain = oldValues.filter(({ kind, text }) => kind !== 'other' && !isEncrypted(text));
+  return applySecretRule({
+    scope,
+    keys,
+    document,
+    values: await namedValuesInBackground(document, scope),
+    previous: holders.find((holder) => holder.document === old),
+    plainBefore: new Map(plain.flatMap(({ names, text }) => names.map((name) => [name, text] as const))),
+    others: holders.filter((holder) => holder.scope !== scope || documentId(holder.document) !== id),
+    isRestored,
+  });
+}
+
+/**
+ * Without keys, encrypted values can only be carried along. One that is new at its place may have been encrypted for another, and no
+ * subscriber could read it. @throws InvalidInputError
+ */
+async function checkCarriedAlong(document: EncryptableDocument, { before, scope }: Surroundings): Promise<void> {
+  const id = documentId(document);
+  const tokens = await tokensInBackground(document, scope);
+  const known = tokens.size > 0 && before.has(id) ? await tokensInBackground(before.get(id)!, scope) : undefined;
   for (const [pointer, token] of tokens) {
     if (known?.get(pointer) === token) continue;
     throw new InvalidInputError(
@@ -54,5 +156,4 @@ export async function keepSecrets(
       `is a new encrypted value, which cannot be verified without a key ring: ${KEYS_REMEDY}`,
     );
   }
-  return change;
 }

@@ -10,7 +10,7 @@ import { type AudienceSources, readAudience } from '../../rollout/read-audience.
 import { checkRolloutSpec } from '../../rollout/spec.js';
 import type { Collector } from '../maintenance/collector.js';
 import type { Draft, DraftBuilder } from './draft.js';
-import { noteRelease, readAhead, type ReadAheadSources } from './read-ahead.js';
+import { readAhead, type ReadAheadSources } from './read-ahead.js';
 import type { Attempts, Commit, LocalValidation, ReleaseWriter } from './release-writer.js';
 import type { CheckCall, ReleaseCheck } from './release-check.js';
 import { checkRelease } from '../reading/release-history.js';
@@ -82,7 +82,6 @@ export class Publisher {
     const warnings = [...call.warnings];
     const result = { release: describeRecord(record), ...notes, ...(warnings.length > 0 && { warnings }) };
     if (options.isRehearsal === true) return result;
-    noteRelease(this.#in.reader, scope, record);
     if (record.release % COLLECT_EVERY === 0) await this.#collect(scope, signal);
     if (checkedWait === undefined) return result;
     return {

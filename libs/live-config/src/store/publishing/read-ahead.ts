@@ -1,16 +1,12 @@
 import type { MultiOperation } from '@corral/client';
 import type { Stat } from '@corral/model';
-import { BoundedCache } from '../../ensemble/bounded-cache.js';
 import { type ConfigClient, withSignal } from '../../ensemble/client-port.js';
 import { type CurrentZnode, intactCurrentRelease, type ScopeReader } from '../../ensemble/scope-reader.js';
 import { NEVER_RELEASED } from '../../layout/current-release.js';
-import type { ReleaseRecord } from '../../layout/record.js';
 import type { Scope } from '../../names.js';
 import type { NamespacePolicy } from '../../policy/policy.js';
 import type { PolicyStore } from '../../policy/policy-store.js';
-
-/** Where this process has released with a schema. Only such a release needs the defaults; a wrong guess costs time, not correctness. */
-const scopesWithSchemas = new BoundedCache<true>(10_000);
+import type { Precondition } from './precondition.js';
 
 /** What the connected member knew when a release began. Any of it may be outdated, so only a transaction that checks it may rely on it. */
 export interface LocalView {
@@ -19,8 +15,10 @@ export interface LocalView {
   readonly policyChecks: readonly MultiOperation[];
   /** Intact, and with a release in force. */
   readonly from: CurrentZnode;
-  /** Of the namespace's defaults; absent if it is damaged or was not read. */
+  /** Of the namespace's defaults; absent if it is damaged. */
   readonly defaults: CurrentZnode | undefined;
+  /** It fails if the defaults have had a release since, which may have made a key secret. */
+  readonly defaultsCheck: Precondition | undefined;
   /** The stats of the release's contents by path; `undefined` for one that is not stored. */
   readonly contents: ReadonlyMap<string, Stat | undefined>;
   /** Whether `from` still stood when the member had caught up. Ask only after `synced`. */
@@ -57,7 +55,8 @@ export function readAhead(
   const reads = Promise.all([
     policies.readWithChecks(scope.namespace, signal),
     client.getOrUndefined(paths.current, call),
-    scopesWithSchemas.get(paths.home) && readDefaults(sources, scope, signal),
+    // ACLs may hide the defaults from a publisher.
+    readDefaults(sources, scope, signal).catch(() => ({ defaults: undefined, defaultsCheck: undefined })),
     ...contentPaths.map((path) => client.exists(path, call)),
   ]);
   const synced = reader.sync(scope, signal);
@@ -72,7 +71,7 @@ export function readAhead(
       policy,
       policyChecks: checks,
       from,
-      defaults,
+      ...defaults,
       contents: new Map(contentPaths.map((path, index) => [path, stats[index]])),
       wasCurrent: async () => (await afterSync)?.mzxid === current!.stat.mzxid,
     };
@@ -81,24 +80,24 @@ export function readAhead(
   return { view: view.catch(() => undefined), synced };
 }
 
-/** Tells `readAhead` what the scope's next release will need. */
-export function noteRelease(reader: ScopeReader, scope: Scope, { schemas }: ReleaseRecord): void {
-  if (Object.keys(schemas).length > 0) scopesWithSchemas.set(reader.paths(scope).home, true, 1);
-}
-
 async function readDefaults(
   { client, reader }: ReadAheadSources,
   { namespace }: Scope,
   signal: AbortSignal | undefined,
-): Promise<CurrentZnode | undefined> {
+): Promise<Pick<LocalView, 'defaults' | 'defaultsCheck'>> {
   const paths = reader.paths({ namespace });
-  const [current, backup] = await Promise.all([
+  const [home, current, backup] = await Promise.all([
+    client.exists(paths.namespace, withSignal(signal)),
     client.getOrUndefined(paths.current, withSignal(signal)),
     client.exists(paths.releases, withSignal(signal)),
   ]);
   // An empty current release is damage only if its backup shows that there were releases.
   const isUnused = (current?.data.length ?? 0) + (backup?.dataLength ?? 0) + (backup?.numChildren ?? 0) === 0;
-  return isUnused
+  const defaults = isUnused
     ? { current: NEVER_RELEASED, version: current?.stat.version }
     : intactCurrentRelease(current, paths.current);
+  // No transaction can check that a znode is absent, but the first release of a scope changes the znode of its namespace.
+  const [path, version] =
+    current === undefined ? [paths.namespace, home?.version] : [paths.current, current.stat.version];
+  return { defaults, defaultsCheck: defaults && { path, version } };
 }

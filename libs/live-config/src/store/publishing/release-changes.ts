@@ -12,6 +12,7 @@ import { checkRolloutSpec } from '../../rollout/spec.js';
 import { applyChanges, type Draft, type DraftBuilder, prepareChanges } from './draft.js';
 import { keepSecrets } from './keep-secrets.js';
 import { changeSchema, checkSchemaName } from './release-builders.js';
+import { readInherited } from './secret-holders.js';
 import type { Publisher } from './publisher.js';
 import { checkRequest } from '../store-options.js';
 import type { PublishOptions, ReleaseRequest, ReleaseResult } from '../types.js';
@@ -65,8 +66,9 @@ export async function releaseChanges(
     ...emergencyOf(request),
   };
   let warnings: string[] = [];
-  const build: DraftBuilder = async (base) => {
-    const kept = await Promise.all(changes.map((change) => keepSecrets(change, base, { scope, keys, reader, signal })));
+  const build: DraftBuilder = async (base, atHand) => {
+    const secrets = { scope, keys, reader, signal, inline: atHand?.inline };
+    const kept = await keepSecrets(changes, base, await readInherited(secrets, atHand?.defaults), secrets);
     warnings = kept.flatMap((change) => (change.entry === undefined ? [] : change.warnings));
     warnings.push(...emptiedDocuments(request.changes, base));
     let draft = applyChanges(base, kept);

@@ -120,13 +120,13 @@ describe('of two releases at the same moment the second is checked against the f
   });
 });
 
-it('an application without a schema does not mind what happens to the defaults', async () => {
+it('an application without a schema is released again over new defaults, which may have made a key secret', async () => {
   await stage.run(store.publish(yaml('a: 1\n')));
   const attempts = await overtake(
     (late) => late.publish(yaml('a: 2\n')),
     () => store.publish(yaml('b: 1\n', DEFAULTS)),
   );
-  expect(attempts).toBe(1);
+  expect(attempts).toBe(2);
 });
 
 it('defaults are released without the key of an application that has no schema', async () => {

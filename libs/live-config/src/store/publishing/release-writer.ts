@@ -160,10 +160,12 @@ export class ReleaseWriter {
     const { from } = view;
     const base = await this.#baseOf(commit, from.current);
     checkBase(commit, from.current, undefined, base);
-    const draft = await commit.make(base);
+    const draft = await commit.make(base, { inline: from.current.inline, defaults: view.defaults });
     const record = recordOf(commit, draft, { base, current: from.current }, from.current.lastRelease + 1, attempts);
-    const preconditions = await validate(record, draft);
-    const operations = preconditions && (await this.#operations(commit, { draft, record, from, preconditions }, view));
+    const validated = await validate(record, draft);
+    if (validated === undefined) return undefined;
+    const preconditions = [...(view.defaultsCheck === undefined ? [] : [view.defaultsCheck]), ...validated];
+    const operations = await this.#operations(commit, { draft, record, from, preconditions }, view);
     return operations && { base, record, operations };
   }
 
@@ -374,7 +376,8 @@ export class ReleaseWriter {
       ...(draft.sources ?? []).map((release) => ops.check(releasePath(paths, release), 0)),
       ...preconditions.map(operationOf),
       // This write makes a concurrent release of the defaults fail and validate again, because it did not know of this application.
-      ...(isFirstOfApplication(scope, from.current) ? [ops.set(paths.namespace, Buffer.alloc(0), -1)] : []),
+      // In the same way, the first release of the defaults fails that of an application which has not seen them.
+      ...(from.current.lastRelease === 0 ? [ops.set(paths.namespace, Buffer.alloc(0), -1)] : []),
       ops.create(releasePath(paths, record.release), encodeRecordZnode(encoded)),
       ...writes,
       ...(commit.alsoWrite?.(record.release) ?? []),
@@ -392,10 +395,6 @@ async function unlessRace<T>(work: Promise<T>): Promise<T | undefined> {
     if (isRace(error)) return undefined;
     throw error;
   }
-}
-
-function isFirstOfApplication({ application }: Scope, { lastRelease }: CurrentRelease): boolean {
-  return application !== undefined && lastRelease === 0;
 }
 
 /**

@@ -4,6 +4,7 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import { type Client, ConnectionLossError } from '@corral/client';
 import { OpCode, Perms } from '@corral/model';
 import { ConfigStage, intercept, SCOPE } from '../../config-stage.fake.js';
+import { KeyRing } from '../../encryption/key-ring.js';
 import { ApprovalRequiredError, RolloutActiveError, ValidationError } from '../../errors.js';
 import { CALLER } from '../../policy/identity.js';
 import type { ConfigStore } from '../config-store.js';
@@ -129,6 +130,18 @@ describe('a release at a follower that lags', () => {
   it('does not overtake a new rollout', async () => {
     const start = () => prompt.publish(request('a: 2', { rollout: CANARY }));
     await expect(publishBehind('shop/cart/current', start, request('a: 3'))).rejects.toThrow(RolloutActiveError);
+  });
+
+  it.each([
+    ['first', []],
+    ['second', ['b: 1']],
+  ])('keeps a key secret that the %s release of the defaults has made so', async (_which, earlier) => {
+    const scope = { namespace: SCOPE.namespace };
+    const keyed = stage.store(promptClient, { keys: new KeyRing([{ id: 'k', key: Buffer.alloc(32, 7) }]) });
+    for (const content of earlier) await stage.publish(prompt, content, { scope });
+    const encrypt = () => keyed.publish(request('pin: "{encrypt}1234"', { scope }));
+    const published = publishBehind('shop/_defaults/current', encrypt, request('pin: typed'));
+    await expect(published).rejects.toThrow('main/pin is encrypted in the document main of shop');
   });
 
   it('is validated with the newest defaults', async () => {

@@ -51,7 +51,7 @@ export async function readDocuments(
 /** Replies that arrive together are decompressed and verified in one turn of the event loop. */
 const BATCH_BYTES_MAX = 256 * 1024;
 
-function batchesOf(entries: readonly DocumentEntry[]): DocumentEntry[][] {
+export function batchesOf(entries: readonly DocumentEntry[]): DocumentEntry[][] {
   const batches: DocumentEntry[][] = [];
   let sizeBytes = Infinity;
   for (const entry of entries) {

@@ -1,0 +1,175 @@
+/**
+ * This is the rule that keeps a secret key secret. A value that replaces or overrides an encrypted one is encrypted too, unless it has
+ * `UNENCRYPTED_MARK`, and `MASK` stands for the secret that the key has now. The functions do no I/O.
+ */
+import { IntegrityError, InvalidInputError } from '../errors.js';
+import { literalOf, replaceScalars } from '../formats/rewrite.js';
+import { describeScope, documentId, type Scope } from '../names.js';
+import { ENCRYPT_MARK, type EncryptableDocument, placeOf, UNENCRYPTED_MARK } from './encrypted-document.js';
+import { decryptText, isEncrypted, keyIdOf, MASK } from './encrypted-value.js';
+import type { KeyRing } from './key-ring.js';
+import type { NamedValue } from './named-values.js';
+
+export const KEYS_REMEDY = 'set the option keys, --key-file or CORRAL_CONFIG_KEYS';
+/** The limit is for each document. */
+const WARNINGS_MAX = 10;
+
+/** The secrets of one document by their keys. Each is a ciphertext, unless the document is encrypted as a whole. */
+export interface SecretHolder {
+  readonly scope: Scope;
+  readonly document: EncryptableDocument;
+  readonly secrets: ReadonlyMap<string, NamedValue>;
+}
+
+/** A document that is about to be stored, and what is known about its keys. */
+export interface SecretRuleInput {
+  readonly scope: Scope;
+  readonly keys: KeyRing | undefined;
+  /** The document as its writer gave it. `encrypted` says whether it will be encrypted as a whole. */
+  readonly document: EncryptableDocument;
+  readonly values: readonly NamedValue[];
+  /** The secrets of the version that the document replaces. */
+  readonly previous: SecretHolder | undefined;
+  /** The texts that the replaced version has without encryption, by their keys. */
+  readonly plainBefore: ReadonlyMap<string, string>;
+  /** The other documents with secrets, in the scope and in its defaults. The one with the highest precedence comes first. */
+  readonly others: readonly SecretHolder[];
+  /** If true, a value that cannot be encrypted gets a warning instead of a refusal, because the history has it in plain text anyway. */
+  readonly isRestored: boolean;
+}
+
+interface Secret {
+  readonly holder: SecretHolder;
+  readonly value: NamedValue;
+}
+
+/** `literal` replaces the value in the document. */
+interface Verdict {
+  readonly literal?: string;
+  readonly warning?: string;
+}
+
+/** `config set` and Consul's keys may have put the mark before a mask. */
+const isMask = (text: string): boolean => text === MASK || text === ENCRYPT_MARK + MASK;
+
+/** Whether the rule can change a document that neither replaces nor overrides a secret. */
+export const hasRuleMarks = (content: string): boolean => content.includes(MASK) || content.includes(UNENCRYPTED_MARK);
+
+/**
+ * Returns the content with `ENCRYPT_MARK` before each value that must be encrypted, and with the secrets in place of their masks. The
+ * warnings name no value.
+ * @throws InvalidInputError if that requires a key ring and there is none; KeyMissingError | IntegrityError
+ */
+export function applySecretRule(input: SecretRuleInput): { content: string; warnings: string[] } {
+  const { document, others, previous, values } = input;
+  const holders = [...(previous === undefined ? [] : [previous]), ...others.filter((each) => overrides(input, each))];
+  const verdicts = values.map((scalar) => ({ scalar, ...judge(scalar, holders, input) }));
+  const replacements = verdicts.flatMap(({ literal, scalar }) => (literal === undefined ? [] : { scalar, literal }));
+  const warnings = verdicts.flatMap(({ scalar, warning }) =>
+    warning === undefined ? [] : `${documentId(document)}${scalar.pointer} ${warning}`,
+  );
+  return { content: replaceScalars(document.content, replacements), warnings: warnings.slice(0, WARNINGS_MAX) };
+}
+
+/**
+ * Whether the document is merged over the holder's, or into the same layer. A profile does not override another profile, whose
+ * subscribers may be the only ones that have a key ring.
+ */
+function overrides({ document, scope }: SecretRuleInput, holder: SecretHolder): boolean {
+  const { profile } = holder.document;
+  if (profile === undefined || profile === document.profile) return true;
+  return document.profile === undefined && holder.scope.application !== scope.application;
+}
+
+function judge(value: NamedValue, holders: readonly SecretHolder[], input: SecretRuleInput): Verdict {
+  const { document, keys, others, plainBefore, previous } = input;
+  const { kind, names, text } = value;
+  // A restored document is a stored one, in which a mask or this mark is ordinary text.
+  if (isMask(text) && !input.isRestored) return unmask(value, findSecret(holders, value), input);
+  if (text.startsWith(UNENCRYPTED_MARK) && !input.isRestored) {
+    const wasSecret = !document.encrypted && previous?.secrets.has(names[0]!) === true;
+    const literal = literalOf(document.format, text.slice(UNENCRYPTED_MARK.length));
+    return { literal, ...(wasSecret && { warning: 'is no longer encrypted, so viewers can read it' }) };
+  }
+  // An encrypted value is always a string, so encrypting null or a boolean would change its meaning.
+  if (document.encrypted || kind === 'other' || text.startsWith(ENCRYPT_MARK) || isEncrypted(text)) return {};
+  if (names.some((name) => plainBefore.get(name) === text)) return {};
+  // The writer has ended the encryption of the whole document, or this rule would not be asked about its plain values.
+  const binding = holders.filter((holder) => holder !== previous || !holder.document.encrypted);
+  const secret = findSecret(binding, value, 'string');
+  if (secret === undefined) {
+    const elsewhere = text === '' ? undefined : findSecret(others, value, 'string');
+    return elsewhere === undefined ? {} : staysPlain(elsewhere);
+  }
+  const wasPlain = names.some((name) => plainBefore.has(name));
+  if (wasPlain && kind === 'number') return staysPlain(secret);
+  if (keys !== undefined) return encrypt(value, secret, input);
+  if (text === '') return {};
+  if (wasPlain || input.isRestored) return staysPlain(secret);
+  throw new InvalidInputError(
+    documentId(document) + value.pointer,
+    `is encrypted in ${describe(secret)}, and there is no key ring for its new value: ${KEYS_REMEDY}, or put ${UNENCRYPTED_MARK} before a value that viewers may read`,
+  );
+}
+
+function encrypt(value: NamedValue, secret: Secret, input: SecretRuleInput): Verdict {
+  const { document, keys, previous } = input;
+  // The same value keeps its ciphertext, so that a file that is published again changes nothing.
+  const isSame =
+    isInPlace(value, secret, input) && keyIdOf(secret.value.text) === keys?.primaryId && reveals(secret, keys, value);
+  const literal = literalOf(document.format, isSame ? secret.value.text : ENCRYPT_MARK + value.text);
+  if (secret.holder === previous) return { literal };
+  return { literal, warning: `is stored encrypted, as it is in ${describe(secret)}` };
+}
+
+function unmask(value: NamedValue, secret: Secret | undefined, input: SecretRuleInput): Verdict {
+  const { document, keys } = input;
+  if (secret === undefined) return { warning: `is stored as the text ${MASK}, because it has no secret to keep` };
+  if (isInPlace(value, secret, input)) return { literal: literalOf(document.format, secret.value.text) };
+  if (keys === undefined) {
+    throw new InvalidInputError(
+      documentId(document) + value.pointer,
+      `stands for a secret of ${describe(secret)}, which cannot be copied without a key ring: ${KEYS_REMEDY}`,
+    );
+  }
+  if (document.encrypted && secret.value.kind !== 'string') return { literal: secret.value.text || 'null' };
+  return { literal: literalOf(document.format, ENCRYPT_MARK + clearTextOf(secret, keys)) };
+}
+
+function findSecret(
+  holders: readonly SecretHolder[],
+  { names }: NamedValue,
+  kind?: NamedValue['kind'],
+): Secret | undefined {
+  for (const holder of holders) {
+    for (const name of names) {
+      const value = holder.secrets.get(name);
+      if (value !== undefined && value.kind === (kind ?? value.kind)) return { holder, value };
+    }
+  }
+  return undefined;
+}
+
+/** A ciphertext is valid only at the place for which it was made. */
+const isInPlace = ({ pointer }: NamedValue, { holder, value }: Secret, { previous }: SecretRuleInput): boolean =>
+  holder === previous && !holder.document.encrypted && value.pointer === pointer;
+
+const clearTextOf = ({ holder, value }: Secret, keys: KeyRing | undefined): string =>
+  decryptText(value.text, placeOf(holder.scope, holder.document) + value.pointer, keys);
+
+/** A secret that cannot be decrypted must not stop the release that replaces it. */
+function reveals(secret: Secret, keys: KeyRing | undefined, { text }: NamedValue): boolean {
+  try {
+    return clearTextOf(secret, keys) === text;
+  } catch (error) {
+    if (error instanceof IntegrityError) return false;
+    throw error;
+  }
+}
+
+const describe = ({ holder }: Secret): string =>
+  `the document ${documentId(holder.document)} of ${describeScope(holder.scope)}`;
+
+const staysPlain = (secret: Secret): Verdict => ({
+  warning: `is stored as plain text, although it is encrypted in ${describe(secret)}; put ${ENCRYPT_MARK} before it if it is a secret`,
+});

@@ -1,0 +1,98 @@
+/** Reads which keys are secret in a scope and in the defaults that it inherits. */
+import { ErrorCode } from '@corral/model';
+import { namedValuesInBackground, rewriteSecrets, rewriteWorkOf } from '../../background/offload.js';
+import type { Pace } from '../../background/pace.js';
+import { type EncryptableDocument, hasEncryptedValues } from '../../encryption/encrypted-document.js';
+import { isEncrypted } from '../../encryption/encrypted-value.js';
+import type { KeyRing } from '../../encryption/key-ring.js';
+import type { NamedValue } from '../../encryption/named-values.js';
+import type { SecretHolder } from '../../encryption/secret-rule.js';
+import { hasCode } from '../../ensemble/client-port.js';
+import type { CurrentZnode, ScopeReader } from '../../ensemble/scope-reader.js';
+import { IntegrityError, KeyMissingError } from '../../errors.js';
+import type { CurrentRelease } from '../../layout/current-release.js';
+import type { DocumentEntry } from '../../layout/record.js';
+import type { Scope } from '../../names.js';
+import { batchesOf } from '../reading/levels.js';
+
+export interface SecretsContext {
+  readonly scope: Scope;
+  readonly keys: KeyRing | undefined;
+  readonly reader: ScopeReader;
+  readonly signal: AbortSignal | undefined;
+  /** Contents of the scope that need no read. */
+  readonly inline?: CurrentRelease['inline'] | undefined;
+}
+
+/** A plan asks about the same defaults for each of its applications. */
+const knownHolders = new WeakMap<EncryptableDocument, SecretHolder>();
+
+/** A release may be the repair of a damaged one, so what cannot be read counts as having no secrets. */
+function unlessUnreadable(error: unknown): undefined {
+  if (error instanceof IntegrityError || error instanceof KeyMissingError) return undefined;
+  throw error;
+}
+
+/** Returns the documents as they are stored, without the damaged ones. */
+export async function readIntact(
+  entries: readonly DocumentEntry[],
+  { inline, reader, scope, signal }: SecretsContext,
+): Promise<EncryptableDocument[]> {
+  const documents: EncryptableDocument[] = [];
+  for (const batch of batchesOf(entries)) {
+    const reads = batch.map(async (entry) => {
+      const content = await reader.content(scope, entry.content, inline, signal).catch(unlessUnreadable);
+      return content === undefined ? [] : [{ ...entry, content }];
+    });
+    documents.push(...(await Promise.all(reads)).flat());
+  }
+  return documents;
+}
+
+/** Returns the documents that an application inherits, including those of a running rollout. `known` saves reading the current release. */
+export async function readInherited(context: SecretsContext, known?: CurrentZnode): Promise<EncryptableDocument[]> {
+  const { reader, signal } = context;
+  if (context.scope.application === undefined) return [];
+  const scope = { namespace: context.scope.namespace };
+  try {
+    const { inline, rollout, stable } = (known ?? (await reader.current(scope, signal))).current;
+    const records = await Promise.all(
+      [rollout?.candidate, stable].map((ref) => reader.record(scope, ref, inline, signal)),
+    );
+    const entries = records.flatMap(({ documents }) => documents);
+    return await readIntact(entries, { ...context, scope, inline });
+  } catch (error) {
+    // ACLs may confine a publisher to its application.
+    return hasCode(error, ErrorCode.noAuth) ? [] : (unlessUnreadable(error) ?? []);
+  }
+}
+
+/** Returns those of the documents that have secrets, the one with the highest precedence first. */
+export async function holdersAmong(
+  documents: readonly EncryptableDocument[],
+  scope: Scope,
+  keys: KeyRing | undefined,
+  pace: Pace,
+): Promise<SecretHolder[]> {
+  const holders: SecretHolder[] = [];
+  for (const document of documents.filter(({ content }) => hasEncryptedValues(content))) {
+    if (!knownHolders.has(document)) {
+      await pace.before(rewriteWorkOf(document));
+      const values = (await secretValuesOf(document, scope, keys).catch(unlessUnreadable)) ?? [];
+      const secrets = new Map(values.flatMap((value) => value.names.map((name) => [name, value] as const)));
+      knownHolders.set(document, { scope, document, secrets });
+    }
+    holders.push(knownHolders.get(document)!);
+  }
+  const rankOf = ({ document }: SecretHolder): string => `${document.profile === undefined ? 0 : 1}${document.name}`;
+  return holders.sort((a, b) => Number(rankOf(a) < rankOf(b)) - Number(rankOf(a) > rankOf(b)));
+}
+
+async function secretValuesOf(
+  document: EncryptableDocument,
+  scope: Scope,
+  keys: KeyRing | undefined,
+): Promise<NamedValue[]> {
+  if (document.encrypted) return namedValuesInBackground(await rewriteSecrets('decrypt', document, scope, keys), scope);
+  return (await namedValuesInBackground(document, scope)).filter(({ text }) => isEncrypted(text));
+}

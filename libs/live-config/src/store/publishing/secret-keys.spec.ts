@@ -1,0 +1,247 @@
+import { client, stage, store } from '../../store-stage.fake.js';
+import { randomBytes } from 'node:crypto';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { SCOPE } from '../../config-stage.fake.js';
+import type { DocumentChange, DocumentWrite, SourceFormat } from '../../documents.js';
+import { KeyRing } from '../../encryption/key-ring.js';
+import type { Scope } from '../../names.js';
+import { valueAt } from '../../values/look-up.js';
+import type { ConfigStore } from '../config-store.js';
+
+const keys = new KeyRing([{ id: 'k', key: randomBytes(32) }]);
+const DEFAULTS = { namespace: SCOPE.namespace };
+const SECRET = 'db: { password: "{encrypt}first" }';
+const TYPED = 'db: { password: second }';
+const CIPHERTEXT = expect.stringMatching(/^\{aes-gcm:k\}/);
+let keyed: ConfigStore;
+
+type Place = Partial<DocumentWrite> & { readonly scope?: Scope };
+
+const yaml = (content: string, more: Partial<DocumentWrite> = {}): DocumentWrite => ({
+  name: 'main',
+  format: 'yaml',
+  content,
+  ...more,
+});
+const publish = (on: ConfigStore, changes: DocumentChange[], scope: Scope = SCOPE) =>
+  stage.run(on.publish({ scope, changes }));
+const write = (on: ConfigStore, content: string, { scope, ...more }: Place = {}) =>
+  publish(on, [yaml(content, more)], scope);
+const stored = async (name = 'main') => (await stage.run(store.getDocument(SCOPE, { name }))).content;
+/** Returns `db.password` as it is stored, and as a subscriber with the keys gets it. */
+const password = (...profiles: string[]): Promise<unknown[]> =>
+  stage.run(
+    Promise.all(
+      [false, true].map(async (decrypt) => {
+        const { values } = await keyed.effective(SCOPE, { decrypt, profiles });
+        return valueAt(values, 'db.password');
+      }),
+    ),
+  );
+
+beforeEach(() => {
+  keyed = stage.store(client, { keys });
+});
+
+describe('a value that replaces a secret', () => {
+  beforeEach(() => write(keyed, SECRET));
+
+  const FORMATS: [SourceFormat, (value: string) => string][] = [
+    ['yaml', (value) => `db:\n  password: "${value}" # rotated\n`],
+    ['yaml', (value) => `db.password: |-\n  ${value}\nport: 1\n`],
+    ['yaml', (value) => `shared: &pw "${value}"\ndb: { password: *pw }\n`],
+    ['yaml', (value) => `base: &base { password: "${value}" }\ndb: { <<: *base }\n`],
+    ['json', (value) => `{"db": {"password": "${value}"}}`],
+    ['properties', (value) => `db.password=${value}\n`],
+    ['toml', (value) => `[db]\npassword = "${value}"\n`],
+    ['env', (value) => `db.password='${value}'\n`],
+  ];
+
+  describe.each(FORMATS)('in the format %s (%#)', (format, contentOf) => {
+    it.each([
+      ['is encrypted', 'second', [CIPHERTEXT, 'second']],
+      ['keeps the secret if it is the mask', '{encrypted}', [CIPHERTEXT, 'first']],
+      ['is plain text if it says so', '{unencrypted}second', ['second', 'second']],
+    ])('%s', async (_what, value, expected) => {
+      await write(keyed, contentOf(value), { format });
+      expect(await password()).toEqual(expected);
+    });
+  });
+
+  it.each([
+    ['a number', '12345678', [CIPHERTEXT, '12345678']],
+    ['an empty string', '""', [CIPHERTEXT, '']],
+    ['null', 'null', [null, null]],
+    ['the mask without quotes', '{encrypted}', [CIPHERTEXT, 'first']],
+    ['the mask behind a mark', '"{encrypt}{encrypted}"', [CIPHERTEXT, 'first']],
+  ])('may be %s', async (_what, literal, expected) => {
+    await write(keyed, `db:\n  password: ${literal}\n`);
+    expect(await password()).toEqual(expected);
+  });
+
+  it.each([
+    ['the same password', 'first', (): ConfigStore => keyed],
+    ['its mask, even without keys', '{encrypted}', (): ConfigStore => store],
+  ])('changes nothing if it is %s', async (_what, value, storeOf) => {
+    const { release } = await write(storeOf(), `db: { password: "${value}" }`);
+    expect(release.changes).toEqual([]);
+  });
+
+  it('is refused without keys, unless it says that it is no secret', async () => {
+    await expect(write(store, TYPED)).rejects.toThrow(
+      /main\/db\/password is encrypted in .*--key-file.*\{unencrypted\}/,
+    );
+    const { warnings } = await write(store, 'db: { password: "{unencrypted}public" }');
+    expect(warnings).toEqual([expect.stringContaining('is no longer encrypted')]);
+    await write(store, TYPED);
+    expect(await password()).toEqual(['second', 'second']);
+  });
+
+  it('is encrypted when its document gets another name', async () => {
+    await publish(keyed, [{ name: 'main', delete: true }, yaml(TYPED, { name: 'database' })]);
+    expect(await password()).toEqual([CIPHERTEXT, 'second']);
+  });
+
+  it('is encrypted in a text document, whose mask changes nothing', async () => {
+    const pem = { name: 'pem', format: 'text' } as const;
+    for (const content of ['{encrypt}first', 'second\n', '{encrypted}']) await write(keyed, content, pem);
+    const { content } = await stage.run(keyed.getDocument(SCOPE, { name: 'pem' }, { decrypt: true }));
+    expect([await stored('pem'), content]).toEqual([CIPHERTEXT, 'second\n']);
+  });
+
+  it('is encrypted in a large document, in a worker thread', async () => {
+    const padding = Array.from({ length: 2000 }, (_, i) => `key${i}: ${i}\n`).join('');
+    stage.ensemble.automatic();
+    await keyed.publish({ scope: SCOPE, changes: [yaml(`${padding}${TYPED}`)] });
+    const { content } = await keyed.getDocument(SCOPE, { name: 'main' });
+    stage.ensemble.stopAutomatic();
+    expect(content).toMatch(/password: "\{aes-gcm:k\}/);
+  });
+
+  it('is shown in a plan as it will be stored', async () => {
+    const planned = async (content: string): Promise<unknown> => {
+      const scopes = [{ application: SCOPE.application, documents: [yaml(content)] }];
+      const plan = await stage.run(keyed.plan({ ...DEFAULTS, scopes }));
+      return plan.scopes.flatMap(({ documents }) => documents.flatMap(({ values }) => values));
+    };
+    expect(await planned(TYPED)).toMatchObject([{ before: '{encrypted}', after: '{encrypted}' }]);
+    expect(await planned('db: { password: "{unencrypted}first" }')).toMatchObject([{ after: '{unencrypted}' }]);
+    expect(await planned('db: { password: "{encrypted}" }')).toEqual([]);
+    expect(await planned('db: { password: first }')).toEqual([]);
+  });
+});
+
+describe('a value that overrides a secret', () => {
+  const LAYERS: [string, Place, Place][] = [
+    ['of the defaults, in an application', { scope: DEFAULTS }, {}],
+    ['of the defaults, in a profile', { scope: DEFAULTS }, { profile: 'prod' }],
+    ["of the defaults' profile, in an application", { scope: DEFAULTS, profile: 'prod' }, {}],
+    ['of the application, in a profile', {}, { profile: 'prod' }],
+    ['of another document', {}, { name: 'overrides' }],
+    ['of defaults that are encrypted as a whole', { scope: DEFAULTS, encrypted: true }, {}],
+  ];
+
+  it.each(LAYERS)('%s, is encrypted', async (_where, secret, override) => {
+    await write(keyed, 'port: 1', { name: 'other' });
+    await write(keyed, SECRET, secret);
+    const { warnings } = await write(keyed, TYPED, override);
+    expect([await password('prod'), warnings]).toEqual([
+      [CIPHERTEXT, 'second'],
+      [expect.stringContaining('is stored encrypted')],
+    ]);
+  });
+
+  it.each(LAYERS)('%s, has that secret if it is the mask', async (_where, secret, override) => {
+    await write(keyed, SECRET, secret);
+    await write(keyed, 'db: { password: "{encrypted}" }', override);
+    expect(await password('prod')).toEqual([CIPHERTEXT, 'first']);
+  });
+
+  it('of the same release is encrypted', async () => {
+    await publish(keyed, [yaml(SECRET), yaml(TYPED, { profile: 'prod' })]);
+    expect(await password('prod')).toEqual([CIPHERTEXT, 'second']);
+  });
+
+  it('of the same plan is shown as encrypted', async () => {
+    const scopes = [{ documents: [yaml(SECRET)] }, { application: SCOPE.application, documents: [yaml(TYPED)] }];
+    expect(JSON.stringify(await stage.run(keyed.plan({ ...DEFAULTS, scopes })))).not.toMatch(/first|second/);
+  });
+
+  it('stays plain text if it has been so, and a pipeline without keys can go on changing it', async () => {
+    await write(store, TYPED);
+    await write(keyed, SECRET, { scope: DEFAULTS });
+    expect((await write(keyed, `${TYPED}\nport: 1`)).warnings).toBeUndefined();
+    expect(await password()).toEqual(['second', 'second']);
+    const { warnings } = await write(store, 'db: { password: third }');
+    expect([await password(), warnings]).toEqual([['third', 'third'], [expect.stringContaining('as plain text')]]);
+    await write(keyed, 'db: { password: fourth }');
+    expect(await password()).toEqual([CIPHERTEXT, 'fourth']);
+  });
+
+  it('keeps its type if it is a number or a boolean of a document that is encrypted as a whole', async () => {
+    await write(keyed, 'pool: 5\ntls: true', { scope: DEFAULTS, encrypted: true });
+    await write(keyed, 'pool: 20\ntls: false');
+    expect(await stored()).toBe('pool: 20\ntls: false');
+  });
+});
+
+it.each([
+  ['another profile', { profile: 'dev' }],
+  ['the layer below', {}],
+])("a profile's secret leaves the value of %s readable for subscribers without keys", async (_where, place) => {
+  await write(keyed, SECRET, { profile: 'prod' });
+  const { warnings } = await write(keyed, TYPED, place);
+  expect([await password('dev'), warnings]).toEqual([['second', 'second'], [expect.stringContaining('as plain text')]]);
+});
+
+describe('the masks of a document that is encrypted as a whole', () => {
+  beforeEach(() => write(keyed, 'db: { password: first, pool: 5, tls: true }', { encrypted: true }));
+
+  it.each([
+    ['its content', '{encrypted}'],
+    ['its values', '{"db": {"password": "{encrypted}", "pool": "{encrypted}", "tls": "{encrypted}"}}'],
+  ])('change nothing when %s are written back', async (_what, content) => {
+    await write(keyed, content, { format: 'json' });
+    const { values } = await stage.run(keyed.effective(SCOPE, { decrypt: true }));
+    expect([await stored(), values]).toEqual([CIPHERTEXT, { db: { password: 'first', pool: 5, tls: true } }]);
+  });
+
+  it('do not hide from a plan that the encryption ends', async () => {
+    const documents = [yaml('db: { password: first }', { encrypted: false })];
+    const { scopes } = await stage.run(
+      keyed.plan({ ...DEFAULTS, scopes: [{ application: SCOPE.application, documents }] }),
+    );
+    expect(scopes[0]!.documents[0]!.values[0]).toMatchObject({ before: '{encrypted}', after: '{unencrypted}' });
+  });
+});
+
+describe('a rollback to a release in which a secret key was plain text', () => {
+  const warned = [expect.stringContaining('as plain text')];
+
+  beforeEach(() => write(keyed, TYPED));
+
+  it.each([{}, { encrypted: true }])('encrypts the value that it restores (%j)', async (how) => {
+    await write(keyed, SECRET, how);
+    await stage.run(keyed.rollback(SCOPE, 1));
+    const { values } = await stage.run(keyed.effective(SCOPE, { decrypt: true }));
+    expect([await stored(), values]).toEqual([expect.stringContaining('{aes-gcm:'), { db: { password: 'second' } }]);
+  });
+
+  it.each([
+    ['without keys', () => store.rollback(SCOPE, 1)],
+    ['in an emergency', () => keyed.emergencyRollback(SCOPE, 1, 'the keys are lost')],
+  ])('restores it as it was %s', async (_when, rollBack) => {
+    await write(keyed, SECRET);
+    expect([(await stage.run(rollBack())).warnings, await stored()]).toEqual([warned, TYPED]);
+  });
+
+  it('restores it as it was for a subscriber that lacks the keys', async () => {
+    const subscription = stage.subscribe(client);
+    await stage.run(subscription.started());
+    await write(keyed, SECRET);
+    await stage.pass(1000);
+    const { warnings } = await stage.run(keyed.rollback(SCOPE, 1));
+    await stage.pass(1000);
+    expect([warnings, subscription.current.release]).toEqual([warned, 3]);
+  });
+});
