@@ -1,4 +1,4 @@
-import { hasHostAnswered, type HealthRecord, storedResults } from '../health/health-record.js';
+import { hasHostAnswered, hasPortAccepted, type HealthRecord, storedResults } from '../health/health-record.js';
 import type { HostOutcome } from '../health/host-probes.js';
 import type { HostProblem, ServiceInstance } from '../instance/instance.js';
 import { allChecks, isSignOfLife, periodMsOf, resultNamed } from './check-results.js';
@@ -27,6 +27,7 @@ export class HostCheck {
   readonly #probe: (instance: ServiceInstance) => Promise<HostOutcome>;
   #silenceCount = 0;
   #hasAnswered = false;
+  #hasAccepted = false;
 
   constructor(probe: (instance: ServiceInstance) => Promise<HostOutcome>) {
     this.#probe = probe;
@@ -34,6 +35,10 @@ export class HostCheck {
 
   get hasAnswered(): boolean {
     return this.#hasAnswered;
+  }
+
+  get hasAccepted(): boolean {
+    return this.#hasAccepted;
   }
 
   /** `read` returns the instance's health record, which may change during the probe. */
@@ -47,10 +52,19 @@ export class HostCheck {
     this.#hasAnswered ||= hasHostAnswered(instance, read());
     const outcome = this.#hasAnswered && isQuick && isVouchedFor() ? undefined : await this.#probe(instance);
     const isVouched = isVouchedFor();
-    this.#hasAnswered ||= outcome === 'answered';
+    const isAnswer = outcome === 'answered' || outcome === 'refused';
+    this.#hasAnswered ||= isAnswer;
+    this.#hasAccepted ||= outcome === 'answered' || hasPortAccepted(instance, read());
     const isSilent = outcome === 'silent' && this.#hasAnswered && !(isQuick && isVouched);
     this.#silenceCount = isSilent ? this.#silenceCount + 1 : 0;
-    if (outcome === 'answered') return { state: 'reachable', hasFailed: false, nextMs: HOST_INTERVAL_MS };
+    // A refusal may come from the next owner of the address. It must not bring back an instance that used to listen, unless a failing
+    // check keeps that instance out of service anyway.
+    const staysAway =
+      outcome === 'refused' &&
+      this.#hasAccepted &&
+      instance.hostProblem?.state === 'unreachable' &&
+      !storedResults(instance, read()).some(({ health }) => health === 'failing');
+    if (isAnswer) return { state: staysAway ? 'keep' : 'reachable', hasFailed: false, nextMs: HOST_INTERVAL_MS };
     if (outcome === 'postponed') return { state: 'keep', nextMs: HOST_INTERVAL_MS };
     if (!isSilent) return { state: isVouched ? 'reachable' : 'unknown', nextMs: HOST_INTERVAL_MS };
     if (this.#silenceCount < SILENCES_MAX) return { state: 'keep', hasFailed: true, nextMs: RETRY_MS };

@@ -1,7 +1,7 @@
 import type { Client, Timers } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import { type HealthState, stepHealth } from '@corral/probes';
-import { hasHostAnswered, storedResults, subjectOf } from '../health/health-record.js';
+import { hasHostAnswered, hasPortAccepted, storedResults, subjectOf } from '../health/health-record.js';
 import type { HostProbes } from '../health/host-probes.js';
 import { hasWatchedHost } from '../instance/consul-fields.js';
 import type { HealthCheckSpec, NamedCheckSpec, ServiceInstance } from '../instance/instance.js';
@@ -272,10 +272,11 @@ export class InstanceChecks {
       const { hasFailed, nextMs, state } = await check.round(this.#instance, read);
       if (run.isOver) return nextMs;
       count(run, this.#duty.isOwn ? hasFailed : undefined);
-      const { hasAnswered } = check;
+      const { hasAccepted, hasAnswered } = check;
       const isStored =
         state === (this.#instance.hostProblem?.state ?? 'reachable') &&
-        hasAnswered === hasHostAnswered(this.#instance, read());
+        hasAnswered === hasHostAnswered(this.#instance, read()) &&
+        hasAccepted === hasPortAccepted(this.#instance, read());
       if (state === 'keep' || isStored || !this.#mayWrite(run)) return nextMs;
       const host = state === 'reachable' ? undefined : { state, sinceMs: Math.round(wallClockMs()) };
       const expiresAtMs = timers.nowMs() + RESULT_AGE_MS_MAX;
@@ -284,7 +285,7 @@ export class InstanceChecks {
         this.#mayWrite(run) &&
         timers.nowMs() <= expiresAtMs &&
         (host === undefined || results.filter(isSignOfLife).length <= livingCount);
-      await writeHostState(client, registry.layout, this.#instance, { host, hasAnswered }, isWanted).catch(
+      await writeHostState(client, registry.layout, this.#instance, { host, hasAnswered, hasAccepted }, isWanted).catch(
         (error: unknown) => this.#warn(error),
       );
       return nextMs;

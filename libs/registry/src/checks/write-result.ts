@@ -2,6 +2,7 @@ import type { Client } from '@corral/client';
 import {
   copiedChecksOf,
   hasHostAnswered,
+  hasPortAccepted,
   type HealthRecord,
   healthRecordIn,
   hostProblemOf,
@@ -20,6 +21,7 @@ interface Findings {
   readonly results: readonly StoredResult[];
   readonly host: HostProblem | undefined;
   readonly hasAnswered: boolean;
+  readonly hasAccepted: boolean;
 }
 
 /**
@@ -33,12 +35,12 @@ export function writeResult(
   name: string,
   change: (present: StoredResult | undefined) => StoredResult | undefined,
 ): Promise<void> {
-  return writeResults(client, layout, instance, ({ hasAnswered, host, results }) => {
+  return writeResults(client, layout, instance, ({ host, results, ...answers }) => {
     const present = resultNamed(results, name);
     const changed = change(present);
     // A check that comes back to life proves that its host has, so the instance returns without waiting for a probe of the host.
     const isRevived = isSignOfLife(changed) && !isSignOfLife(present);
-    return changed && { results: [changed, ...results], host: isRevived ? undefined : host, hasAnswered };
+    return changed && { results: [changed, ...results], host: isRevived ? undefined : host, ...answers };
   });
 }
 
@@ -50,8 +52,15 @@ export function writeHostState(
   state: Omit<Findings, 'results'>,
   isWanted: (results: readonly StoredResult[]) => boolean,
 ): Promise<void> {
-  return writeResults(client, layout, instance, ({ hasAnswered, results }) =>
-    isWanted(results) ? { results, host: state.host, hasAnswered: hasAnswered || state.hasAnswered } : undefined,
+  return writeResults(client, layout, instance, ({ hasAccepted, hasAnswered, results }) =>
+    isWanted(results)
+      ? {
+          results,
+          host: state.host,
+          hasAnswered: hasAnswered || state.hasAnswered,
+          hasAccepted: hasAccepted || state.hasAccepted,
+        }
+      : undefined,
   );
 }
 
@@ -73,12 +82,14 @@ function writeResults(
       results: storedResults(instance, present),
       host: hostProblemOf(instance, present),
       hasAnswered: hasHostAnswered(instance, present),
+      hasAccepted: hasPortAccepted(instance, present),
     });
     if (findings === undefined) return undefined;
-    const { hasAnswered, host, results: stored } = findings;
+    const { hasAccepted, hasAnswered, host, results: stored } = findings;
     const ofHost = {
       host,
       hasHostAnswered: hasAnswered || undefined,
+      hasPortAccepted: hasAccepted || undefined,
       ...(host?.state === 'unreachable' && UNREACHABLE),
     };
     const subject = subjectOf(instance);

@@ -33,6 +33,8 @@ export interface HealthRecord {
    * the platform that saw the answer.
    */
   readonly hasHostAnswered?: true | undefined;
+  /** Whether the instance's port has ever accepted a probe. If so, a refusal after a silence may come from the next owner of the address. */
+  readonly hasPortAccepted?: true | undefined;
 }
 
 /** An instance has this health while its host is unreachable, whatever its checks have last said. */
@@ -50,7 +52,17 @@ export function subjectOf(instance: RegisteredInstance): string {
 
 /** Parses a health record. A damaged record has the health `unknown`. */
 export function healthRecordIn(data: Buffer): HealthRecord {
-  const { checks, copied, hasHostAnswered: hasAnswered, health, host, isNew, reason, subject } = objectIn(data) ?? {};
+  const {
+    checks,
+    copied,
+    hasHostAnswered: hasAnswered,
+    hasPortAccepted: hasAccepted,
+    health,
+    host,
+    isNew,
+    reason,
+    subject,
+  } = objectIn(data) ?? {};
   if (!isHealth(health)) return { health: 'unknown' };
   return {
     health,
@@ -61,6 +73,7 @@ export function healthRecordIn(data: Buffer): HealthRecord {
     ...(Array.isArray(copied) && { copied: copied.filter((name) => typeof name === 'string') }),
     ...(isHostProblem(host) && { host: { state: host.state, sinceMs: host.sinceMs } }),
     ...(hasAnswered === true && { hasHostAnswered: true }),
+    ...(hasAccepted === true && { hasPortAccepted: true }),
   };
 }
 
@@ -79,6 +92,11 @@ export function hostProblemOf(instance: RegisteredInstance, record: HealthRecord
 /** Says whether the host of this registration has ever answered a probe. */
 export function hasHostAnswered(instance: RegisteredInstance, record: HealthRecord | undefined): boolean {
   return record?.hasHostAnswered === true && record.subject === subjectOf(instance) && hasWatchedHost(instance);
+}
+
+/** Says whether the port of this registration has ever accepted a probe of its host. */
+export function hasPortAccepted(instance: RegisteredInstance, record: HealthRecord | undefined): boolean {
+  return record?.hasPortAccepted === true && hasHostAnswered(instance, record);
 }
 
 /** Returns the health of the record without the results that were copied from the instance's own znode. */

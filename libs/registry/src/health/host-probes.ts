@@ -9,8 +9,11 @@ const SHARED_MS = { answer: 5000, silence: 1000 };
 /** An instance without a port is probed on the port of the discard service, where a living host refuses the connection. */
 const DISCARD_PORT = 9;
 
-/** `forbidden` means that the rules for probes exclude the address, and `postponed` that a rate limit has held the probe back. */
-export type HostOutcome = 'answered' | 'silent' | 'forbidden' | 'postponed';
+/**
+ * `answered` means that the port has accepted the connection, and `refused` that only the host has answered. `forbidden` means that the
+ * rules for probes exclude the address, and `postponed` that a rate limit has held the probe back.
+ */
+export type HostOutcome = 'answered' | 'refused' | 'silent' | 'forbidden' | 'postponed';
 
 interface Recent {
   readonly outcome: Promise<HostOutcome>;
@@ -45,7 +48,7 @@ export class HostProbes {
     this.#recent.delete(place);
     this.#recent.set(place, recent);
     return recent.outcome.then((outcome) => {
-      recent.untilMs = nowMs + (outcome === 'answered' ? SHARED_MS.answer : SHARED_MS.silence);
+      recent.untilMs = nowMs + (outcome === 'answered' || outcome === 'refused' ? SHARED_MS.answer : SHARED_MS.silence);
       return outcome;
     });
   }
@@ -64,7 +67,7 @@ export class HostProbes {
       return 'answered';
     } catch (error) {
       if (error instanceof CheckDeniedError) return error.isTemporary ? 'postponed' : 'forbidden';
-      return isRefusal(error) ? 'answered' : 'silent';
+      return isRefusal(error) ? 'refused' : 'silent';
     } finally {
       this.#underWay.delete(ended);
     }

@@ -9,4 +9,5 @@ import './key-writes.suite.js';
 import './keys.suite.js';
 import './ownership.suite.js';
 import './registration.suite.js';
+import './reused-addresses.suite.js';
 import './watches.suite.js';

@@ -35,6 +35,11 @@ export class ServiceHost {
     this.cutOff();
   }
 
+  /** Listens on the service's port again, and returns the function that ends this. Only a port with a listener can be silent. */
+  listen(): () => void {
+    return this.two.stage.cluster.serve(createServer(), { address: this.address, port: 80 }, this.#host);
+  }
+
   heal(): void {
     this.two.stage.cluster.heal(this.#host);
   }

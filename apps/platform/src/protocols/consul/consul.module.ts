@@ -11,6 +11,7 @@ import { HostEvidence } from './agent/host-evidence.js';
 import { IgnoredFieldsLog } from './agent/legacy/ignored-fields-log.js';
 import { OwnServices } from './agent/own-services.js';
 import { Predecessors } from './agent/predecessors.js';
+import { ReusedAddresses } from './agent/reused-addresses.js';
 import { Catalog } from './catalog/catalog.js';
 import { CatalogService } from './catalog/catalog.service.js';
 import { consulRoutes } from './consul-routes.js';
@@ -32,6 +33,7 @@ export { ConsulServer };
   providers: [
     ...[ConsulServer, ConsulEdge, BlockingQueries, Catalog, CatalogService],
     ...[AgentReads, AgentWrites, OwnServices, Predecessors, HostEvidence, CriticalReaper, IgnoredFieldsLog],
+    ReusedAddresses,
     ...[KvRoutes, KvService, KeyTransactions, PollingSubscribers, ReleaseLoader, ScopeTree],
     { provide: CONSUL_ROUTES, inject: [CatalogService, KvRoutes, AgentReads, AgentWrites], useFactory: consulRoutes },
   ],

@@ -19,7 +19,7 @@ export type Sharing = IdKind | 'node';
 /** `entry` is absent when the instance is gone. */
 type Listener = (key: string, entry: AgentService | undefined) => void;
 
-const instanceKeyOf = ({ id, service }: Pick<ServiceInstance, 'id' | 'service'>): string => `${service}/${id}`;
+export const instanceKeyOf = ({ id, service }: Pick<ServiceInstance, 'id' | 'service'>): string => `${service}/${id}`;
 
 const idsOf = ({ checks, id }: AgentRecord): [IdKind, string][] => [
   ['service', id],
@@ -29,6 +29,7 @@ const idsOf = ({ checks, id }: AgentRecord): [IdKind, string][] => [
 /** No node has a slash or a blank in its name, so these keys cannot collide. */
 const keysOf = ({ instance, record }: AgentService): string[] => [
   record.node,
+  ` ${instance.address}`,
   `${record.node} ${instance.address}`,
   ...idsOf(record).flatMap(([kind, id]) => [
     `${record.node}/${kind}/${id}`,
@@ -70,6 +71,11 @@ export class AgentIndex {
   /** Returns the instances with the same node and address, including this one. Either alone could stand for several hosts. */
   onHostOf({ instance, record }: AgentService): AgentService[] {
     return [...(this.#byKey.get(`${record.node} ${instance.address}`) ?? [])];
+  }
+
+  /** Returns the instances with this address, whichever node has registered them. */
+  atAddress(address: string): AgentService[] {
+    return [...(this.#byKey.get(` ${address}`) ?? [])];
   }
 
   /** Returns the holders of an id on a node. There can be several if callers with different tokens, or behind one address, use the id. */

@@ -24,6 +24,8 @@ export interface AgentRecord {
   readonly owner?: string | undefined;
   readonly warningWeight?: number | undefined;
   readonly maintenanceReason?: string | undefined;
+  /** When the instance was last registered again after it had been down. A change shows every platform that its process is back. */
+  readonly confirmedAtMs?: number | undefined;
   readonly checks: readonly AgentCheck[];
 }
 
@@ -46,7 +48,7 @@ export const agentRecordOf = onceForEach(({ metadata, serviceType }: ServiceInst
   const stored = metadata[AGENT_RECORD];
   if (stored === undefined || serviceType !== 'PERMANENT') return undefined;
   try {
-    const { checks, id, maintenanceReason, node, owner, warningWeight } = fieldsOf(JSON.parse(stored));
+    const { checks, confirmedAtMs, id, maintenanceReason, node, owner, warningWeight } = fieldsOf(JSON.parse(stored));
     if (typeof id !== 'string' || typeof node !== 'string' || !Array.isArray(checks)) return undefined;
     return {
       id,
@@ -54,6 +56,7 @@ export const agentRecordOf = onceForEach(({ metadata, serviceType }: ServiceInst
       owner: text(owner),
       warningWeight: number(warningWeight),
       maintenanceReason: text(maintenanceReason),
+      confirmedAtMs: number(confirmedAtMs),
       checks: checks.map(fieldsOf).map(({ alias, deregisterAfterMs, id: checkId, name, notes, outputBytesMax }) => ({
         id: text(checkId) ?? '',
         alias: text(alias),

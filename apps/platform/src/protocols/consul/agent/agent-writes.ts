@@ -16,6 +16,7 @@ import { IgnoredFieldsLog } from './legacy/ignored-fields-log.js';
 import { IgnoredFields } from './legacy/ignored-fields.js';
 import { mayUse, OwnServices } from './own-services.js';
 import { Predecessors } from './predecessors.js';
+import { ReusedAddresses } from './reused-addresses.js';
 import { definitionOf, instanceOf, readService, type ServiceDefinition, withChecks } from './service-definition.js';
 
 /**
@@ -31,6 +32,7 @@ export class AgentWrites {
   @Inject(Catalog) private readonly catalog!: Catalog;
   @Inject(OwnServices) private readonly own!: OwnServices;
   @Inject(Predecessors) private readonly predecessors!: Predecessors;
+  @Inject(ReusedAddresses) private readonly reused!: ReusedAddresses;
   @Inject(IgnoredFieldsLog) private readonly ignoredLog!: IgnoredFieldsLog;
   /** The last pending change of each instance. Changes run one after another, because each reads the instance and writes all of it back. */
   readonly #turns = new Map<string, Promise<unknown>>();
@@ -50,9 +52,19 @@ export class AgentWrites {
       const kept = previous === undefined || replacesChecks ? undefined : definitionOf(previous);
       const next = {
         spec: { ...spec, status: kept?.spec.status },
-        record: { ...record, maintenanceReason: kept?.record.maintenanceReason },
+        record: {
+          ...record,
+          maintenanceReason: kept?.record.maintenanceReason,
+          confirmedAtMs: previous && this.reused.confirm(previous),
+        },
         checks: withChecks(kept?.checks ?? [], wanted.checks),
       };
+      const isSamePlace = previous?.instance.address === spec.address && previous.instance.port === spec.port;
+      if (!isSamePlace || previous.instance.service !== spec.service) {
+        // An invalid registration must remove nothing.
+        instanceOf(next);
+        if (await this.reused.removeDisplaced(call, next)) await this.#awaitVisible();
+      }
       await this.#store(call, next, previous?.instance);
     });
     this.ignoredLog.warn(spec.service, ignored);
