@@ -110,7 +110,8 @@ export class ChangeDto {
   readonly format?: SourceFormat;
 
   @TextField({
-    description: 'The whole document. A string value that begins with {encrypt} is encrypted at rest',
+    description:
+      'The whole document. A string value that begins with {encrypt} is encrypted at rest, and so is one that replaces or overrides a secret, unless it begins with {unencrypted}. The value {encrypted} keeps the secret',
     max: limits.documentBytesMax,
     when: isWritten,
     example: 'percent: 10',
