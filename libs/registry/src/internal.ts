@@ -70,7 +70,13 @@ export { checkInstanceFields, FOREIGN_INSTANCE_FIELDS } from './option-names.js'
 export { Layout } from './layout.js';
 export { type CallerAnswer, type CallerEvidence, type CallerRow, NO_ANSWER } from './callers/answers.js';
 export { awaitDrain } from './callers/await-drain.js';
-export { blindStopMs, earliestIdleStopMs, LATE_CALL_MS } from './callers/drain-timing.js';
+export {
+  blindStopMs,
+  earliestIdleStopMs,
+  hasOnlyConnections,
+  lastCallMs,
+  LATE_CALL_MS,
+} from './callers/drain-timing.js';
 export { sumEdges } from './callers/caller-surveys.js';
 export { type CallerQuestion, type CallerRelay, type LocalCaller, PLAIN_WATCH } from './callers/local-callers.js';
 export { type PresentCaller, readPresent } from './callers/presence.js';

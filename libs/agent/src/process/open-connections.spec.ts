@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { openConnections } from './open-connections.js';
 import { connectionsOf, parseSocketTable } from './socket-table.js';
 
@@ -41,10 +42,32 @@ it('counts the open sockets of a listener, and not those of another address or p
     expect(openConnections([port])).toEqual({ connections: 0, peers: [] });
     const socket = connect(port, '127.0.0.1');
     await once(socket, 'data');
-    expect(openConnections([port])).toEqual({ connections: 1, peers: ['127.0.0.1'] });
+    expect(openConnections([port])).toMatchObject({ connections: 1, peers: ['127.0.0.1'] });
     await once(socket.end(), 'finish');
     expect(openConnections([port])).toBeUndefined();
     socket.destroy();
     expect(openConnections([1])).toBeUndefined();
+  });
+
+  (spawnSync('ss', ['-V']).status === 0 ? describe : describe.skip)('with ss', () => {
+    it('tells a request that waits for its answer from a connection that is kept alive', async () => {
+      const script = `const server = require('net').createServer((socket) =>
+          socket.on('data', (data) => (String(data) === 'slow' ? console.log('got it') : socket.write('.'))));
+        server.listen(0, '127.0.0.1', () => console.log(String(server.address().port)));`;
+      child = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
+      const port = Number(String(await once(child.stdout!, 'data')));
+      const socket = connect(port, '127.0.0.1');
+      // The kernel delays acknowledgements, so the state settles a moment after the last data.
+      const settled = async (): Promise<unknown> => delay(500).then(() => openConnections([port]));
+      socket.write('fast');
+      await once(socket, 'data');
+      expect(await settled()).toMatchObject({ calls: 0, connections: 1 });
+      socket.write('fast');
+      await once(socket, 'data');
+      socket.write('slow');
+      await once(child.stdout!, 'data');
+      expect(await settled()).toMatchObject({ calls: 1, connections: 1 });
+      socket.destroy();
+    });
   });
 });

@@ -1,9 +1,14 @@
 /** Counts the connections of a supervised program in Linux's socket tables, so that a drain can tell when it is idle. */
 import type { InstanceActivity } from '@corral/registry';
+import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { connectionKey, parseTraffic, useOf } from './connection-traffic.js';
 import { liveProcesses } from './process-table.js';
 import { withDescendants } from './process-tree.js';
 import { connectionsOf, parseSocketTable, type SocketEntry } from './socket-table.js';
+
+const SS_MS_MAX = 1000;
+const SS_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
  * The inodes of the listeners that belong to this process's descendants. They are cached, because finding them means reading all
@@ -26,10 +31,33 @@ export function openConnections(ports: readonly number[]): InstanceActivity | un
   const own = listeners.filter(({ inode }) => ownListeners.has(inode));
   if (!own.some(({ port }) => port === ports[0])) return undefined;
   const connections = connectionsOf(own, sockets);
-  const peers = connections.filter(({ state }) => state === 'open').map(({ peer }) => peer);
+  const open = connections.filter(({ state }) => state === 'open');
   // Some programs never close the sockets of clients that have gone, so half-closed ones prove neither work nor idleness.
-  if (peers.length === 0 && connections.length > 0) return undefined;
-  return { connections: peers.length, peers };
+  if (open.length === 0 && connections.length > 0) return undefined;
+  return { connections: open.length, peers: open.map(({ peer }) => peer), ...callsOn(open, ports) };
+}
+
+/**
+ * Infers the calls from the traffic of the connections. The kernel reports that only through netlink, which Node.js does not speak, so
+ * this function runs `ss` of iproute2. Without that program, it returns nothing.
+ */
+function callsOn(open: readonly SocketEntry[], ports: readonly number[]): Partial<InstanceActivity> {
+  if (open.length === 0) return {};
+  const filter = ports.map((port) => `sport = :${port}`).join(' or ');
+  const options = { encoding: 'latin1', timeout: SS_MS_MAX, maxBuffer: SS_BYTES_MAX, stdio: 'pipe' } as const;
+  const traffic = parseTraffic(unlessUnreadable(() => execFileSync('ss', ['-tin', filter], options)) ?? '');
+  if (traffic.size === 0) return {};
+  const uses = open.map((socket) => {
+    const found = traffic.get(connectionKey(socket));
+    // A connection that `ss` does not list is just being opened or closed.
+    return found === undefined ? 'used' : useOf(found, socket);
+  });
+  const busy = open.filter((_, at) => uses[at] === 'call');
+  return {
+    calls: busy.length,
+    usedConnections: uses.filter((use) => use !== 'idle').length,
+    ...(busy.length > 0 && { peers: busy.map(({ peer }) => peer) }),
+  };
 }
 
 function readTable(path: string): SocketEntry[] {

@@ -5,14 +5,20 @@ export interface SocketEntry {
   /** The local address and port. An IPv4 address in IPv6 form is given as IPv4. */
   readonly address: string;
   readonly port: number;
-  /** The remote address. */
+  /** The remote address and port. */
   readonly peer: string;
+  readonly peerPort: number;
   /**
    * The peer of an `open` socket may still be waiting for an answer. The peer of a `half-closed` one has either gone, or only finished its
    * request.
    */
   readonly state: 'half-closed' | 'listening' | 'open';
   readonly inode: string;
+  /**
+   * The kernel's "pingpong" mode. It begins when the program sends data just after it has received some, and ends when received data
+   * stays unanswered until its acknowledgement is due.
+   */
+  readonly isInteractive: boolean;
 }
 
 /**
@@ -28,20 +34,23 @@ const STATES: Readonly<Record<string, SocketEntry['state']>> = {
   '0A': 'listening',
 };
 const ANY_ADDRESS: ReadonlySet<string> = new Set(['0.0.0.0', '::']);
-const LINE = /^ *\d+: ([\dA-F]+):([\dA-F]{4}) ([\dA-F]+):[\dA-F]{4} ([\dA-F]{2})(?: +\S+){5} +(\d+)/gm;
+const LINE =
+  /^ *\d+: ([\dA-F]+):([\dA-F]{4}) ([\dA-F]+):([\dA-F]{4}) ([\dA-F]{2})(?: +\S+){5} +(\d+)(?:(?: +\S+){4} +(\d+))?/gm;
 
 /** Leaves out closed sockets, of which a busy machine has tens of thousands. */
 export function parseSocketTable(text: string): SocketEntry[] {
   const entries: SocketEntry[] = [];
-  for (const [, address, port, peer, code, inode] of text.matchAll(LINE)) {
+  for (const [, address, port, peer, peerPort, code, inode, ackMode] of text.matchAll(LINE)) {
     const state = STATES[code!];
     if (state === undefined) continue;
     entries.push({
       address: addressOf(address!),
       port: Number.parseInt(port!, 16),
       peer: addressOf(peer!),
+      peerPort: Number.parseInt(peerPort!, 16),
       state,
       inode: inode!,
+      isInteractive: Number(ackMode) % 2 === 1,
     });
   }
   return entries;

@@ -85,7 +85,7 @@ export class ServerActivity {
   #began(open: OpenRequest): void {
     open.kind = this.#kindOf(open.request);
     if (this.#isShuttingDown) this.#await(open);
-    else if (isAwaited(open)) this.#begunRequestCount += 1;
+    else if (isCallOnUncountedConnection(open)) this.#begunRequestCount += 1;
   }
 
   #await(open: OpenRequest): void {
@@ -110,6 +110,11 @@ export class ServerActivity {
  */
 function isAwaited({ kind }: OpenRequest): boolean {
   return kind === 'call' || kind === 'foreign-probe';
+}
+
+/** Probes and scrapes keep arriving during a drain, so they must not pass for callers that still use a connection of HTTP/2. */
+function isCallOnUncountedConnection({ kind, request }: OpenRequest): boolean {
+  return request.httpVersionMajor > 1 && kind === 'call' && !request.headers['user-agent']?.startsWith('Prometheus/');
 }
 
 /** `getHeader` does not show what was passed to `writeHead`, which is how NestJS starts an event stream. */

@@ -214,6 +214,19 @@ it.each(['HTTP/2', 'a TCP microservice'])(
   20_000,
 );
 
+it('becomes quiet although a probe keeps asking, when it also has a microservice', async () => {
+  await start();
+  app.connectMicroservice({ transport: Transport.TCP, options: { port: 0 } });
+  await app.get(ServiceRegistrar).whenRegistered;
+  await setStatus('DRAINING');
+  await until(async () => {
+    await send('GET', '/ready');
+    await delay(500);
+    return (await listed())?.drain?.activity === 'quiet';
+  });
+  expect((await listed())?.status).toBe('DRAINING');
+}, 20_000);
+
 it('runs the hook that ends an endless stream without waiting for shutdownTimeoutMs', async () => {
   await start({ shutdownStreamTimeoutMs: 50, shutdownTimeoutMs: 600_000 });
   const stream = await send('GET', '/prices');

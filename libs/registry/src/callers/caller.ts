@@ -81,6 +81,11 @@ export interface InstanceActivity {
   readonly calls?: number | undefined;
   /** The open connections of its callers. */
   readonly connections: number;
+  /**
+   * How many of the connections have a call, or have carried data in the last seconds. Give this number only if `calls` is inferred from
+   * the traffic. Such a count can miss a call, so a drain then gives open connections some time too.
+   */
+  readonly usedConnections?: number | undefined;
   /** Whether `connections` leaves out the connections of some server. An evacuation then cannot rule out that a caller still holds one. */
   readonly hasUncountedConnections?: boolean | undefined;
   /** The total number of calls that have begun. If some connections are uncounted, this number shows whether calls still arrive. */

@@ -1,4 +1,5 @@
 /** These pure functions decide when a draining instance may stop. A process that shuts down and an evacuation apply the same rules. */
+import type { InstanceDrain } from '../instance/instance.js';
 import type { DrainReport, InstanceActivity } from './caller.js';
 
 /** A proxy that has confirmed, or a client whose DNS answer has just expired, may still have a call on its way for this long. */
@@ -17,7 +18,7 @@ export interface DrainEvidence {
 }
 
 /** When the last call through a proxy or a cached DNS answer can arrive; 0 if there are no such callers. */
-function lastCallMs({ announcedMs, confirmedMs, report: { cacheMs = 0, proxies } }: DrainEvidence): number {
+export function lastCallMs({ announcedMs, confirmedMs, report: { cacheMs = 0, proxies } }: DrainEvidence): number {
   return Math.max(proxies > 0 ? confirmedMs + LATE_CALL_MS : 0, cacheMs > 0 ? announcedMs + cacheMs + LATE_CALL_MS : 0);
 }
 
@@ -49,4 +50,12 @@ export function describeActivity(activity: InstanceActivity, mayReuseConnections
   if (calls !== undefined && calls > 0) return `${calls} ${calls === 1 ? 'call' : 'calls'} in flight${origin}`;
   if (connections === 0 || (calls !== undefined && !mayReuseConnections)) return undefined;
   return `${connections} open ${connections === 1 ? 'connection' : 'connections'}${origin}`;
+}
+
+/**
+ * Returns whether an instance has reported open connections, but no call on them. Only the text of `describeActivity` tells, because
+ * instances of release 0.3.0 report nothing else, and its platforms reject a further field.
+ */
+export function hasOnlyConnections({ detail = '' }: InstanceDrain): boolean {
+  return /^\d+ open connection/.test(detail);
 }

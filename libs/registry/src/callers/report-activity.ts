@@ -3,7 +3,7 @@ import { pause } from '@corral/client/internal';
 import type { InstanceDrain, ServiceInstance } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
 import type { InstanceActivity } from './caller.js';
-import { describeActivity } from './drain-timing.js';
+import { describeActivity, hasOnlyConnections } from './drain-timing.js';
 
 const SAMPLE_MS = 250;
 /**
@@ -74,6 +74,8 @@ async function reportUntilUp({ activity, registration, signal, timers }: Activit
     const isNews =
       reported === undefined ||
       found.activity !== reported.activity ||
+      // An evacuation waits for a call without a limit, so it must learn at once of a call that begins on an open connection.
+      (hasOnlyConnections(reported) && found.activity === 'busy' && !hasOnlyConnections(found)) ||
       (found.detail !== reported.detail && reportAge >= DETAIL_SAMPLES_MIN);
     if (isNews && (!isQuiet || idleCount >= idleCountMin)) {
       const drain: InstanceDrain = { ...(minMs !== undefined && { minMs }), ...found };
@@ -90,7 +92,7 @@ async function reportUntilUp({ activity, registration, signal, timers }: Activit
 function drainOf(activity: InstanceActivity | undefined, startedBefore: number | undefined): InstanceDrain {
   if (activity === undefined) return {};
   const detail = describeActivity(activity, true)?.slice(0, limits.reasonLengthMax);
-  if (detail !== undefined) return { activity: 'busy', detail };
+  if (detail !== undefined) return { activity: activity.usedConnections === 0 ? 'idle' : 'busy', detail };
   // A short call can begin and end between two samples.
   if (activity.startedCalls !== startedBefore) return { activity: 'busy', detail: 'calls that keep arriving' };
   return { activity: activity.hasUncountedConnections === true ? 'quiet' : 'idle' };

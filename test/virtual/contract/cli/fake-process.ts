@@ -20,6 +20,8 @@ export class FakeProcess implements StartedProcess {
   state = { children: [] as readonly number[], isReceptive: true };
   /** The addresses of the callers that have a connection open; `undefined` where the system does not list connections. */
   peers: readonly string[] | undefined;
+  /** What the traffic of those connections shows. It is absent on a machine without `ss`. */
+  traffic: { readonly calls: number; readonly usedConnections: number } | undefined;
   exit: ProcessExit | undefined;
   endedAtMs: number | undefined;
   #resolve!: (exit: ProcessExit) => void;

@@ -91,8 +91,8 @@ export class TestCommand {
       },
       inspect: (pid) => this.processes.find((each) => each.pid === pid && each.exit === undefined)?.state,
       connections: () => {
-        const peers = this.processes.at(-1)?.peers;
-        return peers && { connections: peers.length, peers };
+        const { peers, traffic } = this.processes.at(-1) ?? {};
+        return peers && { connections: peers.length, peers, ...traffic };
       },
       onSignals: (signals, handle) => {
         const handler = (signal: NodeJS.Signals): boolean => {

@@ -7,13 +7,15 @@ const PROXY: DrainReport = { ...POOL, proxies: 1 };
 const TCP: DrainReport = { ...PROXY, tcpProxies: ['envoy-1'] };
 const DNS: DrainReport = { ...POOL, unconfirmable: ['DNS clients cannot confirm'], cacheMs: 30_000 };
 
+const OPEN = '1 open connection from 127.0.0.9';
+
 /** Returns the first full second at which the step is done if the callers confirm after two seconds, or the reason why it never is. */
 function doneAfter(report: DrainReport, drain: InstanceDrain | undefined, isForced = false): number | string {
   const instances = [{ id: 'a', drain } as ServiceInstance];
   const outcomeAt = (seconds: number) =>
     drainOutcome({ instances, report, isForced, confirmedMs: 2000, elapsedMs: seconds * 1000 });
-  for (let seconds = 2; seconds < 60; seconds += 1) if (outcomeAt(seconds).state === 'done') return seconds;
-  return outcomeAt(60).detail;
+  for (let seconds = 2; seconds < 100; seconds += 1) if (outcomeAt(seconds).state === 'done') return seconds;
+  return outcomeAt(100).detail;
 }
 
 it.each<[string, DrainReport, InstanceDrain | undefined, number]>([
@@ -21,6 +23,9 @@ it.each<[string, DrainReport, InstanceDrain | undefined, number]>([
   ['an idle instance behind a TCP proxy', TCP, { activity: 'idle' }, 3],
   ['an idle instance with a drain time', PROXY, { activity: 'idle', minMs: 15_000 }, 15],
   ['an idle instance with DNS clients', DNS, { activity: 'idle' }, 31],
+  ['a connection of unknown use, as release 0.3.0 reports it', POOL, { activity: 'busy', detail: OPEN }, 32],
+  ['an idle connection behind a TCP proxy', TCP, { activity: 'idle', detail: OPEN }, 33],
+  ['an idle connection with DNS clients', DNS, { activity: 'idle', detail: OPEN }, 61],
   ['an instance that does not report', POOL, undefined, 5],
   ['such an instance behind a proxy', PROXY, undefined, 7],
   ['such an instance with a drain time', PROXY, { minMs: 15_000 }, 17],
@@ -30,17 +35,14 @@ it.each<[string, DrainReport, InstanceDrain | undefined, number]>([
 });
 
 it.each<[string, DrainReport, InstanceDrain | undefined, string]>([
-  ['a busy instance', PROXY, { activity: 'busy', detail: '1 open connection from 127.0.0.9' }, 'from 127.0.0.9'],
+  ['a busy instance', PROXY, { activity: 'busy', detail: '1 call in flight from 127.0.0.9' }, 'from 127.0.0.9'],
+  ['a connection that a TCP proxy may be using', TCP, { activity: 'busy', detail: OPEN }, 'may still use'],
   ['an instance that has yet to report', PROXY, { activity: 'unknown' }, 'to report whether it is idle'],
   ['connections that are not counted', TCP, undefined, 'TCP connections through envoy-1'],
 ])('only force ends the wait for %s', (_name, report, drain, detail) => {
   expect([doneAfter(report, drain), doneAfter(report, drain, true)]).toEqual([expect.stringContaining(detail), 7]);
 });
 
-it('an instance that cannot count its connections is done only without callers that may keep one', () => {
-  expect([POOL, TCP, DNS].map((report) => doneAfter(report, { activity: 'quiet' }))).toEqual([
-    3,
-    expect.stringContaining('through envoy-1'),
-    expect.stringContaining('connections of DNS clients'),
-  ]);
+it('an instance that cannot count its connections gets more time if callers may keep one', () => {
+  expect([POOL, TCP, DNS].map((report) => doneAfter(report, { activity: 'quiet' }))).toEqual([3, 33, 61]);
 });
