@@ -249,6 +249,13 @@ export class Failover {
     });
   }
 
+  /** @internal Tells whether every candidate, as the primary, would go on committing without a standby. */
+  mayContinueAlone(group: string, call: CallOptions): Promise<boolean> {
+    return this.#withView(`status of failover group ${group}`, group, call, ({ state }) =>
+      Promise.resolve(state.candidates.every(({ replication }) => replication?.abilities?.continuesAlone === true)),
+    );
+  }
+
   /** @internal Keeps the candidates of an evacuated host, and those with these ids, from becoming active. Idempotent. */
   async excludeHost(group: string, host: string, ids: readonly string[], call: CallOptions): Promise<void> {
     const path = `${layoutOf(group, this.#location).evacuated}/${host}`;

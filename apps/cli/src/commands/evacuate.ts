@@ -31,7 +31,9 @@ until --undo.
 Run it again to resume. Without a host, list the evacuated hosts.`;
 
 const DOUBT_REMEDY = "Give the host's addresses with --address, or use --force if these processes run elsewhere.";
-const WAITING_REMEDY = 'With --force, callers and connections that remain after the fixed wait are cut off.';
+const WAITING_REMEDY =
+  'Stop the instances or callers that are named, or use --force to cut off what remains after the fixed wait.';
+const MINIMUM_REMEDY = 'Start another instance elsewhere, or lower the minimum with --min-healthy.';
 
 type Options = OutputOptions & PlatformOptions & { readonly timeout?: number };
 
@@ -124,6 +126,9 @@ async function conclude(evacuation: Evacuation, options: Options): Promise<void>
     startedAtMs === undefined ? 'Nothing was changed.' : 'Run the command again to keep waiting, or with --undo.';
   const remedies = [
     ...(open.some(({ isDoubt }) => isDoubt) ? [DOUBT_REMEDY] : []),
+    ...(open.some((step) => step.kind === 'service' && step.state === 'blocked' && !step.isDoubt)
+      ? [MINIMUM_REMEDY]
+      : []),
     ...(open.some((step) => step.kind === 'service' && step.state === 'waiting') ? [WAITING_REMEDY] : []),
   ];
   throw new CommandFailedError(

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { ReplicaStage, SESSION_TIMEOUT_MS } from './replica-stage.fake.js';
+import { GROUP, ReplicaStage, SESSION_TIMEOUT_MS } from './replica-stage.fake.js';
 
 const EXPIRY_MS = SESSION_TIMEOUT_MS + 1000;
 
@@ -59,3 +59,10 @@ it.each(Array.from({ length: 12 }, (_, at) => at * 300))(
     if (delayMs >= 3000) expect(stage.primaries).toEqual(['b']);
   },
 );
+
+it('tells an evacuation whether the group may continue alone', async () => {
+  const waiting = await ReplicaStage.start({ replication: { synchronousCount: 1 } }, { a: {}, b: {} });
+  const mayContinue = ({ ensemble, failover }: ReplicaStage): Promise<boolean> =>
+    ensemble.result(failover.mayContinueAlone(GROUP, {}));
+  expect([await mayContinue(await startPair()), await mayContinue(waiting)]).toEqual([true, false]);
+});

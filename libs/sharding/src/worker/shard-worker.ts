@@ -2,6 +2,7 @@ import { type Client, ClientClosedError } from '@corral/client';
 import { checkFunction, checkOptionNames, logWarnings, onAbort, pause } from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
 import { type Grant, Mutex } from '@corral/recipes';
+import { ownHostName } from '@corral/recipes/internal';
 import { ShardController } from '../controller/shard-controller.js';
 import { checkAmount } from '../model/check-values.js';
 import type { Worker } from '../model/worker.js';
@@ -89,7 +90,7 @@ export class ShardWorker {
       ? new ShardController(client, group, { id: worker.id, logger, root, wallClockMs })
       : undefined;
     this.#logger = logger;
-    this.#worker = worker;
+    this.#worker = { ...worker, host: worker.host ?? ownHostName() };
     this.id = worker.id;
   }
 

@@ -11,17 +11,19 @@ import { Scene } from './scene.js';
 
 const saying = (code: number, text: string): unknown[] => [code, expect.stringContaining(text)];
 
+async function undoEvacuations(stage: CliStage): Promise<void> {
+  const api = directApi(stage.newClient());
+  for (const { host } of (await stage.result(api.hosts.evacuations())).evacuations) {
+    await stage.result(api.hosts.undoEvacuation({ host }));
+  }
+  await stage.result(api.close());
+}
+
 export function evacuateSuite(stage: CliStage): void {
   let scene: Scene;
 
   beforeEach(() => void (scene = new Scene(stage)));
-  afterEach(async () => {
-    const api = directApi(stage.newClient());
-    for (const { host } of (await stage.result(api.hosts.evacuations())).evacuations) {
-      await stage.result(api.hosts.undoEvacuation({ host }));
-    }
-    await stage.result(api.close());
-  });
+  afterEach(() => undoEvacuations(stage));
 
   const candidate = (id: string, priority: number): void =>
     void new FailoverGroup(stage.newClient(), scene.name, {
@@ -103,14 +105,32 @@ export function evacuateSuite(stage: CliStage): void {
       );
     });
 
-    it('waits until an instance is idle, and names the connection that keeps it busy', async () => {
+    it.each([
+      ['is silent', { calls: 0, usedConnections: 0 }],
+      ['a probe keeps using', { calls: 0, usedConnections: 1 }],
+      ['cannot be inspected', undefined],
+    ])('waits 30 s for a connection that %s, and names it', async (_name, traffic) => {
+      const a = await scene.run(via, 'a');
+      await scene.register('b');
+      await scene.pool('shop-1');
+      Object.assign(a.process, { peers: ['127.0.0.9'], traffic });
+      const startedMs = stage.nowMs;
+      expect(await evacuate('a')).toEqual(saying(0, 'a has 1 open connection from 127.0.0.9'));
+      expect(stage.nowMs - startedMs).toBeCloseTo(30_200, -3);
+    });
+
+    it('waits until an instance is idle, and names the call that keeps it busy', async () => {
       const a = await scene.run(via, 'a');
       await scene.register('b');
       await scene.pool('shop-1');
       a.process.peers = ['127.0.0.9'];
-      expect(await evacuate('a', '--timeout 30s')).toEqual(
-        saying(1, 'waiting for a, which has 1 open connection from 127.0.0.9'),
+      a.process.traffic = { calls: 0, usedConnections: 1 };
+      expect((await evacuate('a', '--timeout 28s'))[0]).toBe(1);
+      a.process.traffic = { calls: 1, usedConnections: 1 };
+      expect(await evacuate('a', '--timeout 60s')).toEqual(
+        saying(1, 'waiting for a, which has 1 call in flight from 127.0.0.9'),
       );
+      a.process.traffic = undefined;
       a.process.peers = [];
       expect(await evacuate('a', '--timeout 3s')).toEqual(saying(0, 'no call is in flight'));
     });
@@ -218,7 +238,8 @@ export function evacuateSuite(stage: CliStage): void {
 
     it('refuses while an instance might be on the host, unless it is forced, which the timeline records', async () => {
       for (const id of ['a', 'b']) await scene.register(id);
-      const unplaced = await scene.register('foreign', { host: undefined });
+      const unplaced = await scene.register('foreign', { host: undefined, address: '127.0.9.99' });
+      expect((await evacuate('a', '--dry-run --address 127.0.9.98'))[0]).toBe(0);
       expect(await evacuate('a')).toEqual(saying(1, `foreign names no host, and might be on ${scene.host('a')}`));
       expect(await scene.statuses()).toBe('a UP, b UP, foreign UP');
       expect(await evacuate('a', '--force')).toEqual(saying(0, 'forced although'));

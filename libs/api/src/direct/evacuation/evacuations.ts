@@ -14,6 +14,7 @@ import { readFleet } from './fleet.js';
 import { formerAddressesOf } from './host-history.js';
 import { Moves } from './moves.js';
 import { checkedSteps, type Observation, withConfirmations } from './observe.js';
+import { Origins } from './origins.js';
 import { learnNames } from './place.js';
 import type { PlannedStep } from './plan.js';
 import { type Call, type EvacuationRecord, EvacuationRecords, type StoredEvacuations } from './records.js';
@@ -31,6 +32,7 @@ export class Evacuations {
   readonly #clock: EnsembleClock;
   readonly #records: EvacuationRecords;
   readonly #moves: Moves;
+  readonly #origins: Origins;
 
   constructor(parts: DirectParts, registry: Registry) {
     this.#client = parts.client;
@@ -38,6 +40,7 @@ export class Evacuations {
     this.#clock = new EnsembleClock(parts.client);
     this.#records = new EvacuationRecords(parts.client, registry.layout, this.#clock);
     this.#moves = new Moves(parts, registry);
+    this.#origins = new Origins(parts.client, registry.layout);
   }
 
   async list(call: Call): Promise<EvacuationList> {
@@ -181,7 +184,7 @@ export class Evacuations {
 
   async #readFleet(call: Call): Promise<Pick<Observation, 'atMs' | 'fleet'>> {
     const atMs = this.#clock.nowMs();
-    return { atMs, fleet: await readFleet(this.#client, this.#registry, call) };
+    return { atMs, fleet: await this.#origins.locate(await readFleet(this.#client, this.#registry, call), call) };
   }
 
   async #assess(
@@ -193,8 +196,9 @@ export class Evacuations {
     const scope = scopeOf(record, stored);
     const steps = await checkedSteps({ client: this.#client, registry: this.#registry }, fleet, scope, call);
     const doubts = doubtsOf(fleet, scope);
-    const [blocking, overridden] = record.forcedBy === undefined ? [doubts, []] : [[], doubts];
-    return { record, fleet, atMs, steps: [...steps, ...blocking], warnings: warningsOf(fleet, scope, overridden) };
+    const [blocking, overridden] = record.forcedBy === undefined ? [doubts.blocking, []] : [[], doubts.blocking];
+    const warnings = [...warningsOf(fleet, scope, overridden), ...doubts.warnings];
+    return { record, fleet, atMs, steps: [...steps, ...blocking], warnings };
   }
 
   /**

@@ -1,4 +1,4 @@
-import type { Client } from '@corral/client';
+import type { CallOptions, Client } from '@corral/client';
 import { type MemberRole, noneIfMissing, readMembers, unlessAborted } from '@corral/client/internal';
 import { Failover, type GroupStatus as FailoverStatus } from '@corral/failover';
 import { isLoopback } from '@corral/primitives';
@@ -11,18 +11,23 @@ import type { Call } from './records.js';
 /** A view stays open for this time, so that the next observation need not read every instance again. */
 const VIEW_MS = 5000;
 
+export interface FailoverFacts extends FailoverStatus {
+  /** A group that may continue alone has chosen to do without its synchronous standby while that is away. */
+  readonly mayContinueAlone?: boolean;
+}
+
 /** Everything that can run on a host. */
 export interface Fleet {
   readonly services: ReadonlyMap<string, readonly ServiceInstance[]>;
-  readonly failoverGroups: readonly FailoverStatus[];
+  readonly failoverGroups: readonly FailoverFacts[];
   readonly shardGroups: readonly ShardStatus[];
   readonly members: readonly MemberRole[];
   readonly platforms: readonly PresentCaller[];
+  readonly platformSessions?: ReadonlySet<string>;
 }
 
 /** Reads the fleet. The result is at least as new as the client's last `sync`. */
 export async function readFleet(client: Client, registry: Registry, call: Call): Promise<Fleet> {
-  const failover = new Failover(client);
   const instancesOf = async (service: string): Promise<[string, ServiceInstance[]]> => {
     const view = registry.observe(service);
     try {
@@ -41,7 +46,7 @@ export async function readFleet(client: Client, registry: Registry, call: Call):
       .catch((error: Error) => (error instanceof UnknownGroupError ? [] : Promise.reject(error)));
   const [services, failoverGroups, shardGroups, members, platforms] = await Promise.all([
     registry.services(call).then((names) => Promise.all(names.filter(isServiceName).map(instancesOf))),
-    failover.groups(call).then((names) => Promise.all(names.map((name) => failover.status(name, call)))),
+    readFailoverGroups(client, call),
     client
       .children('/sharding', call)
       .catch(noneIfMissing)
@@ -55,7 +60,19 @@ export async function readFleet(client: Client, registry: Registry, call: Call):
     shardGroups: shardGroups.flat(),
     members: members.map(withOwnHost),
     platforms: [...platforms.values()],
+    platformSessions: new Set(platforms.keys()),
   };
+}
+
+export async function readFailoverGroups(client: Client, call: CallOptions): Promise<FailoverFacts[]> {
+  const failover = new Failover(client);
+  const factsOf = async (group: string): Promise<FailoverFacts> => {
+    const status = await failover.status(group, call);
+    // Continuing alone requires a `synchronousCount` of 1, so other groups need no second read.
+    if (status.replication?.synchronousCount !== 1) return status;
+    return { ...status, mayContinueAlone: await failover.mayContinueAlone(group, call) };
+  };
+  return Promise.all((await failover.groups(call)).map(factsOf));
 }
 
 /** A member that names no host, and that this process reaches as a local one, runs on this process's host. */

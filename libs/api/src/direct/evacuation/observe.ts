@@ -49,9 +49,14 @@ export async function checkedSteps(
     const without = workers
       .filter((each) => scope.isLeaving(each) && each.awaySinceMs === undefined)
       .map(({ id }) => id);
-    const { assignment, shortages } = await new ShardGroup(client, step.name).plan({ without }, call);
+    const group = new ShardGroup(client, step.name);
+    const { assignment, shortages } = await group.plan({ without }, call);
+    // A shard that lacks a replica with these workers too, as when no worker has its tag, loses nothing by the evacuation.
+    const before = shortages.length === 0 ? undefined : await group.plan({}, call);
+    const [had, has] = [replicaCountsOf(before?.assignment ?? []), replicaCountsOf(assignment)];
+    const worse = shortages.filter(({ shard }) => (has.get(shard) ?? 0) < (had.get(shard) ?? 0));
     const stuck = assignment.filter(({ replicas }) => replicas.some(({ worker }) => step.ids.includes(worker)));
-    const count = new Set([...shortages, ...stuck].map(({ shard }) => shard)).size;
+    const count = new Set([...worse, ...stuck].map(({ shard }) => shard)).size;
     return count === 0
       ? step
       : {
@@ -61,6 +66,12 @@ export async function checkedSteps(
         };
   };
   return Promise.all(planSteps(fleet, scope, usages).map(check));
+}
+
+function replicaCountsOf(
+  assignment: readonly { readonly shard: string; readonly replicas: readonly unknown[] }[],
+): Map<string, number> {
+  return new Map(assignment.map(({ replicas, shard }) => [shard, replicas.length]));
 }
 
 /**

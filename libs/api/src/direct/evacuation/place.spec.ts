@@ -1,8 +1,8 @@
 import type { MemberRole } from '@corral/client/internal';
 import { describe, expect, it } from '@jest/globals';
 import type { ServiceInstance } from '@corral/registry';
-import { doubtsOf } from './doubts.js';
-import type { Fleet } from './fleet.js';
+import { doubtsAtFormerAddresses, doubtsOf } from './doubts.js';
+import type { FailoverFacts, Fleet } from './fleet.js';
 import { learnNames, namesOf } from './place.js';
 import { planSteps } from './plan.js';
 import type { EvacuationRecord } from './records.js';
@@ -118,7 +118,8 @@ describe('a host', () => {
 });
 
 describe('a process that names no host', () => {
-  const doubted = (fleet: Fleet): string[] => doubtsOf(fleet, scopeFor('web-7', fleet)).flatMap(({ ids }) => ids);
+  const doubted = (fleet: Fleet): string[] =>
+    doubtsOf(fleet, scopeFor('web-7', fleet)).blocking.flatMap(({ ids }) => ids);
   const [addressed, unaddressed] = [instance('127.0.0.7', 'web-7'), instance('127.0.0.1', 'web-7')];
   const members = [member(1), member(2), member(3)];
   const aliased = (id: number): MemberRole => ({ ...member(id), hosts: [`zk-${id}.example.com`] });
@@ -139,23 +140,12 @@ describe('a process that names no host', () => {
       fleetOf([unaddressed, instance('127.0.0.8'), instance('127.0.0.8', 'web-8')]),
       [],
     ],
+    ['does not block if it is the only member, which no wait would change', fleetOf([addressed], [member(1)]), []],
     [
-      'might be there if all of its service is behind one unknown DNS name',
-      {
-        ...fleetOf([]),
-        services: new Map([
-          ['web', [addressed]],
-          ['billing', [instance('billing.example.com')]],
-        ]),
-      },
-      ['x@billing.example.com'],
-    ],
-    [
-      'is no doubt under a DNS name if its service has another instance',
-      fleetOf([addressed, instance('a.example.com'), instance('b.example.com')]),
+      'does not block if the members name their containers instead',
+      fleetOf([unaddressed], [member(1, '3f9c'), member(2, '77ab'), member(3, 'c0de')]),
       [],
     ],
-    ['might be there if it has a local address', fleetOf([addressed, instance('localhost')]), ['x@localhost']],
     ['might be there if it is a member, and no address is known', fleetOf([unaddressed], members), ['1', '2', '3']],
     [
       'might be there if it is a member that the quorum needs',
@@ -174,5 +164,32 @@ describe('a process that names no host', () => {
     ],
   ])('%s', (_name, fleet, ids) => {
     expect(doubted(fleet)).toEqual(ids);
+  });
+
+  it.each(['localhost', 'billing.example.com'])('is only a warning at %s, which no address can settle', (address) => {
+    const fleet = fleetOf([addressed, instance(address)]);
+    expect(doubtsOf(fleet, scopeFor('web-7', fleet))).toEqual({
+      blocking: [],
+      warnings: [`in service web, x@${address} names no host, and might be on web-7`],
+    });
+  });
+});
+
+it('doubts a container at a former address of a host, but not a pod of a node that has other addresses', () => {
+  const doubted = (...instances: ServiceInstance[]): string[] =>
+    doubtsAtFormerAddresses(fleetOf(instances), 'web-7', ['127.0.0.7']).flatMap(({ ids }) => ids);
+  expect(doubted(instance('127.0.0.7', '3f9c'))).toEqual(['3f9c@127.0.0.7']);
+  expect(doubted(instance('127.0.0.7', 'node-2'), instance('127.0.0.8', 'node-2'))).toEqual([]);
+});
+
+describe('a group of two servers with a synchronous standby', () => {
+  it.each([
+    [false, 'blocked'],
+    [true, 'pending'],
+  ])('with mayContinueAlone %s is %s', (mayContinueAlone, state) => {
+    const candidates = ['web-7', 'web-8'].map((host) => ({ id: host, host, priority: 0 }));
+    const group = { group: 'db', active: { id: 'web-7' }, candidates, replication: { synchronousCount: 1 } };
+    const fleet = { ...fleetOf([]), failoverGroups: [{ ...group, mayContinueAlone } as unknown as FailoverFacts] };
+    expect(planSteps(fleet, scopeFor('web-7', fleet), new Map())).toMatchObject([{ state }]);
   });
 });

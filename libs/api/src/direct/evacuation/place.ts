@@ -1,7 +1,8 @@
 /**
  * Works out which names and addresses belong to one host, from what the processes of the fleet have reported. These functions do no I/O.
  */
-import { hostIn, LOCAL_NAMES, Place } from '@corral/registry/internal';
+import { hostIn, LOCAL_NAMES, type Located, Place } from '@corral/registry/internal';
+import { isIP } from 'node:net';
 import type { Fleet } from './fleet.js';
 
 /** What one process has reported of its host. */
@@ -108,9 +109,20 @@ export function learnNames(given: readonly string[], known: KnownNames | undefin
   return { names, unsharedAddresses: names.filter(isUnshared) };
 }
 
-/** The names that processes give their hosts. */
-export function reportedHosts(fleet: Fleet): Place {
-  return new Place(reportsIn(fleet).flatMap(({ name }) => name ?? []));
+/** The addresses at which the processes that name this host are reached. */
+export function addressesOf(host: string, fleet: Fleet): string[] {
+  return reportsIn(fleet).flatMap(({ addresses, name }) => (name === host ? addresses : []));
+}
+
+/** The names that instances, candidates, members and platforms give their hosts, and the addresses that they have under those names. */
+export function knownPlaces(fleet: Fleet): Place {
+  return new Place([...reportsIn(fleet).flatMap(({ name }) => name ?? []), ...claimedAddresses(fleet)]);
+}
+
+/** Returns whether a process is known only by a name that any host may have, such as a DNS alias or the name of its container. */
+export function hasUnknownName({ address, host }: Located, known: Place): boolean {
+  const name = host ?? hostIn(address);
+  return name !== undefined && isIP(name) === 0 && !LOCAL_NAMES.has(name) && !known.isNamed(name);
 }
 
 /**

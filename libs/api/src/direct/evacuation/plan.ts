@@ -1,5 +1,4 @@
 /** Plans what an evacuation still has to do, and finds the minimums that block it. These functions do no I/O. */
-import type { GroupStatus as FailoverStatus } from '@corral/failover';
 import type { ServiceInstance } from '@corral/registry';
 import { type CallerUsage, type Place, takesWork } from '@corral/registry/internal';
 import type { GroupStatus as ShardStatus } from '@corral/sharding';
@@ -44,7 +43,7 @@ const tooFew = (count: number, noun: string, min: number): Pick<PlannedStep, 'de
 });
 
 function failoverStep(
-  { active, candidates, group, replication }: FailoverStatus,
+  { active, candidates, group, mayContinueAlone, replication }: Fleet['failoverGroups'][number],
   { here, isLeaving }: Scope,
 ): PlannedStep | undefined {
   const step = { kind: 'failover-group', name: group, ids: idsOf(candidates.filter(here.has)) } as const;
@@ -58,7 +57,7 @@ function failoverStep(
   const passive = others.filter(
     (each) => each.replication?.neverPromote === true && each.replication.role === 'standby',
   );
-  const min = 1 + (replication?.synchronousCount ?? 0);
+  const min = 1 + (mayContinueAlone === true ? 0 : (replication?.synchronousCount ?? 0));
   const left = ready.length === 0 ? 0 : ready.length + passive.length;
   if (left < min || active === undefined) return { ...step, ...tooFew(left, 'ready candidate', min) };
   if (!step.ids.includes(active.id)) return { ...step, state: 'done', detail: `${active.id} is active` };

@@ -1,7 +1,8 @@
 import type { CallOptions, Client } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
-import { Failover, type GroupStatus, whyCommitsNeed } from '@corral/failover';
+import { type GroupStatus, whyCommitsNeed } from '@corral/failover';
 import { isServing, type Registry } from '@corral/registry';
+import { readFailoverGroups } from './fleet.js';
 import { dependsOnCallers, type Shortfall, shortfallOf } from './minimum.js';
 import type { StopFacts } from './reasons-to-stay.js';
 import { type Departures, minHealthyFor } from './scope.js';
@@ -86,8 +87,7 @@ async function activesOf(
   { isLeaving, leaving }: Departures,
   call: CallOptions,
 ): Promise<Pick<StopFacts, 'actives' | 'successors' | 'waitingCommits'> & { readonly candidacies: readonly string[] }> {
-  const failover = new Failover(client);
-  const groups = await Promise.all((await failover.groups(call)).map((group) => failover.status(group, call)));
+  const groups = await readFailoverGroups(client, call);
   const handingOver = groups.filter(({ active, candidates }) =>
     candidates.some((each) => each.id === active?.id && leaving.has(each)),
   );
@@ -95,6 +95,7 @@ async function activesOf(
     (each.problem ?? each.ineligible) === undefined && (each.id === instance ? !leaving.has(each) : !isLeaving(each));
   return {
     waitingCommits: groups.flatMap((group) => {
+      if (group.mayContinueAlone === true && group.active !== undefined) return [];
       const stopping = new Set(group.candidates.filter(isLeaving).map(({ id }) => id));
       return whyCommitsNeed(group, instance, stopping) ?? [];
     }),

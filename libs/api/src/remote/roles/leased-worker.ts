@@ -1,6 +1,7 @@
 import { InvalidOptionError } from '@corral/client';
 import { linkSignals, pauseUnlessAborted, unlessAborted } from '@corral/client/internal';
 import { describeError } from '@corral/primitives';
+import { ownHostName } from '@corral/recipes/internal';
 import type {
   DrainOptions,
   ServeOptions,
@@ -35,8 +36,17 @@ export class LeasedWorker implements Pick<ShardWorker, keyof ShardWorker> {
 
   /** @throws InvalidOptionError */
   constructor(context: RoleContext, group: string, options: ShardWorkerOptions) {
-    const { capacities, host, id, incarnation, isDraining, shardLoads, tags, weight, zone } =
-      checkWorkerOptions(options);
+    const {
+      capacities,
+      host = ownHostName(),
+      id,
+      incarnation,
+      isDraining,
+      shardLoads,
+      tags,
+      weight,
+      zone,
+    } = checkWorkerOptions(options);
     if (!NAME.accepts(id)) throw new InvalidOptionError('id', `${NAME.rule}, to serve shards through a platform`);
     this.id = id;
     this.#context = context;
