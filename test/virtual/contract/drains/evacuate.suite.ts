@@ -11,6 +11,12 @@ import { Scene } from './scene.js';
 
 const saying = (code: number, text: string): unknown[] => [code, expect.stringContaining(text)];
 
+const TRAFFIC_WITHOUT_CALLS = [
+  ['is silent', { calls: 0, usedConnections: 0 }],
+  ['a probe keeps using', { calls: 0, usedConnections: 1 }],
+  ['cannot be inspected', undefined],
+] as const;
+
 async function undoEvacuations(stage: CliStage): Promise<void> {
   const api = directApi(stage.newClient());
   for (const { host } of (await stage.result(api.hosts.evacuations())).evacuations) {
@@ -105,11 +111,7 @@ export function evacuateSuite(stage: CliStage): void {
       );
     });
 
-    it.each([
-      ['is silent', { calls: 0, usedConnections: 0 }],
-      ['a probe keeps using', { calls: 0, usedConnections: 1 }],
-      ['cannot be inspected', undefined],
-    ])('waits 30 s for a connection that %s, and names it', async (_name, traffic) => {
+    it.each(TRAFFIC_WITHOUT_CALLS)('waits 30 s for a connection that %s, and names it', async (_name, traffic) => {
       const a = await scene.run(via, 'a');
       await scene.register('b');
       await scene.pool('shop-1');
