@@ -22,6 +22,7 @@ const ALLOWED: Readonly<Record<string, string>> = {
   'libs/member/src/authentication/scram-exchange.ts': 'a message of SCRAM, which is no error',
   'libs/primitives/src/log-line.ts': 'any, only to print a cause once',
   'libs/probes/src/grpc-probe.ts': 'OpenSSL',
+  'libs/registry/src/callers/drain-timing.ts': 'the activity that released instances report',
   'libs/server-kit/src/logging/nest-logger.ts': 'NestJS',
   'libs/storage/src/log/checkpoint.ts': 'a stored format, which is no error',
 };

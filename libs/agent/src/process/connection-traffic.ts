@@ -2,8 +2,8 @@
 import type { SocketEntry } from './socket-table.js';
 
 /**
- * A connection that has been silent for this long carries no call, whoever spoke last. The client of an idle HTTP/2 connection or of a
- * one-way protocol often speaks last. The time is below the default timeout of `corral evacuate`.
+ * A connection that has been silent for this long carries no call, even if its client spoke last, as that of an idle HTTP/2 connection
+ * or of a one-way protocol often does. The time is below the default timeout of `corral evacuate`.
  */
 const UNANSWERED_MS_MAX = 90_000;
 /** An answer that still flows this long after its request is a download or a stream. */
