@@ -16,7 +16,8 @@ const ELSEWHERE = [
   'docs/migrate.md',
   'docs/security.md',
 ];
-const MANUAL_PAGE = /^(?:docs\/.*\.md|(?:(?:apps|libs)\/[^/]+\/)?README\.md)$/;
+/** The examples in `docs/reference` are fragments from doc comments, which are only compiled. */
+const MANUAL_PAGE = /^(?:docs\/(?!reference\/).*\.md|(?:(?:apps|libs)\/[^/]+\/)?README\.md)$/;
 
 export const PAGE_TIMEOUT_MS = PAGE_MS_MAX + 20_000;
 
