@@ -19,7 +19,7 @@ const bytesHomes = anyOf(homesWhere((layer) => layer.floor === 'bytes'));
 const testCode = '(\\.(spec|fake)\\.ts$|^(libs|apps)/[^/]+/testing/|^test/)';
 const ENTRY_POINT = '^(libs|apps)/[^/]+/(src/(index|internal)|testing/index)\\.ts$';
 const NEST_USERS = [
-  '^(apps/|libs/api/src/contract/input/|libs/nest/|libs/server-kit/|test/system/e2e/nest/|test/virtual/smoke/|test/bench/peers/)',
+  '^(apps/|libs/api/src/contract/input/|libs/nest/|libs/server-kit/|test/system/e2e/nest/|test/virtual/quick/|test/bench/peers/)',
   // These tests run Nest applications that take part in rollouts and evacuations.
   '^test/(virtual/contract/(config/nest\\.suite|nest/[^/]+)|virtual/fleet/corral/processes/nest|bench/soak/rollouts/nest-service|ecosystem/discovery/evacuation/(pricing|slow-starter))\\.ts$',
   // The X.509 library that this file uses requires reflect-metadata.

@@ -14,7 +14,8 @@ import { PlatformModule } from '../../apps/platform/dist/platform.module.js';
 import { createApiDocument } from '../../apps/platform/dist/transport/http/openapi/docs-pages.js';
 
 const FILE = join(import.meta.dirname, '../../libs/platform-client/src/openapi.ts');
-const HEAD = '// Generated from the OpenAPI document of the platform by "npm run client-types". Do not edit.\n\n';
+const HEAD =
+  '// Generated from the OpenAPI document of the platform by "npm run generate -- client-types". Do not edit.\n\n';
 
 // A preview instantiates no provider, so nothing connects or listens.
 const root = PlatformModule.forRoot(
@@ -36,4 +37,5 @@ const types = astToString(nodes, { formatOptions: { removeComments: true } })
 const options = { ...(await resolveConfig(FILE)), filepath: FILE, objectWrap: 'collapse' };
 const text = await format(HEAD + types, options);
 if (!process.argv.includes('--check')) writeFileSync(FILE, text);
-else if (readFileSync(FILE, 'utf8') !== text) throw new Error(`${FILE} is outdated; run: npm run client-types`);
+else if (readFileSync(FILE, 'utf8') !== text)
+  throw new Error(`${FILE} is outdated; run: npm run generate -- client-types`);

@@ -9,7 +9,7 @@ const PLATFORM = join(import.meta.dirname, '../../apps/platform/src');
 const NAMES_FILE = join(PLATFORM, 'response-types.ts');
 const CONTRACT = join(import.meta.dirname, '../../libs/api/src/contract');
 const FILE = join(PLATFORM, 'transport/http/openapi/response-schemas.generated.ts');
-const HEAD = '// Generated from the types of the responses by "npm run client-types". Do not edit.\n\n';
+const HEAD = '// Generated from the types of the responses by "npm run generate -- client-types". Do not edit.\n\n';
 
 /** The recursive types of JSON values, which generated clients should decode as any value. */
 const ANY_JSON = new Set(['ConfigValue']);
@@ -141,4 +141,5 @@ const text = [
   table('The results and the items of the rows of all tables.', 'RESULT_SCHEMAS', results),
 ].join('\n');
 if (!process.argv.includes('--check')) writeFileSync(FILE, text);
-else if (readFileSync(FILE, 'utf8') !== text) throw new Error(`${FILE} is outdated; run: npm run client-types`);
+else if (readFileSync(FILE, 'utf8') !== text)
+  throw new Error(`${FILE} is outdated; run: npm run generate -- client-types`);

@@ -1,14 +1,14 @@
 /**
  * Applies the table in tiers.cjs to the specs of the repository. For `.ci/run`, where CORRAL_SELECTION is `ci` or `all`:
  *
- *   node tier-plan.cjs steps      a line for each suite: tier, name, place and shell command, separated by tabs
+ *   node tier-plan.cjs steps      a line for each suite that runs: tier, name and place, separated by tabs
  *   node tier-plan.cjs omitted    what CI does not run
  */
 
 const { execFileSync } = require('node:child_process');
 const { existsSync } = require('node:fs');
 const path = require('node:path');
-const { ALL, EXHAUSTIVE, suites } = require('./tiers.cjs');
+const { ALL, NONE, SLOW, suites } = require('./tiers.cjs');
 
 const rootDir = path.resolve(__dirname, '../..');
 /**
@@ -18,20 +18,14 @@ const rootDir = path.resolve(__dirname, '../..');
 const MISSING_TOOLS = 'can run here$';
 
 const isCiSelection = () => process.env['CORRAL_SELECTION'] === 'ci';
-const foldersOf = ({ folders, tier, name }) => folders ?? [`test/${tier}/${name}`];
 const selectionOf = ({ ci }, spec) => (ci === ALL ? ALL : ci[spec]);
 
 /** Returns the suite that owns the spec, or undefined if the spec lies in no suite's folder. */
 function suiteOf(spec) {
-  if (!spec.startsWith('test/')) {
-    const owner = new RegExp(EXHAUSTIVE).test(spec) ? 'exhaustive' : 'test';
-    return suites.find(({ name }) => name === owner);
-  }
-  for (let folder = path.dirname(spec); folder !== '.'; folder = path.dirname(folder)) {
-    const owner = suites.find((suite) => foldersOf(suite).includes(folder));
-    if (owner) return owner;
-  }
-  return undefined;
+  const [root, tier, name] = spec.split('/');
+  if (root === 'test') return suites.find((suite) => suite.tier === tier && suite.name === name);
+  const owner = new RegExp(SLOW).test(spec) ? 'slow' : 'quick';
+  return suites.find((suite) => suite.name === owner);
 }
 
 /** The paths of all specs, from the root of the repository. */
@@ -51,21 +45,23 @@ function selectedTests(testPath) {
   return { parts, pattern: new RegExp([...escaped, MISSING_TOOLS].join('|')) };
 }
 
-function commandOf(suite, specs) {
-  const variables = { ...suite.variables, ...(isCiSelection() && suite.ciVariables) };
-  const exports = Object.entries(variables).map(([name, value]) => `export ${name}='${value}'; `);
-  const own = specs.filter((spec) => suiteOf(spec) === suite);
+function variablesOf(suite) {
+  return { ...suite.variables, ...(isCiSelection() && suite.ciVariables) };
+}
+
+/** Returns the shell command of a suite, in which "$@" stands for the arguments of the caller. */
+function commandOf(suite) {
+  if (suite.command !== undefined) return suite.command;
+  // A flag must follow the name of the project, or Jest would take the caller's paths for further projects.
+  const flags = suite.tier === 'virtual' ? ['--no-watchman'] : ['--runInBand', '--forceExit', '--verbose'];
   // Jest fails if a selected path does not exist.
-  const selected = isCiSelection() && suite.ci !== ALL ? Object.keys(suite.ci) : own;
-  // Without any path, Jest would run every spec of the repository.
-  if (suite.command === undefined && selected.length === 0) return 'echo The suite has no specs.';
-  const alone = suite.tier === 'virtual' ? '' : ' --runInBand --forceExit --verbose';
-  return exports.join('') + (suite.command ?? `npm run -s jest --${alone} --runTestsByPath ${selected.join(' ')}`);
+  if (isCiSelection() && suite.ci !== ALL) flags.push('--runTestsByPath', ...Object.keys(suite.ci));
+  return `exec npm run -s jest -- --selectProjects ${suite.name} ${flags.join(' ')} "$@"`;
 }
 
 function steps() {
-  const specs = allSpecs();
-  return suites.map((suite) => [suite.tier, suite.name, suite.place, commandOf(suite, specs)].join('\t'));
+  const selected = suites.filter(({ ci }) => ci !== NONE || !isCiSelection());
+  return selected.map(({ tier, name, place }) => [tier, name, place].join('\t'));
 }
 
 function omitted() {
@@ -84,6 +80,6 @@ function omitted() {
   });
 }
 
-module.exports = { allSpecs, selectedTests, suiteOf };
+module.exports = { allSpecs, commandOf, selectedTests, suiteOf, variablesOf };
 
 if (require.main === module) process.stdout.write(`${{ steps, omitted }[process.argv[2]]().join('\n')}\n`);

@@ -2,53 +2,69 @@
  * The suites of each tier, in the order in which `.ci/run` runs them, and what CI selects from them. `npm run test:all` ignores the selection.
  * CI selects the specs that guard stored data or access, as far as its 30 minutes allow, and a short case of each other program.
  *
- * folders    A suite owns the specs in `test/<tier>/<name>`, unless it lists other folders here. The innermost folder decides.
- *            Specs beside the code belong to `test`, or to `exhaustive` if they have one of the names in EXHAUSTIVE.
- * command    Runs the suite, instead of Jest with these specs.
- * place      offline: in its own network, with TMPDIR in memory. online: likewise, but it reaches Maven and npm. disk: online, with
- *            TMPDIR on a real disk. host: as the caller.
- * reads      Folders that the suite uses although its code neither imports nor names them. `.ci/run --changed` finds the rest itself.
- * after      An earlier suite that prepares something for this one, and that `.ci/run --changed` therefore runs too.
- * variables  The environment of every run; `ciVariables` is added in CI.
- * ci         ALL, or for each selected spec ALL or parts of test names. A part that matches no test fails the run.
+ * name       Also the name of the suite's folder, `test/<tier>/<name>`, and of its Jest project. `npm run suite -- NAME` runs it.
+ *            The specs beside the code belong to `quick`, or to `slow` if their name matches SLOW.
+ * command    Runs the suite instead of Jest. "$@" holds the arguments of the caller.
+ * needsBuild The suite runs built code, as all suites outside the virtual tier do.
+ * isQuiet    What the code under test logs is shown only with a test that fails. `console.log` is always shown.
+ * timeoutS   Ends a test that hangs, so it is far above what a test needs on a busy machine. The default is 120.
+ * place      Where `.ci/run` puts the suite. offline: in its own network, with TMPDIR in memory. macos: likewise, under the conditions of
+ *            test/harness/like-macos.sh. online: TMPDIR is in memory, and it reaches Maven and npm. disk: online, with TMPDIR on a real
+ *            disk. host: as the caller.
+ * variables  The environment of every run; `ciVariables` is added in CI. The caller's own variables override both.
+ * ci         ALL, NONE, or for each selected spec ALL or parts of test names. A part that matches no test fails the run.
  */
 
 const ALL = 'all';
+const NONE = {};
 
 /** Specs beside the code that try many damages or random schedules, and are too slow for `npm test`. */
-const EXHAUSTIVE = '(?:/znodes|/crash|-storm|-random|-model|plan-properties|-faults)\\.spec\\.ts$';
+const SLOW = '(?:/znodes|/crash|-storm|-random|-model|plan-properties|-faults)\\.spec\\.ts$';
 
 const suites = [
   {
-    name: 'test',
+    // This suite is `npm test`.
+    name: 'quick',
     tier: 'virtual',
-    folders: ['test/virtual/contract', 'test/virtual/smoke'],
-    command: 'npm test',
+    isQuiet: true,
+    needsBuild: true,
+    place: 'macos',
+    ci: ALL,
+  },
+  {
+    name: 'slow',
+    tier: 'virtual',
+    isQuiet: true,
+    needsBuild: true,
     place: 'offline',
     ci: ALL,
   },
   {
-    name: 'exhaustive',
+    name: 'contract',
     tier: 'virtual',
-    place: 'offline',
+    isQuiet: true,
+    place: 'macos',
     ci: ALL,
   },
   {
     name: 'tidy',
     tier: 'virtual',
-    reads: ['.'],
+    timeoutS: 180,
+    needsBuild: true,
     place: 'offline',
     ci: ALL,
   },
   {
     name: 'fuzz',
     tier: 'virtual',
+    timeoutS: 180,
     place: 'offline',
     ci: ALL,
   },
   {
     name: 'simulation',
     tier: 'virtual',
+    timeoutS: 600,
     place: 'offline',
     variables: { CORRAL_SIMULATION_SEEDS: 600 },
     ciVariables: { CORRAL_SIMULATION_SEEDS: 100, CORRAL_SIMULATION_SCHEDULES: 100 },
@@ -57,6 +73,7 @@ const suites = [
   {
     name: 'fleet',
     tier: 'virtual',
+    timeoutS: 600,
     place: 'offline',
     variables: { CORRAL_FLEET_SEEDS: 300 },
     ciVariables: { CORRAL_FLEET_SEEDS: 40 },
@@ -65,20 +82,19 @@ const suites = [
   {
     name: 'real-disk',
     tier: 'system',
+    timeoutS: 600,
     // This suite needs a real disk. In memory a sync takes no time, so a kill would never interrupt one.
-    folders: ['test/system/chaos/crash'],
     place: 'disk',
     ciVariables: { CHAOS_CYCLES: 8 },
     ci: {
-      'test/system/chaos/crash/kill-9.spec.ts': ['loses nothing that was acknowledged'],
-      'test/system/chaos/crash/verify.spec.ts': ALL,
+      'test/system/real-disk/kill-9.spec.ts': ['loses nothing that was acknowledged'],
+      'test/system/real-disk/verify.spec.ts': ALL,
     },
   },
   {
     name: 'compatibility',
     tier: 'system',
-    // The snapshots load the public packages by a computed path, and `@corral/nest` is not in the command's bundle.
-    reads: ['libs/nest/src'],
+    timeoutS: 300,
     place: 'disk',
     variables: { CORRAL_BEHAVIOUR_SEEDS: 100 },
     ciVariables: { CORRAL_BEHAVIOUR_SEEDS: 10 },
@@ -87,6 +103,7 @@ const suites = [
   {
     name: 'chaos',
     tier: 'system',
+    timeoutS: 600,
     place: 'offline',
     ciVariables: { CHAOS_SECONDS: 15 },
     ci: {
@@ -155,6 +172,7 @@ const suites = [
   {
     name: 'apache',
     tier: 'system',
+    timeoutS: 180,
     place: 'online',
     ci: {
       'test/system/apache/client/tls.spec.ts': ALL,
@@ -174,8 +192,7 @@ const suites = [
     tier: 'system',
     // The smoke tests run on the oldest Node.js that Corral supports, and on that of the image. `.ci/run` installs the versions that are
     // named here.
-    command: `PATH=/opt/corral-node-${version}/bin:$PATH; node --version | grep -F v${version}. && npm run -s jest -- --selectProjects smoke`,
-    reads: ['test/virtual/smoke'],
+    command: `PATH=/opt/corral-node-${version}/bin:$PATH; node --version | grep -F v${version}. && npm run -s jest -- test/virtual/quick/ "$@"`,
     place: 'offline',
     ci: ALL,
   })),
@@ -193,6 +210,7 @@ const suites = [
   {
     name: 'databases',
     tier: 'ecosystem',
+    timeoutS: 300,
     place: 'offline',
     ci: {
       'test/ecosystem/databases/production.spec.ts': ['is adopted', 'break the archive', 'is restored in full'],
@@ -208,6 +226,7 @@ const suites = [
   {
     name: 'discovery',
     tier: 'ecosystem',
+    timeoutS: 180,
     place: 'offline',
     ci: {
       'test/ecosystem/discovery/any-process/any-process.spec.ts': ['are found by Prometheus'],
@@ -218,6 +237,7 @@ const suites = [
   {
     name: 'mesh',
     tier: 'ecosystem',
+    timeoutS: 180,
     place: 'offline',
     ci: {
       // The first three tests must be selected together, because each continues with the servers of the one before.
@@ -234,7 +254,7 @@ const suites = [
   {
     name: 'published',
     tier: 'ecosystem',
-    command: 'test/ecosystem/published/run.sh $CLASSES',
+    command: 'test/ecosystem/published/run.sh ${*:-$CLASSES}',
     place: 'online',
     variables: { CLASSES: '--all', WORK: '/tmp/corral-published-tests' },
     ciVariables: { CLASSES: 'TestInterProcessMutex#testReentrantSingleLock MultiOperationTest#testCreate' },
@@ -243,15 +263,16 @@ const suites = [
   {
     name: 'secured',
     tier: 'ecosystem',
+    timeoutS: 180,
     place: 'online',
-    after: 'published',
-    // This suite uses the ZooKeeper 3.9 that the previous suite has downloaded.
+    // This suite uses the ZooKeeper 3.9 that the suite `published` has downloaded.
     variables: { CORRAL_ZOOKEEPER_JARS: '/tmp/corral-published-tests/jars' },
     ci: ALL,
   },
   {
     name: 'programs',
     tier: 'ecosystem',
+    timeoutS: 300,
     place: 'online',
     ci: {
       'test/ecosystem/programs/documents/round-trip.spec.ts': ['in the format dotenv is', 'in YAML'],
@@ -272,6 +293,7 @@ const suites = [
   {
     name: 'consul',
     tier: 'ecosystem',
+    timeoutS: 180,
     place: 'online',
     // Compiling Consul takes minutes, so CI has only the clients that come as packages.
     variables: { CORRAL_CONSUL: '/tmp/corral-consul' },
@@ -280,9 +302,7 @@ const suites = [
   {
     name: 'packages',
     tier: 'ecosystem',
-    // The deployment on Kubernetes installs an application from the tarball too. It takes minutes, so CI does not select it.
-    folders: ['test/ecosystem/packages', 'test/ecosystem/deployment'],
-    reads: ['config/image', 'config/kubernetes'],
+    timeoutS: 300,
     // This suite runs on the host, because the installed projects take gigabytes.
     place: 'host',
     ci: {
@@ -293,6 +313,14 @@ const suites = [
       'test/ecosystem/packages/one-package.spec.ts': ['11.1.18 compiles and runs an HTTP service'],
     },
   },
+  {
+    name: 'deployment',
+    tier: 'ecosystem',
+    timeoutS: 300,
+    // This suite installs an application too, and takes minutes.
+    place: 'host',
+    ci: NONE,
+  },
 ];
 
-module.exports = { ALL, EXHAUSTIVE, suites };
+module.exports = { ALL, NONE, SLOW, suites };

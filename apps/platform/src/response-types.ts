@@ -1,5 +1,5 @@
 /**
- * The named schemas of the OpenAPI document, and the types that `npm run client-types` generates them from. Released names
+ * The named schemas of the OpenAPI document, and the types that `npm run generate -- client-types` generates them from. Released names
  * must stay, because generated clients use them.
  */
 import type * as api from '@corral/api';

@@ -1,4 +1,4 @@
-// Generated from the OpenAPI document of the platform by "npm run client-types". Do not edit.
+// Generated from the OpenAPI document of the platform by "npm run generate -- client-types". Do not edit.
 
 export interface paths {
   readonly '/v1/config/namespaces': { readonly get: operations['listNamespaces'] };

@@ -11,7 +11,7 @@ import { repositoryRoot } from '../../harness/repository.js';
 import { soakFleet } from './fleet/soak-fleet.js';
 
 interface Step {
-  readonly project: string;
+  /** Selects the specs by their paths. */
   readonly pattern: string;
   readonly variables: Readonly<Record<string, number>>;
 }
@@ -32,34 +32,30 @@ const programsOf = (seed: number, { faults, seeds }: { readonly faults: string; 
 
 const stepsOf = (seed: number): Step[] => [
   {
-    project: 'simulation',
-    pattern: 'replicas|members|unfit-member',
+    pattern: 'virtual/simulation/.*(replicas|members|unfit-member)',
     variables: { CORRAL_SIMULATION_FIRST: seed, CORRAL_SIMULATION_SEEDS: SEEDS_PER_ROUND },
   },
-  { project: 'interop', pattern: 'foreign/config-server', variables: { IMPORT_SEED: seed, IMPORT_REPOSITORIES: 60 } },
+  { pattern: 'foreign/config-server', variables: { IMPORT_SEED: seed, IMPORT_REPOSITORIES: 60 } },
   {
-    project: 'exhaustive',
-    pattern: 'two-primaries',
+    pattern: 'src/.*two-primaries',
     variables: { CORRAL_SIMULATION_FIRST: seed, CORRAL_SIMULATION_SEEDS: 30 },
   },
-  { project: 'exhaustive', pattern: 'releases-model', variables: { MODEL_SEED: seed, MODEL_SEEDS: 30 } },
-  { project: 'scenarios', pattern: 'required-canary', variables: { CANARY_RELEASES: 50 } },
-  { project: 'interop', pattern: 'any-process', variables: { WITH_SPRING: 1, DRAIN_MS: 5000 } },
+  { pattern: 'releases-model', variables: { MODEL_SEED: seed, MODEL_SEEDS: 30 } },
+  { pattern: 'scenarios/.*required-canary', variables: { CANARY_RELEASES: 50 } },
+  { pattern: 'any-process', variables: { WITH_SPRING: 1, DRAIN_MS: 5000 } },
   ...['solr', 'baseplate', 'kafka-utils', 'exhibitor', 'aries'].map((name) => ({
-    project: 'on-demand',
     pattern: `projects/on-demand/${name}`,
     variables: {},
   })),
   {
-    project: 'unit exhaustive',
-    pattern: 'libs/(model|primitives|sharding|storage|wire)/|-model|active-log|dns-message|session-parts',
+    pattern: 'libs/(model|primitives|sharding|storage|wire)/|src/.*(-model|active-log|dns-message|session-parts)',
     variables: { PROPERTY_SEED: seed },
   },
-  { project: 'fuzz', pattern: 'fuzz', variables: { FUZZ_SEED: seed } },
-  { project: 'chaos', pattern: 'crash/kill-9', variables: { CHAOS_SEED: seed, CHAOS_CYCLES: 50 } },
-  { project: 'chaos', pattern: 'ensemble/ensemble', variables: { CHAOS_SEED: seed, CHAOS_SECONDS: 120 } },
+  { pattern: '(virtual|chaos)/fuzz/', variables: { FUZZ_SEED: seed } },
+  { pattern: 'real-disk/kill-9', variables: { CHAOS_SEED: seed, CHAOS_CYCLES: 50 } },
+  { pattern: 'chaos/ensemble/ensemble', variables: { CHAOS_SEED: seed, CHAOS_SECONDS: 120 } },
   // Long enough for the znodes of empty services to be deleted.
-  { project: 'chaos', pattern: 'regions/regions', variables: { REGIONS_CUT_SECONDS: 180, REGIONS_HOME: seed % 2 } },
+  { pattern: 'chaos/regions/regions', variables: { REGIONS_CUT_SECONDS: 180, REGIONS_HOME: seed % 2 } },
 ];
 
 /** Returns the command if it failed. */
@@ -70,9 +66,9 @@ function run(command: string): string | undefined {
     : command;
 }
 
-function commandOf({ project, pattern, variables }: Step): string {
+function commandOf({ pattern, variables }: Step): string {
   const assignments = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
-  const jest = `npm run -s jest -- --forceExit --selectProjects ${project} --testPathPatterns '${pattern}'`;
+  const jest = `npm run -s jest -- --forceExit --testPathPatterns '${pattern}'`;
   return [...assignments, jest].join(' ');
 }
 

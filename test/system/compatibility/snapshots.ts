@@ -1,6 +1,6 @@
 /**
- * Compares the public surface of the build with `snapshots/`: `npm run api`. `npm run api -- --record [CHECKOUT]` adds the new entries of this
- * build, or those of another built checkout. Nothing removes an entry.
+ * Compares the public surface of the build with `snapshots/`. With `--record [CHECKOUT]`, as in `npm run generate -- api`, it adds the
+ * new entries of this build, or those of another built checkout. Nothing removes an entry.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -62,7 +62,7 @@ for (const name of new Set([...surfaces.keys(), ...readdirSync(SNAPSHOTS).map((f
     continue;
   }
   for (const entry of recorded.missingIn(built)) problems.push(`removed: ${name}: ${entry}; keep it, and deprecate it`);
-  for (const entry of built.missingIn(recorded)) problems.push(`new: ${name}: ${entry}; run npm run api -- --record`);
+  for (const entry of built.missingIn(recorded)) problems.push(`new: ${name}: ${entry}; run npm run generate -- api`);
 }
 for (const problem of problems) console.log(problem);
 process.exitCode = problems.length === 0 ? 0 : 1;

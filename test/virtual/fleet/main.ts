@@ -12,8 +12,8 @@ const MUTANT_SEEDS_MAX = 300;
 /** Fewer seeds are not worth the start of further processes. */
 const PARALLEL_SEEDS_MIN = 20;
 
-const USAGE = `usage: npm run simulate:fleet -- [--seed N] [--count N] [--workload NAME] [--jobs N] [--trace] [--logs] [--strict] [--bail]
-       npm run simulate:fleet -- --mutants [--mutant TEXT]
+const USAGE = `usage: npm run simulate -- fleet [--seed N] [--count N] [--workload NAME] [--jobs N] [--trace] [--logs] [--strict] [--bail]
+       npm run simulate -- fleet --mutants [--mutant TEXT]
 test/virtual/fleet/README.md explains the options.`;
 
 class UsageError extends Error {}

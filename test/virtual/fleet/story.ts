@@ -6,7 +6,7 @@ const STORY_LINE_COUNT = 20;
 
 /** `flags` are those that change the outcome of a seed, as a shell takes them. */
 export const replayOf = (seed: number, flags = ''): string =>
-  `npm run simulate:fleet -- --seed ${seed} --trace${flags}`;
+  `npm run simulate -- fleet --seed ${seed} --trace${flags}`;
 
 export function describePlan(plan: Plan): string[] {
   const { callers, database, replicas, stages } = plan;

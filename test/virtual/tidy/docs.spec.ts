@@ -1,9 +1,13 @@
 import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { posix } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { filesBelow, inRoot, readJson, readText } from './repository.js';
 
 const { scripts } = readJson<{ readonly scripts: Readonly<Record<string, string>> }>('package.json');
+const { suites } = createRequire(import.meta.url)('../../../config/tooling/tiers.cjs') as {
+  readonly suites: readonly { readonly name: string }[];
+};
 const docs = filesBelow().filter((file) => file.endsWith('.md'));
 
 /** Code spans and code blocks: where a document tells its reader what to type. */
@@ -64,6 +68,11 @@ describe.each(docs)('%s', (file) => {
       ...matchesOf(code, /\bnpm (test|start)\b/g),
     ];
     expect(named.filter((name) => scripts[name] === undefined)).toEqual([]);
+  });
+
+  it('names suites that exist', () => {
+    const named = matchesOf(code, /\bnpm run suite -- ([a-z][\w.-]*)/g);
+    expect(named.filter((name) => !suites.some((suite) => suite.name === name))).toEqual([]);
   });
 
   it('has no comment among commands, because an interactive zsh does not read it as one', () => {

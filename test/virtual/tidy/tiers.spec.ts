@@ -8,7 +8,6 @@ import { filesBelow, inRoot, readText, ROOT } from './repository.js';
 interface Suite {
   readonly name: string;
   readonly tier: string;
-  readonly folders?: readonly string[];
   readonly ci: 'all' | Readonly<Record<string, 'all' | readonly string[]>>;
 }
 
@@ -20,16 +19,20 @@ const { allSpecs, suiteOf } = require('../../../config/tooling/tier-plan.cjs') a
 };
 const specs = allSpecs();
 
-function specsOfJest(...args: string[]): string[] {
-  const command = ['node_modules/jest/bin/jest.js', '--listTests', ...args];
-  const lines = execFileSync(process.execPath, command, { cwd: ROOT, encoding: 'utf8' }).split('\n');
+/** Returns the specs that a command of npm would give to Jest. */
+function specsOf(args: readonly string[], selection = 'all'): string[] {
+  const env = { ...process.env, CORRAL_SELECTION: selection };
+  const lines = execFileSync('npm', [...args, '--listTests'], { cwd: ROOT, env, encoding: 'utf8' }).split('\n');
   return lines.flatMap((line) => (line.startsWith(ROOT) ? relative(ROOT, line) : [])).sort();
 }
+
+const specsOfSuite = (name: string): string[] => specs.filter((spec) => suiteOf(spec)?.name === name);
+const suiteCommand = (...args: string[]): string[] => ['run', '-s', 'suite', '--', ...args];
 
 describe('the tiers', () => {
   it('cover every spec, and so do the Jest projects', () => {
     expect(specs.filter((spec) => suiteOf(spec) === undefined)).toEqual([]);
-    expect(specsOfJest()).toEqual(specs);
+    expect(specsOf(['run', '-s', 'jest', '--'])).toEqual(specs);
   });
 
   it('cover every suite: a spec or another suite imports it', () => {
@@ -45,18 +48,27 @@ describe('the tiers', () => {
     expect(tiers).toEqual(['virtual', 'system', 'ecosystem']);
   });
 
-  it('assign to `npm test` exactly the specs that it runs', () => {
-    const [, projects = ''] = /"test": ".*--selectProjects ([^"]+)"/.exec(readText('package.json')) ?? [];
-    const assigned = specs.filter((spec) => suiteOf(spec)?.name === 'test');
-    expect(specsOfJest('--selectProjects', ...projects.split(' '))).toEqual(assigned);
+  it('let CI run every unit test and every contract', () => {
+    const env = { ...process.env, CORRAL_SELECTION: 'ci' };
+    const plan = execFileSync(process.execPath, [inRoot('config/tooling/tier-plan.cjs'), 'steps'], { env });
+    const names = ['quick', 'slow', 'contract'];
+    expect([...plan.toString().matchAll(/^virtual\t(\S+)/gm)].map(([, name]) => name)).toEqual(
+      expect.arrayContaining(names),
+    );
+    const inCi = names.flatMap((name) => specsOf(suiteCommand(name), 'ci')).sort();
+    expect(inCi).toEqual(specs.filter((spec) => /^(?:libs|apps|test\/virtual\/(?:quick|contract))\//.test(spec)));
   });
 
-  it.each(suites.filter((suite) => specs.some((spec) => suiteOf(spec) === suite)))(
+  it('assign to `npm test` exactly the suite `quick`', () => {
+    const [, flags = ''] = /"test": ".* npm run -s jest -- ([^"]+)"/.exec(readText('package.json')) ?? [];
+    expect(specsOf(['run', '-s', 'jest', '--', ...flags.split(' ')])).toEqual(specsOfSuite('quick'));
+  });
+
+  it.each(suites.filter(({ name }) => specsOfSuite(name).length > 0))(
     'select only existing specs of $name',
     (suite) => {
-      const own = specs.filter((spec) => suiteOf(spec) === suite);
+      const own = specsOfSuite(suite.name);
       const selected = suite.ci === 'all' ? own : Object.keys(suite.ci);
-      expect(selected).not.toEqual([]);
       expect(own).toEqual(expect.arrayContaining(selected));
     },
   );
@@ -64,6 +76,20 @@ describe('the tiers', () => {
   it("include the image's version of Node.js", () => {
     const [, version] = /^FROM node:(\d+)/m.exec(readText('Dockerfile')) ?? [];
     expect(suites.map(({ name }) => name)).toContain(`node-${version}`);
+  });
+});
+
+describe('npm run suite', () => {
+  it("runs a whole suite, CI's selection from it, or the specs that match a path", () => {
+    const { ci } = suites.find(({ name }) => name === 'chaos')!;
+    expect(specsOf(suiteCommand('chaos'))).toEqual(specsOfSuite('chaos'));
+    expect(specsOf(suiteCommand('chaos'), 'ci')).toEqual(Object.keys(ci).sort());
+    expect(specsOf(suiteCommand('contract', 'registry/'))).toEqual(['test/virtual/contract/registry/registry.spec.ts']);
+  });
+
+  it('rejects an unknown name, and lists the suites', () => {
+    const { status, stderr } = spawnSync('npm', suiteCommand('platform'), { cwd: ROOT, encoding: 'utf8' });
+    expect([status, stderr]).toEqual([2, expect.stringMatching(/^platform is no suite\n.* contract, /)]);
   });
 });
 

@@ -1,4 +1,4 @@
-/** `npm run picture`: runs the demo mesh, does what the README says, and draws what was printed as `apps/demo/demo.svg`. */
+/** `npm run generate -- pictures`: runs the demo mesh, does what the README says, and draws what was printed as `apps/demo/demo.svg`. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

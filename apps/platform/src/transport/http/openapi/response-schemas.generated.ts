@@ -1,4 +1,4 @@
-// Generated from the types of the responses by "npm run client-types". Do not edit.
+// Generated from the types of the responses by "npm run generate -- client-types". Do not edit.
 
 /** The schemas that have a name in the document. */
 export const NAMED_SCHEMAS: Readonly<Record<string, object>> = {

@@ -4,12 +4,12 @@
  */
 import { expect, it } from '@jest/globals';
 import { setTimeout as delay } from 'node:timers/promises';
-import { describeWith } from '../../../harness/requirements.js';
-import { RawClient } from '../client/raw-client.js';
-import { create, CreateMode, ErrorCode, getData } from '../client/requests.js';
-import { Prng } from '../../../harness/prng.js';
-import { chaosSeed } from '../support/seed.js';
-import { needsServer, startServer } from '../support/servers.js';
+import { describeWith } from '../../harness/requirements.js';
+import { RawClient } from '../chaos/client/raw-client.js';
+import { create, CreateMode, ErrorCode, getData } from '../chaos/client/requests.js';
+import { Prng } from '../../harness/prng.js';
+import { chaosSeed } from '../chaos/support/seed.js';
+import { needsServer, startServer } from '../chaos/support/servers.js';
 import { crashCycle, type CycleResult } from './crash-cycle.js';
 import { observe } from './observed-tree.js';
 import { differencesOf } from './verify.js';

@@ -95,6 +95,45 @@ it('a release reaches a subscriber and a NestJS application', async () => {
   }
 });
 
+it('a canary stops a bad release, and lets a good one through', async () => {
+  const stages = 'stages: [{ select: { labels: { track: canary } }, soakMs: 100, gate: applied }]';
+  writeFileSync(join(directory, 'canary.yaml'), stages);
+  const release = (percent: number) =>
+    corral(
+      'config',
+      'set',
+      'shop/pricing',
+      `percent=${percent}`,
+      '--rollout',
+      join(directory, 'canary.yaml'),
+      '--wait',
+    );
+  const offered = { canary: [] as unknown[], stable: [] as unknown[] };
+  const follow = (track: keyof typeof offered) =>
+    subscribe(client, 'shop/pricing', {
+      instanceId: track,
+      labels: { track },
+      apply: async (snapshot) => {
+        offered[track].push(snapshot.get('percent'));
+        if (snapshot.get('percent') === 95) throw new Error('the discount is too high');
+      },
+    });
+  await publish(client, 'shop/pricing', { percent: 10 });
+  const subscribers = [await follow('canary'), await follow('stable')];
+  try {
+    await expect(release(95)).rejects.toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('the discount is too high'),
+    });
+    await release(50);
+    expect(subscribers.map((each) => each.get('percent'))).toEqual([50, 50]);
+    expect(offered.canary).toContain(95);
+    expect(offered.stable).not.toContain(95);
+  } finally {
+    for (const each of subscribers) await each.close();
+  }
+});
+
 it('a released lock fences its old holder', async () => {
   const first = await new Mutex(client, '/locks/report').acquire();
   await first.release();

@@ -1,7 +1,7 @@
 /** One cycle of the crash test applies load, sends kill -9 at a random moment, restarts the server and checks its data. */
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { RawClient } from '../client/raw-client.js';
+import { RawClient } from '../chaos/client/raw-client.js';
 import {
   closeSession,
   create,
@@ -11,10 +11,10 @@ import {
   readChildren,
   readCreatedPath,
   remove,
-} from '../client/requests.js';
-import type { RunningServer } from '../../../harness/index.js';
-import type { Prng } from '../../../harness/prng.js';
-import { spawnServer } from '../support/servers.js';
+} from '../chaos/client/requests.js';
+import type { RunningServer } from '../../harness/index.js';
+import type { Prng } from '../../harness/prng.js';
+import { spawnServer } from '../chaos/support/servers.js';
 import type { ExpectedTree } from './expected-tree.js';
 import { observe } from './observed-tree.js';
 import { judge } from './verify.js';

@@ -1,5 +1,5 @@
 /** What a writer's part of the tree must look like after a number of its actions. No other client writes there. */
-import { ErrorCode } from '../client/requests.js';
+import { ErrorCode } from '../chaos/client/requests.js';
 import type { Action, SimpleAction } from './actions.js';
 
 /** A znode that must exist. */

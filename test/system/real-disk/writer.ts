@@ -1,8 +1,8 @@
 /** A client that writes without pause until its connection is lost, and remembers what it asked and what it was told. */
-import type { RawClient, Reply } from '../client/raw-client.js';
-import { RecordCursor } from '../client/record.js';
-import { ErrorCode, readCreatedPath } from '../client/requests.js';
-import type { Prng } from '../../../harness/prng.js';
+import type { RawClient, Reply } from '../chaos/client/raw-client.js';
+import { RecordCursor } from '../chaos/client/record.js';
+import { ErrorCode, readCreatedPath } from '../chaos/client/requests.js';
+import type { Prng } from '../../harness/prng.js';
 import { requestOf, type Action } from './actions.js';
 import { ActionSource } from './action-source.js';
 import { ExpectedTree } from './expected-tree.js';

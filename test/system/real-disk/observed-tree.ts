@@ -1,6 +1,6 @@
 /** Reads a writer's part of the tree back from a server. */
-import type { RawClient } from '../client/raw-client.js';
-import { ErrorCode, getChildren, getData, readChildren, readData, type NodeStat } from '../client/requests.js';
+import type { RawClient } from '../chaos/client/raw-client.js';
+import { ErrorCode, getChildren, getData, readChildren, readData, type NodeStat } from '../chaos/client/requests.js';
 
 /** A znode that the server returned. */
 export interface ObservedNode {

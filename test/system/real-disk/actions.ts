@@ -1,5 +1,14 @@
 /** What a writer asks for, and the request that asks it. */
-import { check, closeSession, create, CreateMode, multi, remove, setData, type Request } from '../client/requests.js';
+import {
+  check,
+  closeSession,
+  create,
+  CreateMode,
+  multi,
+  remove,
+  setData,
+  type Request,
+} from '../chaos/client/requests.js';
 
 /** An action on one znode whose name the writer knows. */
 export type SimpleAction =
