@@ -11,6 +11,7 @@ const { runInContext } = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
 const ProcessLogs = require('./process-logs.cjs');
 const { selectedTests } = require('./tier-plan.cjs');
+require('./compile-once.cjs');
 
 const BUILT_INS = `
   AbortController AbortSignal Array ArrayBuffer BigInt Boolean Buffer DataView Error Float64Array Int32Array JSON Map Math Number Object
@@ -39,6 +40,7 @@ module.exports = class CorralEnvironment extends TestEnvironment {
   constructor(config, context) {
     super(config, context);
     this.#selected = selectedTests(context.testPath);
+    if (config.projectConfig.testEnvironmentOptions.isQuiet) this.#logs.capture(this.global.process);
   }
 
   async setup() {

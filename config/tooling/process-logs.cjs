@@ -1,4 +1,6 @@
-/** Formats the output of the processes that ran during a failed test. test/harness/spec-hooks.ts fills `processes`. */
+/** Formats what a failed test has logged, and the output of its processes. test/harness/spec-hooks.ts fills `processes`. */
+
+const { Buffer } = require('node:buffer');
 
 const LINES_MAX = 60;
 const LINE_LENGTH_MAX = 400;
@@ -9,10 +11,27 @@ module.exports = class ProcessLogs {
   /** A failed `beforeAll` fails every test below it, so each piece of output is reported only once. */
   #reportedLengths = new WeakMap();
 
+  /** What the spec itself has written to its standard output and error since the previous test. */
+  #ownOutput = '';
+
+  /** Diverts the two streams of a spec's `process`, which is a copy. Node's own warnings use the original, so they stay visible. */
+  capture(specProcess) {
+    const write = (chunk, ...rest) => {
+      this.#ownOutput += typeof chunk === 'string' ? chunk : Buffer.from(chunk).toString();
+      if (typeof rest.at(-1) === 'function') process.nextTick(rest.at(-1));
+      return true;
+    };
+    for (const name of ['stdout', 'stderr']) {
+      const value = Object.assign(Object.create(process[name]), { write });
+      Object.defineProperty(specProcess, name, { value, configurable: true });
+    }
+  }
+
   /** The output that no earlier report has shown; empty if there is none. */
   report() {
     const sections = [];
-    for (const each of this.processes) {
+    const own = this.#ownOutput === '' ? [] : [{ title: 'the test', output: this.#ownOutput }];
+    for (const each of [...own, ...this.processes]) {
       const reportedLength = this.#reportedLengths.get(each);
       if (reportedLength === each.output.length) continue;
       this.#reportedLengths.set(each, each.output.length);
@@ -27,7 +46,9 @@ module.exports = class ProcessLogs {
     return sections.join('\n');
   }
 
+  /** Drops what cannot concern a later test. */
   forgetEnded() {
+    this.#ownOutput = '';
     for (const each of this.processes) if (each.end !== undefined) this.processes.delete(each);
   }
 };
