@@ -16,7 +16,7 @@ import { CallRecords } from './call-records.js';
 import { GrpcProblemFilter } from './grpc-problem.filter.js';
 import { GRPC_ON_SOCKETS, type GrpcListener, GrpcTransport } from './grpc-transport.js';
 import { GrpcGuard } from './grpc.guard.js';
-import { PROTO_FILES, PROTO_OPTIONS, PROTO_PACKAGES } from './proto-files.js';
+import { PROTO_PACKAGES, protoDefinitions } from './proto-files.js';
 
 /** Adds gRPC to the application and listens; resolves with the port. */
 export async function connectGrpc(
@@ -29,9 +29,8 @@ export async function connectGrpc(
   const strategy = new GrpcTransport(
     {
       package: PROTO_PACKAGES,
-      protoPath: [...PROTO_FILES],
+      packageDefinition: protoDefinitions(),
       url: `${host}:${config.grpcPort}`,
-      loader: PROTO_OPTIONS,
     },
     {
       limits: {

@@ -6,12 +6,12 @@ import {
   type ServiceDefinition,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
-import { loadSync, type PackageDefinition, type ServiceDefinition as LoadedService } from '@grpc/proto-loader';
+import type { ServiceDefinition as LoadedService } from '@grpc/proto-loader';
 import type { Http2SecureServer } from 'node:http2';
 import { checkMessageSize, type NestedFields } from '../../core/input/body-size.js';
 import type { UnreadBytes } from '../../core/limits/unread-bytes.js';
 import type { Tracing } from '../../core/tracing.js';
-import { PROTO_FILES, PROTO_OPTIONS } from './proto-files.js';
+import { protoDefinitions } from './proto-files.js';
 import { countingUnread } from './unread-messages.js';
 
 type Method = MethodDefinition<object, object>;
@@ -22,9 +22,6 @@ interface Descriptor {
 }
 
 let methods: ReadonlyMap<string, Method> | undefined;
-let loaded: PackageDefinition | undefined;
-
-const definitions = (): PackageDefinition => (loaded ??= loadSync([...PROTO_FILES], PROTO_OPTIONS));
 
 /** Finds the fields that hold messages of the package `prefix`. Entries of maps are not among the definitions, and count as one value. */
 function nestedIn({ field: fields }: Descriptor, prefix: string): NestedFields {
@@ -32,7 +29,7 @@ function nestedIn({ field: fields }: Descriptor, prefix: string): NestedFields {
   return (number) => {
     const field = fields.find((each) => each.number === number && each.type === 'TYPE_MESSAGE');
     if (field !== undefined && !known.has(number)) {
-      const inner = definitions()[`${prefix}.${field.typeName}`] as { readonly type: Descriptor } | undefined;
+      const inner = protoDefinitions()[`${prefix}.${field.typeName}`] as { readonly type: Descriptor } | undefined;
       known.set(number, inner && nestedIn(inner.type, prefix));
     }
     return known.get(number);
@@ -42,7 +39,7 @@ function nestedIn({ field: fields }: Descriptor, prefix: string): NestedFields {
 /** Encodes an answer of the method with this path, such as `/corral.registry.v1.Registry/List`. */
 export function encodeAnswer(path: string, message: object): Buffer {
   methods ??= new Map(
-    Object.values(definitions())
+    Object.values(protoDefinitions())
       .filter((definition): definition is LoadedService => !('format' in definition))
       .flatMap((service) => Object.values(service).map((method) => [method.path, method as Method])),
   );

@@ -1,4 +1,4 @@
-import type { Options } from '@grpc/proto-loader';
+import { loadSync, type Options, type PackageDefinition } from '@grpc/proto-loader';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -24,6 +24,13 @@ export const PROTO_OPTIONS: Options = {
   arrays: true,
   objects: true,
 };
+
+let definitions: PackageDefinition | undefined;
+
+/** Returns the services and messages of all .proto files. Parsing them is slow, so a process does it once. */
+export function protoDefinitions(): PackageDefinition {
+  return (definitions ??= loadSync([...PROTO_FILES], PROTO_OPTIONS));
+}
 
 const XDS_NAMES: Readonly<Record<string, string>> = {
   StreamAggregatedResources: 'xds.Stream',
