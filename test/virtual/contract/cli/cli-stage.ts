@@ -23,6 +23,9 @@ const EVERYTHING = { namespace: '*', services: '*', locks: '*', failover: '*', s
 /** The teams that may write the namespace `shop` and the services that `newName` names, each with the prefix of its locks. */
 const TEAMS = { team: 't', 'team-with-restart-lock': 'restart.t', 'team-without-locks': undefined };
 
+/** Platforms keep looking after what earlier tests have left, so each second of virtual time costs more as a cluster gets older. */
+const TESTS_PER_CLUSTER = 12;
+
 export type Token = keyof typeof ROLES | keyof typeof TEAMS;
 
 /** Runs `corral` commands against three members and two platforms with tokens, in virtual time. Only files are real. */
@@ -41,6 +44,8 @@ export class CliStage {
   #commands: TestCommand[] = [];
   #hosts: TestHost[] = [];
   #nameCount = 0;
+  /** The number of tests that have used the present cluster. */
+  #testCount = 0;
 
   get ensemble(): TestCluster['ensemble'] {
     return this.cluster.ensemble;
@@ -67,7 +72,7 @@ export class CliStage {
     return join(this.#home, name);
   }
 
-  /** The tests of a file share the servers, so each needs names of its own. */
+  /** Tests share the servers, so each needs names of its own. */
   newName(): string {
     return `t${++this.#nameCount}`;
   }
@@ -198,10 +203,15 @@ export class CliStage {
     });
     writeFileSync(this.file('tokens.yaml'), JSON.stringify({ tokens }));
     writeFileSync(this.keyFile, KEYS);
+    await this.#startCluster();
+  }
+
+  async #startCluster(): Promise<void> {
     const environment = {
       CORRAL_PLATFORM_AUTH_TOKEN_FILE: this.file('tokens.yaml'),
       CORRAL_PLATFORM_CONFIG_KEY_FILE: this.keyFile,
     };
+    this.#testCount = 0;
     this.cluster = new TestCluster();
     this.client = this.cluster.client();
     await this.cluster.startPlatform({ environment });
@@ -219,6 +229,10 @@ export class CliStage {
     for (const host of this.#hosts.splice(0)) this.cluster.crash(host);
     this.programs.clear();
     this.listeners.clear();
+    if (++this.#testCount === TESTS_PER_CLUSTER) {
+      await this.cluster.close();
+      await this.#startCluster();
+    }
     for (const platform of this.platforms) {
       if (platform.host.hasCrashed) await platform.start();
       platform.resume();
