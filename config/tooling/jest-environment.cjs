@@ -36,15 +36,17 @@ module.exports = class CorralEnvironment extends TestEnvironment {
   #logs = new ProcessLogs();
   #cleanups = [];
   #selected;
+  #isQuiet;
 
   constructor(config, context) {
     super(config, context);
     this.#selected = selectedTests(context.testPath);
-    if (config.projectConfig.testEnvironmentOptions.isQuiet) this.#logs.capture(this.global.process);
+    this.#isQuiet = config.projectConfig.testEnvironmentOptions.isQuiet;
   }
 
   async setup() {
     await super.setup();
+    if (this.#isQuiet) this.#logs.capture(this.global);
     runInContext(`const { ${BUILT_INS.trim().split(/\s+/).join(', ')} } = globalThis;`, this.getVmContext());
     this.global.specHooks = { cleanups: this.#cleanups, processes: this.#logs.processes };
   }

@@ -1,6 +1,7 @@
 /** Formats what a failed test has logged, and the output of its processes. test/harness/spec-hooks.ts fills `processes`. */
 
-const { Buffer } = require('node:buffer');
+const { Writable } = require('node:stream');
+const { format } = require('node:util');
 
 const LINES_MAX = 60;
 const LINE_LENGTH_MAX = 400;
@@ -14,16 +15,22 @@ module.exports = class ProcessLogs {
   /** What the spec itself has written to its standard output and error since the previous test. */
   #ownOutput = '';
 
-  /** Diverts the two streams of a spec's `process`, which is a copy. Node's own warnings use the original, so they stay visible. */
-  capture(specProcess) {
-    const write = (chunk, ...rest) => {
-      this.#ownOutput += typeof chunk === 'string' ? chunk : Buffer.from(chunk).toString();
-      if (typeof rest.at(-1) === 'function') process.nextTick(rest.at(-1));
-      return true;
+  /**
+   * Diverts the standard output and error of a spec, whose `process` is a copy. Node's own warnings use the original streams, so they stay
+   * visible.
+   */
+  capture(specGlobal) {
+    const write = (chunk, _encoding, done) => {
+      this.#ownOutput += chunk.toString();
+      done();
     };
     for (const name of ['stdout', 'stderr']) {
-      const value = Object.assign(Object.create(process[name]), { write });
-      Object.defineProperty(specProcess, name, { value, configurable: true });
+      // A child process that is given the stream writes to its descriptor.
+      const value = Object.assign(new Writable({ write }), { fd: process[name].fd });
+      Object.defineProperty(specGlobal.process, name, { value, configurable: true });
+    }
+    for (const name of ['warn', 'error']) {
+      specGlobal.console[name] = (...args) => void (this.#ownOutput += `${format(...args)}\n`);
     }
   }
 

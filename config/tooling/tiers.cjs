@@ -3,7 +3,7 @@
  * CI selects the specs that guard stored data or access, as far as its 30 minutes allow, and a short case of each other program.
  *
  * name       Also the name of the suite's folder, `test/<tier>/<name>`, and of its Jest project. `npm run suite -- NAME` runs it.
- *            The specs beside the code belong to `quick`, or to `slow` if their name matches SLOW.
+ *            The specs beside the code belong to `quick`, or to `slow` if they are named `*.slow.spec.ts`.
  * command    Runs the suite instead of Jest. "$@" holds the arguments of the caller.
  * needsBuild The suite runs built code, as all suites outside the virtual tier do.
  * isQuiet    What the code under test logs is shown only with a test that fails. `console.log` is always shown.
@@ -18,8 +18,8 @@
 const ALL = 'all';
 const NONE = {};
 
-/** Specs beside the code that try many damages or random schedules, and are too slow for `npm test`. */
-const SLOW = '(?:/znodes|/crash|-storm|-random|-model|plan-properties|-faults)\\.spec\\.ts$';
+/** Matches the specs beside the code that are too slow for `npm test`. */
+const SLOW = '\\.slow\\.spec\\.ts$';
 
 const suites = [
   {

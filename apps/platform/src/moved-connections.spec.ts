@@ -44,7 +44,9 @@ beforeAll(async () => {
     config,
     log,
   );
-  grpc = new Client(`127.0.0.1:${await connectGrpc(application, config, undefined)}`, credentials.createInsecure());
+  const address = `127.0.0.1:${await connectGrpc(application, config, undefined)}`;
+  // The global pool would keep the connection open after `close`.
+  grpc = new Client(address, credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });
   connections = application.get(OpenConnections);
   trackConnections(application.getHttpServer(), 100, connections);
   await application.listen(0, '127.0.0.1');

@@ -169,7 +169,8 @@ describe('the connections on the election port', () => {
   it('cause no warning when a starting member connects repeatedly', async () => {
     const members = await endpoints(2);
     const [smallPort, largePort] = members.map(({ addresses }) => addresses[0]!.electionPort);
-    const small = createServer((socket) => socket.on('error', () => undefined)).listen(smallPort, LOOPBACK);
+    // A socket that is not read would never notice that its peer has closed it.
+    const small = createServer((socket) => socket.on('error', () => undefined).resume()).listen(smallPort, LOOPBACK);
     await once(small, 'listening');
     const connected = once(small, 'connection');
     const large = await start(2, members);

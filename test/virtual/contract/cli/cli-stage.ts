@@ -227,6 +227,8 @@ export class CliStage {
   async reset(): Promise<void> {
     const commands = this.#commands.splice(0);
     for (const host of this.#hosts.splice(0)) this.cluster.crash(host);
+    // All commands share this stream, and one that was killed has not removed its listener.
+    process.stdout.removeAllListeners('error');
     this.programs.clear();
     this.listeners.clear();
     if (++this.#testCount === TESTS_PER_CLUSTER) {
