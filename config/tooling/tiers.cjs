@@ -36,7 +36,7 @@ const suites = [
     tier: 'virtual',
     isQuiet: true,
     needsBuild: true,
-    place: 'offline',
+    place: 'macos',
     ci: ALL,
   },
   {

@@ -22,7 +22,8 @@ const specs = allSpecs();
 /** Returns the specs that a command of npm would give to Jest. */
 function specsOf(args: readonly string[], selection = 'all'): string[] {
   const env = { ...process.env, CORRAL_SELECTION: selection };
-  const lines = execFileSync('npm', [...args, '--listTests'], { cwd: ROOT, env, encoding: 'utf8' }).split('\n');
+  const options = { cwd: ROOT, env, encoding: 'utf8', stdio: 'pipe' } as const;
+  const lines = execFileSync('npm', [...args, '--listTests'], options).split('\n');
   return lines.flatMap((line) => (line.startsWith(ROOT) ? relative(ROOT, line) : [])).sort();
 }
 
