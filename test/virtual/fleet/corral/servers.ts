@@ -1,4 +1,4 @@
-import { type Api, directApi, remoteApi } from '@corral/api';
+import { type Api, directApi, type RemoteApi, remoteApi } from '@corral/api';
 import type { TestHost } from '@corral/client/testing';
 import { PlatformClient } from '@corral/platform-client';
 import type { TestPlatformOptions } from '@corral/platform/testing';
@@ -77,9 +77,10 @@ export class Servers {
     return dice.chance(0.5) ? urls : urls.reverse();
   }
 
-  remoteApi(host: TestHost, urls: readonly string[], token = TEAM): Api {
+  remoteApi(host: TestHost, urls: readonly string[], token = TEAM, { acceptStale = false } = {}): RemoteApi {
     const { clock, random } = host;
     const platform = new PlatformClient({
+      acceptStale,
       random,
       token,
       timers: clock,

@@ -1,7 +1,7 @@
 /** What goes wrong with one process, apart from its end. */
 import type { Dice } from '../world/dice.js';
 import { isOpen } from '../world/interval.js';
-import { describeProcess, isDirect, isRaw } from '../world/process.js';
+import { describeProcess, hidesIllness, isDirect, isRaw } from '../world/process.js';
 import type { LiveProcess } from '../world/scheduler.js';
 import type { World } from '../world/world.js';
 
@@ -32,7 +32,7 @@ export async function sicken(
   durationMs: number,
 ): Promise<void> {
   const hasStarted = process.subscribes ? isOpen(process.runs.at(-1)) : program?.isListening;
-  if (isRaw(process) || hasStarted !== true) return;
+  if (isRaw(process) || hidesIllness(process) || hasStarted !== true) return;
   world.count('faults');
   program!.setAiling('environment', true);
   await world.sleep(durationMs);

@@ -1,4 +1,4 @@
-import { isSupervised, type Process } from '../world/process.js';
+import { isNest, isSupervised, type Process } from '../world/process.js';
 import { type Circumstance, circumstancesOf } from '../world/violation.js';
 
 /** A call that takes longer than this is slow. */
@@ -7,7 +7,7 @@ const QUICK_CALL_MS = 500;
 export function circumstancesOfProgram(process: Process): Circumstance[] {
   const { callMs, warmUpMs } = process.habits;
   return circumstancesOf({
-    nest: process.transport === 'nest',
+    nest: isNest(process),
     'corral run': isSupervised(process),
     'slow start': warmUpMs > 0 && warmUpMs < Infinity,
     'never ready': warmUpMs === Infinity,

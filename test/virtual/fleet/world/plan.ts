@@ -35,6 +35,9 @@ export const QUICK_CHECK: Check = { intervalMs: 4000, timeoutMs: 1000, fall: 3, 
 /** The defaults that the manual states for sessions and for leases. */
 const TTL_MS = { session: 10_000, lease: 15_000 };
 const CROWD_SIZE = 12;
+/** In the workload `releases`, this share of the programs that use a library are Nest applications. */
+const NEST_SHARE = 0.5;
+const AS_NEST: Partial<Record<Transport, Transport>> = { library: 'nest', remote: 'nest-remote' };
 const PLAIN_HABITS: Habits = { warmUpMs: 0, callMs: 0, finishesCalls: true };
 
 /** A stage as an operator writes it. */
@@ -131,7 +134,7 @@ export function replicaOf(application: string, name: string, transport: Transpor
     habits: PLAIN_HABITS,
     check: undefined,
     ownCheckMs: 2000,
-    ttlMs: transport === 'remote' || transport === 'run-remote' ? TTL_MS.lease : TTL_MS.session,
+    ttlMs: transport.endsWith('remote') ? TTL_MS.lease : TTL_MS.session,
     token: TEAM,
     hasOwnHostName: false,
     keepsName: true,
@@ -194,25 +197,25 @@ function forReleases(dice: Dice): Population {
     const gate = hasOutsideGate ? OUTSIDE_GATE : dice.chance(0.7) ? 'applied' : undefined;
     return { select, soakMs: dice.between(12, 16) * 1000, gateTimeoutMs: 40_000, ...(gate && { gate }) };
   });
+  // Like the README's example, these Nest applications have no health check. A crowd of them would be too slow.
+  const perhapsNest = (replica: Replica, index: number): Replica => {
+    const transport = AS_NEST[replica.transport];
+    const isNest = transport !== undefined && index < replicas.length - crowdSize && dice.chance(NEST_SHARE);
+    return isNest ? { ...replica, transport } : replica;
+  };
   return {
     ...EMPTY,
     applications,
-    replicas,
+    replicas: replicas.map(perhapsNest),
     callers: hasCallers ? [{ application: 'web', route: 'pool' }] : [],
     stages: isStaged ? stages : [],
   };
 }
 
 function forDeployments(dice: Dice, { hasPodAddresses }: Surroundings): Population {
-  const transport = dice.pick<Transport>([
-    'nest',
-    'nest',
-    'run-direct',
-    'run-remote',
-    'run-remote',
-    'library',
-    'remote',
-  ]);
+  const way = dice.pick<Transport>(['nest', 'nest', 'run-direct', 'run-remote', 'run-remote', 'library', 'remote']);
+  const isNest = way === 'nest';
+  const transport = isNest && dice.chance(0.5) ? 'nest-remote' : way;
   const routes = ['pool', 'pool', 'DNS', 'nginx', 'nginx', 'Envoy', 'Envoy with TCP'] as const;
   const callers: CallerPlan[] = Array.from({ length: dice.pick([1, 1, 2]) }, () => ({
     application: 'web',
@@ -222,12 +225,12 @@ function forDeployments(dice: Dice, { hasPodAddresses }: Surroundings): Populati
     warmUpMs: dice.pick([0, 0, 2000, 5000]),
     callMs: dice.pick([0, 200, 3000, 4000, 6000]),
     // Only the program can end a kept connection, so one that drops its calls could never stop without failing some.
-    finishesCalls: transport === 'nest' || callers.some(({ route }) => route === 'Envoy with TCP') || dice.chance(0.5),
+    finishesCalls: isNest || callers.some(({ route }) => route === 'Envoy with TCP') || dice.chance(0.5),
   };
   const isSupervised = transport.startsWith('run-');
   // Only the fixed wait protects a caller that lists the instances, and that of Nest is shorter than the time between two lists.
-  if (transport !== 'nest' && dice.chance(0.4)) callers.push({ application: 'web', route: 'list' });
-  const subscribes = isSupervised && dice.chance(0.4);
+  if (!isNest && dice.chance(0.4)) callers.push({ application: 'web', route: 'list' });
+  const subscribes = isNest || (isSupervised && dice.chance(0.4));
   const check = isSupervised ? undefined : dice.pick(['default', 'default', QUICK_CHECK] as const);
   const hasVersions = dice.chance(0.2);
   const hasContainers = !hasPodAddresses && dice.chance(0.3);

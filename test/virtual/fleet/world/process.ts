@@ -7,7 +7,7 @@ import type { Config, Content } from './release.js';
  * registers, over HTTP and behind a load balancer that sends each request to either platform.
  */
 export type Transport =
-  'balanced' | 'grpc' | 'library' | 'nest' | 'poll' | 'remote' | 'run-direct' | 'run-remote' | 'stream';
+  'balanced' | 'grpc' | 'library' | 'nest' | 'nest-remote' | 'poll' | 'remote' | 'run-direct' | 'run-remote' | 'stream';
 
 /** An operator's order to send no calls. Between a request and its successful answer, either state is right. */
 export interface Drain {
@@ -96,7 +96,7 @@ export interface Process extends Template, Endpoint {
   hasGivenUp?: true;
   /** How it ended without a goodbye. `vanished` and `switched off` close no sockets. */
   death?: 'killed' | 'switched off' | 'vanished';
-  /** When a library's registration succeeded. Nest and `corral run` register by themselves, so for them it is the start. */
+  /** When a library's registration succeeded. Nest and `corral run` register by themselves, so it is when Nest listens, and when `corral run` starts. */
   registeredAtMs: number;
   revokedAtMs: number;
   /** When its program listened, was ready and had no ailment. */
@@ -115,6 +115,11 @@ export const hostNameOf = ({ hasOwnHostName, machine, name }: Process): string =
   hasOwnHostName ? `container-${name}` : machine.name;
 
 export const isDirect = ({ transport }: Template): boolean => ['library', 'nest', 'run-direct'].includes(transport);
+
+export const isNest = ({ transport }: Template): boolean => transport.startsWith('nest');
+
+/** Whether Corral has no way to learn that the program is ill. A Nest application says so only through the check of its instance. */
+export const hidesIllness = (template: Template): boolean => isNest(template) && template.check === undefined;
 
 export const isSupervised = ({ transport }: Template): boolean => transport.startsWith('run-');
 

@@ -1,5 +1,5 @@
 import { isOpen } from './interval.js';
-import { describeProcess, type Process } from './process.js';
+import { describeProcess, hidesIllness, type Process } from './process.js';
 import { type Config, type Content, flawFor } from './release.js';
 import { Violation } from './violation.js';
 import { keyOf, type World } from './world.js';
@@ -216,7 +216,8 @@ export class Program {
       if (isRare === true && this.#world.struck.has(content)) return;
       this.#world.struck.add(content);
       this.#world.events.emit('harmed', this.process, content);
-      if (kind === 'crashes') this.#crash(content);
+      // No rollout could find an illness that the program hides, so the flaw crashes such a program instead.
+      if (kind === 'crashes' || hidesIllness(this.process)) this.#crash(content);
       else this.setAiling(content, true);
     };
     this.#timers.set(content, this.#world.cluster.clock.setTimeout(strike, afterMs));

@@ -2,7 +2,7 @@ import type { TestHost } from '@corral/client/testing';
 import type { Dice } from './dice.js';
 import { isOpen } from './interval.js';
 import type { Replica } from './plan.js';
-import { describeProcess, isRaw, isSupervised, type Machine, type Process } from './process.js';
+import { describeProcess, isNest, isRaw, isSupervised, type Machine, type Process } from './process.js';
 import type { Program } from './program.js';
 import type { World } from './world.js';
 
@@ -119,7 +119,7 @@ export class Scheduler {
     const { keepsName, processName, sendsIncarnation, transport, ...template } = replica;
     const { nowMs, plan, truth } = this.#world;
     const serial = truth.processes.length + 1;
-    const registersItself = isSupervised(replica) || transport === 'nest';
+    const registersItself = isSupervised(replica) || isNest(replica);
     const place = plan.hasPodAddresses
       ? { address: replica.address ?? `127.0.${3 + (serial >> 8)}.${serial & 255}`, port: POD_PORT }
       : { address: machine.address, port: 9000 + number };
@@ -133,7 +133,7 @@ export class Scheduler {
       incarnation: registersItself || (isRaw(replica) && !sendsIncarnation) ? undefined : `i${serial}`,
       life: this.#world.fromNow(),
       leavingAtMs: Infinity,
-      registeredAtMs: registersItself ? nowMs : Infinity,
+      registeredAtMs: isSupervised(replica) ? nowMs : Infinity,
       revokedAtMs: Infinity,
       fitness: [],
       runs: [],

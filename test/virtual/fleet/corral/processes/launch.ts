@@ -19,6 +19,7 @@ export function launch(servers: Servers, given: ProcessStart): Launched {
     case 'balanced':
       return startBalanced(start);
     case 'nest':
+    case 'nest-remote':
       return startNest(start);
     case 'poll':
     case 'stream':

@@ -1,58 +1,133 @@
-/** A real Nest application with `CorralModule` and its default settings. It registers, and serves its calls over HTTP. */
+/**
+ * A real Nest application like the README's example, with the default settings of `CorralModule`. It registers, serves its calls over
+ * HTTP, and follows its configuration through a class.
+ */
 import 'reflect-metadata';
 import { offLoop } from '@corral/client/internal';
-import { CorralModule } from '@corral/nest';
-import type { MemorySocket } from '@corral/platform/testing';
-import { Module } from '@nestjs/common';
+import {
+  ConfigClass,
+  ConfigNotReadyError,
+  CorralModule,
+  type CorralOptions,
+  CorralProcess,
+  LiveConfigService,
+  OnConfigChange,
+} from '@corral/nest';
+import { Inject, Module, type Provider, type Type } from '@nestjs/common';
 import { HttpAdapterHost, NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
-import { hostNameOf, serviceOf } from '../../world/process.js';
-import { type Answer, type Connection, Program } from '../../world/program.js';
+import { IsString, ValidateBy } from 'class-validator';
+import { describeProcess, hostNameOf, isDirect, serviceOf } from '../../world/process.js';
+import { Program } from '../../world/program.js';
+import { PROFILE } from '../../world/release.js';
 import type { Launched } from '../../world/scheduler.js';
+import { NAMESPACE } from '../servers.js';
+import { priceConnection } from './price-connection.js';
 import { type ConnectedStart, declaredCheckOf } from './start.js';
 
 /** A real server closes only when its last reply has left. */
 const LAST_REPLY_MS = 10;
 
-/** The module reads its host's name from the environment, so applications are created one after the other. */
-let lastCreation: Promise<unknown> = Promise.resolve();
+type Values = Readonly<Record<'defaults' | 'own', string>>;
+
+/** The module reads its host's name from the environment, so each application waits until the one before has read its own. */
+let lastNaming: Promise<unknown> = Promise.resolve();
 
 export function startNest(start: ConnectedStart): Launched {
   const { exit, host, process, world } = start;
   const { cluster } = world;
   const program = new Program(world, process, { crash: exit, healthChanged: () => undefined });
-  program.connect = () => httpConnection(cluster.network.connect(cluster.caller, process));
-  // Creating an application takes real time, in which virtual time must stand still.
-  const created = offLoop((lastCreation = lastCreation.catch(() => undefined).then(() => create(start, program))));
-  const listening = (created as Promise<NestFastifyApplication>).then((application) => {
+  program.connect = () => priceConnection(cluster.network.connect(cluster.caller, process));
+  const listen = (application: NestFastifyApplication): NestFastifyApplication => {
     if (host.hasCrashed) return application;
     cluster.serve(application.getHttpServer(), process, host);
     program.listen();
+    process.registeredAtMs = world.nowMs;
     application.get(HttpAdapterHost).listening = true;
     return application;
+  };
+  const listening = create(start, program).then(listen, (error: unknown) => {
+    if (!(error instanceof ConfigNotReadyError)) throw error;
+    world.log(`  ${describeProcess(process)} fails to start: ${error.message}`);
+    return void exit();
   });
   world.spawn(listening);
   const stop = async (): Promise<void> => {
-    await (await listening).close();
-    program.terminate(() => world.cluster.clock.setTimeout(exit, LAST_REPLY_MS));
+    program.disarm();
+    await (await listening)?.close();
+    program.terminate(() => cluster.clock.setTimeout(exit, LAST_REPLY_MS));
   };
   return { program, stop: () => world.spawn(stop()) };
 }
 
+/** Creating an application takes real time, in which virtual time must stand still. It moves only while the module waits for Corral. */
 async function create(start: ConnectedStart, program: Program): Promise<NestFastifyApplication> {
-  const { address, application, name, port, version } = start.process;
-  const corral = CorralModule.forRoot({
-    client: start.world.cluster.client({}, start.host),
-    registerService: {
-      name: serviceOf(application),
-      id: name,
-      address,
-      port,
-      version,
-      ...declaredCheckOf(start.process),
-    },
-  });
-  @Module({ imports: [corral] })
+  let letTimeMove = stopTime();
+  let onNamed!: () => void;
+  const turn = lastNaming;
+  lastNaming = new Promise<void>((resolve) => (onNamed = resolve));
+  await turn;
+  const hostName = process.env['CORRAL_HOST_NAME'];
+  process.env['CORRAL_HOST_NAME'] = hostNameOf(start.process);
+  let isNamed = false;
+  const endNaming = (): void => {
+    if (isNamed) return;
+    isNamed = true;
+    process.env['CORRAL_HOST_NAME'] = hostName;
+    onNamed();
+    letTimeMove();
+  };
+  const milestones: Provider[] = [
+    { provide: 'named', inject: [CorralProcess], useFactory: endNaming },
+    { provide: 'configured', inject: ['named', LiveConfigService], useFactory: () => (letTimeMove = stopTime()) },
+  ];
+  try {
+    const adapter = new FastifyAdapter();
+    const fastify = adapter.getInstance();
+    fastify.get('/health', (_request, reply) => reply.code(program.readiness === 'ok' ? 200 : 503).send());
+    fastify.get('/price', () => program.serve());
+    const root = moduleOf(start, program, milestones);
+    const options = { abortOnError: false, logger: false as const };
+    const created = await NestFactory.create<NestFastifyApplication>(root, adapter, options);
+    await created.init();
+    await fastify.ready();
+    return created;
+  } finally {
+    endNaming();
+    letTimeMove();
+  }
+}
+
+/** Virtual time stands still until the returned function is called. */
+function stopTime(): () => void {
+  let end!: () => void;
+  void offLoop(new Promise<void>((resolve) => (end = resolve)));
+  return end;
+}
+
+function moduleOf(start: ConnectedStart, program: Program, providers: Provider[]): Type {
+  const Settings = settingsClassOf(new WeakRef(program));
+
+  /** The program runs whatever the injected object holds, so the judges see what a controller would read. */
+  class Follower {
+    constructor(@Inject(Settings) private readonly settings: Values) {}
+
+    @OnConfigChange(Settings)
+    follow(): void {
+      program.run({ own: this.settings.own, defaults: this.settings.defaults });
+      // A program that shuts down can no longer crash, but it follows its configuration until it exits.
+      if (start.process.leavingAtMs < Infinity) program.disarm();
+    }
+
+    onApplicationBootstrap(): void {
+      this.follow();
+    }
+  }
+
+  @Module({
+    imports: [CorralModule.forRoot(optionsOf(start)), CorralModule.forFeature([Settings])],
+    providers: [...providers, Follower],
+  })
   class ServiceModule {
     /** The application closes its database here, so a call that is still in progress fails. */
     onModuleDestroy(): void {
@@ -60,51 +135,37 @@ async function create(start: ConnectedStart, program: Program): Promise<NestFast
       program.dropCalls();
     }
   }
-
-  const adapter = new FastifyAdapter();
-  const fastify = adapter.getInstance();
-  fastify.get('/health', (_request, reply) => reply.code(program.readiness === 'ok' ? 200 : 503).send());
-  fastify.get('/price', () => program.serve());
-  const hostName = process.env['CORRAL_HOST_NAME'];
-  process.env['CORRAL_HOST_NAME'] = hostNameOf(start.process);
-  try {
-    const options = { abortOnError: false, logger: false as const };
-    const created = await NestFactory.create<NestFastifyApplication>(ServiceModule, adapter, options);
-    await created.init();
-    await fastify.ready();
-    return created;
-  } finally {
-    process.env['CORRAL_HOST_NAME'] = hostName;
-  }
+  return ServiceModule;
 }
 
-/** Speaks as much HTTP/1.1 as the route `/price` needs, whose body is the answer of the program. */
-function httpConnection(socket: MemorySocket): Connection {
-  let isOpen = true;
-  let received = '';
-  let settle: ((answer: Answer) => void) | undefined;
-  const onEnd = (): void => {
-    isOpen = false;
-    settle?.('cut');
-  };
-  socket.on('error', onEnd).on('end', onEnd);
-  socket.on('data', (chunk: Buffer) => {
-    const [head = '', body = ''] = (received += chunk.toString()).split('\r\n\r\n');
-    if (body === '') return;
-    received = '';
-    isOpen &&= !/^connection: close/im.test(head);
-    // Fastify turns a call away that arrives just as it closes.
-    settle?.(head.startsWith('HTTP/1.1 200') ? (body as Answer) : 'refused');
-  });
+/** class-validator keeps every class for ever, so the class must not keep the program, and with it the whole world. */
+function settingsClassOf(program: WeakRef<Program>): Type<Values> {
+  @ConfigClass('')
+  class Settings {
+    @ValidateBy({
+      name: 'isAccepted',
+      validator: {
+        validate: (_own, context) => program.deref()!.objection(context!.object as Values) === undefined,
+        defaultMessage: () => 'the program does not accept these values',
+      },
+    })
+    readonly own: string = '';
+
+    @IsString() readonly defaults: string = '';
+  }
+  return Settings;
+}
+
+function optionsOf({ host, process, servers, urls, world }: ConnectedStart): CorralOptions {
+  const { address, application, hasProfile, labels, name, port, registers, token, version } = process;
+  const registerService = { name: serviceOf(application), address, port, version, ...declaredCheckOf(process) };
   return {
-    get isOpen() {
-      return isOpen;
-    },
-    call: () =>
-      new Promise((resolve) => {
-        settle = resolve;
-        socket.write('GET /price HTTP/1.1\r\nhost: service\r\n\r\n');
-      }),
-    close: () => void socket.destroy(),
+    // These are the connections that the options `connect` and `url` open, but in the simulated network.
+    ...(isDirect(process)
+      ? { client: world.cluster.client({}, host) }
+      : { api: servers.remoteApi(host, urls, token, { acceptStale: true }) }),
+    processName: name,
+    config: { namespace: NAMESPACE, application, labels, profiles: hasProfile ? [PROFILE] : [] },
+    ...(registers && { registerService }),
   };
 }
