@@ -1,7 +1,7 @@
 /** The command line of the simulated fleet. README.md explains the options. */
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { knownFailures } from './known-failures.js';
+import { LimitCounts } from './limit-counts.js';
 import { mutants } from './mutants/all.js';
 import { runInParallel } from './parallel.js';
 import { type Outcome, runSeed } from './run-seed.js';
@@ -88,25 +88,23 @@ async function runSeeds(options: Options): Promise<void> {
   const mutantName = mutant === undefined ? undefined : options.chosen[0]!.name;
   const flags = `${strict ? ' --strict' : ''}${mutantName === undefined ? '' : ` --mutant '${mutantName}'`}`;
   const totals: Record<string, number> = { seeds: 0, failed: 0 };
-  const seedsByKnown = new Map(knownFailures.map(({ name }) => [name, [] as number[]]));
+  const limits = new LimitCounts();
   for await (const outcome of isParallel
     ? runInParallel(seeds, jobs, { isStrict: strict }, mutantName)
     : runHere(seeds, options)) {
-    const { counts, facts, failure, history, known, seed } = outcome;
+    const { counts, facts, failure, history, seed } = outcome;
     for (const [what, more] of Object.entries({ seeds: 1, ...counts })) totals[what] = (totals[what] ?? 0) + more;
-    for (const name of known) seedsByKnown.get(name)!.push(seed);
+    limits.add(outcome);
     if (logs) console.log(outcome.logs);
     if (trace) console.log([`seed ${seed}`, ...facts, ...history].join('\n'));
     if (failure === undefined) continue;
     totals['failed']! += 1;
-    process.exitCode = 1;
     console.log(trace ? `seed ${seed} failed: ${failure.message}` : `${storyOf(outcome, flags)}\n`);
     if (bail) break;
   }
-  for (const [name, shown] of seedsByKnown) {
-    if (shown.length > 0)
-      console.log(`known failure ${name}: ${shown.length} of the seeds, first ${Math.min(...shown)}`);
-  }
+  // The Nest module takes an exit code for a sign of a crash, so the code is set only after the last seed.
+  if (totals['failed']! > 0) process.exitCode = 1;
+  console.log(limits.table());
   console.log(
     Object.entries(totals)
       .map(([what, total]) => `${total} ${what}`)

@@ -1,5 +1,4 @@
 import { enterSandbox } from './corral/sandbox.js';
-import { knownFailureOf } from './known-failures.js';
 import { describePlan } from './story.js';
 import { playConsul } from './workloads/consul.js';
 import { playDatabases } from './workloads/databases.js';
@@ -30,10 +29,10 @@ export interface Outcome {
   /** What the seed has drawn. */
   readonly facts: readonly string[];
   readonly history: readonly string[];
-  /** The first violation that is not a known failure, or an error of the simulation, which has no invariant. */
+  /** The first violation that no known limit excuses, or an error of the simulation, which has no invariant. */
   readonly failure: { readonly invariant: string | undefined; readonly message: string } | undefined;
-  /** The names of the known failures that the seed has shown. */
-  readonly known: readonly string[];
+  /** How often each known limit has applied. */
+  readonly limits: Readonly<World['limits']>;
   /** How much the seed has exercised, by what is counted. */
   readonly counts: Readonly<Record<string, number>>;
   /** The logs of the platforms, the agents and the commands. */
@@ -41,7 +40,7 @@ export interface Outcome {
 }
 
 export interface SeedOptions {
-  /** Treats known failures like any other, so that a run ends at the first one with its story. */
+  /** Forgives no known limit, so that a run ends at the first one with its story. */
   readonly isStrict?: boolean;
   readonly keepsLogs?: boolean;
 }
@@ -53,7 +52,7 @@ export async function runSeed(
 ): Promise<Outcome> {
   const world = new World(seed);
   const fleet = new Fleet(world);
-  const known = new Set<string>();
+  world.isStrict = isStrict;
   let failure: Outcome['failure'];
   let history: string[] | undefined;
   const end = (error?: unknown): void => {
@@ -63,13 +62,8 @@ export async function runSeed(
     world.fail(error);
   };
   world.onViolation = (violation) => {
-    const entry = isStrict ? undefined : knownFailureOf(violation);
-    if (history !== undefined || (entry !== undefined && known.has(entry.name))) return;
-    const label = entry === undefined ? 'VIOLATION' : `KNOWN FAILURE ${entry.name}:`;
-    world.log(`${label} ${failureOf(violation).message}`);
-    if (entry === undefined) return end(violation);
-    known.add(entry.name);
-    if (entry.endsRun) end();
+    world.log(`VIOLATION ${failureOf(violation).message}`);
+    end(violation);
   };
   const leaveSandbox = enterSandbox(fleet.servers);
   try {
@@ -79,6 +73,7 @@ export async function runSeed(
     else end(error);
   }
   const counts = { ...world.counts, 'virtual seconds': Math.round(world.nowMs / 1000) };
+  const limits = { ...world.limits };
   history ??= [...world.history];
   const logs = keepsLogs ? fleet.servers.logs.map((read) => read()).join('\n') : '';
   try {
@@ -89,7 +84,7 @@ export async function runSeed(
     leaveSandbox();
     fleet.servers.tokens.remove();
   }
-  return { seed, facts: describePlan(world.plan), history, failure, known: [...known], counts, logs };
+  return { seed, facts: describePlan(world.plan), history, failure, limits, counts, logs };
 }
 
 function failureOf(error: unknown): NonNullable<Outcome['failure']> {

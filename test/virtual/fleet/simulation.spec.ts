@@ -16,13 +16,15 @@ describe('the simulated fleet', () => {
   });
 
   it.each([
-    'gives every canary stage to the whole fleet',
-    'gives every stage with only a percentage to the whole fleet',
-    'a check that has passed once cannot fail',
-  ])('finds the mutant "%s", and tells the story', async (name) => {
+    ['gives every canary stage to the whole fleet', 1],
+    ['gives every stage with only a percentage to the whole fleet', 1],
+    ['a check that has passed once cannot fail', 1],
+    // No earlier seed has both a pool and an outage of the members.
+    ['a pool does not use its last list in an outage', 22],
+  ])('finds the mutant "%s" from the seed %d on, and tells the story', async (name, firstSeed) => {
     const outcome = await findMutant(
       mutants.find((each) => each.name === name)!,
-      1,
+      firstSeed,
       10,
     );
     const story = storyOf(outcome!).split('\n');

@@ -5,6 +5,7 @@ import type { World } from '../world/world.js';
 import { OneAtATime } from './storm.js';
 
 export const PLATFORM_FAULTS = ['crashes', 'shuts down', 'is frozen', 'loses the ensemble', 'is cut off'] as const;
+export const OUTAGES = ['members', 'platforms', 'servers'] as const;
 export type PlatformFault = (typeof PLATFORM_FAULTS)[number];
 
 /** What goes wrong with platforms and members. Each platform suffers one fault at a time, and so does the ensemble. */
@@ -61,6 +62,16 @@ export class ServerFaults {
       outage.toMs = this.#world.nowMs;
       this.#world.log('healed: the members');
     });
+  }
+
+  /** All servers of one kind are down. `servers` are the members and the platforms, as when hosts that run both lose their power. */
+  async stopAll(which: (typeof OUTAGES)[number], durationMs: number): Promise<void> {
+    const stopPlatform = (index: number): Promise<void> =>
+      this.failPlatform(index, 'crashes', durationMs + this.#dice.between(0, 3000));
+    await Promise.all([
+      which !== 'platforms' && this.stopMembers(durationMs),
+      ...(which === 'members' ? [] : [0, 1].map(stopPlatform)),
+    ]);
   }
 
   isolateFollower(index: number, durationMs: number): Promise<void> {

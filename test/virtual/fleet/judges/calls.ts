@@ -1,12 +1,17 @@
-/** Planned work fails no call. The operator never takes the last instance away by hand, so only a fault excuses a failed call. */
+/**
+ * Planned work fails no call, and neither does an outage of Corral. The operator never takes the last instance away by hand, so a call may
+ * fail only if its instance has died or fallen ill, or if a known limit applies.
+ */
 import type { Call } from '../world/caller.js';
+import { forgives } from '../world/excuses.js';
 import { type Interval, isOpen, overlaps } from '../world/interval.js';
 import type { CallerPlan, Plan } from '../world/plan.js';
-import { describeProcess, isSupervised, type Process } from '../world/process.js';
+import { describeProcess, isDirect, isSupervised, type Process } from '../world/process.js';
 import type { Truth } from '../world/truth.js';
 import { type Circumstance, circumstancesOf, Violation } from '../world/violation.js';
 import { keyOf } from '../world/world.js';
 import { circumstancesOfProgram } from './circumstances.js';
+import { mayLackInFirstList } from './views.js';
 
 /** After a fault of the servers, every caller has caught up within this time. */
 const SERVER_RECOVERY_MS = 20_000;
@@ -16,10 +21,7 @@ const PROCESS_RECOVERY_MS = 50_000;
 const RESTART_MS = 12_000;
 /** Every caller that opens new connections has stopped using a drained instance within this time. */
 const DRAIN_MS = 8000;
-/**
- * `corral run` registers a program within this time after it is ready, because it first waits for `--min-healthy`. The manual covers that
- * gap with `minReadySeconds: 5`, which the simulated Deployment lacks.
- */
+/** `corral run` registers a program within this time after it is ready. */
 const REGISTRATION_MS = 1500;
 
 const ROUTES: Readonly<Record<CallerPlan['route'], readonly Circumstance[]>> = {
@@ -43,8 +45,6 @@ const FAILURES: Readonly<Record<Call['answer'], readonly Circumstance[]>> = {
 
 export function checkFailedCall(truth: Truth, plan: Plan, call: Call): void {
   const { answer, caller, process } = call;
-  const serverFaults = [...truth.outages, ...truth.platformFaults.flat()];
-  if (serverFaults.some((each) => overlaps({ ...each, toMs: each.toMs + SERVER_RECOVERY_MS }, call))) return;
   const all = truth.instancesOf(caller.application);
   const usable = all.filter(({ version }) => (caller.version ?? version) === version);
   // A call that finds a process still starting may be meant for a killed one at the same endpoint.
@@ -55,12 +55,10 @@ export function checkFailedCall(truth: Truth, plan: Plan, call: Call): void {
   // Calls do not belong on a drained instance, so its troubles excuse none.
   const isDrained = ({ drains }: Process): boolean =>
     drains.some(({ doneAtMs, liftAskedAtMs }) => doneAtMs + DRAIN_MS < call.fromMs && call.toMs < liftAskedAtMs);
-  if (
-    involved.some(
-      (each) => wasTroubled(each, call) && !(isDrained(each) && answer === 'ill' && caller.route !== 'Envoy with TCP'),
-    )
-  )
-    return;
+  const explains = (each: Process): boolean =>
+    wasTroubled(each, call) &&
+    (!isDrained(each) || answer !== 'ill' || (caller.route === 'Envoy with TCP' && forgives('kept-connection')));
+  if (involved.some(explains)) return;
   // The operator has put the machine back before it worked, and Corral cannot know that until the registration has expired.
   const isUndoneEarly = process?.machine.evacuations.every(({ liftAskedAtMs }) => liftAskedAtMs <= call.toMs);
   const downtime = process?.machine.downtimes.at(-1);
@@ -70,19 +68,22 @@ export function checkFailedCall(truth: Truth, plan: Plan, call: Call): void {
   const isAboutToRegister = (each: Process): boolean =>
     isSupervised(each) && call.fromMs < (each.fitness[0]?.fromMs ?? -Infinity) + REGISTRATION_MS;
   const successors = live.filter(({ leavingAtMs }) => leavingAtMs === Infinity);
-  // A process whose machine was unplugged may have failed its checks or lost its registration, and needs time to be served again.
   const isReturning = ({ cutOffs, ttlMs }: Process): boolean =>
     cutOffs.some(
       ({ fromMs, toMs }) => toMs - fromMs >= ttlMs / 2 && toMs <= call.fromMs && call.fromMs < toMs + RESTART_MS,
     );
-  // That excuses only an operator who has not asked Corral before taking the other instances away.
+  // A slow return excuses only an operator who has not asked Corral before taking the other instances away.
   const wasCorralAsked =
     truth.approvedStops.some((each) => overlaps(each, call)) ||
     usable.some(({ machine }) =>
       machine.evacuations.some(({ askedAtMs, liftedAtMs }) => overlaps({ fromMs: askedAtMs, toMs: liftedAtMs }, call)),
     );
-  const isAbsent = (each: Process): boolean => isAboutToRegister(each) || (!wasCorralAsked && isReturning(each));
+  const isAbsent = (each: Process): boolean =>
+    (isAboutToRegister(each) && forgives('run-registers-late')) ||
+    (!wasCorralAsked && isReturning(each) && forgives('slow-return'));
   if (answer === 'no instance' && successors.length > 0 && successors.every(isAbsent)) return;
+  const faults = serverFaultsAround(truth, call);
+  if (faults.length > 0 && isExcusedByServers(truth, call, usable, faults)) return;
 
   const subjects = process === undefined ? live : [process];
   const isEvacuated = ({ machine }: Process): boolean =>
@@ -91,7 +92,7 @@ export function checkFailedCall(truth: Truth, plan: Plan, call: Call): void {
     );
   const isSwitchedOff = process?.machine.downtimes.some((each) => overlaps(each, call));
   throw new Violation(
-    'NoFailedCall',
+    faults.length > 0 ? 'CallsSurviveOutage' : 'NoFailedCall',
     `a call through ${caller.route} ${process === undefined ? '' : `to ${describeProcess(process)} `}failed: ${answer}`,
     [
       ...ROUTES[caller.route],
@@ -107,6 +108,64 @@ export function checkFailedCall(truth: Truth, plan: Plan, call: Call): void {
         'wall clocks differ': plan.skewMsMax > 0,
       }),
     ],
+  );
+}
+
+const isRecent = ({ fromMs, toMs }: Interval, call: Call): boolean =>
+  overlaps({ fromMs, toMs: toMs + SERVER_RECOVERY_MS }, call);
+
+/** A pool needs no platform to learn that an instance with a session stops. */
+function serverFaultsAround({ outages, platformFaults }: Truth, call: Call): Interval[] {
+  const { caller, process } = call;
+  const needsNoPlatform = caller.route === 'pool' && process !== undefined && isDirect(process);
+  const faults = needsNoPlatform
+    ? outages.filter(({ of }) => of !== 'platforms')
+    : [...outages, ...platformFaults.flat()];
+  return faults.filter((each) => isRecent(each, call));
+}
+
+/** A fault of the servers may keep a change from a caller. It may not take away an instance that the caller had before. */
+function isExcusedByServers(
+  truth: Truth,
+  call: Call,
+  usable: readonly Process[],
+  faults: readonly Interval[],
+): boolean {
+  const { caller, process } = call;
+  // A change just before the fault may not have reached the caller either.
+  const unheard = { fromMs: Math.min(...faults.map(({ fromMs }) => fromMs)) - DRAIN_MS, toMs: call.toMs };
+  if (process !== undefined) {
+    const wasKnown = (each: Process): boolean =>
+      keyOf(each) === keyOf(process) &&
+      (each.fitness.some((fit) => overlaps(fit, unheard)) || wasTroubled(each, unheard));
+    const isEvacuated = process.machine.downtimes.some((each) => overlaps(each, unheard));
+    return usable.some(wasKnown) && forgives(isEvacuated ? 'evacuation-in-outage' : 'stop-in-outage');
+  }
+  const steady = usable.filter((each) => hasServedThroughout(each, unheard));
+  if (steady.length === 0) return forgives('start-in-outage');
+  if (caller.route === 'pool') return false;
+  const hasNoPlatform = truth.platformFaults.every((own) => own.some((each) => isRecent(each, call)));
+  if (caller.route === 'DNS' && hasNoPlatform && forgives('dns-needs-platform')) return true;
+  return steady.every((each) =>
+    truth.platformFaults.some((_, platform) => mayLackInFirstList(truth, each, platform, call.fromMs - DRAIN_MS)),
+  );
+}
+
+/** Whether the instance was ready, reachable and in service for the whole time. */
+function hasServedThroughout(process: Process, during: Interval): boolean {
+  const { cutOffs, drains, fitness, leavingAtMs, machine } = process;
+  const absences = [
+    ...[...drains, ...machine.evacuations].map(({ askedAtMs, liftedAtMs }) => ({
+      fromMs: askedAtMs,
+      toMs: liftedAtMs,
+    })),
+    ...cutOffs.map(({ fromMs, toMs }) => ({ fromMs, toMs: toMs + PROCESS_RECOVERY_MS })),
+  ];
+  return (
+    fitness.some(({ fromMs, toMs }) => fromMs <= during.fromMs && toMs > during.toMs) &&
+    leavingAtMs > during.toMs &&
+    !absences.some((each) => overlaps(each, during)) &&
+    !wasTroubled(process, during)
   );
 }
 

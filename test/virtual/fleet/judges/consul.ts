@@ -1,16 +1,17 @@
 /**
  * Programs that were written for Consul stay listed for as long as they run, and get calls exactly while they can answer them.
  *
- * Corral gets 40 s to notice that a host has gone or returned, and 100 s to carry out a `DeregisterCriticalServiceAfter` of one minute. A
- * fault of the servers starts these times again. Nothing excuses the loss of a running program's registration.
+ * Corral gets 40 s to notice that a host has gone or returned, and 100 s to carry out a `DeregisterCriticalServiceAfter` of one minute.
+ * Nothing excuses the loss of a running program's registration.
  */
 import type { ConsulService } from '../world/consul-service.js';
+import { excusing, forgives } from '../world/excuses.js';
 import { type Interval, overlaps } from '../world/interval.js';
 import type { Truth } from '../world/truth.js';
 import { Violation } from '../world/violation.js';
 
 const NOTICE_MS = 40_000;
-/** Corral probes a new host within this time. A host that vanishes earlier looks like one behind a firewall. */
+/** Corral probes a new host within this time. */
 const FIRST_PROBE_MS = 2000;
 const DEREGISTER_MS = 100_000;
 
@@ -33,22 +34,24 @@ export function checkConsulSighting(truth: Truth, services: readonly ConsulServi
     if (registeredAtMs > atMs - NOTICE_MS) continue;
     const isRunning = endedAtMs === Infinity;
     if (isRunning && !passes.has(address)) fail('StaysRegistered', 'is running, but is no longer registered');
-    if (!isFreeOf(faults, NOTICE_MS)) continue;
+    if (!isFreeOf(faults, NOTICE_MS) && forgives('consul-after-fault')) continue;
     if (isRunning && isFreeOf(cuts, NOTICE_MS) && passes.get(address) !== true)
       fail('LiveInstance', 'is running and reachable, but does not pass');
     const isCutOff = cuts.some(({ fromMs, toMs }) => fromMs < atMs - NOTICE_MS && toMs > atMs);
     const start = { fromMs: registeredAtMs, toMs: registeredAtMs + FIRST_PROBE_MS };
-    const mayBeUnknown = check === 'none' && [...cuts, ...faults].some((each) => overlaps(each, start));
+    const mayBeUnknown =
+      check === 'none' && [...cuts, ...faults].some((each) => overlaps(each, start)) && forgives('consul-never-probed');
     if (
       passes.get(address) === true &&
       ((isCutOff && !mayBeUnknown) || (check !== 'none' && endedAtMs < atMs - NOTICE_MS))
     )
       fail('DeadInstance', 'cannot answer, but passes');
-    // After a host has returned, each check first gets the time to pass again.
     const isDue =
-      endedAtMs < atMs - DEREGISTER_MS && isFreeOf(faults, DEREGISTER_MS) && isFreeOf(cuts, DEREGISTER_MS + NOTICE_MS);
+      endedAtMs < atMs - DEREGISTER_MS &&
+      isFreeOf(excusing('consul-after-fault', faults), DEREGISTER_MS) &&
+      isFreeOf(excusing('consul-unreachable', cuts), DEREGISTER_MS + NOTICE_MS);
     if (check !== 'none' && isDue && passes.has(address))
-      fail('Deregistration', 'has long ended on a reachable host, but is still registered');
+      fail('Deregistration', 'has long ended, but is still registered');
   }
 }
 

@@ -1,8 +1,9 @@
 /**
- * Databases keep committing, and lose nothing. No fault excuses a lost write of a synchronous group, or two primaries that can commit. A gap
- * in commits is excused by two faults at once, and by the loss of a server that every commit needs, unless the status had said "ready".
+ * Databases keep committing, and lose nothing. No fault excuses a lost write of a synchronous group, or two primaries that can commit. A known
+ * limit may excuse a gap in commits, unless the status had said "ready".
  */
 import type { DatabaseEvent, DatabaseGroup, DatabaseServer } from '../world/database.js';
+import { forgives, graceMs } from '../world/excuses.js';
 import { inSeconds } from '../world/interval.js';
 import { type Circumstance, Violation } from '../world/violation.js';
 import type { World } from '../world/world.js';
@@ -11,10 +12,12 @@ import type { World } from '../world/world.js';
 const SESSION_MS = 10_000;
 /** The longest pause that an application may see if nothing has failed, or only something that the primary does not need. */
 const PAUSE_MS = 4000;
-/** An agent inspects its primary four times a second, and stops it when the standbys have left. */
+/** A primary that cannot acknowledge commits has stopped this long after the promotion of its successor. */
 const DEPOSED_MS = 500;
 /** A standby counts as a full member when it has replicated for this long. */
 const JOINING_MS = 5000;
+/** After everything has been repaired, the group is whole and ready again within this time. */
+export const RECOVERY_MS = 90_000;
 
 /** The longest gap in commits after one event in a whole group that has a standby to spare. */
 const GAP_MS: Readonly<Record<DatabaseEvent['kind'], number>> = {
@@ -33,8 +36,9 @@ const GAP_MS: Readonly<Record<DatabaseEvent['kind'], number>> = {
   'primary loses Corral': 2 * SESSION_MS,
   'disk hangs': 3 * SESSION_MS,
   'replication is cut': 3 * SESSION_MS,
+  'network splits': 3 * SESSION_MS,
+  // An operator decides how long the first takes, and no server can store a commit during the second.
   'failover is forced': Infinity,
-  'network splits': Infinity,
   'standbys are full': Infinity,
 };
 
@@ -48,6 +52,9 @@ const HARMLESS: readonly DatabaseEvent['kind'][] = [
   'standby lags',
   'standbys are full',
 ];
+
+const isOutage = (kind: DatabaseEvent['kind']): boolean =>
+  kind === 'Corral is down' || kind === 'Corral and a standby are down';
 
 const CIRCUMSTANCES: Partial<Record<DatabaseEvent['kind'], Circumstance>> = {
   'Corral is down': 'Corral was down',
@@ -67,7 +74,6 @@ export class DatabaseJudge {
   #settledAtMs: number | undefined;
   /** The death of a primary that the world caused because the status said "ready". */
   #trustedDeath: DatabaseEvent | undefined;
-  #reportedGapFromMs: number | undefined;
   /** The server that an operator has forced since the group was last settled. */
   #forced: DatabaseServer | undefined;
   readonly #forfeited = new Set<number>();
@@ -95,12 +101,19 @@ export class DatabaseJudge {
     this.#wholeSinceMs = isWhole ? Math.min(this.#wholeSinceMs, world.nowMs) : Infinity;
     world.judge(() => this.#checkCommits());
     // A switchover may begin and end between two rounds, so its promotion is judged before the group counts as settled after it.
-    world.judge(() => this.#checkPromotions());
+    for (const { server } of this.#group.promotions.slice(this.#promotionCount)) this.#notePromotion(server);
     if (this.isSettled) {
       this.#settledAtMs = world.nowMs;
       this.#forfeit();
     }
     world.judge(() => this.#checkGap(lastCommitMs));
+  }
+
+  /** Runs while the group is whole, but its status does not say "ready". */
+  checkUnready(sinceMs: number): void {
+    const quarantineMs = 60_000 * (2 ** Math.max(0, this.#group.promotions.length - 4) - 1);
+    if (this.#world.nowMs <= sinceMs + RECOVERY_MS + graceMs('quarantine', quarantineMs)) return;
+    throw new Violation('Recovery', 'the group is whole, but its status does not say "ready"');
   }
 
   #checkCommits(): void {
@@ -117,68 +130,68 @@ export class DatabaseJudge {
     }
   }
 
-  /** A synchronous primary may overlap with its successor until its next inspection, if it lacks the standbys to acknowledge a commit. */
   #checkDeposed(old: DatabaseServer, successor: DatabaseServer): void {
     const [world, { timeline }] = [this.#world, old];
     const violation = new Violation('OnePrimary', `${successor.id} was promoted while ${old.id} accepts writes`);
-    if (this.#group.acknowledgingOf(old).length >= old.standbys.synchronousCount) throw violation;
+    const canAcknowledge = this.#group.acknowledgingOf(old).length >= old.standbys.synchronousCount;
+    world.judge(() => {
+      if (canAcknowledge || !forgives('deposed-primary')) throw violation;
+    });
     const checkStopped = (): void => {
       if (old.state === 'primary' && old.timeline === timeline) throw violation;
     };
     world.spawn(world.sleep(DEPOSED_MS).then(() => world.judge(checkStopped)));
   }
 
-  #checkPromotions(): void {
+  #notePromotion(server: DatabaseServer): void {
+    this.#promotionCount += 1;
+    this.#world.count('promotions');
+    const kinds = this.#recentEvents().map(({ kind }) => kind);
+    // The operator has accepted the loss of writes. Two primaries must still not commit side by side.
+    if (kinds.includes('failover is forced')) return void (this.#forced ??= server);
+    const other = this.#group.servers.find((each) => each !== server && each.state === 'primary');
+    if (other !== undefined) this.#checkDeposed(other, server);
+    if (this.#settledAtMs !== undefined) this.#world.judge(() => this.#checkPromotion(server, kinds));
+  }
+
+  #checkPromotion(server: DatabaseServer, kinds: readonly DatabaseEvent['kind'][]): void {
     const { commits, promotions, servers, synchronousCount } = this.#group;
-    for (const { server } of promotions.slice(this.#promotionCount)) {
-      this.#promotionCount += 1;
-      this.#world.count('promotions');
-      const kinds = this.#recentEvents().map(({ kind }) => kind);
-      // The operator has accepted the loss of writes. Two primaries must still not commit side by side.
-      if (kinds.includes('failover is forced')) {
-        this.#forced ??= server;
-        continue;
-      }
-      const other = servers.find((each) => each !== server && each.state === 'primary');
-      if (other !== undefined) this.#checkDeposed(other, server);
-      if (this.#settledAtMs === undefined) continue;
-      // An asynchronous group may lose writes in a failure, but not in planned work.
-      const isPlanned = kinds.every((kind) => kind === 'switchover' || kind === 'agent restarts');
-      const present = new Set(server.log);
-      const owed = commits.filter(({ atMs }) => synchronousCount > 0 || (isPlanned && atMs >= this.#settledAtMs!));
-      const lostCount = owed.filter(({ write }) => !present.has(write) && !this.#forfeited.has(write)).length;
-      if (lostCount > 0)
-        throw new Violation('NoLostCommit', `${server.id} was promoted without ${lostCount} acknowledged writes`);
-      // A standby that nothing worse than lag has befallen answers in every failover, so it must not be passed over.
-      const better = servers.find(
-        (each) =>
-          each.state === 'standby' &&
-          each.timeline === server.history.at(-1)?.timeline &&
-          each.log.length > Number(server.history.at(-1)!.offset),
-      );
-      const isPlainFailover =
-        kinds.every((kind) => kind === 'standby lags' || kind === 'primary dies') &&
-        kinds.filter((kind) => kind === 'primary dies').length === 1;
-      if (better !== undefined && isPlainFailover && better !== promotions.at(-2)?.server) {
-        throw new Violation('MostAdvanced', `${server.id} was promoted, although ${better.id} has more of the log`);
-      }
-      if (this.#isHarmless(kinds)) {
-        throw new Violation(
-          'NoNeedlessFailover',
-          `${server.id} was promoted after ${kinds.join(' and ') || 'nothing'}`,
-        );
-      }
+    // An asynchronous group may lose writes in a failure, but not in planned work.
+    const isPlanned = kinds.every((kind) => kind === 'switchover' || kind === 'agent restarts');
+    const present = new Set(server.log);
+    const owed = commits.filter(({ atMs }) => synchronousCount > 0 || (isPlanned && atMs >= this.#settledAtMs!));
+    const lostCount = owed.filter(({ write }) => !present.has(write) && !this.#forfeited.has(write)).length;
+    if (lostCount > 0)
+      throw new Violation('NoLostCommit', `${server.id} was promoted without ${lostCount} acknowledged writes`);
+    // A standby that nothing worse than lag has befallen answers in every failover, so it must not be passed over.
+    const better = servers.find(
+      (each) =>
+        each.state === 'standby' &&
+        each.timeline === server.history.at(-1)?.timeline &&
+        each.log.length > Number(server.history.at(-1)!.offset),
+    );
+    const isPlainFailover =
+      kinds.every((kind) => kind === 'standby lags' || kind === 'primary dies') &&
+      kinds.filter((kind) => kind === 'primary dies').length === 1;
+    if (
+      better !== undefined &&
+      isPlainFailover &&
+      !(better === promotions.at(-2)?.server && forgives('former-primary'))
+    ) {
+      throw new Violation('MostAdvanced', `${server.id} was promoted, although ${better.id} has more of the log`);
+    }
+    if (this.#isHarmless(kinds)) {
+      throw new Violation('NoNeedlessFailover', `${server.id} was promoted after ${kinds.join(' and ') || 'nothing'}`);
     }
   }
 
   #isHarmless(kinds: readonly DatabaseEvent['kind'][]): boolean {
     const { servers, synchronousCount } = this.#group;
-    if (kinds.length === 1 && synchronousCount > 0) {
-      if (kinds[0] === 'Corral is down') return true;
-      if (kinds[0] === 'Corral and a standby are down') return servers.length - 2 >= synchronousCount;
+    if (kinds.length === 1 && isOutage(kinds[0]!)) {
+      if (synchronousCount === 0) return !forgives('asynchronous-primary');
+      return kinds[0] === 'Corral is down' || servers.length - 2 >= synchronousCount || !forgives('no-spare-standby');
     }
-    // An agent hands its primary over if it cannot arrange its restart, which another fault may prevent.
-    if (kinds.includes('agent is upgraded') && kinds.length > 1) return false;
+    if (kinds.includes('agent is upgraded') && kinds.length > 1 && forgives('upgrade-hands-over')) return false;
     return kinds.every((kind) => HARMLESS.includes(kind));
   }
 
@@ -193,13 +206,12 @@ export class DatabaseJudge {
   }
 
   #checkGap(lastCommitMs: number): void {
-    if (this.#settledAtMs === undefined || this.#reportedGapFromMs === lastCommitMs) return;
+    if (this.#settledAtMs === undefined) return;
     const events = this.#recentEvents();
     const last = events.at(-1);
     const isTrusted = last !== undefined && last === this.#trustedDeath;
     const gapMs = this.#world.nowMs - Math.max(lastCommitMs, isTrusted ? last.fromMs : 0);
     if (gapMs <= (isTrusted ? 3 * SESSION_MS : this.#gapMsMax(events))) return;
-    this.#reportedGapFromMs = lastCommitMs;
     const after = events.map(({ kind }) => `"${kind}"`).join(' and ') || 'nothing';
     throw new Violation(
       isTrusted ? 'ReadyIsTrue' : 'CommitGap',
@@ -208,20 +220,20 @@ export class DatabaseJudge {
     );
   }
 
-  /** Nothing is promised after two events at once, or after the loss of a server that every commit needs. */
   #gapMsMax(events: readonly DatabaseEvent[]): number {
     const [event, another] = events;
     // Corral agrees to each switchover and evacuation, so it also answers for several at once.
     if (event === undefined || events.every(({ kind }) => kind === 'switchover')) return PAUSE_MS;
-    if (another !== undefined) return Infinity;
+    if (another !== undefined)
+      return forgives('two-database-faults') ? Infinity : Math.max(...events.map(({ kind }) => GAP_MS[kind]));
+    const { kind } = event;
     const { servers, synchronousCount } = this.#group;
-    // Without synchronous standbys, nothing but its lease keeps a primary from running beside its successor.
-    if (event.kind === 'Corral is down') return synchronousCount > 0 ? PAUSE_MS : Infinity;
-    if (event.kind === 'Corral and a standby are down' && synchronousCount === 0) return Infinity;
-    const canSpareOne = servers.length - 2 >= synchronousCount;
-    return canSpareOne || event.kind === 'leader changes' || event.kind === 'agent is upgraded'
-      ? GAP_MS[event.kind]
-      : Infinity;
+    if (kind === 'network splits' && forgives('database-split')) return Infinity;
+    if (isOutage(kind) && synchronousCount === 0 && forgives('asynchronous-primary')) return Infinity;
+    const needsSpare = !['agent is upgraded', 'Corral is down', 'leader changes'].includes(kind);
+    return needsSpare && servers.length - 2 < synchronousCount && forgives('no-spare-standby')
+      ? Infinity
+      : GAP_MS[kind];
   }
 
   #recentEvents(): DatabaseEvent[] {

@@ -1,6 +1,7 @@
 /** An evacuation leaves Corral working, and is not refused when it is plainly safe. `calls.ts` judges what it does to callers. */
+import { excusing, forgives, graceMs } from '../world/excuses.js';
 import { isOpen } from '../world/interval.js';
-import type { Drain, Machine, Process } from '../world/process.js';
+import { type Drain, isSupervised, type Machine, type Process } from '../world/process.js';
 import { circumstancesOf, Violation } from '../world/violation.js';
 import type { World } from '../world/world.js';
 
@@ -26,20 +27,22 @@ export function checkRefusal({ machines, nowMs, plan, truth }: World, machine: M
       .flatMap(({ evacuations }) => evacuations)
       .filter((each) => each !== evacuation)
       .map(({ liftedAtMs }) => liftedAtMs),
-    ...truth.approvedStops.map(({ toMs }) => toMs + 60_000),
+    ...truth.approvedStops.map(({ toMs }) => toMs + graceMs('approval-lingers', 60_000)),
   ].some((endMs) => endMs > sinceMs);
+  // With faults, a database or a caller that needs one version, the refusal may be right, and the judge cannot tell.
   const isPlainFleet =
     plan.faultIntervalMs === Infinity &&
     plan.database === undefined &&
-    plan.members !== 'by another name' &&
-    plan.callers.every(({ route, version }) => route !== 'Envoy with TCP' && version === undefined) &&
-    truth.processes.every(({ hasOwnHostName }) => !hasOwnHostName);
+    plan.callers.every(({ version }) => version === undefined);
   const settled = truth.processes.filter(({ drains, fitness }) => {
     const fit = fitness.at(-1);
     return drains.length === 0 && fit !== undefined && fit.fromMs < sinceMs && fit.toMs > nowMs;
   });
   const isHere = settled.map((each) => each.machine === machine);
   if (hasOtherWork || !isPlainFleet || !isHere.includes(true) || !isHere.includes(false)) return;
+  const hasOtherNames = plan.members === 'by another name' || truth.processes.some((each) => each.hasOwnHostName);
+  if (plan.callers.some(({ route }) => route === 'Envoy with TCP') && forgives('kept-connection')) return;
+  if (hasOtherNames && forgives('unmatched-host')) return;
   throw new Violation(
     'EvacuationGetsThrough',
     `${machine.name} was not evacuated, although other machines have healthy instances`,
@@ -48,9 +51,10 @@ export function checkRefusal({ machines, nowMs, plan, truth }: World, machine: M
 
 /** Runs when `corral service drain` or `enable` has failed. That needs a fault, or an instance that was not there to be changed. */
 export function checkFailedCommand({ truth }: World, process: Process, verb: string, fromMs: number): void {
-  const faults = [...truth.outages, ...truth.platformFaults.flat(), ...process.cutOffs];
-  const isSteady = isOpen(process.life) && process.leavingAtMs === Infinity && !process.subscribes;
+  const faults = [...excusing('command-fails', [...truth.outages, ...truth.platformFaults.flat()]), ...process.cutOffs];
+  const mayRestart = isSupervised(process) && process.subscribes && forgives('restarts-in-turn');
+  const isSteady = isOpen(process.life) && process.leavingAtMs === Infinity && !mayRestart;
   const wasRegistered = Math.max(process.registeredAtMs, process.fitness[0]?.fromMs ?? Infinity) + SETTLED_MS < fromMs;
   if (!isSteady || !wasRegistered || faults.some(({ toMs }) => toMs + SETTLED_MS > fromMs)) return;
-  throw new Violation('CommandWorks', `corral service ${verb} has failed for ${process.name}, without any fault`);
+  throw new Violation('CommandWorks', `corral service ${verb} has failed for ${process.name}`);
 }

@@ -1,4 +1,5 @@
 /** A process that restarts under its name replaces its registration, and no consumer sees the service without it in between. */
+import { forgives } from '../world/excuses.js';
 import { describeProcess, isSupervised, type Process } from '../world/process.js';
 import { Violation } from '../world/violation.js';
 import { keyOf, type World } from '../world/world.js';
@@ -27,11 +28,11 @@ export function judgeFlicker(world: World): void {
       const owners = truth.processes.filter((each) => `${service} ${keyOf(each)}` === key);
       const [former, process] = owners.slice(-2);
       if (former === undefined || process === undefined || !isReplacement(former, process, nowMs)) continue;
-      // After an outage, a client closes its old session and registers again at once.
-      if (truth.outages.some(({ toMs }) => toMs > former.life.toMs - former.ttlMs)) continue;
-      world.onViolation(
-        new Violation('LiveInstance', `the library has dropped ${describeProcess(process)} for a moment`),
-      );
+      const isAfterOutage = truth.outages.some(({ toMs }) => toMs > former.life.toMs - former.ttlMs);
+      world.judge(() => {
+        if (isAfterOutage && forgives('session-ends')) return;
+        throw new Violation('LiveInstance', `the library has dropped ${describeProcess(process)} for a moment`);
+      });
     }
   });
 }

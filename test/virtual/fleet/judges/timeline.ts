@@ -2,12 +2,13 @@
 import type { TimelineEvent } from '@corral/api';
 import { isDeepStrictEqual } from 'node:util';
 import type { DatabaseGroup } from '../world/database.js';
+import { forgives } from '../world/excuses.js';
 import { describeProcess, isDirect, isSupervised, type Process } from '../world/process.js';
 import { DEFAULTS, describeRelease } from '../world/release.js';
 import type { Truth } from '../world/truth.js';
 import { Violation } from '../world/violation.js';
 
-/** An instance that lives less long may have gone before a platform has read it. */
+/** A change has reached the timeline within this time. */
 const NOTICE_MS = 3000;
 /** A loss has reached the timeline this long after the death. */
 const LOSS_MS = 70_000;
@@ -31,13 +32,14 @@ export function checkTimeline(truth: Truth, { atMs, database, views }: TimelineR
     if (isTrue(truth, event, isCalm, database)) continue;
     throw new Violation('TimelineIsTrue', `the timeline has ${event.kind}, "${event.text}", which did not happen`);
   }
-  if (!isCalm) return;
+  if (!isCalm && forgives('timeline-gap')) return;
   const requireEvent = (what: string, fits: (event: TimelineEvent) => boolean): void => {
     if (!events.some(fits)) throw new Violation('TimelineIsComplete', `the timeline does not say that ${what}`);
   };
   for (const process of truth.processes.filter((each) => each.registers && !isSupervised(each))) {
     const { leavingAtMs, life, registeredAtMs } = process;
-    if (registeredAtMs + NOTICE_MS > Math.min(life.toMs, atMs)) continue;
+    if (registeredAtMs + NOTICE_MS > atMs) continue;
+    if (registeredAtMs + NOTICE_MS > life.toMs && forgives('short-life')) continue;
     const has =
       (...kinds: string[]) =>
       (event: TimelineEvent) =>
@@ -64,9 +66,11 @@ const isAbout = (event: TimelineEvent, { incarnation, name }: Process): boolean 
   event.process === name && (incarnation ?? event.incarnation) === event.incarnation;
 
 function isTrue(truth: Truth, event: TimelineEvent, isCalm: boolean, database: DatabaseGroup | undefined): boolean {
+  const mayBeAbout = (process: Process): boolean =>
+    isAbout(event, process) ||
+    (event.process === process.name && event.incarnation === undefined && forgives('short-life'));
   const any = (fits: (process: Process) => boolean): boolean =>
-    // An instance that was gone before a platform could read it has events without an incarnation.
-    truth.processes.some((each) => isAbout({ incarnation: each.incarnation, ...event }, each) && fits(each));
+    truth.processes.some((each) => mayBeAbout(each) && fits(each));
   const release = truth.release(scopeIn(event), event.release ?? 0);
   switch (event.kind) {
     case 'instance.registered':
@@ -78,7 +82,7 @@ function isTrue(truth: Truth, event: TimelineEvent, isCalm: boolean, database: D
       return any((each) => mayBeLost(truth, each));
     case 'check.failing':
       return (
-        !isCalm ||
+        (!isCalm && forgives('false-failing-check')) ||
         any(
           // A process whose token was revoked runs on, but its reports are refused.
           ({ cutOffs, habits, illnesses, life, revokedAtMs }) =>
@@ -102,7 +106,10 @@ function isTrue(truth: Truth, event: TimelineEvent, isCalm: boolean, database: D
 function mayBeLost({ outages }: Truth, process: Process): boolean {
   const { cutOffs, death, life, runs } = process;
   if (death !== undefined || cutOffs.length > 0 || runs.some(({ crashedBy }) => crashedBy !== undefined)) return true;
-  // A goodbye gets lost in any outage.
-  if (life.toMs < Infinity || (isSupervised(process) && runs.length > 1)) return outages.length > 0;
-  return outages.some(({ mayEndSessions, of }) => mayEndSessions === true || (isDirect(process) && of !== 'platforms'));
+  if (life.toMs < Infinity || (isSupervised(process) && runs.length > 1))
+    return outages.length > 0 && forgives('lost-goodbye');
+  return (
+    outages.some(({ mayEndSessions, of }) => mayEndSessions === true || (isDirect(process) && of !== 'platforms')) &&
+    forgives('session-ends')
+  );
 }

@@ -1,4 +1,5 @@
 import type { Workload } from '../world/plan.js';
+import { callMutants } from './calls.js';
 import { consulMutants } from './consul.js';
 import { instanceMutants } from './instances.js';
 import type { Mutant } from './mutant.js';
@@ -10,6 +11,7 @@ const searchedIn = (workload: Workload, some: readonly Mutant[]) => some.map((ea
 /** Each mutant, with the workload whose seeds must find it. */
 export const mutants: readonly (Mutant & { readonly workload: Workload })[] = [
   ...searchedIn('releases', rolloutMutants),
+  ...searchedIn('deployments', callMutants),
   ...searchedIn('discovery', instanceMutants),
   ...searchedIn('timeline', timelineMutants),
   ...searchedIn('consul', consulMutants),

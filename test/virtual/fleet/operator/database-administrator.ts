@@ -2,14 +2,11 @@ import { type Api, ProblemError } from '@corral/api';
 import { runCommand } from '../corral/command.js';
 import { DatabaseAgent, GROUP } from '../corral/database-agent.js';
 import type { Servers } from '../corral/servers.js';
-import { DatabaseJudge } from '../judges/databases.js';
+import { DatabaseJudge, RECOVERY_MS } from '../judges/databases.js';
 import { DatabaseGroup } from '../world/database.js';
 import type { Dice } from '../world/dice.js';
 import { Violation } from '../world/violation.js';
 import type { World } from '../world/world.js';
-
-/** After everything has been repaired, the group is whole again within this time. */
-const RECOVERY_MS = 90_000;
 
 /** Sets a database group up, and does the planned work on it. */
 export class DatabaseAdministrator {
@@ -69,16 +66,8 @@ export class DatabaseAdministrator {
       throw new Violation('Recovery', `nothing is broken, but the group is not whole: ${states.join(', ')}`);
     }
     if (servers.length - 2 < synchronousCount) return;
-    // As the manual says, the third failover in a row is followed by a minute of quarantine, and each further one doubles that.
-    const furtherFailovers = Math.max(0, this.group.promotions.length - 4);
-    for (
-      const endMs = world.nowMs + RECOVERY_MS + 60_000 * (2 ** furtherFailovers - 1);
-      !(await this.isReady());
-      await world.sleep(2000)
-    ) {
-      if (world.nowMs > endMs)
-        throw new Violation('Recovery', 'the group is whole, but its status does not say "ready"');
-    }
+    for (const sinceMs = world.nowMs; !(await this.isReady()); await world.sleep(2000))
+      world.judge(() => this.judge.checkUnready(sinceMs));
   }
 
   async switchOver(): Promise<void> {

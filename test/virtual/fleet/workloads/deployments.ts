@@ -1,6 +1,9 @@
-/** Planned work on one service under steady load. Most runs have no fault at all, so nothing excuses a failed call. */
+/**
+ * Planned work on one service under steady load. Most runs have no fault during that work, so nothing excuses a failed call. At the end,
+ * Corral is down while the service is left alone, and the calls must go on.
+ */
 import { cutOff, sicken } from '../faults/process-faults.js';
-import { PLATFORM_FAULTS } from '../faults/server-faults.js';
+import { OUTAGES, PLATFORM_FAULTS } from '../faults/server-faults.js';
 import { drawDurationMs, type Fault } from '../faults/storm.js';
 import { checkFailedCall } from '../judges/calls.js';
 import { VIEWS } from '../judges/views.js';
@@ -15,9 +18,13 @@ import type { Fleet } from './fleet.js';
 const JOB_COUNT = 3;
 /** Whatever its start and its check, an instance of the first deployment serves after this time. */
 const START_MS = 26_000;
+/** An outage is shorter than a session, or longer than every time to live. */
+const OUTAGE_MS = [6000, 35_000, 35_000];
+/** Whatever has expired in an outage has ended within this time after it. */
+const AFTERMATH_MS = 25_000;
 
 export async function playDeployments(fleet: Fleet): Promise<void> {
-  const { scheduler, servers, world } = fleet;
+  const { scheduler, serverFaults, servers, world } = fleet;
   const { machines, plan, truth } = world;
   const dice = world.dice.fork();
   await servers.start();
@@ -73,6 +80,10 @@ export async function playDeployments(fleet: Fleet): Promise<void> {
   }
   await world.sleep(machines.some(({ downtimes }) => downtimes.length > 0) ? 30_000 : 8000);
   await fleet.close(administrator?.group);
+  // The workload `databases` has the outages under a database, with the rules for them.
+  if (administrator !== undefined) return;
+  await serverFaults.stopAll(dice.pick(OUTAGES), dice.pick(OUTAGE_MS));
+  await world.sleep(AFTERMATH_MS);
 }
 
 function drawFault({ scheduler, serverFaults, world }: Fleet, dice: Dice): Fault {

@@ -17,7 +17,7 @@ import {
 } from '../judges/releases/containment.js';
 import { checkPassedStage } from '../judges/releases/stages.js';
 import { checkTimeline } from '../judges/timeline.js';
-import { violationsIn, type View } from '../judges/views.js';
+import { checkSighting, type View } from '../judges/views.js';
 import { keepCalling } from '../world/caller.js';
 import type { DatabaseGroup } from '../world/database.js';
 import { serviceOf } from '../world/process.js';
@@ -105,7 +105,7 @@ export class Fleet {
         this.#answeredAtMs.set(name, world.nowMs);
         world.count('sightings');
         const sighting = { application, entries, fromMs, platform, toMs: world.nowMs, view };
-        for (const violation of violationsIn(world.truth, sighting)) world.onViolation(violation);
+        world.judge(() => checkSighting(world.truth, sighting));
       }
     };
     this.#answeredAtMs.set(name, -Infinity);

@@ -4,7 +4,7 @@ import { cutOff, sicken, stepClock } from '../faults/process-faults.js';
 import { PLATFORM_FAULTS } from '../faults/server-faults.js';
 import { drawDurationMs, type Fault, storm } from '../faults/storm.js';
 import { incomplete, unsettled, untrue } from '../judges/releases/convergence.js';
-import { isCalm } from '../judges/releases/presence.js';
+import { areServersRecovering } from '../judges/releases/presence.js';
 import { VIEWS } from '../judges/views.js';
 import { drainInstance } from '../operator/drains.js';
 import { Publisher, QUESTIONS } from '../operator/publisher.js';
@@ -271,7 +271,7 @@ async function settle({ scheduler, world }: Fleet, publisher: Publisher): Promis
   const { truth } = world;
   const firstProblem = async (): Promise<string | undefined> => {
     for (const scope of truth.scopes) await publisher.repair(scope);
-    if (!isCalm(truth, { fromMs: world.nowMs, toMs: world.nowMs })) return 'the servers are recovering';
+    if (areServersRecovering(truth, world.nowMs)) return 'the servers are recovering';
     const problem = scheduler.isComplete ? unsettled(truth) : 'a replica does not stay up';
     if (problem !== undefined) return problem;
     for (const kind of QUESTIONS.toReversed()) {

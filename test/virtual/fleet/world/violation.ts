@@ -1,6 +1,6 @@
 /**
- * Facts of the world that a judge attaches to a violation. They never decide whether something is a violation. They only tell
- * the faults of the product apart, so that a known failure cannot hide a new one.
+ * Facts of the world that a judge attaches to a violation. They never decide whether something is a violation. They help the
+ * reader of a story to tell the faults of the product apart.
  */
 export type Circumstance =
   // The work that was going on.

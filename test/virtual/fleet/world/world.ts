@@ -1,15 +1,17 @@
 import type { TestHost, TestHostOptions } from '@corral/client/testing';
 import { TestCluster } from '@corral/platform/testing';
 import { EventEmitter } from 'node:events';
+import type { KnownLimit } from '../known-limits.js';
 import { Dice } from './dice.js';
 import type { WorldEvents } from './events.js';
+import { verdictOf } from './excuses.js';
 import type { Interval } from './interval.js';
 import { drawPlan, type Plan, workloadOf } from './plan.js';
 import type { Endpoint, Machine } from './process.js';
 import type { Program } from './program.js';
 import type { Content } from './release.js';
 import { Truth } from './truth.js';
-import { Violation } from './violation.js';
+import type { Violation } from './violation.js';
 
 /** Messages arrive at multiples of this time, so that many share one step of the simulation. */
 const ARRIVAL_GRID_MS = 10;
@@ -38,10 +40,14 @@ export class World {
   readonly history: string[] = [];
   /** How much the run has exercised, by what is counted. */
   readonly counts: Record<string, number> = {};
+  /** How many judgements each known limit has saved from failing. */
+  readonly limits: Partial<Record<KnownLimit, number>> = {};
+  /** Once this is set, no known limit excuses a violation. */
+  isStrict = false;
   /** Rejects with the first error that ends the run. */
   readonly failed: Promise<never>;
   fail!: (error: unknown) => void;
-  /** Decides whether a violation ends the run. By default, each one does. */
+  /** Ends the run. */
   onViolation: (violation: Violation) => void = (violation) => this.fail(violation);
   readonly #startMs: number;
 
@@ -100,13 +106,17 @@ export class World {
     actor.catch(this.fail);
   }
 
-  /** Runs a judge, which throws a `Violation` if a promise is broken. */
+  /** Runs a judge, which throws a `Violation` if a promise is broken, and counts the known limits that it needed. */
   judge(check: () => void): void {
     try {
-      check();
+      const { excused, violation } = verdictOf(check, this.isStrict);
+      for (const [limit, { message }] of excused) {
+        if (this.limits[limit] === undefined) this.log(`KNOWN LIMIT ${limit}: ${message}`);
+        this.limits[limit] = (this.limits[limit] ?? 0) + 1;
+      }
+      if (violation !== undefined) this.onViolation(violation);
     } catch (error) {
-      if (error instanceof Violation) this.onViolation(error);
-      else this.fail(error);
+      this.fail(error);
     }
   }
 

@@ -1,4 +1,5 @@
 /** A bad release stays small: who gets a release, how many it harms, and when it may skip the required strategy. */
+import { forgives } from '../../world/excuses.js';
 import { isOpen, overlaps } from '../../world/interval.js';
 import { describeProcess, isSupervised, type Process, type Run } from '../../world/process.js';
 import {
@@ -28,7 +29,10 @@ export function checkRun(truth: Truth, process: Process, run: Run): void {
       throw new Violation('Selection', `${describeProcess(process)} runs ${id}, but no stage may select it`);
     }
     const start = { fromMs: process.life.fromMs - LATENCY_MS, toMs: run.fromMs };
-    if (given.every(({ withdrawnAtMs }) => withdrawnAtMs < start.fromMs) && isCalm(truth, start, process)) {
+    if (
+      given.every(({ withdrawnAtMs }) => withdrawnAtMs < start.fromMs) &&
+      isCalm(truth, 'withdrawn-at-start', start, process)
+    ) {
       const what = `${describeProcess(process)} runs ${describeRelease(given.at(-1)!)}, which was withdrawn before its start`;
       throw new Violation('Withdrawal', what);
     }
@@ -60,7 +64,7 @@ export function checkStageSize(truth: Truth, release: Release, application: stri
 export function checkSuccessor(truth: Truth, release: Release, process: Process, run: Run): void {
   // A process that restarts for a release, or that was disturbed, may have been selected long before it runs the release.
   const stage = { fromMs: release.stages.at(-1)!.fromMs, toMs: run.fromMs };
-  if (!run.isReload || isSupervised(process) || !isCalm(truth, stage, process)) return;
+  if (!run.isReload || isSupervised(process) || !isCalm(truth, 'second-victim', stage, process)) return;
   if (hasReceived(process, release, run.fromMs - 1) || mustSelect(truth, release.stages.length - 1, process)) return;
   const victim = truth.subscribersOf(process.application).find((each) =>
     each.runs.some((earlier) => {
@@ -68,17 +72,18 @@ export function checkSuccessor(truth: Truth, release: Release, process: Process,
         earlier.crashedBy === release.content && earlier.toMs > stage.fromMs && earlier.toMs < run.fromMs - LATENCY_MS;
       const isKnown =
         mustBePresent(truth, each, earlier.toMs) &&
-        isCalm(truth, { ...earlier, toMs: earlier.toMs + LATENCY_MS }, each);
+        isCalm(truth, 'second-victim', { ...earlier, toMs: earlier.toMs + LATENCY_MS }, each);
       const hasLeft = each.leavingAtMs < Infinity && each.hasGivenUp !== true;
-      // Without an incarnation, a crash looks like any restart, so the stage passes if the replica then survives a whole soak time.
       const hasPassed =
-        each.incarnation === undefined && hasSoakedSince(truth, release, each, earlier.toMs, run.fromMs);
-      // Each group gets a canary of its own, and Corral cannot hold that back for a crash that it has not learned of yet.
+        each.incarnation === undefined &&
+        hasSoakedSince(truth, release, each, earlier.toMs, run.fromMs) &&
+        forgives('anonymous-canary');
       const isUnnoticedInOtherGroup =
         each.hasProfile !== process.hasProfile &&
         !isSupervised(each) &&
         replacedAtMs(truth, each) > run.fromMs - LATENCY_MS &&
-        mayBePresent(truth, each, { fromMs: run.fromMs, toMs: run.fromMs });
+        mayBePresent(truth, each, { fromMs: run.fromMs, toMs: run.fromMs }) &&
+        forgives('canary-per-profile');
       const isExcused = hasLeft || hasPassed || isUnnoticedInOtherGroup;
       return hasCrashed && isKnown && !isExcused && each.replica !== process.replica;
     }),
@@ -146,7 +151,7 @@ export class VictimJudge {
     );
   }
 
-  /** Corral can find a flaw only in a process that it knew during the rollout. Nor can it know that a serving canary got no call. */
+  /** Corral can find a flaw only in a process that it knew during the rollout. */
   #checkCompleted(release: Release, process: Process, rollout: { fromMs: number; toMs: number }): void {
     const { truth } = this;
     if (!mustBePresentThroughout(truth, process, rollout)) return;
@@ -156,7 +161,7 @@ export class VictimJudge {
     const isDrained = ({ drains }: Process): boolean =>
       drains.some(({ doneAtMs, liftAskedAtMs }) => doneAtMs <= rollout.fromMs && liftAskedAtMs >= rollout.toMs);
     const wereDrained = canaries.length > 0 && canaries.every(isDrained);
-    if (release.content.flaw!.needsCalls === true && !wereDrained) return;
+    if (release.content.flaw!.needsCalls === true && !wereDrained && forgives('idle-canary')) return;
     throw new Violation(
       'Victims',
       `${describeRelease(release)} has completed its rollout, and now harms ${describeProcess(process)}`,

@@ -2,6 +2,8 @@
  * Bounds on what Corral can know. Between "must be present" and "may be present" either answer is right: a process is known only some
  * time after its start, and its loss only after its time to live.
  */
+import type { KnownLimit } from '../../known-limits.js';
+import { excusing, forgives, graceMs } from '../../world/excuses.js';
 import { type Interval, merged, overlaps } from '../../world/interval.js';
 import { isDirect, isSupervised, type Process } from '../../world/process.js';
 import type { Truth } from '../../world/truth.js';
@@ -19,18 +21,26 @@ const POLL_MS = 20_000;
 /** The default of `corral run --min-healthy`. */
 const MIN_HEALTHY_MS = 1000;
 
-/** When faults may have kept a process, or without one any caller, from the servers. Ordered and disjoint. */
-export function disturbances(truth: Truth, process?: Process): Interval[] {
-  const outages = truth.outages.filter(({ of }) => of !== 'platforms' || process === undefined || !isDirect(process));
-  return merged(
-    [...outages, ...(process?.cutOffs ?? [])].map(({ fromMs, toMs }) => ({ fromMs, toMs: toMs + RECOVERY_MS })),
-  );
+const withRecovery = (faults: readonly Interval[]): Interval[] =>
+  merged(faults.map(({ fromMs, toMs }) => ({ fromMs, toMs: toMs + RECOVERY_MS })));
+
+export const areServersRecovering = ({ outages }: Truth, nowMs: number): boolean =>
+  withRecovery(outages).some(({ toMs }) => toMs >= nowMs);
+
+/**
+ * When faults may have kept a process from the servers, ordered and disjoint. A cut link is a fact of the world, but a fault of the servers
+ * counts only through `limit`.
+ */
+export function disturbances(truth: Truth, limit: KnownLimit, process: Process): Interval[] {
+  const outages = truth.outages.filter(({ of }) => of !== 'platforms' || !isDirect(process));
+  return withRecovery([...excusing(limit, outages), ...process.cutOffs]);
 }
 
-/** Whether no fault has touched the servers, or the link of this process. */
-export function isCalm(truth: Truth, interval: Interval, process?: Process): boolean {
-  const all = [...disturbances(truth), ...(process === undefined ? [] : disturbances(truth, process))];
-  return !all.some((each) => overlaps(each, interval));
+/** Whether no fault has touched the link of this process, or the servers. A fault of the servers counts only through `limit`. */
+export function isCalm(truth: Truth, limit: KnownLimit, interval: Interval, process?: Process): boolean {
+  const isTouchedBy = (faults: readonly Interval[]): boolean =>
+    withRecovery(faults).some((each) => overlaps(each, interval));
+  return !isTouchedBy(process?.cutOffs ?? []) && !(isTouchedBy(truth.outages) && forgives(limit));
 }
 
 /**
@@ -44,7 +54,7 @@ export function mustBePresent(truth: Truth, process: Process, atMs: number): boo
   let isKnown = false;
   let calmFromMs = startMs;
   for (const { fromMs, toMs } of merged([
-    ...disturbances(truth, process),
+    ...disturbances(truth, 'absent-subscriber', process),
     { fromMs: process.life.toMs, toMs: Infinity },
   ])) {
     if (fromMs > atMs) break;
@@ -77,11 +87,11 @@ function reportsFromMs(process: Process): number | undefined {
   // A program that falls ill while it warms up is first fit after that illness.
   const fit = fitness.find(({ fromMs }) => fromMs < illness.toMs);
   const hasPassed = (fit?.toMs ?? 0) > run.fromMs + ownCheckMs + MIN_HEALTHY_MS;
-  return hasPassed ? run.fromMs : illness.toMs;
+  return hasPassed || !forgives('run-on-trial') ? run.fromMs : illness.toMs;
 }
 
 export function mustBePresentThroughout(truth: Truth, process: Process, { fromMs, toMs }: Interval): boolean {
-  const gapEnds = disturbances(truth, process).map((each) => each.toMs);
+  const gapEnds = disturbances(truth, 'absent-subscriber', process).map((each) => each.toMs);
   const moments = [fromMs, toMs, ...gapEnds.filter((atMs) => atMs > fromMs && atMs < toMs)];
   return moments.every((atMs) => mustBePresent(truth, process, atMs));
 }
@@ -92,11 +102,11 @@ export function mustBePresentThroughout(truth: Truth, process: Process, { fromMs
 export function mayBePresent(truth: Truth, process: Process, { fromMs, toMs }: Interval): boolean {
   const { leavingAtMs, life } = process;
   if (life.fromMs > toMs) return false;
-  const hasLeft = leavingAtMs < Infinity && isCalm(truth, { fromMs: leavingAtMs, toMs }, process);
+  const hasLeft = leavingAtMs < Infinity && isCalm(truth, 'lost-goodbye', { fromMs: leavingAtMs, toMs }, process);
   if (hasLeft) return fromMs < life.toMs + LATENCY_MS;
-  const heldMs = process.transport === 'poll' && process.death === 'vanished' ? POLL_MS : 0;
+  const heldMs = process.transport === 'poll' && process.death === 'vanished' ? graceMs('vanished-poller', POLL_MS) : 0;
   const silence = { fromMs: fromMs - heldMs - LOST_AFTER_MS[isDirect(process) ? 'direct' : 'hosted'], toMs };
-  return life.toMs > silence.fromMs || !isCalm(truth, silence, process);
+  return life.toMs > silence.fromMs || !isCalm(truth, 'stale-report', silence, process);
 }
 
 /** When the next process with its name started. */

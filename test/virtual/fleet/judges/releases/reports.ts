@@ -1,6 +1,7 @@
 /** No report claims more than is true. During faults it may be out of date; without them it is at most a few seconds old. */
 import type { Subscriber, SubscriberList } from '@corral/api';
 import type { AcknowledgementReport, ReleaseInfo, ReleaseResult, ScopeStatus } from '@corral/live-config';
+import { forgives } from '../../world/excuses.js';
 import { type Interval, overlaps } from '../../world/interval.js';
 import { describeProcess, isSupervised, type Process, type Run } from '../../world/process.js';
 import { DEFAULTS, describeRelease, holds, isBad, type Release } from '../../world/release.js';
@@ -87,8 +88,9 @@ function isTrueEnding(truth: Truth, process: Process, ending: string, asked: Int
     process.runs.some(({ crashedBy, toMs }) => crashedBy !== undefined && toMs + TRIAL_MS >= process.leavingAtMs) ||
     process.rejections.some(({ atMs }) => atMs + TRIAL_MS >= process.leavingAtMs) ||
     process.illnesses.some(({ toMs }) => toMs >= process.leavingAtMs);
-  if (ending === 'lost' && isSupervised(process) && isAtFault) return true;
-  const isUnheard = !isCalm(truth, { fromMs: process.life.fromMs, toMs: asked.toMs }, process);
+  if (ending === 'lost' && isSupervised(process) && isAtFault && (!hasLeft || forgives('run-ends-as-lost')))
+    return true;
+  const isUnheard = !isCalm(truth, 'lost-goodbye', { fromMs: process.life.fromMs, toMs: asked.toMs }, process);
   if (ending === 'lost') return isUnheard || (!hasLeft && process.life.toMs < Infinity);
   return (isUnheard || !hasLeft) && replacedAtMs(truth, process) < Infinity;
 }
@@ -110,7 +112,7 @@ function checkRejection(
         (process) =>
           process.illnesses.some(({ toMs }) => toMs >= sinceMs) ||
           process.runs.some((run) => run.crashedBy !== undefined) ||
-          (process.life.toMs < Infinity && !isCalm(truth, process.life, process)),
+          (process.life.toMs < Infinity && !isCalm(truth, 'lost-goodbye', process.life, process)),
       );
   if (hasCause) return;
   const what = `${name} is said to reject ${failed.release}.${failed.defaultsRelease} without a cause: ${failed.error}`;
@@ -138,15 +140,19 @@ function checkAcknowledgement(truth: Truth, asked: Report, report: Acknowledgeme
   if (!report.reached) return;
 
   const recent = { fromMs: asked.toMs - LATENCY_MS, toMs: asked.toMs };
-  if (release.withdrawnAtMs < recent.fromMs && isCalm(truth, recent)) throw violation('it was withdrawn');
+  if (release.withdrawnAtMs < recent.fromMs && isCalm(truth, 'stale-report', recent))
+    throw violation('it was withdrawn');
   const standIns = truth.releases.filter(
     ({ number, scope, withdrawnAtMs }) =>
       scope === release.scope &&
       (number === release.number ||
-        (number > release.number && (withdrawnAtMs >= asked.fromMs || !isCalm(truth, asked)))),
+        (number > release.number && (withdrawnAtMs >= asked.fromMs || !isCalm(truth, 'stale-report', asked)))),
   );
   // During its rollout, a release is meant only for those that the stages select. A member that lags may show an earlier stage.
-  const states = truth.statesDuring(release.scope, isCalm(truth, asked) ? asked : { fromMs: 0, toMs: asked.toMs });
+  const states = truth.statesDuring(
+    release.scope,
+    isCalm(truth, 'stale-report', asked) ? asked : { fromMs: 0, toMs: asked.toMs },
+  );
   const stages = states.filter(({ rollout }) => rollout?.release === release.number);
   const lagging = processes.find(
     (process) =>
@@ -171,7 +177,10 @@ function checkPublication(truth: Truth, asked: Report, result: ReleaseResult): v
 }
 
 function checkStatus(truth: Truth, asked: Report, { lastRollout, release, rollout }: ScopeStatus): void {
-  const states = truth.statesDuring(asked.scope, isCalm(truth, asked) ? asked : { fromMs: 0, toMs: asked.toMs });
+  const states = truth.statesDuring(
+    asked.scope,
+    isCalm(truth, 'stale-report', asked) ? asked : { fromMs: 0, toMs: asked.toMs },
+  );
   const isState = states.some(
     (state) =>
       state.stable === release &&
@@ -186,7 +195,7 @@ function checkStatus(truth: Truth, asked: Report, { lastRollout, release, rollou
 function checkHistory(truth: Truth, asked: Report, releases: readonly ReleaseInfo[]): void {
   for (const { release: number, withdrawn } of releases) {
     const release = truth.release(asked.scope, number)!;
-    const mustBeMarked = release.withdrawnAtMs < asked.fromMs && isCalm(truth, asked);
+    const mustBeMarked = release.withdrawnAtMs < asked.fromMs && isCalm(truth, 'stale-report', asked);
     if (withdrawn === undefined ? !mustBeMarked : release.withdrawnAtMs <= asked.toMs) continue;
     const what = `the history says of ${describeRelease(release)}: ${withdrawn ?? 'not withdrawn'}`;
     throw new Violation('Withdrawal', what);
@@ -207,14 +216,14 @@ function mayStandForName(truth: Truth, process: Process, asked: Interval): boole
   const isReplaced = successors.some(
     (each) => each.name === process.name && mustBePresentThroughout(truth, each, asked),
   );
-  return (!isReplaced || mayHaveOwnRecord(truth, process)) && mayBePresent(truth, process, asked);
+  return (
+    (!isReplaced || (hasRestartedInTwoFaults(truth, process) && forgives('listed-twice'))) &&
+    mayBePresent(truth, process, asked)
+  );
 }
 
-/**
- * A failed platform may read a request late, after its sender has been succeeded. It sees no end of the connection if the sender's host was
- * cut off, so two processes seem to share the name. The living one then gets a record of its own, which no successor replaces.
- */
-function mayHaveOwnRecord(truth: Truth, process: Process): boolean {
+/** Whether a predecessor's host was cut off, and a platform was failing, from that predecessor's end to the start of this process. */
+function hasRestartedInTwoFaults(truth: Truth, process: Process): boolean {
   const predecessors = truth.processes.slice(0, truth.processes.indexOf(process));
   return predecessors.some(
     ({ cutOffs, life, name }) =>
@@ -227,8 +236,11 @@ function mayHaveOwnRecord(truth: Truth, process: Process): boolean {
 /** Whether the last report of the process that Corral can have received may name these releases. */
 function mayReport(truth: Truth, process: Process, releases: readonly Release[], asked: Interval): boolean {
   const settledMs = Math.min(asked.fromMs, process.life.toMs) - LATENCY_MS;
-  const fromMs = isSupervised(process) ? lastPassedTrialMs(process, settledMs) : settledMs;
-  const recent = { fromMs: isCalm(truth, { fromMs, toMs: asked.toMs }, process) ? fromMs : 0, toMs: asked.toMs };
+  const fromMs = isSupervised(process) && forgives('run-on-trial') ? lastPassedTrialMs(process, settledMs) : settledMs;
+  const recent = {
+    fromMs: isCalm(truth, 'stale-report', { fromMs, toMs: asked.toMs }, process) ? fromMs : 0,
+    toMs: asked.toMs,
+  };
   return process.runs.some(
     (run) => overlaps(run, recent) && releases.every((release) => holds(run.config, release, process)),
   );
@@ -250,7 +262,8 @@ function isRetracting(
   return (
     isSupervised(process) &&
     process.runs.some((run) => overlaps(run, recent) && hasAll(run, rejected)) &&
-    process.runs.some((run, at) => at > 0 && hasAll(run, rejected) && hasAll(process.runs[at - 1]!, claimed))
+    process.runs.some((run, at) => at > 0 && hasAll(run, rejected) && hasAll(process.runs[at - 1]!, claimed)) &&
+    forgives('run-retracts')
   );
 }
 
@@ -269,7 +282,8 @@ function isReturningTo(truth: Truth, process: Process, release: Release, asked: 
     truth.releases.some((later) => isCandidate(later) && holds(run.config, later, process));
   return (
     isSupervised(process) &&
-    runs.some((run, at) => at > 0 && isFailing(run) && holds(runs[at - 1]!.config, release, process))
+    runs.some((run, at) => at > 0 && isFailing(run) && holds(runs[at - 1]!.config, release, process)) &&
+    forgives('run-retracts')
   );
 }
 

@@ -1,4 +1,5 @@
 /** Whom a stage selects, by nothing but its text and what the processes have received. */
+import { forgives } from '../../world/excuses.js';
 import type { Stage } from '../../world/plan.js';
 import type { Process } from '../../world/process.js';
 import { contentFor, holds, type Release } from '../../world/release.js';
@@ -23,8 +24,7 @@ export function mustSelect(truth: Truth, stage: number, process: Process): boole
 export function maySelect(truth: Truth, release: Release, process: Process, nowMs: number): boolean {
   const stages = upTo(truth, release.stages.length - 1);
   if (stages.some((each) => hasLabelsOf(each, process))) return true;
-  // The last stage takes any canary in a group that has none with the labels.
-  if (stages.length < truth.stages.length) return false;
+  if (stages.length < truth.stages.length || !forgives('stand-in-canary')) return false;
   const during = { fromMs: release.stages.at(-1)!.fromMs, toMs: nowMs };
   return !truth
     .subscribersOf(process.application)
@@ -53,10 +53,11 @@ export function sizeOf(truth: Truth, stage: number, processes: readonly Process[
   const sizes = upTo(truth, stage).map((each) => {
     const labelled = processes.filter((process) => hasLabelsOf(each, process));
     const count = new Set(labelled.map(({ name }) => name)).size;
-    // A drained canary proves nothing, so the stage takes one more.
-    const drainedCount = labelled.filter(({ drains }) => drains.length > 0).length;
-    const byChance = mostByChance(count, (each.select.percent ?? 100) / 100);
-    return Math.min(count, Math.max(groupCountOf(labelled), byChance) + drainedCount);
+    const share = (each.select.percent ?? 100) / 100;
+    const selectedCount = forgives('approximate-percent') ? mostByChance(count, share) : Math.ceil(count * share);
+    const groupCount = forgives('canary-per-profile') ? groupCountOf(labelled) : 1;
+    const drainedCount = forgives('drained-canary') ? labelled.filter(({ drains }) => drains.length > 0).length : 0;
+    return Math.min(count, Math.max(groupCount, selectedCount) + drainedCount);
   });
   return Math.max(
     1,

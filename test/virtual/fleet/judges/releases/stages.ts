@@ -1,4 +1,5 @@
 /** What must be true when a stage passes. Every flaw shows within the soak time, so a bad release cannot satisfy these rules. */
+import { forgives } from '../../world/excuses.js';
 import type { Interval } from '../../world/interval.js';
 import { OUTSIDE_GATE } from '../../world/plan.js';
 import { describeProcess, isRaw, type Process } from '../../world/process.js';
@@ -56,17 +57,17 @@ export function checkPassedStage(truth: Truth, release: Release, index: number):
   }
 }
 
-/**
- * A canary need not soak if it leaves, or if it is lost without ever having been given the release. One without an incarnation cannot
- * say that it leaves, so any end of it may be graceful.
- */
+/** A canary need not soak if it leaves, or if it is lost without ever having been given the release. */
 function isExcused(truth: Truth, process: Process, release: Release, stage: Interval): boolean {
   if (process.leavingAtMs <= stage.toMs && process.hasGivenUp !== true) return true;
   const mayBeGone = process.life.toMs <= stage.toMs || !mustBePresentThroughout(truth, process, stage);
   const hasRun = process.runs.some((run) => run.toMs > stage.fromMs && holds(run.config, release, process));
   // A release may leave the process with the content that it has, and then running that says nothing.
   const isRepeat = !isNewsTo(truth, process, release);
-  return mayBeGone && (!hasRun || isRepeat || (isRaw(process) && process.incarnation === undefined));
+  return (
+    mayBeGone &&
+    (!hasRun || isRepeat || (isRaw(process) && process.incarnation === undefined && forgives('anonymous-canary')))
+  );
 }
 
 /**
@@ -89,7 +90,7 @@ function healthySpans(truth: Truth, process: Process, release: Release): Interva
     )
     .map(({ fromMs, toMs }) => ({
       fromMs,
-      toMs: noticed(toMs, toMs === process.life.toMs ? process.cutOffs : disturbances(truth, process)),
+      toMs: noticed(toMs, toMs === process.life.toMs ? process.cutOffs : disturbances(truth, 'stale-report', process)),
     }));
 }
 

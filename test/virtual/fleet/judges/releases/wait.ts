@@ -1,4 +1,5 @@
 /** The exit code of `--wait` is true: with 0, 95 % of the subscribers run the release, and a good release gets 0. */
+import { forgives } from '../../world/excuses.js';
 import type { Interval } from '../../world/interval.js';
 import { describeProcess, isSupervised, type Process } from '../../world/process.js';
 import { type Content, describeRelease, holds } from '../../world/release.js';
@@ -27,7 +28,7 @@ export function checkWait(truth: Truth, wait: Wait): void {
       (each.runs[0]?.fromMs ?? Infinity) < wait.fromMs - LATENCY_MS &&
       each.death === undefined &&
       (each.leavingAtMs === Infinity || each.hasGivenUp === true) &&
-      isCalm(truth, wait, each),
+      isCalm(truth, exitCode === 0 ? 'stale-report' : 'command-fails', wait, each),
   );
   if (exitCode !== 0) {
     const isPlain = content.flaw === undefined && witnesses.length === subscribers.length;
@@ -41,14 +42,13 @@ export function checkWait(truth: Truth, wait: Wait): void {
   }
   if (release === undefined)
     throw new Violation('WaitIsTrue', `the wait for ${content.id} exited with 0, without a release`);
-  if (release.withdrawnAtMs < wait.toMs - LATENCY_MS && isCalm(truth, wait)) {
+  if (release.withdrawnAtMs < wait.toMs - LATENCY_MS && isCalm(truth, 'stale-report', wait)) {
     throw new Violation('WaitIsTrue', `the wait exited with 0, although ${describeRelease(release)} was withdrawn`);
   }
   const standIns = truth.releases.filter((each) => each.scope === scope && each.number >= release.number);
-  // Corral learns of another process's death only when its time to live is over.
   const hasDied = (each: Process): boolean =>
-    isSupervised(each) &&
-    each.runs.some(({ crashedBy, toMs }) => crashedBy === content && toMs < wait.toMs - REPORT_MS);
+    each.runs.some(({ crashedBy, toMs }) => crashedBy === content && toMs < wait.toMs - REPORT_MS) &&
+    (isSupervised(each) || !forgives('wait-misses-crash'));
   const hasApplied = (each: Process): boolean =>
     each.runs.some(({ config, toMs }) => toMs > wait.fromMs && standIns.some((one) => holds(config, one, each)));
   const failures = witnesses.filter((each) => !hasApplied(each) || (hasDied(each) && standIns.length === 1));
