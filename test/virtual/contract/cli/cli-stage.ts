@@ -23,9 +23,6 @@ const EVERYTHING = { namespace: '*', services: '*', locks: '*', failover: '*', s
 /** The teams that may write the namespace `shop` and the services that `newName` names, each with the prefix of its locks. */
 const TEAMS = { team: 't', 'team-with-restart-lock': 'restart.t', 'team-without-locks': undefined };
 
-/** Platforms keep looking after what earlier tests have left, so each second of virtual time costs more as a cluster gets older. */
-const TESTS_PER_CLUSTER = 12;
-
 export type Token = keyof typeof ROLES | keyof typeof TEAMS;
 
 /** Runs `corral` commands against three members and two platforms with tokens, in virtual time. Only files are real. */
@@ -46,6 +43,15 @@ export class CliStage {
   #nameCount = 0;
   /** The number of tests that have used the present cluster. */
   #testCount = 0;
+  readonly #testsPerCluster: number;
+
+  /**
+   * Platforms keep looking after what earlier tests have left, so virtual time costs more as a cluster gets older. A long spec therefore
+   * sets `testsPerCluster`, after which the cluster is replaced.
+   */
+  constructor(testsPerCluster = Infinity) {
+    this.#testsPerCluster = testsPerCluster;
+  }
 
   get ensemble(): TestCluster['ensemble'] {
     return this.cluster.ensemble;
@@ -231,7 +237,7 @@ export class CliStage {
     process.stdout.removeAllListeners('error');
     this.programs.clear();
     this.listeners.clear();
-    if (++this.#testCount === TESTS_PER_CLUSTER) {
+    if (++this.#testCount === this.#testsPerCluster) {
       await this.cluster.close();
       await this.#startCluster();
     }
@@ -259,8 +265,8 @@ export class CliStage {
 }
 
 /** A stage for all tests of a spec file. */
-export function useCliStage(): CliStage {
-  const stage = new CliStage();
+export function useCliStage({ testsPerCluster }: { readonly testsPerCluster?: number } = {}): CliStage {
+  const stage = new CliStage(testsPerCluster);
   beforeAll(() => stage.open());
   beforeEach(() => {
     jest.spyOn(process.stdout, 'write').mockImplementation((text) => {

@@ -23,7 +23,7 @@ const BOOT_MS = 2000;
 const PORTS = { a: 8001, b: 8002, c: 8003 };
 const HOUR_MS = 3_600_000;
 
-const stage = useCliStage();
+const stage = useCliStage({ testsPerCluster: 12 });
 /** Names the service, the application and the files of a test. */
 let name: string;
 let scope: string;
