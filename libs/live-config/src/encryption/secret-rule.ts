@@ -8,6 +8,7 @@ import { describeScope, documentId, type Scope } from '../names.js';
 import { ENCRYPT_MARK, type EncryptableDocument, placeOf, UNENCRYPTED_MARK } from './encrypted-document.js';
 import { decryptText, isEncrypted, keyIdOf, MASK } from './encrypted-value.js';
 import type { KeyRing } from './key-ring.js';
+import { type ListItems, listItemsOf, mayHaveMoved, shapeOf } from './list-items.js';
 import type { NamedValue } from './named-values.js';
 
 export const KEYS_REMEDY = 'set the option keys, --key-file or CORRAL_CONFIG_KEYS';
@@ -43,6 +44,17 @@ interface Secret {
   readonly value: NamedValue;
 }
 
+/** The input with what is derived from it once for all values. */
+interface Context extends SecretRuleInput {
+  /** The documents whose secrets this one replaces or overrides, the one with the highest precedence first. */
+  readonly holders: readonly SecretHolder[];
+  /** A secret of those documents for each shape of a key; see `shapeOf`. */
+  readonly shapes: ReadonlyMap<string, Secret>;
+  /** The texts that the replaced version has without encryption, by the shapes of their keys. */
+  readonly plainShapes: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly lists: { readonly before: ListItems; readonly after: ListItems } | undefined;
+}
+
 /** `literal` replaces the value in the document. */
 interface Verdict {
   readonly literal?: string;
@@ -61,9 +73,9 @@ export const hasRuleMarks = (content: string): boolean => content.includes(MASK)
  * @throws InvalidInputError if that requires a key ring and there is none; KeyMissingError | IntegrityError
  */
 export function applySecretRule(input: SecretRuleInput): { content: string; warnings: string[] } {
-  const { document, others, previous, values } = input;
-  const holders = [...(previous === undefined ? [] : [previous]), ...others.filter((each) => overrides(input, each))];
-  const verdicts = values.map((scalar) => ({ scalar, ...judge(scalar, holders, input) }));
+  const { document, values } = input;
+  const context = contextOf(input);
+  const verdicts = values.map((scalar) => ({ scalar, ...judge(scalar, context) }));
   const replacements = verdicts.flatMap(({ literal, scalar }) => (literal === undefined ? [] : { scalar, literal }));
   const warnings = verdicts.flatMap(({ scalar, warning }) =>
     warning === undefined ? [] : `${documentId(document)}${scalar.pointer} ${warning}`,
@@ -71,18 +83,46 @@ export function applySecretRule(input: SecretRuleInput): { content: string; warn
   return { content: replaceScalars(document.content, replacements), warnings: warnings.slice(0, WARNINGS_MAX) };
 }
 
-/**
- * Whether the document is merged over the holder's, or into the same layer. A profile does not override another profile, whose
- * subscribers may be the only ones that have a key ring.
- */
-function overrides({ document, scope }: SecretRuleInput, holder: SecretHolder): boolean {
-  const { profile } = holder.document;
-  if (profile === undefined || profile === document.profile) return true;
-  return document.profile === undefined && holder.scope.application !== scope.application;
+function contextOf(input: SecretRuleInput): Context {
+  const { document, others, plainBefore, previous, values } = input;
+  // A profile's secret binds only that profile, because its subscribers may be the only ones that have a key ring.
+  const overridden = others.filter(
+    ({ document: { profile } }) => profile === undefined || profile === document.profile,
+  );
+  const holders = [...(previous === undefined ? [] : [previous]), ...overridden];
+  const shapes = new Map<string, Secret>();
+  for (const holder of holders.toReversed()) {
+    // A document that is encrypted as a whole does not say which of its values are secrets, so only its exact keys count.
+    if (holder.document.encrypted) continue;
+    for (const [name, value] of holder.secrets) shapes.set(shapeOf(name), { holder, value });
+  }
+  const plainShapes = new Map<string, Set<string>>();
+  for (const [name, text] of plainBefore) {
+    const shape = shapeOf(name);
+    plainShapes.set(shape, (plainShapes.get(shape) ?? new Set<string>()).add(text));
+  }
+  const itemsOf = (entries: readonly (readonly [string, string | undefined])[]): ListItems =>
+    listItemsOf(entries.map(([name, text]) => [name, shapes.has(shapeOf(name)) ? undefined : text]));
+  const isComparable = ({ kind, text }: NamedValue): boolean =>
+    kind !== 'other' && !isMask(text) && !document.encrypted;
+  const lists = values.some(({ text }) => isMask(text))
+    ? {
+        before: itemsOf([
+          ...plainBefore,
+          ...[...(previous?.secrets.keys() ?? [])].map((name) => [name, undefined] as const),
+        ]),
+        after: itemsOf(
+          values.flatMap((each) =>
+            each.names.map((name) => [name, isComparable(each) ? each.text : undefined] as const),
+          ),
+        ),
+      }
+    : undefined;
+  return { ...input, holders, shapes, plainShapes, lists };
 }
 
-function judge(value: NamedValue, holders: readonly SecretHolder[], input: SecretRuleInput): Verdict {
-  const { document, keys, others, plainBefore, previous } = input;
+function judge(value: NamedValue, input: Context): Verdict {
+  const { document, holders, keys, others, plainShapes, previous, shapes } = input;
   const { kind, names, text } = value;
   // A restored document is a stored one, in which a mask or this mark is ordinary text.
   if (isMask(text) && !input.isRestored) return unmask(value, findSecret(holders, value), input);
@@ -93,19 +133,22 @@ function judge(value: NamedValue, holders: readonly SecretHolder[], input: Secre
   }
   // An encrypted value is always a string, so encrypting null or a boolean would change its meaning.
   if (document.encrypted || kind === 'other' || text.startsWith(ENCRYPT_MARK) || isEncrypted(text)) return {};
-  if (names.some((name) => plainBefore.get(name) === text)) return {};
+  const plainTexts = names.flatMap((name) => plainShapes.get(shapeOf(name)) ?? []);
+  if (plainTexts.some((texts) => texts.has(text))) return {};
   // The writer has ended the encryption of the whole document, or this rule would not be asked about its plain values.
   const binding = holders.filter((holder) => holder !== previous || !holder.document.encrypted);
-  const secret = findSecret(binding, value, 'string');
+  const exact = findSecret(binding, value, 'string');
+  const secret = exact ?? names.flatMap((name) => shapes.get(shapeOf(name)) ?? [])[0];
   if (secret === undefined) {
     const elsewhere = text === '' ? undefined : findSecret(others, value, 'string');
     return elsewhere === undefined ? {} : staysPlain(elsewhere);
   }
-  const wasPlain = names.some((name) => plainBefore.has(name));
-  if (wasPlain && kind === 'number') return staysPlain(secret);
+  // A list may mix secrets with plain values, which keep their types, and which a publisher without keys may go on adding.
+  const mayBePlain = exact === undefined ? plainTexts.length > 0 : names.some((name) => input.plainBefore.has(name));
+  if (mayBePlain && kind === 'number') return staysPlain(secret);
   if (keys !== undefined) return encrypt(value, secret, input);
   if (text === '') return {};
-  if (wasPlain || input.isRestored) return staysPlain(secret);
+  if (mayBePlain || input.isRestored) return staysPlain(secret);
   throw new InvalidInputError(
     documentId(document) + value.pointer,
     `is encrypted in ${describe(secret)}, and there is no key ring for its new value: ${KEYS_REMEDY}, or put ${UNENCRYPTED_MARK} before a value that viewers may read`,
@@ -122,9 +165,21 @@ function encrypt(value: NamedValue, secret: Secret, input: SecretRuleInput): Ver
   return { literal, warning: `is stored encrypted, as it is in ${describe(secret)}` };
 }
 
-function unmask(value: NamedValue, secret: Secret | undefined, input: SecretRuleInput): Verdict {
-  const { document, keys } = input;
-  if (secret === undefined) return { warning: `is stored as the text ${MASK}, because it has no secret to keep` };
+function unmask(value: NamedValue, secret: Secret | undefined, input: Context): Verdict {
+  const { document, keys, lists, plainBefore } = input;
+  const [name] = value.names as [string];
+  // An earlier release has stored the mask as text, and its document must remain editable.
+  if (plainBefore.get(name) === value.text) return {};
+  if (secret === undefined || mayHaveMoved(name, lists!.before, lists!.after)) {
+    const cause =
+      secret === undefined
+        ? 'this key has no secret to keep'
+        : 'its list has changed, so it may stand for the secret of another item';
+    throw new InvalidInputError(
+      documentId(document) + value.pointer,
+      `is the mask ${MASK}, but ${cause}; give the value, with ${ENCRYPT_MARK} before it`,
+    );
+  }
   if (isInPlace(value, secret, input)) return { literal: literalOf(document.format, secret.value.text) };
   if (keys === undefined) {
     throw new InvalidInputError(

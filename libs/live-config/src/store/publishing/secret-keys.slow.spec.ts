@@ -135,7 +135,7 @@ describe('a value that overrides a secret', () => {
   const LAYERS: [string, Place, Place][] = [
     ['of the defaults, in an application', { scope: DEFAULTS }, {}],
     ['of the defaults, in a profile', { scope: DEFAULTS }, { profile: 'prod' }],
-    ["of the defaults' profile, in an application", { scope: DEFAULTS, profile: 'prod' }, {}],
+    ["of the defaults' profile, in that profile", { scope: DEFAULTS, profile: 'prod' }, { profile: 'prod' }],
     ['of the application, in a profile', {}, { profile: 'prod' }],
     ['of another document', {}, { name: 'overrides' }],
     ['of defaults that are encrypted as a whole', { scope: DEFAULTS, encrypted: true }, {}],
@@ -186,12 +186,77 @@ describe('a value that overrides a secret', () => {
 });
 
 it.each([
-  ['another profile', { profile: 'dev' }],
-  ['the layer below', {}],
-])("a profile's secret leaves the value of %s readable for subscribers without keys", async (_where, place) => {
-  await write(keyed, SECRET, { profile: 'prod' });
+  ['another profile', SCOPE, { profile: 'dev' }],
+  ['the layer below', SCOPE, {}],
+  ['an application that inherits it', DEFAULTS, {}],
+])("a profile's secret leaves the value of %s readable for subscribers without keys", async (_where, scope, place) => {
+  await write(keyed, SECRET, { scope, profile: 'prod' });
   const { warnings } = await write(keyed, TYPED, place);
   expect([await password('dev'), warnings]).toEqual([['second', 'second'], [expect.stringContaining('as plain text')]]);
+});
+
+it.each([
+  ['in another spelling', 'api: { clientSecret: second }'],
+  ['by a list', 'api: { client-secret: [second] }'],
+])('a secret that is replaced %s stays secret', async (_how, content) => {
+  await write(keyed, 'api: { client-secret: "{encrypt}first" }');
+  await write(keyed, content);
+  expect(await stored()).not.toContain('second');
+});
+
+it('a mask under a key that has no secret is refused', async () => {
+  await write(keyed, SECRET);
+  await expect(write(keyed, 'db: { pass: "{encrypted}" }')).rejects.toThrow('this key has no secret to keep');
+});
+
+describe('the secrets of a list', () => {
+  const MASK = '{encrypted}';
+  const listOf = (...users: [name: string, password: string][]): string =>
+    JSON.stringify({ users: users.map(([name, password]) => ({ name, password, isAdmin: false })) });
+  const passwords = async (): Promise<unknown> => {
+    const { values } = await stage.run(keyed.effective(SCOPE, { decrypt: true }));
+    return (values['users'] as { name: string; password: string }[]).map(({ name, password }) => `${name}:${password}`);
+  };
+
+  beforeEach(() => write(keyed, listOf(['alice', '{encrypt}pw-a'], ['bob', '{encrypt}pw-b'])));
+
+  it('are all encrypted when an item is inserted, and the passwords are typed', async () => {
+    await write(keyed, listOf(['carol', 'pw-c'], ['alice', 'pw-a'], ['bob', 'pw-b']));
+    expect(await stored()).not.toContain('pw-');
+    expect(await passwords()).toEqual(['carol:pw-c', 'alice:pw-a', 'bob:pw-b']);
+  });
+
+  it.each([
+    [
+      'an item is appended',
+      listOf(['alice', MASK], ['bob', MASK], ['carol', 'pw-c']),
+      ['alice:pw-a', 'bob:pw-b', 'carol:pw-c'],
+    ],
+    ['the last one is removed', listOf(['alice', MASK]), ['alice:pw-a']],
+    ['one is edited', listOf(['alicia', MASK], ['bob', MASK]), ['alicia:pw-a', 'bob:pw-b']],
+  ])('are kept by their masks when %s', async (_change, content, expected) => {
+    await write(keyed, content);
+    expect(await passwords()).toEqual(expected);
+  });
+
+  it.each([
+    ['the first is removed', listOf(['bob', MASK])],
+    ['one is inserted', listOf(['carol', 'pw-c'], ['alice', MASK], ['bob', 'pw-b'])],
+    ['two are swapped', listOf(['bob', MASK], ['alice', MASK])],
+  ])('do not pass to another item through masks when %s', async (_change, content) => {
+    await expect(write(keyed, content)).rejects.toThrow('may stand for the secret of another item');
+  });
+
+  it('are not guessed when one of several bare secrets is removed', async () => {
+    await write(keyed, 'tokens: ["{encrypt}a", "{encrypt}b"]');
+    await expect(write(keyed, `tokens: ["${MASK}"]`)).rejects.toThrow('its list has changed');
+  });
+
+  it('leave its plain values plain when they move, and let a publisher without keys add more', async () => {
+    await write(keyed, 'args: ["{encrypt}pw", quiet]');
+    await write(store, `args: ["${MASK}", loud, quiet]`);
+    expect(await stored()).toMatch(/^args: \["\{aes-gcm:k\}.*", loud, quiet\]$/);
+  });
 });
 
 describe('the masks of a document that is encrypted as a whole', () => {
