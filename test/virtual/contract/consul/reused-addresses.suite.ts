@@ -64,11 +64,33 @@ describe("the address of a pod that has registered through Consul's API", () => 
     });
   });
 
-  it('is reused before its host counts as unreachable', async () => {
-    const pod = await startAndCutOff([{ Check: { ...HTTP, ...DEREGISTERS } }], 4000);
-    pod.heal();
+  it.each([0, 11_000])(
+    'is reused before its host counts as unreachable, by a pod that registers after %d ms',
+    async (ms) => {
+      const pod = await startAndCutOff([{ Check: { ...HTTP, ...DEREGISTERS } }], 4000);
+      pod.heal();
+      await two.stage.sleep(ms);
+      await pod.caller.register(MAILER);
+      expect(await ids('shop-web')).toEqual([]);
+    },
+  );
+
+  it('is that of a reverse proxy, whose names all stay when another registers after a network fault', async () => {
+    const proxy = await startAndCutOff([{}, MAILER]);
+    proxy.heal();
+    await proxy.caller.register({ Name: 'shop-logs', ID: 'logs' });
+    expect([await ids('shop-web'), await ids('shop-mailer')]).toEqual([['web'], ['mailer']]);
+  });
+
+  it('gets a second name just after a slow start, and keeps the first', async () => {
+    const pod = new ServiceHost(two, ADDRESS);
+    pod.status = 503;
+    await pod.caller.register({ Check: { ...HTTP, ...DEREGISTERS } });
+    await two.stage.sleep(6000);
+    pod.status = 200;
+    await two.stage.sleep(6000);
     await pod.caller.register(MAILER);
-    expect(await ids('shop-web')).toEqual([]);
+    expect(await ids('shop-web?passing')).toEqual(['web']);
   });
 
   it('goes to a pod whose check has the same id', async () => {

@@ -20,6 +20,8 @@ interface Absence {
   /** The instance's `confirmedAtMs` when the absence began. Another value means that its process has registered it again. */
   readonly confirmedAtMs: number | undefined;
   wasUnreachable: boolean;
+  /** The instance had never passed one of its checks, so it was starting and not dying. */
+  wasStarting: boolean;
   /** No check showed a sign of life at some time of the absence, so any report that counts now has arrived since. */
   hadNoReport: boolean;
   endedAtMs: number | undefined;
@@ -68,7 +70,9 @@ export class ReusedAddresses {
         record.node === call.node && record.checks.some(({ id }) => checks.some(({ extras }) => extras.id === id)),
     );
     // If the service had this port before, the same program is back, and the other names that it has there are still right.
-    const displaced = new Set([...(ofService.length > 0 ? ofService : onPort), ...withCheck]);
+    // Several services on one port are behind a reverse proxy, where a further name is no sign of another owner.
+    const isShared = new Set(onPort.map(({ instance }) => instance.service)).size > 1;
+    const displaced = new Set([...(ofService.length > 0 || isShared ? ofService : onPort), ...withCheck]);
     for (const { instance } of displaced) {
       const { id, service } = instance;
       if (await this.registry.deregisterStatic(service, id, { signal: this.ensemble.deadline() }))
@@ -93,9 +97,7 @@ export class ReusedAddresses {
     if (hasReported) return false;
     if (absence.wasUnreachable) return true;
     // A process on a host that has never left may only be restarting, so it must have asked to be removed when it fails.
-    const isStarting = results.some(({ isNew }) => isNew === true);
-    const isRemovable = record.checks.some(({ deregisterAfterMs }) => deregisterAfterMs !== undefined);
-    return absence.endedAtMs === undefined && isRemovable && !isStarting;
+    return !absence.wasStarting && record.checks.some(({ deregisterAfterMs }) => deregisterAfterMs !== undefined);
   }
 
   /** Returns the absence that lasts or has just ended, unless the instance has been registered again since it began. */
@@ -119,10 +121,13 @@ export class ReusedAddresses {
       confirmedAtMs: entry.record.confirmedAtMs,
       hadNoReport: false,
       wasUnreachable: false,
+      wasStarting: false,
       endedAtMs: undefined,
     };
     absence.wasUnreachable ||= entry.instance.hostProblem?.state === 'unreachable';
-    absence.hadNoReport ||= !this.catalog.resultsOf(entry.instance).some(isSignOfLife);
+    const results = this.catalog.resultsOf(entry.instance);
+    absence.wasStarting ||= results.some(({ isNew }) => isNew === true);
+    absence.hadNoReport ||= !results.some(isSignOfLife);
     this.#absences.set(key, absence);
   }
 }
