@@ -5,6 +5,9 @@ import { outputOption, show } from '../../output/output-option.js';
 import { planLines } from './plan-lines.js';
 import { changeGroup, divisionOf, ofGroup, onGroup } from './with-group.js';
 
+const NOTHING_TO_REASSIGN =
+  '0 shards move. A worker that has just crashed counts as away only once its session has expired; try again then.';
+
 /** Changes that an operator looks at before they are made. */
 export function definePlans(parent: Command): void {
   change(parent, 'plan', 'show what a change would move')
@@ -42,7 +45,7 @@ export function definePlans(parent: Command): void {
     .action(async (name, options) => {
       const { moves } = await onGroup(options, 'apply', { group: name, reassign: true });
       const moved = new Set(moves.filter(({ to }) => to !== undefined).map(({ shard }) => shard));
-      await show(options, { moves }, () => [`${moved.size} shards move`]);
+      await show(options, { moves }, () => [moved.size > 0 ? `${moved.size} shards move` : NOTHING_TO_REASSIGN]);
     });
   ofGroup(parent, 'enable', 'let a drained worker have shards again')
     .alias('undrain')
