@@ -98,7 +98,8 @@ async function write(
     const record = lease && decodeLeaseRecord(lease.data);
     change.signal?.throwIfAborted();
     // The override is stored first, so that it also applies if the registration ends before the change and then returns.
-    const statuses = await storeOverride(client, registry, record?.instance ?? instance, change);
+    const isEnable = change.isEnable === true && record?.isStatusFromHolder !== true;
+    const statuses = await storeOverride(client, registry, record?.instance ?? instance, { ...change, isEnable });
     if (leaseId !== undefined && lease !== undefined && record !== undefined) {
       // The lease's record must change too, because a platform writes the instance from that record.
       const weighted = changedRecord(record, weight === undefined ? {} : { weight });

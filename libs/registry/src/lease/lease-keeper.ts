@@ -340,7 +340,14 @@ export class LeaseKeeper {
       changedRecord(stored.record, patch);
       override = await this.#overrideOf(stored.record.instance, patch, options);
       const heir = isResume && owners.passesTo(caller, stored.record) && owners.ownershipOf(caller);
-      const record = { ...changedRecord(stored.record, patch, graceMs, override), ...heir, isSilent: undefined };
+      const setsSingleStatus = patch.status !== undefined && !isResume && hasSingleStatus(stored.record.instance);
+      const writer = setsSingleStatus && { isStatusFromHolder: options.mayBeOperator !== true || undefined };
+      const record = {
+        ...changedRecord(stored.record, patch, graceMs, override),
+        ...heir,
+        ...writer,
+        isSilent: undefined,
+      };
       // A stream that moves to another platform repeats its registration, which should cost no write.
       const isSame = isResume && encodeLeaseRecord(record) === encodeLeaseRecord(stored.record);
       return { outcome: isSame ? 'done' : await this.#writes.change(leaseId, record, stored.version), record };

@@ -22,6 +22,8 @@ export interface LeaseRecord {
   readonly isOwnerListed?: true | undefined;
   /** The address of the instance whose registration this one replaced. */
   readonly replaced?: string | undefined;
+  /** Set if a request that named the lease has set the single status. An enable then leaves it alone, because the process has spoken. */
+  readonly isStatusFromHolder?: true | undefined;
   /** Release 263d0b71 sets this when half of the time has passed without a renewal. The next renewal removes it. */
   readonly isSilent?: true | undefined;
 }
@@ -68,9 +70,21 @@ function patched(instance: RegisteredInstance, patch: InstancePatch): Registered
 
 /** `instanceJson` is the result of `encodeInstance`. A caller that already has it can pass it in. */
 export function encodeLeaseRecord(record: LeaseRecord, instanceJson = encodeInstance(record.instance)): string {
-  const { instance, ttlMs, keeper, drainGraceMs, owner, isOwnerListed, replaced, isSilent } = record;
+  const { instance, ttlMs, keeper, drainGraceMs, owner, isOwnerListed, replaced, isSilent, isStatusFromHolder } =
+    record;
   const { service, id } = instance;
-  const lease = encodeRecord({ service, id, ttlMs, keeper, drainGraceMs, owner, isOwnerListed, replaced, isSilent });
+  const lease = encodeRecord({
+    service,
+    id,
+    ttlMs,
+    keeper,
+    drainGraceMs,
+    owner,
+    isOwnerListed,
+    replaced,
+    isSilent,
+    isStatusFromHolder,
+  });
   return `${lease.slice(0, -1)},"instance":${instanceJson}}`;
 }
 
@@ -91,6 +105,7 @@ export function decodeLeaseRecord(data: Buffer): LeaseRecord | undefined {
       isOwnerListed: record['isOwnerListed'] === true || undefined,
       replaced: typeof replaced === 'string' ? replaced : undefined,
       isSilent: record['isSilent'] === true || undefined,
+      isStatusFromHolder: record['isStatusFromHolder'] === true || undefined,
     };
   } catch {
     return undefined;

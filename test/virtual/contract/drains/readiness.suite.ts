@@ -113,6 +113,13 @@ export function readinessSuite(stage: CliStage): void {
       expect(await released('a')).toEqual(['UP', true]);
     });
 
+    it('stays down after an enable if the holder of its lease has said so', async () => {
+      const { leaseId, send } = await registerDown();
+      await send('PATCH', `?leaseId=${leaseId}`, { status: 'DOWN' });
+      await stage.run('platform', `service enable ${scene.name} a`);
+      expect(await released('a')).toEqual(['DOWN', false]);
+    });
+
     it("keeps its readiness and an operator's drain apart if it has an incarnation", async () => {
       const { send } = await registerDown({ incarnation: 'run-1' });
       await stage.run('platform', `service enable ${scene.name} a`);
