@@ -31,8 +31,8 @@ export function mergeLevels(scopes: readonly (readonly LevelDocument[])[], profi
       for (const document of level.sort((a, b) => (a.name < b.name ? -1 : 1))) {
         const { name, format, content, value } = document;
         const under = documents.get(name)?.value;
-        documents.set(name, { name, format, content, value: format === 'text' ? value : merge(under, value) });
-        if (format !== 'text' && isTree(value)) trees.push(value);
+        documents.set(name, { name, format, content, value: merge(under, value) });
+        if (isTree(value)) trees.push(value);
       }
     }
   }
