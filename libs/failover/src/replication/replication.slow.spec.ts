@@ -11,20 +11,24 @@ const activeOf = async (stage: ReplicaStage): Promise<string | undefined> => (aw
 const reasonsOf = async (stage: ReplicaStage): Promise<(string | undefined)[]> =>
   (await stage.status()).candidates.map(({ ineligible }) => ineligible);
 
-it('promotes the most advanced standby, whatever its priority, and priority breaks ties', async () => {
-  const stage = await ReplicaStage.start(SYNCHRONOUS, { a: {}, b: { priority: 9 }, c: {} });
-  stage.node('b').isIsolated = true;
-  await stage.pass(100);
-  stage.killHost('a');
-  stage.node('b').isIsolated = false;
-  await stage.pass(EXPIRY_MS);
-  expect([await activeOf(stage), stage.missingAt('c')]).toEqual(['c', []]);
-  stage.launch('a');
-  await stage.pass(1000);
-  stage.killHost('c');
-  await stage.pass(EXPIRY_MS);
-  expect([await activeOf(stage), stage.missingAt('b')]).toEqual(['b', []]);
-});
+// In a synchronous group the quorum rule alone excludes the standby that is behind, so only an asynchronous one tests the order.
+it.each([0, 1])(
+  'promotes the most advanced standby, whatever its priority, and priority breaks ties (%d synchronous)',
+  async (synchronousCount) => {
+    const stage = await ReplicaStage.start({ replication: { synchronousCount } }, { a: {}, b: { priority: 9 }, c: {} });
+    stage.node('b').isIsolated = true;
+    await stage.pass(100);
+    stage.killHost('a');
+    stage.node('b').isIsolated = false;
+    await stage.pass(EXPIRY_MS);
+    expect([await activeOf(stage), stage.missingAt('c')]).toEqual(['c', []]);
+    stage.launch('a');
+    await stage.pass(1000);
+    stage.killHost('c');
+    await stage.pass(EXPIRY_MS);
+    expect([await activeOf(stage), stage.missingAt('b')]).toEqual(['b', []]);
+  },
+);
 
 it('waits while an absent standby may have acknowledged writes, until an operator accepts the loss', async () => {
   const stage = await ReplicaStage.start(SYNCHRONOUS);

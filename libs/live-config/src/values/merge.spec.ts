@@ -38,6 +38,14 @@ describe('merge', () => {
     expect(merge(under, over)).toEqual(merged);
   });
 
+  it.each<[ConfigTree, ConfigTree, ConfigTree]>([
+    [{ 'x.y': 1 }, { a: {} }, { 'x.y': 1, a: {} }],
+    [{ 'x.y': 1, a: 1 }, { a: {} }, { 'x.y': 1, a: 1 }],
+    [{ 'a.b': 1 }, { a: {} }, { 'a.b': 1 }],
+  ])('of %j under %j keeps an empty section only where nothing else is: %j', (under, over, merged) => {
+    expect(merge(under, over)).toEqual(merged);
+  });
+
   it('keeps keys that have dots and are no name of another', () => {
     const loggers = { root: { level: 'WARN' }, 'root.db': { level: 'INFO' }, 'org.example': { level: 'DEBUG' } };
     expect(merge({ loggers }, { loggers: { 'org.example': { size: 1 } } })).toEqual({
@@ -75,6 +83,10 @@ describe('a document that writes one name in two ways', () => {
       { 'a.b': 1, a: { c: 1 } },
     ],
     [{ x: [{ 'a.b': 2, a: { b: 1 } }] }, { x: [{ 'a.b': 1 }] }],
+    [
+      { y: 1, x: [0, { a: { b: 1 }, 'a.b': 2 }] },
+      { y: 1, x: [0, { a: { b: 2 } }] },
+    ],
   ])('%j means what is written last: %j', (written, settled) => {
     expect(settleNames(written)).toEqual(settled);
   });
