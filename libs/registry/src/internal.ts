@@ -59,6 +59,7 @@ export { takesWork } from './instance/instance.js';
 export { isHttpsPort, isPortName, namedPort, PORT_NAME_RULE } from './instance/named-ports.js';
 export { limits } from './instance/limits.js';
 export { type Changer, type GrantOptions, LeaseKeeper } from './lease/lease-keeper.js';
+export { decodeLeaseRecord } from './lease/lease-record.js';
 export { isLeasedInstance } from './lease/replacement.js';
 export type { RegistrationRef } from './lease/listed-leases.js';
 export { HealthChecker } from './health/health-checker.js';

@@ -44,6 +44,8 @@ export interface LeaseKeeperOptions {
 export interface GrantOptions {
   /** The identity of the caller, if callers are identified. While its token exists, no other caller can replace the registration. */
   readonly owner?: string | undefined;
+  /** The address or the name of the host from which the request has come. An evacuation reads it if the instance names no host. */
+  readonly source?: string | undefined;
   /** Whether a registration whose lease still runs may be replaced; `true` by default. */
   readonly mayReplace?: boolean;
   /**
@@ -154,7 +156,8 @@ export class LeaseKeeper {
     const instance = withOverride(own, override);
     const { owners } = this.#parts;
     const keeper = this.#registry.membership.id;
-    const record: LeaseRecord = { instance, ttlMs, keeper, ...owners.ownershipOf(options.owner) };
+    const source = instance.host === undefined ? options.source : undefined;
+    const record: LeaseRecord = { instance, ttlMs, keeper, source, ...owners.ownershipOf(options.owner) };
     const onCreated = this.#registry.expect(instance.service, instance.id);
     await this.#writes.grant(leaseId, record, { mayReplace, onCreated, owners }).finally(onCreated);
     presence.hear(leaseId, ttlMs);

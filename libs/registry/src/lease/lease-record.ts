@@ -22,6 +22,8 @@ export interface LeaseRecord {
   readonly isOwnerListed?: true | undefined;
   /** The address of the instance whose registration this one replaced. */
   readonly replaced?: string | undefined;
+  /** The address or the name of the host from which an instance that names no host has registered. */
+  readonly source?: string | undefined;
   /** Set if a request that named the lease has set the single status. An enable then leaves it alone, because the process has spoken. */
   readonly isStatusFromHolder?: true | undefined;
   /** Release 263d0b71 sets this when half of the time has passed without a renewal. The next renewal removes it. */
@@ -82,6 +84,7 @@ export function encodeLeaseRecord(record: LeaseRecord, instanceJson = encodeInst
     owner,
     isOwnerListed,
     replaced,
+    source: record.source,
     isSilent,
     isStatusFromHolder,
   });
@@ -92,7 +95,7 @@ export function encodeLeaseRecord(record: LeaseRecord, instanceJson = encodeInst
 export function decodeLeaseRecord(data: Buffer): LeaseRecord | undefined {
   try {
     const record = decodeRecord(data.toString('utf8')) ?? {};
-    const { service, id, ttlMs, keeper, drainGraceMs, owner, replaced } = record;
+    const { service, id, ttlMs, keeper, drainGraceMs, owner, replaced, source } = record;
     if (typeof service !== 'string' || typeof id !== 'string') return undefined;
     if (typeof ttlMs !== 'number' || typeof keeper !== 'string') return undefined;
     const instance = instanceFrom(service, id, record['instance']);
@@ -104,6 +107,7 @@ export function decodeLeaseRecord(data: Buffer): LeaseRecord | undefined {
       owner: typeof owner === 'string' ? owner : undefined,
       isOwnerListed: record['isOwnerListed'] === true || undefined,
       replaced: typeof replaced === 'string' ? replaced : undefined,
+      source: typeof source === 'string' ? source : undefined,
       isSilent: record['isSilent'] === true || undefined,
       isStatusFromHolder: record['isStatusFromHolder'] === true || undefined,
     };

@@ -6,6 +6,7 @@ import type { Call } from '../../core/operations/call.js';
 import { ownerOf } from '../../core/security/access.js';
 import type { InstanceInput, RegisterInput } from './dto/registry.input.js';
 import { changerOf } from './instance-changer.js';
+import { sourceOf } from './request-source.js';
 import { refuseLateChange } from './late-change.js';
 
 /** What a held registration needs of the platform's leases. */
@@ -52,6 +53,7 @@ export class HeldRegistration {
     // forever.
     const options = {
       owner: ownerOf(call.caller),
+      source: sourceOf(call),
       mayReplace: leaseId === undefined,
       checkWanted: () => call.checkConnected(),
     };

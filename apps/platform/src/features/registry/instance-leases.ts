@@ -16,6 +16,7 @@ import { HeldRegistration } from './held-registration.js';
 import { changerOf } from './instance-changer.js';
 import { refuseLateChange } from './late-change.js';
 import { RegistryFeeds } from './registry-feeds.js';
+import { sourceOf } from './request-source.js';
 
 /** How long an instance stays registered after its last heartbeat, unless it asks for another TTL. */
 const TTL_MS_DEFAULT = 15_000;
@@ -29,7 +30,7 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
 
   protected readonly operations: Served<LeaseOperations> = {
     register: async ({ service, ...input }, { call }) => {
-      const options = { owner: ownerOf(call.caller), checkWanted: () => call.checkConnected() };
+      const options = { owner: ownerOf(call.caller), source: sourceOf(call), checkWanted: () => call.checkConnected() };
       return viewOf(await this.register(service, input, options));
     },
     heartbeat: (registration, { call }) => {

@@ -9,8 +9,8 @@ import type { Scope } from './scope.js';
 const IDS_MAX = 5;
 const WARNINGS_MAX = 10;
 
-/** `origin` is where the session of the process comes from; see `Origins`. */
-type Role = Located & { readonly id: string; readonly origin?: Located };
+/** `origin` is where the session or the lease of the process comes from; see `Origins`. */
+type Role = Located & { readonly id: string; readonly origin?: Located; readonly lease?: unknown };
 
 /** A doubt blocks only if waiting or a named step can resolve it. The others are warnings. */
 export interface Doubts {
@@ -92,8 +92,9 @@ function doubtAbout(
   if (role.host !== undefined || known.isNamed(name)) return undefined;
   if (name === undefined || LOCAL_NAMES.has(name)) return 'unplaced';
   if (isIP(name) !== 0 && !isAddressKnown) return 'uncompared';
-  // A session from an unknown address may come through a proxy.
-  if (role.origin !== undefined) return known.isNamed(nameOf(role.origin)) ? undefined : 'unplaced';
+  // A session from an unknown address may come through a proxy. A request for a lease may do so from any address.
+  if (role.origin !== undefined && role.lease === undefined)
+    return known.isNamed(nameOf(role.origin)) ? undefined : 'unplaced';
   return isIP(name) === 0 ? 'unplaced' : undefined;
 }
 

@@ -3,7 +3,7 @@ import { noneIfMissing, Survey, unlessAborted } from '@corral/client/internal';
 import { layoutOf } from '@corral/failover/internal';
 import { formatSessionId } from '@corral/primitives';
 import type { ServiceInstance } from '@corral/registry';
-import { hostIn, type Layout, LOCAL_NAMES, type Located } from '@corral/registry/internal';
+import { decodeLeaseRecord, hostIn, type Layout, LOCAL_NAMES, type Located } from '@corral/registry/internal';
 import { Layout as ShardLayout } from '@corral/sharding/internal';
 import type { Fleet } from './fleet.js';
 import { hasUnknownName, knownPlaces } from './place.js';
@@ -16,7 +16,8 @@ const ANSWER_MS = 5000;
 
 /**
  * Finds out where the processes run that do not say so themselves, such as the shard workers of releases up to 0.3.0. The members know the
- * address from which each session is connected, and list it for the clients that watch a znode.
+ * address from which each session is connected, and list it for the clients that watch a znode. The record of a lease has the address
+ * from which its instance has registered.
  */
 export class Origins {
   readonly #answers = new Map<string, { readonly address: Promise<string | undefined>; readonly atMs: number }>();
@@ -53,10 +54,16 @@ export class Origins {
       // While a second process waits for the worker's id, either of them may be the worker by the time of the next step.
       return originOf(seats.length === 1 ? `${layout.worker(id)}/${seats[0]}` : undefined, layout.order(id));
     };
+    const instanceOrigin = async ({ id, lease, service }: ServiceInstance): Promise<Located | undefined> => {
+      if (lease === undefined) return originOf(this.layout.instance(service, id));
+      const znode = await this.client.getOrUndefined(`${this.layout.leases}/${lease.leaseId}`, call);
+      const address = znode && decodeLeaseRecord(znode.data)?.source;
+      return address === undefined ? undefined : { address };
+    };
     // The address of an instance is never replaced, because an evacuation drains instances by what they have registered.
     const locatedInstance = (each: ServiceInstance): Promise<ServiceInstance> | ServiceInstance =>
       each.host === undefined && each.serviceType !== 'PERMANENT' && hasUnknownName(each, known)
-        ? located(each, () => originOf(this.layout.instance(each.service, each.id)))
+        ? located(each, () => instanceOrigin(each))
         : each;
     const [failoverGroups, shardGroups, services] = await Promise.all([
       mapAll(fleet.failoverGroups, async (status) => ({
