@@ -92,3 +92,36 @@ it('names the failover groups and the shards for which the instance is needed', 
   });
   expect(await mayStop(client, 'b')).toMatchObject({ mayStop: true, isKnown: false });
 });
+
+it.each([
+  ['may continue alone', 60_000, []],
+  ['waits for it', undefined, ['synchronous standby that the commits of failover group db would wait for']],
+])('judges the stop of the only standby if the primary %s', async (_name, continueAloneAfterMs, reasons) => {
+  const stopping = new AbortController();
+  const position = { timeline: 1, offset: 1n };
+  const serve = (id: string): Promise<unknown> =>
+    new FailoverGroup(ensemble.client(), 'db', {
+      id,
+      replication: { synchronousCount: 1, continueAloneAfterMs },
+      lifecycle: {
+        origin: async () => (id === 'a' ? 'primary' : 'standby'),
+        promote: async () => undefined,
+        demote: async () => undefined,
+        detach: async () => position,
+        rejoin: async () => undefined,
+        follow: async () => undefined,
+        reseed: async () => undefined,
+        inspect: async () => ({ position, isStreaming: true, standbyReplies: { b: String(ensemble.timers.nowMs()) } }),
+        setStandbys: async () => undefined,
+      },
+    }).serve({ signal: stopping.signal });
+  const served = [];
+  for (const id of ['a', 'b']) {
+    served.push(serve(id));
+    await ensemble.pass(5000);
+  }
+  const answers = [await mayStop(client, 'b', { reserveMs: 0 }), await mayStop(client, 'a', { reserveMs: 0 })];
+  stopping.abort();
+  await Promise.allSettled(served);
+  expect(answers.map((answer) => answer.reasons)).toEqual([reasons, ['active of failover group db']]);
+});
