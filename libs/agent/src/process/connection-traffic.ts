@@ -1,38 +1,96 @@
-/** These pure functions tell from the kernel's account of a connection's traffic whether it carries a call. */
+/**
+ * These pure functions judge a connection by the kernel's account of its traffic. Traffic can hide a call: TLS sends its tickets after the
+ * request, and HTTP/2 acknowledges and pings while a call is open. So both `call` and `polled` need evidence, and all else is `unknown`.
+ */
 import type { SocketEntry } from './socket-table.js';
 
-/**
- * A connection that has been silent for this long carries no call, even if its client spoke last, as that of an idle HTTP/2 connection
- * or of a one-way protocol often does. The time is below the default timeout of `corral evacuate`.
- */
-const UNANSWERED_MS_MAX = 90_000;
-/** An answer that still flows this long after its request is a download or a stream. */
-const PROMPT_ANSWER_MS_MAX = 1000;
-/** A stream has ended after this much silence. */
+/** Pings, acknowledgements and cancellations are no larger than this, even inside TLS. */
+const CHATTER_BYTES_MAX = 64;
+/** What a client sends this soon after the program may only acknowledge that. */
+const REACTION_MS_MAX = 1000;
+/** Messages belong together if they are this close. Probes and scrapes are at least a second apart. */
+const GAP_MS_MAX = 500;
+/** Traffic is a flow once it has shown in this many samples. */
+const FLOW_SAMPLES_MIN = 8;
+/** A flow has ended after this much silence. */
 const PAUSE_MS_MAX = 5000;
-/** A connection is out of use after this much silence. Until then, its headers may have been sent, and its body may follow. */
-const USED_MS_MAX = 8000;
+/** A poll begins after at least this much silence. */
+const POLL_PAUSE_MS_MIN = 4000;
+/** The answer to a poll varies a little. One that is smaller than this share of the previous answer may be incomplete. */
+const ANSWER_SHARE_MIN = 0.9;
 
 export interface Traffic {
   /** The bytes that the program has not read, or that its peer has not acknowledged. */
   readonly queuedBytes: number;
   readonly receivedBytes: number;
+  readonly sentBytes: number;
   readonly sinceReceivedMs: number;
   readonly sinceSentMs: number;
 }
 
-/** A `used` connection has carried data lately, but shows no call in progress. */
-export type ConnectionUse = 'call' | 'idle' | 'used';
+/** Traffic that has followed a long silence, and has had no gap. */
+interface Exchange {
+  readonly requestBytes: number;
+  readonly answerBytes: number;
+}
 
-export function useOf(traffic: Traffic, { isInteractive }: Pick<SocketEntry, 'isInteractive'>): ConnectionUse {
-  const { queuedBytes, receivedBytes, sinceReceivedMs, sinceSentMs } = traffic;
-  const silentMs = Math.min(sinceReceivedMs, sinceSentMs);
-  if (silentMs >= UNANSWERED_MS_MAX) return 'idle';
-  // A fast answer can fall into the same tick of the kernel's clock as its request, and so can the next request.
-  const hasPeerSpokenLast = sinceReceivedMs === sinceSentMs ? !isInteractive : sinceReceivedMs < sinceSentMs;
-  if (queuedBytes > 0 || (receivedBytes > 0 && hasPeerSpokenLast)) return 'call';
-  if (silentMs >= USED_MS_MAX) return 'idle';
-  return silentMs < PAUSE_MS_MAX && sinceReceivedMs - sinceSentMs > PROMPT_ANSWER_MS_MAX ? 'call' : 'used';
+/** A verdict on one connection, with what the next verdict needs to know of its past. */
+export interface Judgement {
+  /**
+   * A `call` is a request without an answer, or a flow: a stream, or requests that keep arriving. A `polled` connection has twice in a row
+   * carried a request of the same size with a prompt answer, and nothing else, as that of a scraper does.
+   */
+  readonly use: 'call' | 'polled' | 'unknown';
+  readonly traffic: Traffic;
+  readonly hasOpenRequest: boolean;
+  readonly flowSamples: number;
+  /** The last two exchanges, the latest first. Any other traffic empties the list. */
+  readonly exchanges: readonly Exchange[];
+}
+
+/** Judges a connection by a new sample of its traffic. `before` is the result for the previous sample, if there was one. */
+export function judge(traffic: Traffic, before?: Judgement): Judgement {
+  const earlier = before?.traffic ?? traffic;
+  const [received, sent] = [traffic.receivedBytes - earlier.receivedBytes, traffic.sentBytes - earlier.sentBytes];
+  // Only the silence that a sample has shown counts, so that a late sample does not turn steady calls into polls.
+  const pauseMs = silenceOf(earlier);
+
+  const hasClientSpokenUnasked =
+    traffic.receivedBytes > 0 &&
+    (traffic.sentBytes === 0 || traffic.sinceSentMs - traffic.sinceReceivedMs > REACTION_MS_MAX);
+  const hasOpenRequest =
+    hasClientSpokenUnasked && (before === undefined || before.hasOpenRequest || received > CHATTER_BYTES_MAX);
+
+  let { exchanges = [], flowSamples = 0 }: Partial<Judgement> = before ?? {};
+  if (received + sent > 0) {
+    const pauseMsMax = received === 0 || flowSamples >= FLOW_SAMPLES_MIN ? PAUSE_MS_MAX : GAP_MS_MAX;
+    flowSamples = pauseMs < pauseMsMax ? flowSamples + 1 : 1;
+    exchanges = withTraffic(exchanges, { requestBytes: received, answerBytes: sent }, pauseMs);
+  }
+  const isFlowing = flowSamples >= FLOW_SAMPLES_MIN && silenceOf(traffic) < PAUSE_MS_MAX;
+
+  const isCall = traffic.queuedBytes > 0 || hasOpenRequest || isFlowing;
+  const use = isCall ? 'call' : arePolls(exchanges) ? 'polled' : 'unknown';
+  return { use, traffic, hasOpenRequest, flowSamples, exchanges };
+}
+
+const silenceOf = ({ sinceReceivedMs, sinceSentMs }: Traffic): number => Math.min(sinceReceivedMs, sinceSentMs);
+
+function withTraffic(exchanges: readonly Exchange[], added: Exchange, pauseMs: number): Exchange[] {
+  if (pauseMs >= POLL_PAUSE_MS_MIN) return [added, ...exchanges.slice(0, 1)];
+  const [last, ...rest] = exchanges;
+  if (last === undefined || pauseMs >= GAP_MS_MAX) return [];
+  const requestBytes = last.requestBytes + added.requestBytes;
+  return [{ requestBytes, answerBytes: last.answerBytes + added.answerBytes }, ...rest];
+}
+
+function arePolls([last, previous]: readonly Exchange[]): boolean {
+  if (last === undefined || previous === undefined) return false;
+  return (
+    Math.min(previous.requestBytes, previous.answerBytes) > CHATTER_BYTES_MAX &&
+    last.requestBytes === previous.requestBytes &&
+    last.answerBytes >= previous.answerBytes * ANSWER_SHARE_MIN
+  );
 }
 
 export const connectionKey = ({ peer, peerPort, port }: Pick<SocketEntry, 'peer' | 'peerPort' | 'port'>): string =>
@@ -50,6 +108,7 @@ export function parseTraffic(text: string): Map<string, Traffic> {
     all.set(connectionKey({ port: Number(port), peer: peer!, peerPort: Number(peerPort) }), {
       queuedBytes: Number(unread) + Number(unacknowledged),
       receivedBytes: field('bytes_received'),
+      sentBytes: field('bytes_acked') + Number(unacknowledged),
       sinceReceivedMs: field('lastrcv'),
       sinceSentMs: field('lastsnd'),
     });

@@ -52,21 +52,19 @@ it('counts the open sockets of a listener, and not those of another address or p
   (spawnSync('ss', ['-V']).status === 0 ? describe : describe.skip)('with ss', () => {
     it('tells a request that waits for its answer from a connection that is kept alive', async () => {
       const script = `const server = require('net').createServer((socket) =>
-          socket.on('data', (data) => (String(data) === 'slow' ? console.log('got it') : socket.write('.'))));
+          socket.on('data', (data) => (String(data).startsWith('slow') ? console.log('got it') : socket.write('.'))));
         server.listen(0, '127.0.0.1', () => console.log(String(server.address().port)));`;
       child = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
       const port = Number(String(await once(child.stdout!, 'data')));
       const socket = connect(port, '127.0.0.1');
-      // The kernel delays acknowledgements, so the state settles a moment after the last data.
-      const settled = async (): Promise<unknown> => delay(500).then(() => openConnections([port]));
+      // The kernel delays acknowledgements, and a request that closely follows an answer might be one.
+      const settled = async (): Promise<unknown> => delay(1200).then(() => openConnections([port]));
       socket.write('fast');
       await once(socket, 'data');
-      expect(await settled()).toMatchObject({ calls: 0, connections: 1 });
-      socket.write('fast');
-      await once(socket, 'data');
-      socket.write('slow');
+      expect(await settled()).toEqual({ connections: 1, peers: ['127.0.0.1'] });
+      socket.write('slow'.repeat(20));
       await once(child.stdout!, 'data');
-      expect(await settled()).toMatchObject({ calls: 1, connections: 1 });
+      expect(openConnections([port])).toMatchObject({ calls: 1, connections: 1 });
       socket.destroy();
     });
   });

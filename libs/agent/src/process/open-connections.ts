@@ -2,7 +2,7 @@
 import type { InstanceActivity } from '@corral/registry';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { connectionKey, parseTraffic, useOf } from './connection-traffic.js';
+import { connectionKey, judge, type Judgement, parseTraffic } from './connection-traffic.js';
 import { liveProcesses } from './process-table.js';
 import { withDescendants } from './process-tree.js';
 import { connectionsOf, parseSocketTable, type SocketEntry } from './socket-table.js';
@@ -15,6 +15,8 @@ const SS_BYTES_MAX = 64 * 1024 * 1024;
  * descriptors of those processes.
  */
 let ownListeners: ReadonlySet<string> = new Set();
+/** The last verdict on each open connection. The key has the inode, because a later connection may have the same ports. */
+let judgements: ReadonlyMap<string, Judgement> = new Map();
 
 /**
  * The connections that the descendants of this process have accepted at these ports. Returns `undefined` if the system has no socket
@@ -39,25 +41,27 @@ export function openConnections(ports: readonly number[]): InstanceActivity | un
 
 /**
  * Infers the calls from the traffic of the connections. The kernel reports that only through netlink, which Node.js does not speak, so
- * this function runs `ss` of iproute2. Without that program, it returns nothing.
+ * this function runs `ss` of iproute2. Without that program, it returns nothing. It never returns that there is no call, because traffic
+ * cannot prove that.
  */
 function callsOn(open: readonly SocketEntry[], ports: readonly number[]): Partial<InstanceActivity> {
   if (open.length === 0) return {};
   const filter = ports.map((port) => `sport = :${port}`).join(' or ');
   const options = { encoding: 'latin1', timeout: SS_MS_MAX, maxBuffer: SS_BYTES_MAX, stdio: 'pipe' } as const;
   const traffic = parseTraffic(unlessUnreadable(() => execFileSync('ss', ['-tin', filter], options)) ?? '');
-  if (traffic.size === 0) return {};
+  const current = new Map<string, Judgement>();
   const uses = open.map((socket) => {
-    const found = traffic.get(connectionKey(socket));
-    // A connection that `ss` does not list is just being opened or closed.
-    return found === undefined ? 'used' : useOf(found, socket);
+    const key = `${connectionKey(socket)} ${socket.inode}`;
+    const [found, before] = [traffic.get(connectionKey(socket)), judgements.get(key)];
+    // `ss` can time out on a busy machine, which must not end the wait for a call.
+    const judgement = found === undefined ? before : judge(found, before);
+    if (judgement !== undefined) current.set(key, judgement);
+    return judgement?.use;
   });
+  judgements = current;
   const busy = open.filter((_, at) => uses[at] === 'call');
-  return {
-    calls: busy.length,
-    usedConnections: uses.filter((use) => use !== 'idle').length,
-    ...(busy.length > 0 && { peers: busy.map(({ peer }) => peer) }),
-  };
+  if (busy.length > 0) return { calls: busy.length, peers: busy.map(({ peer }) => peer) };
+  return uses.every((use) => use === 'polled') ? { isOnlyPolled: true } : {};
 }
 
 function readTable(path: string): SocketEntry[] {

@@ -14,11 +14,6 @@ export interface SocketEntry {
    */
   readonly state: 'half-closed' | 'listening' | 'open';
   readonly inode: string;
-  /**
-   * The kernel's "pingpong" mode. It begins when the program sends data just after it has received some, and ends when received data
-   * stays unanswered until its acknowledgement is due.
-   */
-  readonly isInteractive: boolean;
 }
 
 /**
@@ -34,13 +29,12 @@ const STATES: Readonly<Record<string, SocketEntry['state']>> = {
   '0A': 'listening',
 };
 const ANY_ADDRESS: ReadonlySet<string> = new Set(['0.0.0.0', '::']);
-const LINE =
-  /^ *\d+: ([\dA-F]+):([\dA-F]{4}) ([\dA-F]+):([\dA-F]{4}) ([\dA-F]{2})(?: +\S+){5} +(\d+)(?:(?: +\S+){4} +(\d+))?/gm;
+const LINE = /^ *\d+: ([\dA-F]+):([\dA-F]{4}) ([\dA-F]+):([\dA-F]{4}) ([\dA-F]{2})(?: +\S+){5} +(\d+)/gm;
 
 /** Leaves out closed sockets, of which a busy machine has tens of thousands. */
 export function parseSocketTable(text: string): SocketEntry[] {
   const entries: SocketEntry[] = [];
-  for (const [, address, port, peer, peerPort, code, inode, ackMode] of text.matchAll(LINE)) {
+  for (const [, address, port, peer, peerPort, code, inode] of text.matchAll(LINE)) {
     const state = STATES[code!];
     if (state === undefined) continue;
     entries.push({
@@ -50,7 +44,6 @@ export function parseSocketTable(text: string): SocketEntry[] {
       peerPort: Number.parseInt(peerPort!, 16),
       state,
       inode: inode!,
-      isInteractive: Number(ackMode) % 2 === 1,
     });
   }
   return entries;

@@ -10,7 +10,7 @@ const DNS: DrainReport = { ...POOL, unconfirmable: ['DNS clients cannot confirm'
 type Activity = ((elapsedMs: number) => InstanceActivity | undefined) | undefined;
 const idle: Activity = () => ({ calls: 0, connections: 0 });
 const keptAlive: Activity = () => ({ calls: 0, connections: 1 });
-const scraped: Activity = () => ({ calls: 0, connections: 1, usedConnections: 1 });
+const scraped: Activity = () => ({ connections: 1, isOnlyPolled: true });
 const busyFor =
   (durationMs: number): Activity =>
   (elapsedMs) => ({ calls: Number(elapsedMs < durationMs), connections: 0 });
@@ -25,10 +25,10 @@ it.each<[string, DrainReport, Activity, number]>([
   ['a slow call through a proxy', PROXY, busyFor(8000), 8000],
   ['a proxy whose calls are not counted', PROXY, undefined, 5000],
   ['a proxy that may reuse a connection', PROXY, keptAlive, 15_000],
-  ['a connection that has been silent', PROXY, () => ({ calls: 0, connections: 1, usedConnections: 0 }), 1000],
-  ['a connection that a probe keeps using', POOL, scraped, 8000],
-  ['such a connection with DNS clients', DNS, scraped, 31_000],
-  ['a call that the traffic shows', PROXY, (ms) => ({ ...scraped(ms)!, calls: Number(ms < 12_000) }), 12_000],
+  ['a connection that may carry a call', POOL, () => ({ connections: 1 }), 15_000],
+  ['such a connection until it is closed', POOL, (ms) => ({ connections: Number(ms < 12_000) }), 12_000],
+  ['a connection that shows only polls, which may hide a call', POOL, scraped, 15_000],
+  ['such a connection with DNS clients', DNS, scraped, 35_000],
   ['DNS clients of an idle instance', DNS, idle, 31_000],
   ['DNS clients whose calls are not counted', DNS, undefined, 35_000],
 ])('a drain waits for %s', async (_name, report, activity, expectedMs) => {

@@ -9,11 +9,6 @@ import { namesOf } from './tally.js';
 const ASK_MS_MAX = 4000;
 const ASK_AGAIN_MS = 20;
 const ACTIVITY_POLL_MS = 100;
-/**
- * Traffic can hide a call, so a connection that has been used lately gets this long. A probe may use its connection for ever, and the
- * program must still get its signal within the 10 s that Docker grants by default.
- */
-const USED_CONNECTION_MS = 8000;
 
 export interface DrainWait {
   /** One survey of the callers. */
@@ -57,10 +52,7 @@ export async function awaitDrain(drain: DrainWait): Promise<void> {
       logger('info', 'cannot count the calls in flight, so they get a fixed time', { graceMs });
       return waitUntil(blindMs);
     }
-    const showsNoCall = found.calls === 0 && found.usedConnections !== undefined;
-    const usedUntilMs = Math.max(USED_CONNECTION_MS, evidence.confirmedMs + graceMs);
-    if (showsNoCall && (found.usedConnections === 0 || elapsedMs() >= usedUntilMs)) return;
-    const inFlight = describeActivity(found, proxies > 0 || showsNoCall);
+    const inFlight = describeActivity(found, proxies > 0);
     if (inFlight === undefined) return;
     if (elapsedMs() >= deadlineMs) return logger('warn', 'the drain ends while the instance is busy', { inFlight });
     await waitUntil(Math.min(deadlineMs, elapsedMs() + ACTIVITY_POLL_MS));

@@ -82,10 +82,10 @@ export interface InstanceActivity {
   /** The open connections of its callers. */
   readonly connections: number;
   /**
-   * How many of the connections have a call, or have carried data in the last seconds. Give this number only if `calls` is inferred from
-   * the traffic. Such a count can miss a call, so a drain then gives open connections some time too.
+   * Whether the traffic of every connection has shown only polls, such as scrapes. An evacuation does not wait for such connections. A
+   * shutdown does, because traffic can hide a call.
    */
-  readonly usedConnections?: number | undefined;
+  readonly isOnlyPolled?: boolean | undefined;
   /** Whether `connections` leaves out the connections of some server. An evacuation then cannot rule out that a caller still holds one. */
   readonly hasUncountedConnections?: boolean | undefined;
   /** The total number of calls that have begun. If some connections are uncounted, this number shows whether calls still arrive. */

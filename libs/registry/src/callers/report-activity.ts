@@ -69,7 +69,7 @@ async function reportUntilUp({ activity, registration, signal, timers }: Activit
     const isQuiet = found.activity !== 'busy' && found.activity !== 'unknown';
     idleCount = isQuiet ? idleCount + 1 : 0;
     startedCalls = sample?.startedCalls;
-    const idleCountMin = found.activity === 'quiet' ? QUIET_SAMPLES_MIN : IDLE_SAMPLES_MIN;
+    const idleCountMin = sample?.hasUncountedConnections === true ? QUIET_SAMPLES_MIN : IDLE_SAMPLES_MIN;
     reportAge += 1;
     const isNews =
       reported === undefined ||
@@ -92,7 +92,7 @@ async function reportUntilUp({ activity, registration, signal, timers }: Activit
 function drainOf(activity: InstanceActivity | undefined, startedBefore: number | undefined): InstanceDrain {
   if (activity === undefined) return {};
   const detail = describeActivity(activity, true)?.slice(0, limits.reasonLengthMax);
-  if (detail !== undefined) return { activity: activity.usedConnections === 0 ? 'idle' : 'busy', detail };
+  if (detail !== undefined) return { activity: activity.isOnlyPolled === true ? 'quiet' : 'busy', detail };
   // A short call can begin and end between two samples.
   if (activity.startedCalls !== startedBefore) return { activity: 'busy', detail: 'calls that keep arriving' };
   return { activity: activity.hasUncountedConnections === true ? 'quiet' : 'idle' };

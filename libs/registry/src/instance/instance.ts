@@ -129,7 +129,7 @@ export interface InstanceDrain {
    * its connections, and absent if its process cannot tell.
    */
   readonly activity?: 'unknown' | 'busy' | 'quiet' | 'idle' | undefined;
-  /** A readable description of the calls or connections that keep the instance busy, or of the connections that an idle one still has. */
+  /** A readable description of the calls or connections that keep the instance busy, or of the connections that a quiet one still has. */
   readonly detail?: string | undefined;
 }
 

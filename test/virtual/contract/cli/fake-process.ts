@@ -21,7 +21,7 @@ export class FakeProcess implements StartedProcess {
   /** The addresses of the callers that have a connection open; `undefined` where the system does not list connections. */
   peers: readonly string[] | undefined;
   /** What the traffic of those connections shows. It is absent on a machine without `ss`. */
-  traffic: { readonly calls: number; readonly usedConnections: number } | undefined;
+  traffic: { readonly calls?: number; readonly isOnlyPolled?: boolean } | undefined;
   exit: ProcessExit | undefined;
   endedAtMs: number | undefined;
   #resolve!: (exit: ProcessExit) => void;

@@ -3,6 +3,7 @@ import { directApi } from '@corral/api';
 import { readMembers } from '@corral/client/internal';
 import { Failover, FailoverGroup } from '@corral/failover';
 import { GrantLostError, Mutex } from '@corral/recipes';
+import { ownHostName } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import { ShardGroup, ShardWorker } from '@corral/sharding';
 import { once } from 'node:events';
@@ -10,12 +11,6 @@ import { type CliStage, VIAS } from '../cli/cli-stage.js';
 import { Scene } from './scene.js';
 
 const saying = (code: number, text: string): unknown[] => [code, expect.stringContaining(text)];
-
-const TRAFFIC_WITHOUT_CALLS = [
-  ['is silent', { calls: 0, usedConnections: 0 }],
-  ['a probe keeps using', { calls: 0, usedConnections: 1 }],
-  ['cannot be inspected', undefined],
-] as const;
 
 async function undoEvacuations(stage: CliStage): Promise<void> {
   const api = directApi(stage.newClient());
@@ -111,14 +106,19 @@ export function evacuateSuite(stage: CliStage): void {
       );
     });
 
-    it.each(TRAFFIC_WITHOUT_CALLS)('waits 30 s for a connection that %s, and names it', async (_name, traffic) => {
+    it.each([
+      ['may carry a call', undefined, [100_000, 101_000], ', and Corral could not tell'],
+      // Through a platform, the instance learns of its drain with the next heartbeat, which is up to 5 s away.
+      ['is only polled', { isOnlyPolled: true }, [1000, 7000], ' with only polls'],
+    ])('passes a connection that %s within the default timeout', async (_name, traffic, [minMs, maxMs], text) => {
       const a = await scene.run(via, 'a');
       await scene.register('b');
       await scene.pool('shop-1');
       Object.assign(a.process, { peers: ['127.0.0.9'], traffic });
       const startedMs = stage.nowMs;
-      expect(await evacuate('a')).toEqual(saying(0, 'a has 1 open connection from 127.0.0.9'));
-      expect(stage.nowMs - startedMs).toBeCloseTo(30_200, -3);
+      expect(await evacuate('a')).toEqual(saying(0, `a has 1 open connection from 127.0.0.9${text}`));
+      expect(stage.nowMs - startedMs).toBeGreaterThanOrEqual(minMs!);
+      expect(stage.nowMs - startedMs).toBeLessThan(maxMs!);
     });
 
     it('waits until an instance is idle, and names the call that keeps it busy', async () => {
@@ -126,10 +126,9 @@ export function evacuateSuite(stage: CliStage): void {
       await scene.register('b');
       await scene.pool('shop-1');
       a.process.peers = ['127.0.0.9'];
-      a.process.traffic = { calls: 0, usedConnections: 1 };
-      expect((await evacuate('a', '--timeout 28s'))[0]).toBe(1);
-      a.process.traffic = { calls: 1, usedConnections: 1 };
-      expect(await evacuate('a', '--timeout 60s')).toEqual(
+      expect((await evacuate('a', '--timeout 98s'))[0]).toBe(1);
+      a.process.traffic = { calls: 1 };
+      expect(await evacuate('a', '--timeout 20s')).toEqual(
         saying(1, 'waiting for a, which has 1 call in flight from 127.0.0.9'),
       );
       a.process.traffic = undefined;
@@ -310,6 +309,24 @@ export function evacuateSuite(stage: CliStage): void {
     await stage.pass(30_000);
     expect(await scene.statuses()).toBe('a DRAINING, b UP, foreign DRAINING');
     expect(await stage.run('platform', 'evacuate -o json')).toEqual(saying(0, 'completedAtMs'));
+  });
+
+  it('stops only the host from which an instance with a DNS alias has registered over HTTP', async () => {
+    for (const id of ['a', 'b']) await scene.register(id);
+    const legacy = `${scene.name}-legacy`;
+    await scene.register('other', { service: legacy });
+    await scene.register('spare', { service: legacy });
+    const body = { id: 'l1', address: 'legacy.internal', port: 80, ttlMs: 60_000 };
+    const path = `/v1/registry/services/${legacy}/instances`;
+    expect((await scene.request(0, 'POST', path, { body })).status).toBe(201);
+    const dryRun = (id: string, flags: string) =>
+      stage.run('ensemble', `evacuate ${scene.host(id)} --dry-run ${flags}`);
+    // The request has come from a local address, and so from the host of the platforms.
+    const own = `--address ${ownHostName()} --min-healthy 0`;
+    expect(await dryRun('b', '')).toEqual(saying(0, 'l1 names no host'));
+    expect(await dryRun('a', own)).toEqual(saying(1, 'add the address legacy.internal'));
+    expect(await dryRun('a', `${own} --address legacy.internal`)).toEqual(saying(0, 'drain l1'));
+    await scene.request(0, 'DELETE', `${path}/l1`);
   });
 
   it('counts only the instances that a stream or a poll may use', async () => {

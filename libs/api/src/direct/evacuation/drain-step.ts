@@ -1,5 +1,5 @@
 /** Decides whether the drained instances of one service can be switched off. These functions do no I/O. */
-import type { DrainReport, ServiceInstance } from '@corral/registry';
+import type { DrainReport, InstanceDrain, ServiceInstance } from '@corral/registry';
 import {
   blindStopMs,
   callerNames,
@@ -13,10 +13,12 @@ import { counted, type PlannedStep } from './plan.js';
 /** An evacuation waits this long, as `corral run` does, if callers cannot confirm or the instance does not count its calls. */
 const FIXED_WAIT_MS = 5000;
 /**
- * An open connection that shows no call is waited for this long, because it may hide one. The wait must end, since Prometheus, probes and
- * keep-alive pools never close their connections.
+ * A connection that may carry a call is waited for until the drain is this old. The wait must end, since probes and keep-alive pools never
+ * close their connections, and it ends within the default timeout of `corral evacuate`.
  */
-const CONNECTION_WAIT_MS = 30_000;
+const UNKNOWN_CONNECTION_MS = 100_000;
+/** Connections in doubt get at least this long after the last call can have arrived. */
+const AFTER_LAST_CALL_MS = 30_000;
 
 /** All times count from the moment at which the last instance was drained. */
 export interface DrainState {
@@ -40,16 +42,19 @@ export function drainOutcome(state: DrainState): Outcome {
   const longest = state.instances.map((instance) => waitOf(instance, state)).reduce((a, b) => (b.ms > a.ms ? b : a));
   if (state.elapsedMs < longest.ms) return waiting(`waiting ${longest.reason}`);
   const obstacles = [...silent, ...state.instances.flatMap((instance) => obstacleOf(instance, state.report) ?? [])];
-  const connections = state.instances.flatMap((instance) => connectionsOf(instance, state.report) ?? []);
-  const lastMs = lastCallMs({ ...state, announcedMs: 0, graceMs: FIXED_WAIT_MS });
-  if (obstacles.length === 0 && state.elapsedMs < Math.max(lastMs, state.confirmedMs) + CONNECTION_WAIT_MS)
-    obstacles.push(...connections.map((text) => `waiting up to ${CONNECTION_WAIT_MS / 1000} s, because ${text}`));
+  const doubts = state.instances.flatMap((instance) => doubtOf(instance, state) ?? []);
+  for (const { text, untilMs } of obstacles.length === 0 ? doubts : []) {
+    if (state.elapsedMs < untilMs) obstacles.push(`waiting up to ${Math.ceil(untilMs / 1000)} s, because ${text}`);
+  }
   if (obstacles.length > 0 && !state.isForced) return waiting(obstacles.join('; '));
   const facts = [
     confirmed > 0 && `${counted(confirmed, 'caller')} confirmed`,
     state.instances.every(({ drain }) => drain?.activity === 'idle') && 'no call is in flight',
     (unconfirmable.length > 0 || longest.ms >= FIXED_WAIT_MS) && `waited ${longest.reason}`,
-    obstacles.length > 0 ? `forced while ${obstacles.join('; ')}` : connections.join('; '),
+    ...state.instances.map(({ drain, id }) => isOnlyPolled(drain) && `${id} has ${drain?.detail} with only polls`),
+    ...(obstacles.length > 0
+      ? [`forced while ${obstacles.join('; ')}`]
+      : doubts.map(({ text }) => `${text}, and Corral could not tell whether a call is in flight`)),
   ];
   return { state: 'done', detail: facts.filter(Boolean).join('; ') };
 }
@@ -77,20 +82,27 @@ function waitOf({ drain = {}, id }: ServiceInstance, state: DrainState): { ms: n
 const mayReuseConnections = ({ cacheMs = 0, tcpProxies = [] }: DrainReport): boolean =>
   cacheMs > 0 || tcpProxies.length > 0;
 
-/** Describes the connections that an instance may still have, although it shows no call. */
-function connectionsOf({ drain = {}, id }: ServiceInstance, report: DrainReport): string | undefined {
-  if (hasOnlyConnections(drain)) return `${id} has ${drain.detail}`;
-  return drain.activity === 'quiet' && mayReuseConnections(report) ? `${id} may have idle connections` : undefined;
+const isOnlyPolled = (drain: InstanceDrain = {}): boolean => drain.activity === 'quiet' && hasOnlyConnections(drain);
+
+/** Describes the connections on which an instance can neither show a call nor rule one out, and returns when the wait for them ends. */
+function doubtOf(
+  { drain = {}, id }: ServiceInstance,
+  state: DrainState,
+): { text: string; untilMs: number } | undefined {
+  const lastMs = Math.max(state.confirmedMs, lastCallMs({ ...state, announcedMs: 0, graceMs: FIXED_WAIT_MS }));
+  const untilMs = lastMs + AFTER_LAST_CALL_MS;
+  if (isOnlyPolled(drain)) return undefined;
+  if (hasOnlyConnections(drain))
+    return { text: `${id} has ${drain.detail}`, untilMs: Math.max(untilMs, UNKNOWN_CONNECTION_MS) };
+  const mayHaveConnections = drain.activity === 'quiet' && mayReuseConnections(state.report);
+  return mayHaveConnections ? { text: `${id} may have idle connections`, untilMs } : undefined;
 }
 
 /** Describes what may still fail when the instance is switched off, however long the evacuation has waited. */
 function obstacleOf({ drain = {}, id }: ServiceInstance, report: DrainReport): string | undefined {
   const { tcpProxies = [] } = report;
-  if (drain.activity === 'busy') {
-    const busy = `waiting for ${id}, which has ${drain.detail ?? 'calls in flight'}`;
-    if (!hasOnlyConnections(drain)) return busy;
-    return mayReuseConnections(report) ? `${busy}, which DNS clients or TCP proxies may still use` : undefined;
-  }
+  if (drain.activity === 'busy' && !hasOnlyConnections(drain))
+    return `waiting for ${id}, which has ${drain.detail ?? 'calls in flight'}`;
   if (drain.activity === 'unknown') return `waiting for ${id} to report whether it is idle`;
   if (drain.activity !== undefined || tcpProxies.length === 0) return undefined;
   const proxies = tcpProxies.slice(0, 5).join(', ');
