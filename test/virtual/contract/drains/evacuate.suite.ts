@@ -311,24 +311,6 @@ export function evacuateSuite(stage: CliStage): void {
     expect(await stage.run('platform', 'evacuate -o json')).toEqual(saying(0, 'completedAtMs'));
   });
 
-  it('stops only the host from which an instance with a DNS alias has registered over HTTP', async () => {
-    for (const id of ['a', 'b']) await scene.register(id);
-    const legacy = `${scene.name}-legacy`;
-    await scene.register('other', { service: legacy });
-    await scene.register('spare', { service: legacy });
-    const body = { id: 'l1', address: 'legacy.internal', port: 80, ttlMs: 60_000 };
-    const path = `/v1/registry/services/${legacy}/instances`;
-    expect((await scene.request(0, 'POST', path, { body })).status).toBe(201);
-    const dryRun = (id: string, flags: string) =>
-      stage.run('ensemble', `evacuate ${scene.host(id)} --dry-run ${flags}`);
-    // The request has come from a local address, and so from the host of the platforms.
-    const own = `--address ${ownHostName()} --min-healthy 0`;
-    expect(await dryRun('b', '')).toEqual(saying(0, 'l1 names no host'));
-    expect(await dryRun('a', own)).toEqual(saying(1, 'add the address legacy.internal'));
-    expect(await dryRun('a', `${own} --address legacy.internal`)).toEqual(saying(0, 'drain l1'));
-    await scene.request(0, 'DELETE', `${path}/l1`);
-  });
-
   it('counts only the instances that a stream or a poll may use', async () => {
     await scene.register('a', { version: 'v2', tags: ['eu'] });
     await scene.register('b', { version: 'v1' });
@@ -366,5 +348,26 @@ export function evacuateSuite(stage: CliStage): void {
     await stage.run('ensemble', `evacuate ${scene.host('a')} --undo`);
     expect([await stage.exitOf(waiting), waiting.stderr]).toEqual(saying(1, 'was undone meanwhile'));
     expect(await scene.statuses()).toBe('a UP, b UP');
+  });
+}
+
+export function aliasSuite(stage: CliStage): void {
+  it('stops only the host from which an instance with a DNS alias has registered over HTTP', async () => {
+    const scene = new Scene(stage);
+    for (const id of ['a', 'b']) await scene.register(id);
+    const legacy = `${scene.name}-legacy`;
+    await scene.register('other', { service: legacy });
+    await scene.register('spare', { service: legacy });
+    const body = { id: 'l1', address: 'legacy.internal', port: 80, ttlMs: 60_000 };
+    const path = `/v1/registry/services/${legacy}/instances`;
+    expect((await scene.request(0, 'POST', path, { body })).status).toBe(201);
+    const dryRun = (id: string, flags: string) =>
+      stage.run('ensemble', `evacuate ${scene.host(id)} --dry-run ${flags}`);
+    // The request has come from a local address, and so from the host of the platforms.
+    const own = `--address ${ownHostName()} --min-healthy 0`;
+    expect(await dryRun('b', '')).toEqual(saying(0, 'l1 names no host'));
+    expect(await dryRun('a', own)).toEqual(saying(1, 'add the address legacy.internal'));
+    expect(await dryRun('a', `${own} --address legacy.internal`)).toEqual(saying(0, 'drain l1'));
+    await scene.request(0, 'DELETE', `${path}/l1`);
   });
 }
