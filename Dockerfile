@@ -21,8 +21,6 @@ ENV ZOO_CONF_DIR=/conf \
     ZOO_MAX_CLIENT_CNXNS=60 \
     ZOO_STANDALONE_ENABLED=true \
     ZOO_ADMINSERVER_ENABLED=true
-# `corral run` reads the traffic of its program's connections with ss.
-RUN apt-get update && apt-get install -y --no-install-recommends iproute2 && rm -rf /var/lib/apt/lists/*
 WORKDIR /corral
 COPY --from=build /image/node /usr/local/bin/
 COPY --from=build /image/libatomic.so.1 /usr/lib/
