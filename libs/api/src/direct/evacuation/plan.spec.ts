@@ -190,7 +190,7 @@ describe('a service', () => {
     ]);
   });
 
-  it('is blocked by its own drain of the last instance, but not by an instance that served nobody before', () => {
+  it('is blocked by its own drain of the last instance, but not by an instance that got no calls before', () => {
     expect(plan(web(draining))).toEqual(blocked('0 healthy instances', 1));
     expect(plan(web(draining), scope({ keptInstances: ['web/h'] }))).toEqual(WAITS);
     expect(plan(web(instance('h', { status: 'DOWN' }), instance('e')))).toEqual(WAITS);
