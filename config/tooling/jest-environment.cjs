@@ -37,6 +37,7 @@ module.exports = class CorralEnvironment extends TestEnvironment {
   #cleanups = [];
   #selected;
   #isQuiet;
+  #hasRun = false;
 
   constructor(config, context) {
     super(config, context);
@@ -52,8 +53,11 @@ module.exports = class CorralEnvironment extends TestEnvironment {
   }
 
   handleTestEvent(event, state) {
-    if (event.name === 'run_start' && this.#selected !== undefined) {
-      state.testNamePattern = this.#selected.pattern;
+    if (event.name === 'run_start') {
+      this.#hasRun = true;
+      if (this.#selected !== undefined) state.testNamePattern = this.#selected.pattern;
+    } else if (event.name === 'test_start') {
+      this.#logs.keepAsSetup();
     } else if (event.name === 'test_done') {
       if (event.test.errors.length > 0) this.#addLogs(event.test.errors);
       this.#logs.forgetEnded();
@@ -64,6 +68,9 @@ module.exports = class CorralEnvironment extends TestEnvironment {
   }
 
   async teardown() {
+    // A spec that throws while it is imported has no test to which its output could be added.
+    const report = this.#hasRun ? '' : this.#logs.report();
+    if (report !== '') process.stderr.write(`${report}\n`);
     for (const cleanup of this.#cleanups) cleanup();
     for (const storage of storages) storage.disable();
     storages.clear();

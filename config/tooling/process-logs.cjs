@@ -14,6 +14,8 @@ module.exports = class ProcessLogs {
 
   /** What the spec itself has written to its standard output and error since the previous test. */
   #ownOutput = '';
+  /** What the import of the spec and its `beforeAll` hooks have written. Later tests share what those have set up. */
+  #setupOutput = '';
 
   /**
    * Diverts the standard output and error of a spec, whose `process` is a copy. Node's own warnings use the original streams, so they stay
@@ -37,7 +39,11 @@ module.exports = class ProcessLogs {
   /** The output that no earlier report has shown; empty if there is none. */
   report() {
     const sections = [];
-    const own = this.#ownOutput === '' ? [] : [{ title: 'the test', output: this.#ownOutput }];
+    const own = [
+      { title: 'the setup', output: this.#setupOutput },
+      { title: 'the test', output: this.#ownOutput },
+    ].filter(({ output }) => output !== '');
+    this.#setupOutput = '';
     for (const each of [...own, ...this.processes]) {
       const reportedLength = this.#reportedLengths.get(each);
       if (reportedLength === each.output.length) continue;
@@ -51,6 +57,12 @@ module.exports = class ProcessLogs {
       );
     }
     return sections.join('\n');
+  }
+
+  /** Keeps the output so far for the next failure, however many tests pass before it. */
+  keepAsSetup() {
+    this.#setupOutput += this.#ownOutput;
+    this.#ownOutput = '';
   }
 
   /** Drops what cannot concern a later test. */

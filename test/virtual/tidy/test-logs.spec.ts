@@ -10,6 +10,7 @@ interface ProcessLogs {
   capture(specGlobal: SpecGlobal): void;
   report(): string;
   forgetEnded(): void;
+  keepAsSetup(): void;
 }
 
 const Logs = createRequire(import.meta.url)('../../../config/tooling/process-logs.cjs') as new () => ProcessLogs;
@@ -26,4 +27,14 @@ it('the report of a failed test has what that test logged, and nothing of the te
   spec.process.stderr.write(Buffer.from('second\n'));
   spec.console.error('third of %d', 3);
   expect(logs.report().split('\n').slice(1)).toEqual(['| first', '| second', '| third of 3']);
+});
+
+it('the first failure also has what the setup logged, although tests have passed since', () => {
+  const spec = { process: {}, console: {} } as SpecGlobal;
+  const logs = new Logs();
+  logs.capture(spec);
+  spec.process.stderr.write('cluster started\n');
+  logs.keepAsSetup();
+  logs.forgetEnded();
+  expect([logs.report(), logs.report()]).toEqual([expect.stringContaining('| cluster started'), '']);
 });
