@@ -12,10 +12,13 @@ const RARE_SEEDS = [75_203, 76_723, 80_355, 80_765, 90_232, 90_663, 91_791, 91_9
 /** The first seeds have few Nest applications. These have them as canaries during faults, and in a deployment through the platforms. */
 const NEST_SEEDS = [46, 65, 91];
 
+/** None of the first seeds has a caller through DNS during an outage of the members. */
+const DNS_SEED = 96;
+
 /** Declares a test for each seed of one half, so that Jest can run the halves on two cores. */
 export function itKeepsThePromises(half: 'first' | 'second'): void {
   const firstSeeds = Array.from({ length: SEED_COUNT }, (_, index) => index + 1);
-  const seeds = [...new Set([...firstSeeds, ...NEST_SEEDS, ...RARE_SEEDS])];
+  const seeds = [...new Set([...firstSeeds, ...NEST_SEEDS, DNS_SEED, ...RARE_SEEDS])];
   const middle = Math.floor(seeds.length / 2);
   const limits = new LimitCounts();
   afterAll(() => void process.stdout.write(`${limits.summary()}\n`));

@@ -58,7 +58,10 @@ export function checkFailedCall(truth: Truth, plan: Plan, call: Call): void {
   const explains = (each: Process): boolean =>
     wasTroubled(each, call) &&
     (!isDrained(each) || answer !== 'ill' || (caller.route === 'Envoy with TCP' && forgives('kept-connection')));
-  if (involved.some(explains)) return;
+  // The troubles of one instance do not explain why a caller knows none, while another has been serving all the time.
+  const lately = { fromMs: call.fromMs - DRAIN_MS, toMs: call.toMs };
+  const hasLostSteadyOne = answer === 'no instance' && usable.some((each) => hasServedThroughout(each, lately));
+  if (!hasLostSteadyOne && involved.some(explains)) return;
   // The operator has put the machine back before it worked, and Corral cannot know that until the registration has expired.
   const isUndoneEarly = process?.machine.evacuations.every(({ liftAskedAtMs }) => liftAskedAtMs <= call.toMs);
   const downtime = process?.machine.downtimes.at(-1);
