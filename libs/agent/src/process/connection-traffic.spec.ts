@@ -48,6 +48,13 @@ it.each<[string, Message[]]>([
   ['the tickets of TLS after a request', [...exchange(1, 500, 1500), ...exchange(1.3, 200, 550)]],
   ['a call of gRPC with pings', [...exchange(-1, 300, 50), ...every(20, ping)]],
   ['a slow call of HTTP/2 beside a short one', [...exchange(-1, 300, 50), ...exchange(10)]],
+  [
+    'slow calls that follow each other',
+    every(6, (atS) => [
+      [atS, 'out', 900],
+      [atS + 0.004, 'in', 200],
+    ]),
+  ],
   ['headers whose body is late', exchange(10, 200, 130)],
   ['such headers after two polls', [...exchange(5), ...exchange(20), ...exchange(35, 200, 130)]],
   ['another request after two polls', [...exchange(5), ...exchange(20), ...exchange(35, 210)]],

@@ -43,6 +43,8 @@ export interface Judgement {
   readonly use: 'call' | 'polled' | 'unknown';
   readonly traffic: Traffic;
   readonly hasOpenRequest: boolean;
+  /** The client has sent a request right after an answer. Such a chain of slow calls has the rhythm of polls, but never rests. */
+  readonly isChained: boolean;
   readonly flowSamples: number;
   /** The last two exchanges, the latest first. Any other traffic empties the list. */
   readonly exchanges: readonly Exchange[];
@@ -69,9 +71,17 @@ export function judge(traffic: Traffic, before?: Judgement): Judgement {
   }
   const isFlowing = flowSamples >= FLOW_SAMPLES_MIN && silenceOf(traffic) < PAUSE_MS_MAX;
 
+  const [last] = exchanges;
+  const isChained =
+    before?.isChained === true ||
+    (last !== undefined &&
+      Math.min(last.requestBytes, last.answerBytes) > CHATTER_BYTES_MAX &&
+      silenceOf(traffic) >= GAP_MS_MAX &&
+      traffic.sinceReceivedMs < traffic.sinceSentMs);
+
   const isCall = traffic.queuedBytes > 0 || hasOpenRequest || isFlowing;
-  const use = isCall ? 'call' : arePolls(exchanges) ? 'polled' : 'unknown';
-  return { use, traffic, hasOpenRequest, flowSamples, exchanges };
+  const use = isCall ? 'call' : arePolls(exchanges) && !isChained ? 'polled' : 'unknown';
+  return { use, traffic, hasOpenRequest, isChained, flowSamples, exchanges };
 }
 
 const silenceOf = ({ sinceReceivedMs, sinceSentMs }: Traffic): number => Math.min(sinceReceivedMs, sinceSentMs);
