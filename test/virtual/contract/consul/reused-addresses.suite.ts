@@ -82,6 +82,16 @@ describe("the address of a pod that has registered through Consul's API", () => 
     expect([await ids('shop-web'), await ids('shop-mailer')]).toEqual([['web'], ['mailer']]);
   });
 
+  it('is that of a reverse proxy, and keeps a name whose backend has just failed', async () => {
+    const proxy = new ServiceHost(two, ADDRESS);
+    for (const fields of [{ Check: { ...HTTP, ...DEREGISTERS } }, MAILER]) await proxy.caller.register(fields);
+    await two.stage.sleep(3000);
+    proxy.status = 503;
+    await two.stage.sleep(6000);
+    await proxy.caller.register({ Name: 'shop-logs', ID: 'logs' });
+    expect(await ids('shop-web')).toEqual(['web']);
+  });
+
   it('gets a second name just after a slow start, and keeps the first', async () => {
     const pod = new ServiceHost(two, ADDRESS);
     pod.status = 503;

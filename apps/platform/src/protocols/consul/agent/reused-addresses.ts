@@ -71,7 +71,10 @@ export class ReusedAddresses {
     );
     // If the service had this port before, the same program is back, and the other names that it has there are still right.
     // Several services on one port are behind a reverse proxy, where a further name is no sign of another owner.
-    const isShared = new Set(onPort.map(({ instance }) => instance.service)).size > 1;
+    const others = this.catalog.agents
+      .atAddress(spec.address)
+      .filter(({ instance }) => instance.port === spec.port && instance.service !== spec.service);
+    const isShared = new Set(others.map(({ instance }) => instance.service)).size > 1;
     const displaced = new Set([...(ofService.length > 0 || isShared ? ofService : onPort), ...withCheck]);
     for (const { instance } of displaced) {
       const { id, service } = instance;
