@@ -33,7 +33,7 @@ export function listItemsOf(values: Iterable<readonly [name: string, text: strin
   return lists;
 }
 
-/** Whether the key may now belong to another item than before. An item that is only edited, in a list of the same length, stays the same. */
+/** Whether the key may now belong to another item than before. An item stays the same if it is the only one that is edited. */
 export function mayHaveMoved(name: string, before: ListItems, after: ListItems): boolean {
   return positionsIn(name).some(({ index, list }) => {
     const [was, is] = [before.get(list), after.get(list)!];
@@ -41,6 +41,10 @@ export function mayHaveMoved(name: string, before: ListItems, after: ListItems):
     const item = is.get(index);
     // Items that have nothing but secrets look alike, so the removal of any of them would go unnoticed.
     if (item === was.get(index)) return item === '' && is.size < was.size;
-    return is.size !== was.size || [...was.values()].includes(item!);
+    return is.size !== was.size || [...was.values()].includes(item!) || changedCount(was, is) > 1;
   });
+}
+
+function changedCount(was: ReadonlyMap<string, string>, is: ReadonlyMap<string, string>): number {
+  return [...is].filter(([index, item]) => item !== was.get(index)).length;
 }

@@ -20,6 +20,8 @@ export interface SecretHolder {
   readonly scope: Scope;
   readonly document: EncryptableDocument;
   readonly secrets: ReadonlyMap<string, NamedValue>;
+  /** The shapes of the keys whose values are not encrypted; see `shapeOf`. */
+  readonly plainShapes: ReadonlySet<string>;
 }
 
 /** A document that is about to be stored, and what is known about its keys. */
@@ -144,7 +146,10 @@ function judge(value: NamedValue, input: Context): Verdict {
     return elsewhere === undefined ? {} : staysPlain(elsewhere);
   }
   // A list may mix secrets with plain values, which keep their types, and which a publisher without keys may go on adding.
-  const mayBePlain = exact === undefined ? plainTexts.length > 0 : names.some((name) => input.plainBefore.has(name));
+  const isMixed = names.some((name) => secret.holder.plainShapes.has(shapeOf(name)));
+  if (isMixed && exact === undefined && !repeatsSecret(value, secret.holder, keys)) return staysPlain(secret);
+  const wasPlain = names.some((name) => input.plainBefore.has(name));
+  const mayBePlain = wasPlain || (isMixed && secret.holder !== previous);
   if (mayBePlain && kind === 'number') return staysPlain(secret);
   if (keys !== undefined) return encrypt(value, secret, input);
   if (text === '') return {};
@@ -152,6 +157,17 @@ function judge(value: NamedValue, input: Context): Verdict {
   throw new InvalidInputError(
     documentId(document) + value.pointer,
     `is encrypted in ${describe(secret)}, and there is no key ring for its new value: ${KEYS_REMEDY}, or put ${UNENCRYPTED_MARK} before a value that viewers may read`,
+  );
+}
+
+/** Whether the value is one of the holder's secrets that has moved to another position of its list. */
+function repeatsSecret(value: NamedValue, holder: SecretHolder, keys: KeyRing | undefined): boolean {
+  const shape = shapeOf(value.names[0]!);
+  return [...holder.secrets].some(
+    ([name, secret]) =>
+      shapeOf(name) === shape &&
+      keyIdOf(secret.text) === keys?.primaryId &&
+      reveals({ holder, value: secret }, keys, value),
   );
 }
 

@@ -5,6 +5,7 @@ import type { Pace } from '../../background/pace.js';
 import { type EncryptableDocument, hasEncryptedValues } from '../../encryption/encrypted-document.js';
 import { isEncrypted } from '../../encryption/encrypted-value.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
+import { shapeOf } from '../../encryption/list-items.js';
 import type { NamedValue } from '../../encryption/named-values.js';
 import type { SecretHolder } from '../../encryption/secret-rule.js';
 import { hasCode } from '../../ensemble/client-port.js';
@@ -78,9 +79,12 @@ export async function holdersAmong(
   for (const document of documents.filter(({ content }) => hasEncryptedValues(content))) {
     if (!knownHolders.has(document)) {
       await pace.before(rewriteWorkOf(document));
-      const values = (await secretValuesOf(document, scope, keys).catch(unlessUnreadable)) ?? [];
-      const secrets = new Map(values.flatMap((value) => value.names.map((name) => [name, value] as const)));
-      knownHolders.set(document, { scope, document, secrets });
+      const values = (await valuesOf(document, scope, keys).catch(unlessUnreadable)) ?? [];
+      const named = values.flatMap((value) => value.names.map((name) => [name, value] as const));
+      const isSecret = ({ text }: NamedValue): boolean => document.encrypted || isEncrypted(text);
+      const secrets = new Map(named.filter(([, value]) => isSecret(value)));
+      const plainShapes = new Set(named.flatMap(([name, value]) => (isSecret(value) ? [] : shapeOf(name))));
+      knownHolders.set(document, { scope, document, secrets, plainShapes });
     }
     holders.push(knownHolders.get(document)!);
   }
@@ -88,11 +92,7 @@ export async function holdersAmong(
   return holders.sort((a, b) => Number(rankOf(a) < rankOf(b)) - Number(rankOf(a) > rankOf(b)));
 }
 
-async function secretValuesOf(
-  document: EncryptableDocument,
-  scope: Scope,
-  keys: KeyRing | undefined,
-): Promise<NamedValue[]> {
-  if (document.encrypted) return namedValuesInBackground(await rewriteSecrets('decrypt', document, scope, keys), scope);
-  return (await namedValuesInBackground(document, scope)).filter(({ text }) => isEncrypted(text));
+async function valuesOf(document: EncryptableDocument, scope: Scope, keys: KeyRing | undefined): Promise<NamedValue[]> {
+  const clear = document.encrypted ? await rewriteSecrets('decrypt', document, scope, keys) : document;
+  return namedValuesInBackground(clear, scope);
 }

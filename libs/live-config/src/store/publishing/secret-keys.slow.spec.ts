@@ -242,6 +242,7 @@ describe('the secrets of a list', () => {
   it.each([
     ['the first is removed', listOf(['bob', MASK])],
     ['one is inserted', listOf(['carol', 'pw-c'], ['alice', MASK], ['bob', 'pw-b'])],
+    ['the first is removed, the next edited and one appended', listOf(['bobby', MASK], ['carol', 'pw-c'])],
     ['two are swapped', listOf(['bob', MASK], ['alice', MASK])],
   ])('do not pass to another item through masks when %s', async (_change, content) => {
     await expect(write(keyed, content)).rejects.toThrow('may stand for the secret of another item');
@@ -250,6 +251,18 @@ describe('the secrets of a list', () => {
   it('are not guessed when one of several bare secrets is removed', async () => {
     await write(keyed, 'tokens: ["{encrypt}a", "{encrypt}b"]');
     await expect(write(keyed, `tokens: ["${MASK}"]`)).rejects.toThrow('its list has changed');
+  });
+
+  it('do not bind the plain values of a mixed list, but stay secret when they move in it', async () => {
+    await write(keyed, 'env: [80, info, "{encrypt}pw-a"]');
+    await write(store, 'env: [81, debug, extra]', { profile: 'prod' });
+    expect(valueAt((await stage.run(keyed.effective(SCOPE, { profiles: ['prod'] }))).values, 'env')).toEqual([
+      81,
+      'debug',
+      'extra',
+    ]);
+    await write(keyed, 'env: [pw-a, debug]');
+    expect(await stored()).toMatch(/^env: \["\{aes-gcm:k\}.*", debug\]$/);
   });
 
   it('leave its plain values plain when they move, and let a publisher without keys add more', async () => {
