@@ -72,7 +72,7 @@ const workerFields = {
 
 const scope = { namespace: 'shop', application: 'app' };
 const ofInstance = { service: 'web', id: 'w1' };
-const groupChange = { group: 'indexer', without: ['w1'], with: ['w2'], shards: 8, isPaused: false };
+const groupChange = { group: 'indexer', without: ['w1'], with: ['w2'], shards: 8, isPaused: false, reassign: false };
 
 /** The valid messages. Each invalid message differs from one of these in one field. */
 const samples = {
