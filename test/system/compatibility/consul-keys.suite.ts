@@ -69,11 +69,14 @@ export function consulKeysSuite(built: () => BuiltRelease, keepsNames: boolean):
       };
       for (const [key, body] of Object.entries(written)) await send(today, `config/${key}`, { method: 'PUT', body });
       expect(await read(today, `config/shop/log.level?raw&index=${index}`)).toBe('debug');
-      const values = 'db.host=db-1\nlog.level=debug\nregion=us\n';
+      // A release that keeps the names lists only the keys that were written, as Consul does.
+      const [paths, values] = keepsNames
+        ? [['shop/db/host', 'shop/log.level', 'application/region'], 'db-1debugus']
+        : [['shop.properties'], 'db.host=db-1\nlog.level=debug\nregion=us\n'];
       await until(
         'the old platform has the values',
-        () => read(old, 'config/shop.properties?raw'),
-        (text) => text === values,
+        () => Promise.all(paths.map((path) => read(old, `config/${path}?raw`))),
+        (texts) => texts.join('') === values,
       );
 
       const store = await (await send(today, 'config/shop/store')).text();

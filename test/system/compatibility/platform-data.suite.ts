@@ -19,6 +19,8 @@ const POLICY = {
 };
 const TEMPLATE =
   '{{ config.port }}{% for each in services.db %} {{ each.endpoint }} {{ each.tags | join }}{% endfor %}';
+/** The program runs until its release is in the local copy, because 0.3.0 saves none if the program ends first. */
+const UNTIL_SAVED = 'sleep 1; until ls "$1" | grep -q web; do sleep 0.2; done';
 const GRANTS = { ann: '--role admin --namespace * --services *', bob: '--role writer --namespace prod' };
 
 type Caller = keyof typeof GRANTS;
@@ -58,7 +60,7 @@ export function platformDataSuite(built: () => BuiltRelease): void {
       });
     /** Renders the template into `NAME.out`, and keeps a local copy in `NAME`. */
     const runLine = (name: string): string =>
-      `run --config prod/web --template template:${name}.out --local-copy ${name} -- sleep 1`;
+      `run --config prod/web --template template:${name}.out --local-copy ${name} -- sh until-saved.sh ${name}`;
 
     async function start(mainFile: string): Promise<void> {
       server = await startCorral({ directory, mainFile });
@@ -92,6 +94,7 @@ export function platformDataSuite(built: () => BuiltRelease): void {
       const old = built().mainFile;
       directory = mkdtempSync(join(tmpdir(), 'corral-release-'));
       writeFileSync(join(directory, 'template'), TEMPLATE);
+      writeFileSync(join(directory, 'until-saved.sh'), UNTIL_SAVED);
       writeFileSync(join(directory, 'keys.txt'), `key-1:${randomBytes(32).toString('base64')}\n`, { mode: 0o600 });
       writeFileSync(join(directory, 'tokens.yaml'), 'tokens:\n', { mode: 0o600 });
       for (const caller of ['ann', 'bob'] as const) {
