@@ -299,10 +299,7 @@ function ensembleSuite(release: Release): void {
 
   if (isSince(release, 'd1a46699')) {
     it("has a process that is not ready, which learns of today's drain and stays down after today's enable", async () => {
-      for (const [status, shown] of [
-        ['DRAINING', 'DRAINING'],
-        ['UP', 'DOWN'],
-      ]) {
+      for (const [status, shown] of Object.entries({ DRAINING: 'DRAINING', UP: 'DOWN' })) {
         await send('PATCH', `registry/services/${NAME}-slow/instances/own/availability`, { status });
         await sees({ slow: { status: shown, isServing: false } });
       }

@@ -373,19 +373,6 @@ describe.each(VIAS)('corral run through the %s', (via) => {
     });
   });
 
-  it('saves the local copy of a job that ends at once, so that its next run survives an outage', async () => {
-    await release({ state: 'one' });
-    const states: unknown[] = [];
-    stage.programs.set('job', (job) => {
-      states.push(job.env['STATE']);
-      job.exitWith(0);
-    });
-    const runJob = () => stage.exitOf(run(via, `--config ${scope} --local-copy ${file('copy')} --env -- job`));
-    expect(await runJob()).toBe(0);
-    await stage.withoutServers(via, async () => expect(await runJob()).toBe(0));
-    expect(states).toEqual(['one', 'one']);
-  });
-
   it('logs the beginning and the end of an outage once', async () => {
     await release({ state: 'one' });
     const a = serve(via, 'a', `--config ${scope} ${templateFlags(`{{ services.${name}.size }}`)} --reload none`);
@@ -435,6 +422,21 @@ describe.each(VIAS)('corral run through the %s', (via) => {
     stage.cluster.heal(a.host);
     await registered('a UP');
     expect([a.processes.length, a.process.signals]).toEqual([1, []]);
+  });
+});
+
+describe.each(VIAS)('a job under corral run through the %s', (via) => {
+  it('saves the local copy of a job that ends at once, so that its next run survives an outage', async () => {
+    await release({ state: 'one' });
+    const states: unknown[] = [];
+    stage.programs.set('job', (job) => {
+      states.push(job.env['STATE']);
+      job.exitWith(0);
+    });
+    const runJob = () => stage.exitOf(run(via, `--config ${scope} --local-copy ${file('copy')} --env -- job`));
+    expect(await runJob()).toBe(0);
+    await stage.withoutServers(via, async () => expect(await runJob()).toBe(0));
+    expect(states).toEqual(['one', 'one']);
   });
 });
 
