@@ -43,7 +43,7 @@ export async function convertInBackground(
   >;
 }
 
-/** As `namedValuesOf`. */
+/** Runs `namedValuesOf`, in a worker thread if the document is large. */
 export async function namedValuesInBackground(document: EncryptableDocument, scope: Scope): Promise<NamedValue[]> {
   if (3 * workOf(document.format, document.content) <= 1) return namedValuesOf(document);
   const task = { kind: 'named-values', document } as const;

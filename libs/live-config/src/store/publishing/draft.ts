@@ -52,7 +52,7 @@ export interface PreparedWrite {
   readonly content: EncodedContent;
   /** The document in a format that is stored, before anything in it was encrypted. */
   readonly given: EncryptableDocument;
-  /** As it will be stored. */
+  /** The document in the form in which it will be stored. */
   readonly stored: EncryptableDocument;
   /** The request did not say whether the whole document is encrypted. */
   readonly inheritsEncryption: boolean;

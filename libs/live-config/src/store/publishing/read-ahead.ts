@@ -15,9 +15,9 @@ export interface LocalView {
   readonly policyChecks: readonly MultiOperation[];
   /** Intact, and with a release in force. */
   readonly from: CurrentZnode;
-  /** Of the namespace's defaults; absent if it is damaged. */
+  /** The current release of the namespace's defaults. It is absent if its znode is damaged. */
   readonly defaults: CurrentZnode | undefined;
-  /** It fails if the defaults have had a release since, which may have made a key secret. */
+  /** This check fails if the defaults have had a release since the read, because that may have made a key secret. */
   readonly defaultsCheck: Precondition | undefined;
   /** The stats of the release's contents by path; `undefined` for one that is not stored. */
   readonly contents: ReadonlyMap<string, Stat | undefined>;
