@@ -14,7 +14,7 @@ platform:
   #   keyFile: /etc/corral/platform.key
   # The timeout of the platform's own session with the ensemble.
   sessionTimeoutMs: 10000
-  # The region that this platform serves; see docs/regions.md.
+  # The region that this platform serves; see docs/integrations/regions.md.
   # region: eu
 
   http:
@@ -91,7 +91,7 @@ platform:
   #     # its token with the refresh token. Signing out of the console does not sign the user out of the provider.
   #     clientId: corral
   #     scope: openid profile email
-  #   # The platform's credentials for the ensemble, such as digest:platform:PASSWORD. See docs/security.md.
+  #   # The platform's credentials for the ensemble, such as digest:platform:PASSWORD. See docs/operations/access.md.
   #   credentialFile: platform.auth
 
   # Allows listening beyond loopback without a token file.
@@ -116,7 +116,7 @@ platform:
     streamsPerCallerMax: 5000
     connectionsMax: 20000
     # How many reads may wait while the platform is busy; as many writes may wait in a second queue. Beyond that, requests get
-    # status 429. Heartbeats are not queued. See docs/overload.md.
+    # status 429. Heartbeats are not queued. See docs/operations/overload.md.
     queuedMax: 10000
     # How long a request may wait in its queue before it is rejected.
     queuedMsMax: 5000
@@ -158,7 +158,7 @@ platform:
     # The keys of encrypted values, one on each line as id:base64. You can also pass them in CORRAL_CONFIG_KEYS.
     # keyFile: keys.txt
 
-  # Issues SPIFFE certificates for the mesh; see docs/mesh-security.md. This requires encryption keys, and the settings must be the
+  # Issues SPIFFE certificates for the mesh; see docs/integrations/mesh-security.md. This requires encryption keys, and the settings must be the
   # same on all platforms.
   identity:
     enabled: false
@@ -174,13 +174,13 @@ platform:
   #   # Write encrypted values in plain text, instead of omitting them.
   #   decrypt: false
 
-  # The gates that rollout stages can name. Define the same gates on every platform; see docs/rollouts.md.
+  # The gates that rollout stages can name. Define the same gates on every platform; see docs/guide/canaries.md.
   # gates:
   #   checks-pass: { kind: registry, service: pricing }
   #   smoke-test: { kind: http, url: "http://10.0.0.5/smoke" }
   #   few-errors: { kind: prometheus, url: "http://prometheus:9090", query: "sum(rate(errors_total[1m]))", max: 0.1 }
 
-  # Receivers of signed events; see docs/webhooks.md.
+  # Receivers of signed events; see docs/integrations/webhooks.md.
   # webhooks:
   #   chat: { url: "https://hooks.example.com/corral", secretFile: /etc/corral/chat.secret }
 

@@ -94,7 +94,7 @@ tests:
           - exp_labels: { severity: critical, instance: zk2 }
             exp_annotations:
               summary: member zk2 has found a difference between its tree and that of another member
-              action: 'Delete nothing: either tree may be the wrong one. A member that a quorum contradicts resynchronizes by itself. If the alert persists, see "Handle a corrupt member" in docs/deploy.md.'
+              action: 'Delete nothing: either tree may be the wrong one. A member that a quorum contradicts resynchronizes by itself. If the alert persists, see "Handle a corrupt member" in docs/operations/set-up.md.'
 
   - name: a member finds its tree corrupt while it starts
     interval: 1m
@@ -135,7 +135,7 @@ tests:
           - exp_labels: { severity: critical, group: down }
             exp_annotations:
               summary: 'failover group down has no primary'
-              action: '"corral failover status" says what the group waits for. See docs/failover.md#operate-a-group.'
+              action: '"corral failover status" says what the group waits for. See docs/guide/database-failover.md#operate-a-group.'
       - eval_time: 70m
         alertname: CorralFailoverNoStandby
         exp_alerts:

@@ -16,7 +16,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'the ensemble has no leader'
-          action: 'Writes are unavailable. See docs/monitoring.md#no-leader.'
+          action: 'Writes are unavailable. See docs/operations/monitoring.md#no-leader.'
       - alert: CorralQuorumAtRisk
         expr: '(count(corral_learner_synced{role="follower"} == 1) or vector(0)) + 1 <= floor(max(corral_voters) / 2) + 1 and max(corral_voters) > 1'
         for: 5m
@@ -50,7 +50,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'writes at {{ $labels.instance }} take {{ $value | humanizeDuration }}'
-          action: 'See docs/monitoring.md#slow-writes.'
+          action: 'See docs/operations/monitoring.md#slow-writes.'
       - alert: CorralRequestsPileUp
         expr: 'corral_outstanding_requests > 3000'
         for: 5m
@@ -95,7 +95,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'member {{ $labels.instance }} has found a difference between its tree and that of another member'
-          action: 'Delete nothing: either tree may be the wrong one. A member that a quorum contradicts resynchronizes by itself. If the alert persists, see "Handle a corrupt member" in docs/deploy.md.'
+          action: 'Delete nothing: either tree may be the wrong one. A member that a quorum contradicts resynchronizes by itself. If the alert persists, see "Handle a corrupt member" in docs/operations/set-up.md.'
       - alert: CorralTreeCorrupt
         expr: 'time() - (corral_tree_corruption_timestamp_seconds > 0) < 3600'
         labels: { severity: warning }
@@ -201,7 +201,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'failover group {{ $labels.group }} has no primary'
-          action: '"corral failover status" says what the group waits for. See docs/failover.md#operate-a-group.'
+          action: '"corral failover status" says what the group waits for. See docs/guide/database-failover.md#operate-a-group.'
       - alert: CorralFailoverNoStandby
         expr: 'max by (group) (corral_failover_eligible) == 0 and max by (group) (corral_failover_primary) == 1'
         for: 5m

@@ -202,7 +202,7 @@ const suites = [
     place: 'offline',
     ci: {
       'test/ecosystem/manual/console/console.spec.ts': ['drains an instance, which consumers notice'],
-      'test/ecosystem/manual/examples.spec.ts': ['of README.md work', 'docs/run.md work'],
+      'test/ecosystem/manual/examples.spec.ts': ['of README.md work', 'docs/guide/run.md work'],
       'test/ecosystem/manual/quick-start/quick-start.spec.ts': ALL,
       'test/ecosystem/manual/released-examples.spec.ts': ['263d0b71 in docs/service-discovery.md'],
     },

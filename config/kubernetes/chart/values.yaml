@@ -1,6 +1,6 @@
 image: corral:0.3.0
 
-# An odd number. docs/deploy.md says how to change it while the members serve.
+# An odd number. docs/operations/set-up.md says how to change it while the members serve.
 members: 3
 # Those that form the ensemble at its first start. Leave it as it is afterwards.
 initialMembers: 3
@@ -25,14 +25,14 @@ platformResources:
 platformEnv: []
 # How long a terminating platform keeps serving. It counts towards pods.terminationGracePeriodSeconds, by default 30.
 platformPreStopSeconds: 5
-# Any setting of `platform` in docs/settings.md, merged over the chart's own. A list replaces the chart's list. For example:
+# Any setting of `platform` in docs/reference/settings.md, merged over the chart's own. A list replaces the chart's list. For example:
 #   auth: { oidc: { issuer: 'https://login.example.net', audience: corral } }
 #   config: { keyFile: /etc/corral-secrets/corral-keys/keys }
 #   gates: { checks-pass: { kind: registry, service: pricing } }
 platformSettings: {}
 # Secrets that platforms mount at /etc/corral-secrets/NAME, such as encryption keys and webhook secrets.
 platformSecrets: []
-# Lets pods use the platforms with the tokens of their service accounts; see docs/kubernetes.md.
+# Lets pods use the platforms with the tokens of their service accounts; see docs/operations/kubernetes.md.
 serviceAccounts:
   # The issuer that `kubectl get --raw /.well-known/openid-configuration` shows. While it is empty, such tokens are not accepted.
   issuer: ''
@@ -77,7 +77,7 @@ certificates:
   # The secrets of members and platforms have tls-combined.pem, a certificate with its key, and ca.crt.
   secretName: corral-tls
   platformSecretName: corral-platform-tls
-  # cert-manager makes the secrets if it has an issuer, such as { kind: ClusterIssuer, name: internal }. Otherwise you do: see docs/deploy.md.
+  # cert-manager makes the secrets if it has an issuer, such as { kind: ClusterIssuer, name: internal }. Otherwise you do: see docs/operations/set-up.md.
   issuer: {}
 
 # More fields for the specification of every pod, such as imagePullSecrets, nodeSelector and tolerations. affinity and securityContext

@@ -1,4 +1,4 @@
-# A program in any language under "corral run", which uses Corral through its platforms. docs/kubernetes.md explains each part.
+# A program in any language under "corral run", which uses Corral through its platforms. docs/operations/kubernetes.md explains each part.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,4 +1,4 @@
-# A NestJS service that uses Corral through its platforms. docs/kubernetes.md explains each part.
+# A NestJS service that uses Corral through its platforms. docs/operations/kubernetes.md explains each part.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -116,7 +116,7 @@ describeWith("Consul's clients on Corral", [needsConsulTools, needsCorral, needs
   });
 
   it.each(['python', 'go'])("run the manual's service in %s", async (language) => {
-    const page = readFileSync(join(repositoryRoot(), 'docs/consul.md'), 'utf8');
+    const page = readFileSync(join(repositoryRoot(), 'docs/integrations/consul.md'), 'utf8');
     const [, source] = new RegExp(`\`\`\`${language}.*\n([^]*?)\`\`\``).exec(page)!;
     const [name, port] = [`shop-manual-${language}`, await freePort()];
     const own = source!.replaceAll(/\b900\d\b/g, `${port}`).replace('"shop"', `"${name}"`);

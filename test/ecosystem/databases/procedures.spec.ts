@@ -1,4 +1,4 @@
-/** The procedures of docs/failover-operations.md, step by step. */
+/** The procedures of docs/operations/database-runbook.md, step by step. */
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -243,7 +243,7 @@ describeWith('an administrator of PostgreSQL', [postgres.whyMissing], () => {
   it('releases a setting to every server, rolls it back, and is told of one that differs', async () => {
     const corral = (...args: string[]): Promise<string> => run([...CORRAL, ...args, '--server', cluster.servers]);
     const template = join(cluster.home, 'settings.tpl');
-    writeFileSync(template, blockOf('failover-operations.md', '{% for setting in config %}'));
+    writeFileSync(template, blockOf('operations/database-runbook.md', '{% for setting in config %}'));
     await corral('config', 'set', 'databases/orders-db', 'work_mem=8MB');
     for (const host of cluster.hosts) {
       const file = join(host.directory, 'group.conf');

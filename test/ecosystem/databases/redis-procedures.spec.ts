@@ -1,4 +1,4 @@
-/** The procedures of docs/failover-operations.md for Redis, under writes. */
+/** The procedures of docs/operations/database-runbook.md for Redis, under writes. */
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { statSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';

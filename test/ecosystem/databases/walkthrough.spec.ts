@@ -15,7 +15,7 @@ describeWith('the PostgreSQL walkthrough', [postgres.whyMissing, needsRoot], () 
   it(
     'works as it is printed',
     async () => {
-      const examples = examplesOf(readFileSync(join(repositoryRoot(), 'docs/failover.md'), 'utf8'));
+      const examples = examplesOf(readFileSync(join(repositoryRoot(), 'docs/guide/database-failover.md'), 'utf8'));
       expect(await runExamples(examples, { startsServer: true, isolation })).toBeUndefined();
     },
     PAGE_MS_MAX + 20_000,

@@ -10,14 +10,17 @@ import { PAGE_MS_MAX, runExamples } from './run-examples.js';
 /** Pages that need more than one fresh server. `guides/` and other tests follow them. */
 const ELSEWHERE = [
   'apps/demo/README.md',
-  'docs/backup.md',
-  'docs/deploy.md',
-  'docs/failover.md',
-  'docs/migrate.md',
-  'docs/security.md',
+  'docs/operations/backup.md',
+  'docs/operations/set-up.md',
+  'docs/guide/database-failover.md',
+  'docs/integrations/zookeeper.md',
+  'docs/operations/access.md',
+  // The manuals up to 0.3.0 have the same pages under these names.
+  ...['backup', 'deploy', 'failover', 'migrate', 'security'].map((name) => `docs/${name}.md`),
 ];
-/** The examples in `docs/reference` are fragments from doc comments, which are only compiled. */
-const MANUAL_PAGE = /^(?:docs\/(?!reference\/).*\.md|(?:(?:apps|libs)\/[^/]+\/)?README\.md)$/;
+/** The examples of generated pages are fragments from doc comments, which are only compiled. */
+const GENERATED = '<!-- Generated';
+const MANUAL_PAGE = /^(?:docs\/.*\.md|(?:(?:apps|libs)\/[^/]+\/)?README\.md)$/;
 
 export const PAGE_TIMEOUT_MS = PAGE_MS_MAX + 20_000;
 
@@ -39,7 +42,7 @@ export const PAGE_REQUIREMENTS: readonly Requirement[] = [
 /** Returns the pages among these files that have examples, each with its examples. */
 export function pagesAmong(files: readonly string[], read: (file: string) => string): [string, Example[]][] {
   return files
-    .filter((file) => MANUAL_PAGE.test(file) && !ELSEWHERE.includes(file))
+    .filter((file) => MANUAL_PAGE.test(file) && !ELSEWHERE.includes(file) && !read(file).startsWith(GENERATED))
     .map((page): [string, Example[]] => [page, examplesOf(read(page))])
     .filter(([, examples]) => examples.length > 0);
 }

@@ -20,7 +20,7 @@ it.each<UnfitData>(['the data of another ensemble', 'an old backup'])(
   },
 );
 
-// An expected failure: see "Limits" in docs/guarantees.md. If this test fails because the run passes, find out why before you change the seed.
+// An expected failure: see "Limits" in docs/reference/guarantees.md. If this test fails because the run passes, find out why before you change the seed.
 it('violates TotalOrder when a member with false epoch files is elected by a follower that has missed a commit', () => {
   const { failure, undidUnknownCommit } = runUnfitMember(289, 'an old backup');
   expect([failure?.message, undidUnknownCommit]).toEqual([expect.stringMatching(/^TotalOrder: /), true]);

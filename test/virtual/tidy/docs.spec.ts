@@ -34,7 +34,7 @@ function exists(target: string): boolean {
 
 describe('links', () => {
   it('are broken if the file or the heading is missing', () => {
-    const targets = ['docs/monitoring.md#no-leader', 'docs/monitoring.md#no-such-heading', 'docs/no-such-page.md'];
+    const targets = ['docs/operations/monitoring.md#no-leader', 'docs/operations/monitoring.md#no-such-heading', 'docs/no-such-page.md'];
     expect(targets.map(exists)).toEqual([true, false, false]);
   });
 
@@ -42,8 +42,8 @@ describe('links', () => {
     const sources = filesBelow().filter((file) =>
       /^(?:apps|libs|config)\/.*(?<!\.spec)\.(?:tsx?|ya?ml|json)$/.test(file),
     );
-    const targets = sources.flatMap((file) => matchesOf(readText(file), /\b(docs\/[\w-]+\.md(?:#[\w-]+)?)/g));
-    expect(targets).toContain('docs/monitoring.md#no-leader');
+    const targets = sources.flatMap((file) => matchesOf(readText(file), /\b(docs\/[\w/-]+\.md(?:#[\w-]+)?)/g));
+    expect(targets).toContain('docs/operations/monitoring.md#no-leader');
     expect(targets.filter((target) => !exists(target))).toEqual([]);
   });
 

@@ -40,7 +40,7 @@ export async function restoreDataDirectory(restore: DataDirectoryRestore): Promi
   await show(restore, { directory: outDirectory, zxid: formatZxid(zxid), lastTimeMs, epoch, undone }, () => [
     `${outDirectory}: restored as of ${formatZxid(zxid)}${time}`,
     ...newHistoryLines(epoch),
-    'Key files, tokens, certificates and settings are not in a backup; see docs/backup.md#files-to-save-separately.',
+    'Key files, tokens, certificates and settings are not in a backup; see docs/operations/backup.md#files-to-save-separately.',
     'Give every member a copy of this directory and its own myid, then start the members.',
   ]);
   if (warning !== undefined) console.error(`corral: ${warning}`);

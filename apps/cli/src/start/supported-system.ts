@@ -7,6 +7,6 @@ import { CommandFailedError } from '../command.js';
 export function requireSupportedSystem(): void {
   if (process.platform !== 'win32') return;
   throw new CommandFailedError(
-    'the server does not run on native Windows; use WSL 2 or the container image (see docs/install.md#supported-systems)',
+    'the server does not run on native Windows; use WSL 2 or the container image (see docs/guide/install.md#supported-systems)',
   );
 }

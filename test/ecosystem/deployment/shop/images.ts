@@ -41,8 +41,8 @@ async function buildApplication(directory: string): Promise<string> {
   await project.run('npm', ['install', ...flags, tarball!, '@nestjs/terminus@11', '@nestjs/schedule@6']);
 
   // These are the steps of the page "Services on Kubernetes", with its own code.
-  const [forRootImport, forRoot] = blockOf('kubernetes.md', 'CorralModule.forRoot').trim().split('\n\n');
-  writeFileSync(join(project.folder, 'src/probes.ts'), blockOf('kubernetes.md', 'class Probes'));
+  const [forRootImport, forRoot] = blockOf('operations/kubernetes.md', 'CorralModule.forRoot').trim().split('\n\n');
+  writeFileSync(join(project.folder, 'src/probes.ts'), blockOf('operations/kubernetes.md', 'class Probes'));
   edit('src/main.ts', '  await app.listen', '  app.enableShutdownHooks();\n$&');
   edit(
     'src/app.module.ts',

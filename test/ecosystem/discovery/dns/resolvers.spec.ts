@@ -37,7 +37,7 @@ describeWith('resolvers', [needsCorral, needs('dnsmasq'), needs('unbound'), need
 
   /** Writes the manual's file of that name, with the platform's port and what the test needs in addition. */
   function recipe(name: string, more: string): string {
-    const manual = readFileSync(join(repositoryRoot(), 'docs/mesh.md'), 'utf8');
+    const manual = readFileSync(join(repositoryRoot(), 'docs/integrations/mesh.md'), 'utf8');
     const [, text] = new RegExp(`\`\`\`\\w+\\n# ${name}\\n([^\`]+)`).exec(manual) ?? [];
     writeFileSync(join(directory, name), `${text!.replaceAll('8600', dnsPort)}${more}\n`);
     return join(directory, name);

@@ -11,7 +11,7 @@ import { blockOf, node, storageClass, volume } from './fixtures.js';
 const IDS = [1, 2, 3, 4, 5];
 const WAIT_MS = 150_000;
 
-const manual = (text: string): string => blockOf('deploy.md', text);
+const manual = (text: string): string => blockOf('operations/set-up.md', text);
 
 describeWith('the chart on a Kubernetes API server', [needsCorral, needsKubernetes], () => {
   let cluster: ControlPlane;

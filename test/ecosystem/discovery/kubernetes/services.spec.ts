@@ -18,7 +18,7 @@ import { blockOf, node } from './fixtures.js';
 const WAIT_MS = 150_000;
 const CORRAL = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 
-const manual = (text: string): string => blockOf('kubernetes.md', text);
+const manual = (text: string): string => blockOf('operations/kubernetes.md', text);
 
 describeWith('services on a Kubernetes API server', [needsCorral, needsKubernetes], () => {
   let cluster: ControlPlane;
@@ -57,8 +57,8 @@ describeWith('services on a Kubernetes API server', [needsCorral, needsKubernete
     symlinkSync(join(repositoryRoot(), 'config/kubernetes'), inFolder('config/kubernetes'));
     await cluster.apply([node(1), node(2)]);
     // The API server has no cert-manager.
-    await cluster.sh(blockOf('deploy.md', 'helm install').replace(/ \\\n *--set certificates\.issuer.*/, ''));
-    await cluster.sh(blockOf('deploy.md', 'corral certificate corral-platform'));
+    await cluster.sh(blockOf('operations/set-up.md', 'helm install').replace(/ \\\n *--set certificates\.issuer.*/, ''));
+    await cluster.sh(blockOf('operations/set-up.md', 'corral certificate corral-platform'));
     await cluster.sh(
       'kubectl create namespace shop; kubectl label namespace shop pod-security.kubernetes.io/enforce=restricted',
     );

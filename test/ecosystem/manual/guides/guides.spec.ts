@@ -97,11 +97,11 @@ const requirements: readonly Requirement[] = [
 ];
 
 describeWith('with services connected,', requirements, () => {
-  itFollows('docs/deploy.md', (rehearsal, page) =>
+  itFollows('docs/operations/set-up.md', (rehearsal, page) =>
     rehearsal.follow(page, 'Start three members').connectServices().followRest(page),
   );
 
-  itFollows('docs/security.md', (rehearsal, page) =>
+  itFollows('docs/operations/access.md', (rehearsal, page) =>
     rehearsal
       .follow(page, 'Secure three members')
       .connectServices({ hasKazoo: false })
@@ -110,9 +110,9 @@ describeWith('with services connected,', requirements, () => {
       .expectServices('keep their sessions'),
   );
 
-  itFollows('docs/backup.md', (rehearsal, page) =>
+  itFollows('docs/operations/backup.md', (rehearsal, page) =>
     rehearsal
-      .follow('docs/deploy.md', 'Start three members')
+      .follow('docs/operations/set-up.md', 'Start three members')
       .connectServices()
       .follow(page, 'Take backups')
       .follow(page, 'Restore into a running ensemble')
@@ -127,7 +127,7 @@ describeWith('with services connected,', requirements, () => {
 });
 
 describeWith('with services connected to Apache ZooKeeper,', [...requirements, needsApache], () => {
-  itFollows('docs/migrate.md', (rehearsal, page) =>
+  itFollows('docs/integrations/zookeeper.md', (rehearsal, page) =>
     rehearsal
       .follow(page, 'Rehearse on one machine')
       .connectServices()

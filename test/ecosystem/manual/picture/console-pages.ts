@@ -1,4 +1,4 @@
-/** `npm run generate -- pictures`: runs an ensemble of three with the demo, and takes the pictures of the console that docs/console.md shows. */
+/** `npm run generate -- pictures`: runs an ensemble of three with the demo, and takes the pictures of the console that docs/operations/console.md shows. */
 import { DemoMesh } from '../../../system/e2e/demo/demo-mesh.js';
 import { HttpApi } from '../../../virtual/contract/support/http-api.js';
 import { ANY_PORTS, PlatformProcess } from '../../../system/e2e/platform/platform-process.js';

@@ -1,4 +1,4 @@
-/** `npm run generate -- pictures`: takes the pictures of docs/console.md during a staged incident. */
+/** `npm run generate -- pictures`: takes the pictures of docs/operations/console.md during a staged incident. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { IncidentStage } from '../console/incidents/incident-stage.js';
 import { launchBrowser, pictureTaker } from './take-picture.js';

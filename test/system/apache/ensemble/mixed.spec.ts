@@ -35,7 +35,7 @@ const COMPOSITIONS: readonly (readonly ServerKind[])[] = [
 ];
 
 // Run this on an idle machine. An Apache follower whose commit thread stalls while it loses its leader ends up with an old value; see
-// docs/migrate.md. That shows as members that differ, or as a version that is given out twice.
+// docs/integrations/zookeeper.md. That shows as members that differ, or as a version that is given out twice.
 describeWith('an ensemble of both kinds', [needsApache, needsCorral], () => {
   let ensemble: ProcessEnsemble | undefined;
   let load: Load | undefined;

@@ -1,5 +1,5 @@
 /**
- * The topology of docs/regions.md, through one cut. The tests are the steps of one story, and run in order.
+ * The topology of docs/integrations/regions.md, through one cut. The tests are the steps of one story, and run in order.
  * REGIONS_CUT_SECONDS prolongs the cut, and REGIONS_HOME=1 puts all voters into one region.
  */
 import { randomBytes } from 'node:crypto';

@@ -19,11 +19,11 @@ export function alertsReference(): string {
   const { groups } = parse(readFileSync(join(repositoryRoot(), FILE), 'utf8')) as { groups: { rules: Rule[] }[] };
   const alerts = groups.flatMap(({ rules }) => rules).filter(({ alert }) => alert !== undefined);
   return paragraphs([
-    `These are the rules of [alerts.yml](../../${FILE}). [Monitoring](../monitoring.md) shows how to load them.`,
+    `These are the rules of [alerts.yml](../../${FILE}). [Monitoring](../operations/monitoring.md) shows how to load them.`,
     ...alerts.flatMap(({ alert, annotations: { action, summary }, expr, for: duration, labels }) => [
       `## ${alert}`,
       `**${labels.severity}**${duration === undefined ? '' : `, after ${duration}`}: ${summary.replaceAll(/\{\{.*?\}\}/g, '…')}.`,
-      action.replaceAll(/\{\{.*?\}\}/g, '…').replaceAll(/docs\/([\w-]+\.md(?:#[\w-]+)?)/g, '[$1](../$1)'),
+      action.replaceAll(/\{\{.*?\}\}/g, '…').replaceAll(/docs\/([\w/-]+\.md(?:#[\w-]+)?)/g, '[$1](../$1)'),
       codeBlock('promql', expr),
     ]),
   ]);

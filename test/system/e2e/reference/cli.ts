@@ -1,4 +1,4 @@
-/** Generates docs/cli.md from the help of the built command. */
+/** Generates docs/reference/cli.md from the help of the built command. */
 import { tmpdir } from 'node:os';
 import { type CommandHelp, Commands } from '../command-examples/commands.js';
 

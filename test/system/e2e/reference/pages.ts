@@ -18,9 +18,9 @@ const page = (file: string, title: string, body: () => Promise<string> | string)
 });
 
 export const GENERATED_PAGES: readonly GeneratedPage[] = [
-  page('docs/settings.md', 'Settings', settingsReference),
-  page('docs/cli.md', 'CLI reference', cliReference),
-  page('docs/metrics.md', 'Metrics', metricsReference),
+  page('docs/reference/settings.md', 'Settings', settingsReference),
+  page('docs/reference/cli.md', 'CLI reference', cliReference),
+  page('docs/reference/metrics.md', 'Metrics', metricsReference),
   page('docs/reference/alerts.md', 'Alerts', alertsReference),
   page('docs/reference/http.md', 'HTTP reference', httpReference),
   page('docs/reference/grpc.md', 'gRPC reference', grpcReference),

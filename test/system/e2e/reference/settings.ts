@@ -1,4 +1,4 @@
-/** docs/settings.md, from the annotated sample files. The servers' own tests compare those with the code. */
+/** docs/reference/settings.md, from the annotated sample files. The servers' own tests compare those with the code. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../../harness/repository.js';

@@ -11,7 +11,7 @@ export function judgeMembers({ members }: Facts): Finding[] {
 
 const NO_LEADER: MemberProblem = {
   cause: 'It has no leader, and accepts no writes',
-  remedy: 'start the members that are down, or see docs/monitoring.md#no-leader',
+  remedy: 'start the members that are down, or see docs/operations/monitoring.md#no-leader',
 };
 
 function ownProblems(members: readonly MemberFacts[]): Finding[] {
