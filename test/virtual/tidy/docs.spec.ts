@@ -34,7 +34,11 @@ function exists(target: string): boolean {
 
 describe('links', () => {
   it('are broken if the file or the heading is missing', () => {
-    const targets = ['docs/operations/monitoring.md#no-leader', 'docs/operations/monitoring.md#no-such-heading', 'docs/no-such-page.md'];
+    const targets = [
+      'docs/operations/monitoring.md#no-leader',
+      'docs/operations/monitoring.md#no-such-heading',
+      'docs/no-such-page.md',
+    ];
     expect(targets.map(exists)).toEqual([true, false, false]);
   });
 
@@ -47,9 +51,10 @@ describe('links', () => {
     expect(targets.filter((target) => !exists(target))).toEqual([]);
   });
 
-  it('lead from the README to every page of the manual', () => {
-    const readme = readText('README.md');
-    expect(docs.filter((file) => file.startsWith('docs/') && !readme.includes(`](${file})`))).toEqual([]);
+  it('lead from the index to every page of the manual', () => {
+    const index = readText('docs/README.md');
+    const pages = docs.filter((file) => /^docs\/.+\//.test(file)).map((file) => file.slice('docs/'.length));
+    expect(pages.filter((page) => !index.includes(`](${page})`))).toEqual([]);
   });
 });
 

@@ -63,7 +63,8 @@ function reasonsNotToServe({ nowMs, snapshotFailedAtMs, status }: MemberConditio
   return [
     {
       cause: 'It has no data, and does not count towards a quorum until the others have elected a leader',
-      remedy: 'start the members that are down; if their data is lost, see docs/operations/set-up.md#replace-a-members-disk',
+      remedy:
+        'start the members that are down; if their data is lost, see docs/operations/set-up.md#replace-a-members-disk',
     },
   ];
 }

@@ -96,7 +96,9 @@ export class Shop {
   async #installChart(): Promise<void> {
     const { cluster } = this;
     // The cluster has no cert-manager.
-    await cluster.sh(blockOf('operations/set-up.md', 'helm install').replace(/ \\\n *--set certificates\.issuer.*/, ''));
+    await cluster.sh(
+      blockOf('operations/set-up.md', 'helm install').replace(/ \\\n *--set certificates\.issuer.*/, ''),
+    );
     await cluster.sh(blockOf('operations/set-up.md', 'corral certificate corral-platform'));
     await cluster.sh('kubectl create namespace shop');
     this.write('accounts.yaml', manual('# accounts.yaml'));

@@ -57,7 +57,9 @@ describeWith('services on a Kubernetes API server', [needsCorral, needsKubernete
     symlinkSync(join(repositoryRoot(), 'config/kubernetes'), inFolder('config/kubernetes'));
     await cluster.apply([node(1), node(2)]);
     // The API server has no cert-manager.
-    await cluster.sh(blockOf('operations/set-up.md', 'helm install').replace(/ \\\n *--set certificates\.issuer.*/, ''));
+    await cluster.sh(
+      blockOf('operations/set-up.md', 'helm install').replace(/ \\\n *--set certificates\.issuer.*/, ''),
+    );
     await cluster.sh(blockOf('operations/set-up.md', 'corral certificate corral-platform'));
     await cluster.sh(
       'kubectl create namespace shop; kubectl label namespace shop pod-security.kubernetes.io/enforce=restricted',

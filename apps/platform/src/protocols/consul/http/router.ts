@@ -19,7 +19,10 @@ const ALTERNATIVES: readonly (readonly [RegExp, string])[] = [
   [/^\/v1\/acl\b/, 'there are no ACLs; use "corral token"'],
   [/^\/v1\/catalog\/(?:de)?register\b/, 'use /v1/agent/service/register, or "corral service register --static"'],
   [/^\/v1\/snapshot\b/, 'use "corral backup"'],
-  [/^\/v1\/(?:agent|coordinate|event|internal|operator|peerings?|query)\b/, 'docs/integrations/consul.md lists what it serves'],
+  [
+    /^\/v1\/(?:agent|coordinate|event|internal|operator|peerings?|query)\b/,
+    'docs/integrations/consul.md lists what it serves',
+  ],
 ];
 
 /** Finds the route of a call, and sets the call's `name`. @throws ProblemError, NotServedError */
