@@ -7,6 +7,7 @@ import type { ServiceInstance } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
 import { checkOptionNames, POOL_CALL_OPTIONS } from '../option-names.js';
 import type { CallTarget, InstancePool, PickedInstance, PickOptions, PoolCallOptions } from '../types.js';
+import { CONNECT_MS_MAX, limitConnecting } from './connect-limit.js';
 import { discard, isClientError, isServerError, urlOf, wasNotSent } from './http.js';
 import type { RetryBudget } from './retry-budget.js';
 
@@ -48,14 +49,23 @@ export async function callInstance<T>(
   let picked = pool.pick({ key, exclude: tried });
   for (;;) {
     const { instance } = picked;
-    const leftMs = Math.max(1, endsAtMs - timers.nowMs());
+    const endLimit = limitConnecting(urlOf(instance, portName), () => {
+      const other =
+        failed.length + 1 < attemptsMax
+          ? pickAnother(pool, { key, exclude: new Set(tried).add(instance.id) })
+          : undefined;
+      other?.done('ignored');
+      return other !== undefined;
+    });
+    const startedMs = timers.nowMs();
+    const leftMs = Math.max(1, endsAtMs - startedMs);
     const limitMs = Math.ceil(idempotent ? leftMs / (attemptsMax - failed.length) : leftMs);
     const { answer, error, isFailure } = await withinTimeout(
       { timers },
       `call to ${instance.id}`,
       { signal, timeoutMs: limitMs },
       (call) => attempt(send, instance, portName, call.signal ?? new AbortController().signal),
-    );
+    ).finally(endLimit);
     const isGivenUp = isFailure && signal?.aborted === true;
     picked.done(isGivenUp ? 'ignored' : isFailure ? 'failure' : 'success');
     if (isGivenUp) throw signal.reason;
@@ -63,11 +73,13 @@ export async function callInstance<T>(
     if (!isFailure) throw error;
     tried.add(instance.id);
     failed.push({ instanceId: instance.id, error });
+    // All calls to a vanished host fail together, which would exhaust the budget. They have waited, and have added no load.
+    const isFree = wasNotSent(error) && timers.nowMs() - startedMs > CONNECT_MS_MAX / 2;
     const isSafe = idempotent || wasNotSent(error);
-    const mayRetry = isSafe && retries.isOpen && failed.length < attemptsMax && timers.nowMs() < endsAtMs;
+    const mayRetry = isSafe && (isFree || retries.isOpen) && failed.length < attemptsMax && timers.nowMs() < endsAtMs;
     const next = mayRetry ? pickAnother(pool, { key, exclude: tried }) : undefined;
     if (next !== undefined) {
-      retries.spend();
+      if (!isFree) retries.spend();
       discard(answer?.value);
       picked = next;
     } else if (answer !== undefined) return answer.value;
