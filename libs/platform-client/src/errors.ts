@@ -3,6 +3,8 @@ import type { Schemas } from './api-types.js';
 type Problem = Schemas['Problem'];
 type KindOf<Type> = Type extends `urn:corral:problem:${infer Kind}` ? Kind : never;
 
+const UNTRUSTED = /SELF_SIGNED|^UNABLE_TO_(?:VERIFY|GET)|^ERR_TLS_CERT_ALTNAME_INVALID$/;
+
 /** The base class of this package's errors. No message contains the token. */
 export abstract class PlatformError extends Error {}
 
@@ -40,6 +42,13 @@ export class PlatformUnreachableError extends PlatformError {
 
   constructor(readonly failures: readonly { readonly url: string; readonly cause: Error }[]) {
     super(`no platform is reachable: ${failures.map(({ cause, url }) => `${url} (${cause.message})`).join(', ')}`);
+  }
+
+  /** Whether every platform has a certificate that no known CA has signed, or that names another host. */
+  get isUntrusted(): boolean {
+    return this.failures.every(({ cause }) =>
+      UNTRUSTED.test((cause.cause as NodeJS.ErrnoException | undefined)?.code ?? ''),
+    );
   }
 }
 

@@ -2,6 +2,8 @@ import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import type { IncomingMessage } from 'node:http';
 import { text as textOf } from 'node:stream/consumers';
 import type { EventOf, Method, PathWith, RequestInput, ResponseOf, Schemas } from './api-types.js';
+import { CURRENT, CurrentSearch, NotCurrentError } from './current-search.js';
+import { finalResponse, PROGRESS } from './deferred-answer.js';
 import { PlatformProblemError, PlatformUnreachableError, UnknownOutcomeError } from './errors.js';
 import { checkOptions, checkToken, type PlatformClientOptions } from './options.js';
 import { requestTarget, type TargetInput } from './request-target.js';
@@ -24,6 +26,11 @@ const RECONNECT_EVERY_MS = 30_000;
  * Later attempts wait longer, because all platforms may just be slow.
  */
 const QUICK_OPENING = { attempts: 5, headMs: 2000 };
+/** A stream that has been stale for this long looks for a current platform. An election of the ensemble's leader ends sooner. */
+const STALE_MS = 2000;
+
+type Failure = PlatformUnreachableError['failures'][number];
+type Read<T> = (response: IncomingMessage, url: string) => Promise<T>;
 
 /** Another platform, or the same one later, may not have these problems. */
 const TRANSIENT: ReadonlySet<string> = new Set(['ca-unavailable', 'ensemble-away', 'outcome-unknown', 'stopping']);
@@ -57,7 +64,8 @@ export interface WatchOptions {
 }
 
 /**
- * Calls the platforms of one ensemble. It stays with the platform that answered last, and moves on when that one fails or asks it to.
+ * Calls the platforms of one ensemble. It stays with the platform that answered last, and moves on when that one fails, asks it to, or has lost the
+ * ensemble.
  *
  * @example
  * ```ts
@@ -73,6 +81,7 @@ export class PlatformClient {
   readonly #options: PlatformClientOptions;
   readonly #transport: Transport;
   readonly #timers: PlatformTimers;
+  readonly #search: CurrentSearch;
   readonly #random: () => number;
   /** The open streams, with the URL of each. */
   readonly #streams = new Map<IncomingMessage, string>();
@@ -87,6 +96,7 @@ export class PlatformClient {
     this.#urls = checkOptions(options);
     this.#options = options;
     this.#timers = options.timers ?? SYSTEM_TIMERS;
+    this.#search = new CurrentSearch(this.#timers);
     this.#random = options.random ?? Math.random;
     this.#transport = new Transport(options, this.#timers);
   }
@@ -148,22 +158,30 @@ export class PlatformClient {
     const fixed = { method: 'GET', target, body: undefined, isIdempotent: true, timeoutMs: STREAM_SILENCE_MS, signal };
     const headers: Record<string, string> = { ...input.headers };
     try {
-      for (;;) {
-        const stream = await this.#openStream({ ...fixed, headers });
+      for (let replacement: IncomingMessage | undefined; ;) {
+        const stream: IncomingMessage = replacement ?? (await this.#openStream({ ...fixed, headers }));
         const source = this.#preferred;
         input.onOpen?.();
-        stream.once('close', () => this.#streams.delete(stream));
-        for await (const { data, event, id } of messagesIn(stream, () => this.#moveFrom(source), input.onStale)) {
+        if (replacement !== undefined) input.onStale?.(false);
+        replacement = undefined;
+        const noteStale = this.#replaceWhileStale(stream, { ...fixed, headers }, (found) => (replacement = found));
+        const onStale = (isStale: boolean): void => {
+          noteStale(isStale);
+          input.onStale?.(isStale);
+        };
+        for await (const { data, event, id } of messagesIn(stream, () => this.#moveFrom(source), onStale)) {
           if (id !== undefined) headers['last-event-id'] = id;
           yield { id, event, data: JSON.parse(data) as unknown } as EventOf<P>;
         }
-        await this.#pause(RETRY_PAUSE_MS, signal);
+        if (replacement === undefined) await this.#pause(RETRY_PAUSE_MS, signal);
       }
     } catch (error) {
       if (!signal.aborted) throw error;
     } finally {
       input.signal?.removeEventListener('abort', end);
       this.#watches.delete(watch);
+      // A replacement may be open that the reader has never reached.
+      watch.abort();
     }
   }
 
@@ -183,51 +201,124 @@ export class PlatformClient {
     for (let quickLeft = isInDoubt ? QUICK_OPENING.attempts : 0; ; quickLeft -= 1) {
       const headMs = quickLeft > 0 ? QUICK_OPENING.headMs : undefined;
       try {
-        return await this.#atAnyPlatform({ ...exchange, headMs }, async (response, url) => {
-          if (response.headers['content-type']?.startsWith('text/event-stream') !== true)
-            throw notAPlatform(response.resume());
-          this.#streams.set(response, url);
-          return response;
-        });
+        return await this.#atAnyPlatform({ ...exchange, headMs }, this.#readStream);
       } catch (error) {
         if (!(error instanceof PlatformUnreachableError && error.failures.some(isLate))) throw error;
       }
     }
   }
 
-  async #atAnyPlatform<T>(
+  readonly #readStream: Read<IncomingMessage> = async (response, url) => {
+    if (response.headers['content-type']?.startsWith('text/event-stream') !== true)
+      throw notAPlatform(response.resume());
+    this.#streams.set(response, url);
+    return response.once('close', () => this.#streams.delete(response));
+  };
+
+  /**
+   * Returns the listener for the staleness of a stream. A stale stream is ended only when a current one is open, because another platform
+   * without the ensemble may know even less.
+   */
+  #replaceWhileStale(
+    stream: IncomingMessage,
     exchange: Exchange,
-    read: (response: IncomingMessage, url: string) => Promise<T>,
-  ): Promise<T> {
+    onFound: (stream: IncomingMessage) => void,
+  ): (isStale: boolean) => void {
+    let search: object | undefined;
+    const readCurrent: Read<IncomingMessage> = (response, url) => {
+      if (response.headers['preference-applied'] === CURRENT) return this.#readStream(response, url);
+      response.destroy();
+      throw new NotCurrentError();
+    };
+    const seek = async (own: object): Promise<void> => {
+      const isWanted = (): boolean => search === own && !stream.destroyed;
+      for (;;) {
+        await this.#pause(STALE_MS, exchange.signal);
+        if (!isWanted()) return;
+        const found = await this.#atCurrentPlatform({ ...exchange, headMs: STALE_MS }, readCurrent, []).catch(
+          () => undefined,
+        );
+        if (found === undefined) continue;
+        if (!isWanted()) return void found.result.destroy();
+        onFound(found.result);
+        return void stream.destroy();
+      }
+    };
+    return (isStale) => {
+      if (!isStale) search = undefined;
+      else if (search === undefined) seek((search = {})).catch(() => undefined);
+    };
+  }
+
+  /** The URLs, beginning with the preferred one. */
+  get #urlsInOrder(): readonly string[] {
+    return [...this.#urls.slice(this.#preferred), ...this.#urls.slice(0, this.#preferred)];
+  }
+
+  async #atCurrentPlatform<T>(
+    exchange: Exchange,
+    read: Read<T>,
+    failures: Failure[],
+  ): Promise<{ readonly result: T } | undefined> {
+    const urls = this.#search.urlsToTry(this.#urlsInOrder);
+    const found = await this.#atFirstOf(urls, preferring(exchange, CURRENT), read, failures);
+    if (found !== undefined) this.#search.noteFound();
+    else if (urls.length > 0 && failures.length < this.#urls.length) this.#search.noteNone();
+    return found;
+  }
+
+  /** Tries the URLs that are not among the failures yet, and adds to those. A platform that is merely not current has not failed. */
+  async #atFirstOf<T>(
+    urls: readonly string[],
+    exchange: Exchange,
+    read: Read<T>,
+    failures: Failure[],
+  ): Promise<{ readonly result: T } | undefined> {
     const { isIdempotent, signal } = exchange;
+    for (const url of urls) {
+      if (failures.some((failure) => failure.url === url)) continue;
+      const token = this.#token();
+      try {
+        const response = await this.#send(url, exchange, token).catch((error: unknown) => {
+          // A rejected request has not run, so a write may be repeated too.
+          const isRejected = error instanceof PlatformProblemError && error.kind === 'unauthenticated';
+          const current = isRejected ? this.#token() : token;
+          if (current === token) throw error;
+          return this.#send(url, exchange, current);
+        });
+        const result = await read(response, url);
+        this.#leaveSilent(failures);
+        this.#preferred = this.#urls.indexOf(url);
+        if (response.headers['x-corral-rebalance'] !== undefined) this.#moveFrom(this.#preferred);
+        return { result };
+      } catch (error) {
+        signal?.throwIfAborted();
+        const cause = error as Error;
+        const isCutOff =
+          cause instanceof NotCurrentError || (cause instanceof PlatformProblemError && cause.kind === 'ensemble-away');
+        if (isCutOff && this.#urls.length === 1) this.#transport.closeIdle();
+        if (cause instanceof NotCurrentError) continue;
+        if (cause instanceof NoAnswerError && this.#urls.length === 1) this.#reconnect();
+        if (!mayRepeat(cause, isIdempotent)) {
+          throw cause instanceof PlatformProblemError ? cause : new UnknownOutcomeError(url, cause);
+        }
+        failures.push({ url, cause });
+      }
+    }
+    return undefined;
+  }
+
+  /** Asks a platform that reaches the ensemble, and only if there is none, one that does not. */
+  async #atAnyPlatform<T>(given: Exchange, read: Read<T>): Promise<T> {
+    const exchange = preferring(given, PROGRESS);
+    const { signal } = exchange;
     const endsAtMs = this.#timers.nowMs() + (this.#options.retryMs ?? RETRY_MS);
     for (;;) {
-      const failures: { url: string; cause: Error }[] = [];
-      for (const url of [...this.#urls.slice(this.#preferred), ...this.#urls.slice(0, this.#preferred)]) {
-        const token = this.#token();
-        try {
-          const response = await this.#send(url, exchange, token).catch((error: unknown) => {
-            // A rejected request has not run, so a write may be repeated too.
-            const isRejected = error instanceof PlatformProblemError && error.kind === 'unauthenticated';
-            const current = isRejected ? this.#token() : token;
-            if (current === token) throw error;
-            return this.#send(url, exchange, current);
-          });
-          const result = await read(response, url);
-          this.#leaveSilent(failures);
-          this.#preferred = this.#urls.indexOf(url);
-          if (response.headers['x-corral-rebalance'] !== undefined) this.#moveFrom(this.#preferred);
-          return result;
-        } catch (error) {
-          signal?.throwIfAborted();
-          const cause = error as Error;
-          if (cause instanceof NoAnswerError && this.#urls.length === 1) this.#reconnect();
-          if (!mayRepeat(cause, isIdempotent)) {
-            throw cause instanceof PlatformProblemError ? cause : new UnknownOutcomeError(url, cause);
-          }
-          failures.push({ url, cause });
-        }
-      }
+      const failures: Failure[] = [];
+      const found =
+        (await this.#atCurrentPlatform(exchange, read, failures)) ??
+        (await this.#atFirstOf(this.#urlsInOrder, exchange, read, failures));
+      if (found !== undefined) return found.result;
       const problems = failures.map(({ cause }) => cause).filter((cause) => cause instanceof PlatformProblemError);
       if (problems[0] === undefined) throw new PlatformUnreachableError(failures);
       const pauseMs = Math.min(...problems.map(pauseAfter));
@@ -269,7 +360,8 @@ export class PlatformClient {
   /** Resolves with a successful response whose body has not been read. */
   async #send(url: string, exchange: Exchange, token: string | undefined): Promise<IncomingMessage> {
     const credentials = token !== undefined && { authorization: `Bearer ${token}` };
-    const response = await this.#transport.send(url, { ...exchange, headers: { ...exchange.headers, ...credentials } });
+    const head = await this.#transport.send(url, { ...exchange, headers: { ...exchange.headers, ...credentials } });
+    const response = await finalResponse(head);
     const { headers, statusCode = 0 } = response;
     const { acceptStale = false } = this.#options;
     const isStale = headers['x-corral-stale'] !== undefined;
@@ -278,6 +370,7 @@ export class PlatformClient {
       return response;
     }
     const text = await textOf(response);
+    if (headers['preference-applied'] === CURRENT) throw new NotCurrentError();
     if (statusCode < 300) throw new PlatformProblemError(url, staleProblem(url));
     if (headers['content-type']?.startsWith('application/problem+json') !== true) throw notAPlatform(response);
     const retryAfterMs = Number(headers['retry-after']) * 1000;
@@ -287,6 +380,15 @@ export class PlatformClient {
       retryAfterMs > 0 ? retryAfterMs : undefined,
     );
   }
+}
+
+/** Adds to the header `Prefer` of RFC 7240, which platforms before 0.4.0 ignore. */
+function preferring(exchange: Exchange, preference: string): Exchange {
+  const { prefer } = exchange.headers;
+  return {
+    ...exchange,
+    headers: { ...exchange.headers, prefer: prefer === undefined ? preference : `${prefer}, ${preference}` },
+  };
 }
 
 /** An election usually ends within half a second, so only a platform with too many requests gets the whole pause that it asks for. */

@@ -1,5 +1,7 @@
+import dns from 'node:dns';
 import http, { type ClientRequest, type IncomingMessage } from 'node:http';
 import https from 'node:https';
+import type { LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { PlatformClientOptions } from './options.js';
 import type { PlatformTimers } from './timers.js';
@@ -37,6 +39,8 @@ export class Transport {
   readonly #options: TransportOptions;
   readonly #timers: PlatformTimers;
   readonly #pools: Readonly<Record<Scheme, http.Agent>>;
+  /** Counts the moves away from a platform. Each begins with the next address, if a name has one for each platform. */
+  #moveCount = 0;
 
   constructor(options: TransportOptions, timers: PlatformTimers) {
     this.#options = options;
@@ -92,6 +96,7 @@ export class Transport {
 
   /** Closes the idle connections. The next requests then use new ones, which a load balancer may give to another platform. */
   closeIdle(): void {
+    this.#moveCount += 1;
     for (const { freeSockets } of Object.values(this.#pools)) {
       for (const socket of Object.values(freeSockets).flat()) socket?.destroy();
     }
@@ -101,8 +106,16 @@ export class Transport {
     for (const agent of Object.values(this.#pools)) agent.destroy();
   }
 
+  readonly #lookup: LookupFunction = (name, options, done) => {
+    dns.lookup(name, options, (error, found, family) => {
+      if (error !== null || typeof found === 'string') return done(error, found, family);
+      const first = this.#moveCount % found.length;
+      done(null, [...found.slice(first), ...found.slice(0, first)]);
+    });
+  };
+
   #agent(scheme: Scheme, keepAlive: boolean): http.Agent {
-    const agent = new { http, https }[scheme].Agent({ keepAlive });
+    const agent = new { http, https }[scheme].Agent({ keepAlive, lookup: this.#lookup });
     const { createConnection } = this.#options;
     if (createConnection !== undefined) {
       agent.createConnection = ({ host, port }) => asSocket(createConnection({ host: host!, port: Number(port) }));

@@ -1,20 +1,18 @@
+import { linkSignals } from '@corral/client/internal';
 import { hostname } from 'node:os';
 import {
-  type AcquireRequest,
   checkKind,
   COORDINATION,
   type CoordinationApi,
-  heldProblem,
   type HoldingKind,
   nameForPlatform,
   termsOf,
 } from '../contract/coordination/coordination.js';
 import { type HoldingOperations, HOLDINGS } from '../contract/coordination/holdings.js';
-import type { HeldLease } from '../contract/coordination/responses.js';
 import { WAIT_MS_MAX } from '../contract/operation.js';
 import { isProblem } from '../contract/problem.js';
+import { acquireHold } from './acquire-hold.js';
 import type { Connection } from './connection.js';
-import { LeasedHold } from './leased-hold.js';
 import { remoteOperations } from './operations.js';
 import { type Routes, routesOf } from './routes.js';
 
@@ -30,37 +28,38 @@ export function remoteCoordination(connection: Connection): CoordinationApi {
       );
       return { holders, waiting, ...(revoked && { revoked }) };
     },
-    acquire: async (wanted, { signal } = {}) => {
-      const { kind, name } = wanted;
-      const hold = new LeasedHold(
-        connection,
-        { kind, name },
-        termsOf(wanted).ttlMs,
-        await leaseOf(connection, wanted, signal),
-      );
-      await hold.start(signal);
-      return hold;
+    acquire: async (wanted, call = {}) => {
+      const { id = `${hostname()}:${process.pid}`, ...terms } = termsOf(wanted);
+      const { kind, waitMs: patienceMs } = wanted;
+      const contender = {
+        ...terms,
+        kind,
+        routes: routesFor(kind),
+        name: nameForPlatform(wanted.name),
+        id,
+        waitMs: WAIT_MS_MAX,
+      };
+      const { release, signal } = linkSignals(connection.handles.closed, call.signal);
+      try {
+        // A wrong URL must fail at once, so the wait outlasts outages only after a platform has answered.
+        if (connection.reachability.answerCount === 0 && patienceMs !== 0)
+          await checkReachable(contender.routes, kind, signal);
+        return await acquireHold(connection, { ...contender, patienceMs }, signal);
+      } finally {
+        release();
+      }
     },
   };
 }
 
-async function leaseOf(
-  connection: Connection,
-  wanted: AcquireRequest,
-  signal: AbortSignal | undefined,
-): Promise<HeldLease> {
-  const { clock } = connection;
-  const { id = `${hostname()}:${process.pid}`, ...terms } = termsOf(wanted);
-  const holdable = { kind: checkKind(wanted.kind), name: nameForPlatform(wanted.name) };
-  const { acquire } = routesOf(connection, HOLDINGS[holdable.kind]);
-  const endsAtMs = clock.nowMs() + (wanted.waitMs ?? Infinity);
-  for (let waitMs = terms.waitMs ?? WAIT_MS_MAX; ;) {
-    try {
-      return await acquire({ ...terms, ...holdable, id, waitMs }, { waitMs, signal });
-    } catch (error) {
-      if (!isProblem(error, 'held')) throw error;
-      if (waitMs < WAIT_MS_MAX) throw heldProblem(wanted, wanted.waitMs!);
-      waitMs = Math.max(0, Math.min(WAIT_MS_MAX, Math.round(endsAtMs - clock.nowMs())));
-    }
+async function checkReachable(
+  routes: Routes<HoldingOperations>,
+  kind: HoldingKind,
+  signal: AbortSignal,
+): Promise<void> {
+  try {
+    await routes.list({ kind }, { signal });
+  } catch (error) {
+    if (isProblem(error, 'unreachable')) throw error;
   }
 }

@@ -51,6 +51,10 @@ export class LeasedHold implements Hold {
     this.#lifetimeMs = ttlMs;
   }
 
+  get leaseId(): string {
+    return this.#lease.leaseId;
+  }
+
   /** After a wait in line the age of the lease is unknown, so it is renewed first. `attempt` may repeat that renewal. */
   async start(signal: AbortSignal | undefined, attempt = (renew: () => Promise<void>) => renew()): Promise<void> {
     try {

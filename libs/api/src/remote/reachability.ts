@@ -1,9 +1,5 @@
-import { PlatformUnreachableError } from '@corral/platform-client';
-import { errorCodeOf } from '@corral/primitives';
+import { PlatformProblemError, PlatformUnreachableError } from '@corral/platform-client';
 import { isProblem, isTransient, ProblemError } from '../contract/problem.js';
-
-/** These are the codes of Node.js for a certificate that no known CA has signed, or that names another host. */
-const UNTRUSTED = /SELF_SIGNED|^UNABLE_TO_(?:VERIFY|GET)|^ERR_TLS_CERT_ALTNAME_INVALID$/;
 
 /** Whether the platforms serve this process, judged by the outcome of its last request or stream. */
 export class Reachability {
@@ -40,17 +36,14 @@ export class Reachability {
     // Any other problem, such as a lock that is held, is the answer of a platform that works.
     if (!(isRejected || isTransient(error))) return this.noteAnswer();
     const { cause, message } = error;
-    this.failure = message;
+    this.failure =
+      isProblem(error, 'unreachable') && this.answerCount === 0
+        ? `${message}; start Corral, or correct CORRAL_URL`
+        : message;
     if (this.answerCount > 0) this.state = 'suspended';
     else if (isRejected)
-      this.refusal = `the platform has rejected the token: ${message}; check tokenFile or CORRAL_TOKEN_FILE`;
-    else if (isUntrusted(cause)) this.refusal = `${message}; check the URL, and caFile or CORRAL_CA_FILE`;
+      this.refusal = `the platform has rejected the token: ${message}${cause instanceof PlatformProblemError ? ` (${cause.url})` : ''}; check tokenFile or CORRAL_TOKEN_FILE`;
+    else if (cause instanceof PlatformUnreachableError && cause.isUntrusted)
+      this.refusal = `${message}; check the URL, and caFile or CORRAL_CA_FILE`;
   }
-}
-
-function isUntrusted(error: unknown): boolean {
-  return (
-    error instanceof PlatformUnreachableError &&
-    error.failures.every(({ cause }) => UNTRUSTED.test(errorCodeOf(cause.cause) ?? ''))
-  );
 }

@@ -11,6 +11,8 @@ export const ANSWER_MS_MAX = 5_000;
 const PROBE_MS_MAX = 3_000;
 /** The time limit of a stale read. It is shorter than the usual timeout of a readiness probe. */
 const STALE_MS_MAX = 800;
+/** An election, or a move to another member, ends sooner than this. */
+const CUT_OFF_MS = 1_500;
 const EXTENSIONS_MAX = 6;
 
 /** The connection to the ensemble, which everything in this platform shares. */
@@ -22,17 +24,20 @@ export class Ensemble {
   readonly options: ClientOptions;
   readonly #listeners = new Listeners();
   readonly #answers: SharedDeadlines;
+  #changedAtMs: number;
 
   constructor(client: Client, log: Logger, options: ClientOptions = { connect: DEFAULT_CONNECT }) {
     this.client = client;
     this.clock = client.lifetime.host.clock;
     this.options = options;
     this.#answers = new SharedDeadlines(this.clock, ANSWER_MS_MAX, () => timeoutError(this.isConnected));
+    this.#changedAtMs = this.clock.nowMs();
     let wasConnected = isConnected(client.state);
     client.onState((state) => {
       log(isConnected(state) ? 'info' : 'warn', `connection to the ensemble: ${state}`);
       if (isConnected(state) === wasConnected || state === 'closed') return;
       wasConnected = !wasConnected;
+      this.#changedAtMs = this.clock.nowMs();
       this.#listeners.emit();
     });
   }
@@ -48,6 +53,11 @@ export class Ensemble {
 
   get isConnected(): boolean {
     return isConnected(this.client.state);
+  }
+
+  /** Whether the ensemble has been unreachable for so long that clients should try another platform. */
+  get isCutOff(): boolean {
+    return !this.isConnected && this.clock.nowMs() - this.#changedAtMs >= CUT_OFF_MS;
   }
 
   /** Calls the listener whenever `isConnected` changes. The returned function removes it. */

@@ -23,6 +23,12 @@ export class OpenConnections {
     this.#open.delete(connection);
   }
 
+  /** Tells the caller of one connection to make its next call on a new one. */
+  drain(connection: object): void {
+    this.#open.get(connection)?.();
+    this.#open.delete(connection);
+  }
+
   /** Asks up to `count` connections to reconnect, and returns how many. Requests under way complete; watches end, and resume elsewhere. */
   move(count: number): number {
     const pinned = this.#streams.pinnedConnections();

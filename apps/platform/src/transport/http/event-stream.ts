@@ -6,6 +6,7 @@ import { followStaleness } from '../../core/feeds/follow-staleness.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
 import { type OpenStreams, REBALANCING } from '../../core/limits/open-streams.js';
 import type { HttpReply } from './exchange.js';
+import { CURRENT, prefers } from './preferences.js';
 
 /** A comment now and then tells proxies and the watcher that the stream lives. */
 const HEARTBEAT_MS = 25_000;
@@ -44,6 +45,8 @@ export async function sendEvents(feed: Feed, events: EventStream): Promise<void>
   let stopMarks: (() => void) | undefined;
   try {
     await feed.ready(stream.signal);
+    if (ensemble.isConnected && feed.isStale !== true && prefers(reply, CURRENT))
+      void reply.header('Preference-Applied', CURRENT);
     begin(reply);
     // HEAD is answered by now.
     if (reply.request.method === 'HEAD') return;

@@ -9,6 +9,7 @@ import { ANONYMOUS, type Caller } from '../../core/security/access.js';
 import { KEEPALIVE_MS, sendEvents, WatcherGoneError } from './event-stream.js';
 import { type HttpReply, type HttpRequest, pathOf } from './exchange.js';
 import { waitForChange } from './long-poll.js';
+import { endDeferred, isDeferred, showProgress } from './preferences.js';
 import { answerOf, sendJson, sendState } from './send-state.js';
 
 declare module 'fastify' {
@@ -40,6 +41,8 @@ export class HttpCall implements Call, ArrivingCall {
   route: string | undefined;
   bodyBytes = 0;
   isPinned = false;
+  /** A handler that answers with `sendResult` sets this flag, because only that method can end a deferred response. */
+  mayDefer = false;
   #isStale = false;
   readonly #reply: HttpReply;
   readonly #streams: OpenStreams;
@@ -101,6 +104,9 @@ export class HttpCall implements Call, ArrivingCall {
     raw.once('close', gone);
     // TCP keep-alive is needed, because a host that has vanished does not close its connections.
     raw.socket?.setKeepAlive(true, KEEPALIVE_MS);
+    const stopProgress = this.mayDefer
+      ? showProgress(this.#reply, this.#ensemble, (reason) => stream.abort(reason))
+      : undefined;
     try {
       const result = await work(stream.signal);
       // Work that ignores the signal can succeed after the response has closed, and no further event follows then.
@@ -108,6 +114,7 @@ export class HttpCall implements Call, ArrivingCall {
       else raw.once('close', () => raw.writableFinished || undo?.(result));
       return result;
     } finally {
+      stopProgress?.();
       raw.off('close', gone);
       stream.leave();
     }
@@ -149,7 +156,13 @@ export class HttpCall implements Call, ArrivingCall {
 
   /** Answers with the result of an operation. A `Buffer` is JSON already. */
   sendResult(result: unknown): void {
-    if (result === undefined) void this.#reply.send();
+    if (isDeferred(this.#reply))
+      endDeferred(
+        this.#reply,
+        this.#reply.statusCode,
+        Buffer.isBuffer(result) ? result.toString() : (JSON.stringify(result) ?? ''),
+      );
+    else if (result === undefined) void this.#reply.send();
     else sendJson(this.#reply, Buffer.isBuffer(result) ? result : JSON.stringify(result), this.#isStale);
   }
 }

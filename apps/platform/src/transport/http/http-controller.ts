@@ -47,6 +47,7 @@ function handlerOf(operation: DeclaredOperation, implied: object | undefined): H
     if (implied !== undefined) Object.assign(request, implied);
     for (const { field, rule } of names) request[field] = nameInPath(field, (params as Fields)[field] as string, rule);
     if (events !== undefined) return this.service.run(call, name, request, call.watcher(request));
+    call.mayDefer = answer !== 'state';
     const result = this.service.start(call, name, request);
     return result instanceof Promise ? result.then((value) => send(call, value)) : send(call, result);
   };

@@ -12,6 +12,7 @@ import { isConsoleRoute } from './console/serve-console.js';
 import type { HttpReply, HttpRequest } from './exchange.js';
 import { HttpCall } from './http-call.js';
 import { checkBodyType } from './json-body.js';
+import { checkCurrent } from './preferences.js';
 import { RequestRecords } from './request-records.js';
 import { sendProblem } from './send-problem.js';
 
@@ -48,6 +49,7 @@ export class RequestEdge {
     });
     let admitting: Promise<void> | undefined;
     try {
+      if (request.call.admission !== 'open') checkCurrent(reply, this.ensemble);
       admitting = this.#admit(request);
     } catch (error) {
       return sendProblem(reply, problemOf(error));

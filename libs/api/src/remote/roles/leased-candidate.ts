@@ -13,8 +13,9 @@ import type { Grant } from '@corral/recipes';
 import { leadEachTerm } from '@corral/recipes/internal';
 import { FAILOVER_CANDIDATES } from '../../contract/failover/candidates.js';
 import { isProblem } from '../../contract/problem.js';
+import type { Contender } from '../acquire-hold.js';
 import { routesOf } from '../routes.js';
-import { acquire, type Contender, TTL_MS } from './grants.js';
+import { acquire, TTL_MS } from './grants.js';
 import { LeasedSeat } from './leased-seat.js';
 import { PolledTree } from './polled-tree.js';
 import { type RoleContext, untilAnswered } from './retries.js';
@@ -74,6 +75,7 @@ export class LeasedCandidate implements Pick<FailoverGroup, 'run'> {
       kind: 'election',
       name: group,
       id,
+      ttlMs: TTL_MS,
       // Only the candidate whose turn it is asks for the grant, so it needs no place in line.
       waitMs: 0,
       routes: {

@@ -23,6 +23,7 @@ export async function untilAnswered<T>(
   { clock, random, reachability }: Connection,
   signal: AbortSignal,
   send: () => Promise<T>,
+  endsAtMs = Infinity,
 ): Promise<T> {
   for (const backoff = new Backoff(RETRY_LIMITS, random); ;) {
     signal.throwIfAborted();
@@ -30,7 +31,7 @@ export async function untilAnswered<T>(
       return await send();
     } catch (error) {
       signal.throwIfAborted();
-      if (!reachability.isOutage(error)) throw error;
+      if (!reachability.isOutage(error) || clock.nowMs() >= endsAtMs) throw error;
       await clock.sleep(backoff.nextDelayMs(), signal);
     }
   }

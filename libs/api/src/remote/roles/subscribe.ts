@@ -8,6 +8,7 @@ import {
   subscriptionSettings,
 } from '@corral/live-config/internal';
 import { randomUUID } from 'node:crypto';
+import { isProblem, ProblemError } from '../../contract/problem.js';
 import type { Connection } from '../connection.js';
 import { ProcessHeartbeat } from '../process-heartbeat.js';
 import { PlatformSource } from '../subscription-source.js';
@@ -36,16 +37,22 @@ export async function subscribeAsLibrary(
   const subscription = new RemoteSubscription(settings, (subscriber) => new PlatformSource(subscriber, parts)).start();
   handles.add(subscription.closed, () => subscription.close());
   const late = new AbortController();
-  const cancel = clock.after(timeoutMs, () =>
-    late.abort(startTimedOut(scope, timeoutMs, [], subscription.lastFailure?.error ?? subscription.outage)),
-  );
+  const cancel = clock.after(timeoutMs, () => {
+    const { failure, refusal } = connection.reachability;
+    const outage = refusal ?? failure ?? subscription.outage ?? `no answer from ${platform.urls.join(', ')}`;
+    const remedy =
+      options.localCopy === undefined && refusal === undefined ? '; to start during an outage, set localCopy' : '';
+    late.abort(startTimedOut(scope, timeoutMs, [], subscription.lastFailure?.error ?? outage + remedy));
+  });
   const limit = linkSignals(late.signal, signal);
   try {
     await subscription.started({ signal: limit.signal });
     return subscription as StartedSubscription;
   } catch (error) {
     await subscription.close();
-    throw error;
+    if (!isProblem(error, 'unauthenticated')) throw error;
+    connection.reachability.noteError(error);
+    throw new ProblemError(error.kind, connection.reachability.refusal ?? error.message, error.extras);
   } finally {
     cancel();
     limit.release();

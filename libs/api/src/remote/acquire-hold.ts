@@ -1,0 +1,95 @@
+import { onAbort } from '@corral/client/internal';
+import { heldProblem, type Holdable } from '../contract/coordination/coordination.js';
+import type { HoldingOperations } from '../contract/coordination/holdings.js';
+import type { HeldLease } from '../contract/coordination/responses.js';
+import { isProblem } from '../contract/problem.js';
+import type { Connection } from './connection.js';
+import { LeasedHold } from './leased-hold.js';
+import { untilAnswered } from './roles/retries.js';
+import type { Routes } from './routes.js';
+
+/** A process that waits for a job asks again after a tenth of the time that it has waited, within these limits. */
+const POLL_MS_MIN = 100;
+const POLL_MS_MAX = 5000;
+/**
+ * A process that gives up waits this long for the answer to a request that takes no place in line. The answer may already carry a lease,
+ * which would block the others for its whole time to live unless the process reads and releases it.
+ */
+const LAST_ANSWER_MS = 1000;
+/** A platform shows progress every 5 s, so a request that has been silent for this long is at one that hangs. */
+const SILENCE_MS_MAX = 15_000;
+const ANSWER_MS = 5000;
+
+export interface Contender extends Holdable {
+  readonly id: string;
+  readonly ttlMs: number;
+  readonly permits?: number | undefined;
+  /** How long one request waits in line. With 0, the process takes no place in line, and asks again later. */
+  readonly waitMs: number;
+  /** How long the process waits in all. Default: no limit. */
+  readonly patienceMs?: number | undefined;
+  readonly routes: Pick<Routes<HoldingOperations>, 'acquire' | 'release' | 'renew'>;
+}
+
+/**
+ * Waits until the process holds a lock, a permit or a leadership. The wait resumes after a broken connection or an outage, at the end of
+ * the line.
+ * @throws ProblemError `held`, or that of an outage, when the patience is over
+ */
+export async function acquireHold(
+  connection: Connection,
+  contender: Contender,
+  signal: AbortSignal,
+): Promise<LeasedHold> {
+  const { clock } = connection;
+  const { patienceMs = Infinity } = contender;
+  const startedMs = clock.nowMs();
+  const leftMs = (): number => Math.max(0, Math.round(startedMs + patienceMs - clock.nowMs()));
+  const despiteOutages = <T>(send: () => Promise<T>): Promise<T> =>
+    untilAnswered(connection, signal, send, startedMs + patienceMs);
+  for (;;) {
+    const lease = await despiteOutages(() =>
+      requestLease(connection, { ...contender, waitMs: Math.min(contender.waitMs, leftMs()) }, signal),
+    );
+    if (lease === undefined) {
+      if (leftMs() === 0) throw heldProblem(contender, patienceMs);
+      const pauseMs = Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, (clock.nowMs() - startedMs) / 10));
+      if (contender.waitMs === 0) await clock.sleep(pauseMs, signal);
+      continue;
+    }
+    const hold = new LeasedHold(connection, contender, contender.ttlMs, lease);
+    try {
+      await hold.start(signal, despiteOutages);
+      return hold;
+    } catch (error) {
+      // The lease has ended during an outage, so the process asks again.
+      if (!isProblem(error, 'not-found') || leftMs() === 0) throw error;
+    }
+  }
+}
+
+/** Requests a lease once. Resolves with `undefined` if another process is still the holder. */
+async function requestLease(
+  connection: Connection,
+  { routes, patienceMs, ...request }: Contender,
+  signal: AbortSignal,
+): Promise<HeldLease | undefined> {
+  const { waitMs } = request;
+  const [givenUp, ended] = [new AbortController(), new AbortController()];
+  const giveUp = (): void => givenUp.abort(signal.reason);
+  const stopListening = onAbort(signal, () => {
+    if (waitMs > 0) giveUp();
+    else connection.clock.sleep(LAST_ANSWER_MS, ended.signal).then(giveUp, () => undefined);
+  });
+  try {
+    // A request that will not be repeated waits longer, to learn why the platform cannot serve it.
+    const timeoutMs = patienceMs === undefined ? Math.min(SILENCE_MS_MAX, waitMs + ANSWER_MS) : SILENCE_MS_MAX;
+    return await routes.acquire(request, { timeoutMs, signal: givenUp.signal });
+  } catch (error) {
+    if (isProblem(error, 'held')) return undefined;
+    throw error;
+  } finally {
+    stopListening();
+    ended.abort();
+  }
+}
