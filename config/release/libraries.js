@@ -1,5 +1,5 @@
 /**
- * Builds what the libraries ship beside the compiler's output: a CommonJS build, and `@corral/nest/testing` with the member inside.
+ * Builds what the libraries ship beside the compiler's output: a CommonJS build, and `@corral/sdk/testing` with the member inside.
  *
  * Node resolves the condition `module-sync` to the ES modules, also for `require`, so a process has one copy of each class. Only loaders
  * that cannot load ES modules, such as Jest, use the CommonJS build.
@@ -12,13 +12,13 @@ import layersModule from '../tooling/layers.cjs';
 
 const { layers } = layersModule;
 const LIBRARIES = clientPackages();
-const TEST_KIT = join(ROOT, 'libs/nest/dist/test-kit.js');
+export const WITH_TEST_KIT = ['sdk', 'nest'];
 
 /** Services do not install the member and the fixtures, so the test kit contains them. */
 function isExternal(id) {
   if (id.startsWith('.') || id.startsWith('\0') || isAbsolute(id)) return false;
   const [scope, name, entry] = id.split('/');
-  return scope !== '@corral' || (LIBRARIES.includes(name) && entry !== 'testing');
+  return scope !== '@corral' || (LIBRARIES.includes(name) && (entry !== 'testing' || WITH_TEST_KIT.includes(name)));
 }
 
 async function bundle(input, output) {
@@ -63,10 +63,11 @@ export async function buildLibraries() {
       (file) => changedAtMs(file) > changedAtMs(`${layers[name].home}/dist/cjs/index.cjs`),
     );
   const compiled = (name) => ['src', 'testing'].map((part) => `${layers[name].home}/dist/${part}.tsbuildinfo`);
-  const inTestKit = ['nest', 'client', 'member', 'znode', 'storage-memory'].flatMap(compiled);
+  const inTestKit = ['sdk', 'client', 'member', 'znode', 'storage-memory'].flatMap(compiled);
   for (const name of LIBRARIES) {
-    if (!isOutdated(name, name === 'nest' ? inTestKit : compiled(name))) continue;
-    if (name === 'nest') await bundle(join(ROOT, 'libs/nest/dist/test-kit/index.js'), { file: TEST_KIT });
+    if (!isOutdated(name, name === 'sdk' ? inTestKit : compiled(name))) continue;
+    const kit = join(ROOT, layers[name].home, 'dist/test-kit');
+    if (WITH_TEST_KIT.includes(name)) await bundle(join(kit, 'index.js'), { file: `${kit}.js` });
     await buildCommonJs(name);
   }
 }

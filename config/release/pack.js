@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import ts from 'typescript';
 import { bundleCommand } from './bundle.js';
 import { sourceCommit } from './commit.js';
-import { buildLibraries } from './libraries.js';
+import { buildLibraries, WITH_TEST_KIT } from './libraries.js';
 import { clientPackages, publishOrder, readJson, ROOT } from './packages.js';
 import { removeUnusedDeclarations, withoutIndentation } from './slim.js';
 import layersModule from '../tooling/layers.cjs';
@@ -77,8 +77,8 @@ export async function packFolders(into, stageAll) {
 function stage(name, staging) {
   const { home } = layers[name];
   const manifest = readJson(`${home}/package.json`);
-  // Only `@corral/nest` publishes its testing entry point. The fixtures of the other packages serve only this repository.
-  if (name !== 'nest') delete manifest.exports['./testing'];
+  // The fixtures of most packages serve only this repository.
+  if (!WITH_TEST_KIT.includes(name)) delete manifest.exports['./testing'];
   delete manifest.devDependencies;
   makeSiblingsPeers(manifest);
   // TypeScript does not read `exports` with `moduleResolution: node10`, and the types of siblings refer to these entry points.

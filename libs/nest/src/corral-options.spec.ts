@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { checkCorralOptions, type CorralOptions } from './corral-options.js';
+import { checkCorralOptions, type CorralOptions } from '@corral/sdk/internal';
 
 const connect = '127.0.0.1:2181';
 const config = { namespace: 'shop', application: 'pricing' };

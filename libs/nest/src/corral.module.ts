@@ -2,6 +2,17 @@ import { Client } from '@corral/client';
 import { Failover } from '@corral/failover';
 import { Registry } from '@corral/registry';
 import {
+  Connection,
+  Coordination,
+  type CorralOptions,
+  CorralProcess,
+  DirectConnection,
+  type DirectOptions,
+  Discovery,
+  ExclusiveJobs,
+  requireOptions,
+} from '@corral/sdk/internal';
+import {
   type DynamicModule,
   Inject,
   type InjectionToken,
@@ -14,32 +25,19 @@ import { DiscoveryModule } from '@nestjs/core';
 import { type ServiceClientOptions, serviceClientProvider } from './clients/service-client.provider.js';
 import { ConfigExplorer } from './config/config-explorer.js';
 import { LiveConfigService } from './config/live-config.service.js';
-import { declarationOf, type TypedConfig, typedConfigToken } from './config/typed-config.js';
 import { typedConfigView } from './config/typed-config-view.js';
+import { declarationOf, type TypedConfig, typedConfigToken } from './config/typed-config.js';
 import { connectionProviders } from './connection/connection.providers.js';
 import { CorralApi } from './connection/corral-api.js';
-import type { DirectOptions } from './connection/resolve-connection.js';
-import {
-  ConfigurableModuleClass,
-  type CorralOptions,
-  OPTIONS_IN_FORCE,
-  type OPTIONS_TYPE,
-  requireOptions,
-} from './corral-options.js';
+import { ConfigurableModuleClass, OPTIONS_IN_FORCE, type OPTIONS_TYPE } from './corral-options.js';
 import { providers } from './corral.providers.js';
-import { DirectConnection } from './direct/direct-connection.js';
 import { type ActiveClientOptions, activeClientProvider } from './failover/active-client.js';
 import { CorralHealthIndicator } from './health/corral.health.js';
 import { CorralReadinessIndicator } from './health/corral.readiness.js';
 import { ServiceHttp } from './http/service-http.js';
-import { ExclusiveJobs } from './jobs/exclusive-jobs.js';
-import { CorralProcess } from './lifecycle/corral-process.js';
 import { FirstToStopModule, GracefulShutdown } from './lifecycle/graceful-shutdown.js';
 import { ProcessHealth } from './lifecycle/process-health.js';
 import { NameCollisions } from './names/name-collisions.js';
-import { Connection } from './ports/connection.js';
-import { Coordination } from './ports/coordination.js';
-import { Discovery } from './ports/discovery.js';
 import { ServiceRegistrar } from './registration/service-registrar.js';
 import { ShardWorkers } from './sharding/shard-workers.js';
 
@@ -58,7 +56,6 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     ConfigExplorer,
     CorralHealthIndicator,
     CorralReadinessIndicator,
-    ExclusiveJobs,
     GracefulShutdown,
     NameCollisions,
     ServiceHttp,

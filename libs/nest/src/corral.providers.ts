@@ -1,8 +1,23 @@
 /** The providers of the module, created from its options. */
-import { systemTimers } from '@corral/client';
 import { FileCopy } from '@corral/live-config';
-import { ownHostAddresses } from '@corral/recipes/internal';
-import { networkProbes } from '@corral/registry/internal';
+import {
+  checkCorralOptions,
+  Configuration,
+  Connection,
+  Coordination,
+  type CorralOptions,
+  CorralProcess,
+  Discovery,
+  ExclusiveJobs,
+  HeldCopy,
+  processOf,
+  registrarParts,
+  resolveConnection,
+  ServerActivity,
+  type ServiceOptions,
+  StartReads,
+  subscribe,
+} from '@corral/sdk/internal';
 import type { Provider } from '@nestjs/common';
 import { DiscoveryService, HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import {
@@ -11,32 +26,15 @@ import {
   fillInjectedNamespaces,
   liveValueValidators,
 } from './config/config-explorer.js';
-import { HeldCopy } from './config/held-copy.js';
 import { LiveConfigService } from './config/live-config.service.js';
 import { loadValidators } from './config/load-validators.js';
-import { StartReads } from './config/start-reads.js';
-import { subscribe } from './config/subscribe.js';
 import { TypedConfigs } from './config/typed-configs.js';
-import { resolveConnection } from './connection/resolve-connection.js';
-import {
-  ADJUST_OPTIONS,
-  checkCorralOptions,
-  type CorralOptions,
-  MODULE_OPTIONS_TOKEN,
-  OPTIONS_IN_FORCE,
-} from './corral-options.js';
-import { CorralProcess, processOf } from './lifecycle/corral-process.js';
+import { ADJUST_OPTIONS, MODULE_OPTIONS_TOKEN, OPTIONS_IN_FORCE } from './corral-options.js';
 import { ProcessHealth } from './lifecycle/process-health.js';
-import { ServerActivity } from './lifecycle/server-activity.js';
 import { StartGuard } from './lifecycle/start-guard.js';
 import { onTransportServer } from './microservices/transport-servers.js';
 import type { Server } from './microservices/types.js';
 import { log } from './nest-logging.js';
-import { Configuration } from './ports/configuration.js';
-import { Connection } from './ports/connection.js';
-import { Discovery } from './ports/discovery.js';
-import { addressTowards } from './registration/route-address.js';
-import type { ServiceOptions } from './registration/service-options.js';
 import { ServiceRegistrar } from './registration/service-registrar.js';
 import { transportAddress, watchListening } from './registration/transport-address.js';
 
@@ -64,7 +62,12 @@ type RegistrarDependencies = [
 export const providers: Provider[] = [
   StartGuard,
   ProcessHealth,
-  ServerActivity,
+  { provide: ServerActivity, inject: [Connection], useFactory: ({ clock }: Connection) => new ServerActivity(clock) },
+  {
+    provide: ExclusiveJobs,
+    inject: [Coordination, OPTIONS_IN_FORCE],
+    useFactory: (coordination: Coordination, uses: CorralOptions) => new ExclusiveJobs(coordination, uses, log),
+  },
   { provide: ADJUST_OPTIONS, useValue: (options: CorralOptions) => options },
   {
     provide: OPTIONS_IN_FORCE,
@@ -93,12 +96,12 @@ export const providers: Provider[] = [
       const startReads = new StartReads(config?.ignoreStartReads);
       const checks = { typed, validators: [...liveValueValidators(discovery), startReads.validate] };
       const registeredAs = registerService && (registerService.id ?? health.identity.name);
-      const copy = config?.localCopy === undefined ? undefined : new HeldCopy(new FileCopy(config.localCopy));
+      const copy = config?.localCopy === undefined ? undefined : new HeldCopy(new FileCopy(config.localCopy), log);
       if (copy !== undefined) health.onStartComplete(() => copy.release());
       const source =
         config &&
         (await subscribe(
-          { configuration, connection, copy },
+          { configuration, connection, copy, log },
           { registeredAs, ...config },
           health.identity,
           checks,
@@ -126,26 +129,14 @@ export const providers: Provider[] = [
       ServerActivity,
       { token: HttpAdapterHost, optional: true },
     ],
-    useFactory: (
-      ...[registry, connection, options, { host, incarnation, name }, modules, activity, http]: RegistrarDependencies
-    ) => {
+    useFactory: (...[discovery, connection, options, identity, modules, activity, http]: RegistrarDependencies) => {
       const servers: Server[] = [];
       onTransportServer(modules, (server) => servers.push(server));
-      return new ServiceRegistrar(withId(options.registerService, name), {
-        registry: {
-          register: (spec, call) => {
-            const hostAddresses = ownHostAddresses().filter((address) => address !== spec.address);
-            return registry.register({ ...spec, host, hostAddresses, incarnation }, call);
-          },
-        },
-        activity,
-        probes: networkProbes,
+      return new ServiceRegistrar(withId(options.registerService, identity.name), {
+        ...registrarParts({ connection, discovery }, identity, activity, log),
         http,
-        addressTowardsEnsemble: () => addressTowards(connection.servers),
         transportAddress: () => transportAddress(servers),
         onListening: (listener) => onTransportServer(modules, (server) => watchListening(server, listener)),
-        timers: systemTimers,
-        log,
       });
     },
   },

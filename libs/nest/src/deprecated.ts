@@ -3,7 +3,7 @@
 export {
   /** @deprecated Catch `ConfigNotReadyError`, which it extends. */
   ConfigInvalidError,
-} from './config/config-errors.js';
+} from '@corral/sdk/internal';
 export {
   /** @deprecated Use `LiveConfigService`. */
   LiveConfigService as ConfigService,
@@ -11,4 +11,4 @@ export {
 export {
   /** @deprecated Not part of the documented API. */
   type ConfigIssue,
-} from './config/config-errors.js';
+} from '@corral/sdk/internal';

@@ -1,6 +1,6 @@
 /** Methods that a decorator marks, and the instances that have them. */
 import type { DiscoveryService } from '@nestjs/core';
-import { ConfigUsageError } from './config/config-errors.js';
+import { ConfigUsageError } from '@corral/sdk/internal';
 
 /** A marked method of an instance that NestJS created. */
 export interface MarkedMethod<Mark> {

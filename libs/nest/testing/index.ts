@@ -1,1 +1,2 @@
-export { TestCorral, type TestingBuilder, type TestInstance } from './test-corral.js';
+export type { TestInstance } from '@corral/sdk/testing';
+export { TestCorral, type TestingBuilder } from './test-corral.js';

@@ -26,6 +26,7 @@ const APPLICATION_PACKAGES = [
   'live-config',
   'failover',
   'sharding',
+  'sdk',
   'nest',
   'api',
   'platform-client',

@@ -1,5 +1,6 @@
 import { ProblemError } from '@corral/api';
 import { remoteProblem } from '@corral/api/internal';
+import { InvalidOptionError } from '@corral/client';
 import {
   InvalidPlatformOptionError,
   PlatformClient,
@@ -7,9 +8,8 @@ import {
   PlatformUnreachableError,
   tokenFromFile,
 } from '@corral/platform-client';
-import { errorCodeOf } from '@corral/primitives';
+import { credentialsOf, tlsFromFiles } from '@corral/sdk/internal';
 import { CommandFailedError, UsageError } from '../command.js';
-import { tlsOf } from '../ensemble/connect-options.js';
 import { hostOf } from '../host/system-host.js';
 import type { PlatformOptions } from './platform-options.js';
 
@@ -25,14 +25,13 @@ export async function withPlatform<T>(
   run: (platform: PlatformClient) => Promise<T>,
 ): Promise<T> {
   const token = tokenOf(options);
-  const { ca, cert, key } = tlsOf(options) ?? {};
   const { clock: timers, createConnection, random } = hostOf(options);
   let platform: PlatformClient | undefined;
   try {
     platform = new PlatformClient({
       urls,
       token,
-      tls: { ca, cert, key },
+      tls: tlsFromFiles(credentialsOf(options, process.env)),
       acceptStale: options.readOnly,
       createConnection,
       random,
@@ -43,6 +42,8 @@ export async function withPlatform<T>(
     if (error instanceof InvalidPlatformOptionError) {
       throw new UsageError(`${OPTION_NAMES[error.option] ?? error.option} ${error.reason}`);
     }
+    if (error instanceof InvalidOptionError && platform === undefined)
+      throw new UsageError(error.message, { cause: error });
     const problem = error instanceof ProblemError ? error : remoteProblem(error);
     if (problem === undefined) throw error;
     throw new CommandFailedError(inWords(problem, token !== undefined), { cause: problem });
@@ -56,10 +57,7 @@ export async function withPlatform<T>(
 
 /** Returns the token. For a token file it returns a function, so that a replaced file takes effect. */
 export function tokenOf(options: PlatformOptions): string | (() => string) | undefined {
-  const token = process.env['CORRAL_TOKEN']?.trim() || undefined;
-  // CORRAL_TOKEN wins over CORRAL_TOKEN_FILE, so that an operator can use another token for one command in a pod.
-  const tokenFile =
-    options.tokenFile ?? (token === undefined ? process.env['CORRAL_TOKEN_FILE'] || undefined : undefined);
+  const { token, tokenFile } = credentialsOf({ tokenFile: options.tokenFile }, process.env);
   if (tokenFile === undefined) return token;
   try {
     return tokenFromFile(tokenFile);
@@ -72,8 +70,6 @@ export function tokenOf(options: PlatformOptions): string | (() => string) | und
   }
 }
 
-const UNTRUSTED = /SELF_SIGNED|^UNABLE_TO_(?:VERIFY|GET)/;
-
 function inWords({ cause, extras, kind, message }: ProblemError, hasToken: boolean): string {
   if (cause instanceof PlatformProblemError && kind === 'unauthenticated') {
     return hasToken
@@ -82,6 +78,5 @@ function inWords({ cause, extras, kind, message }: ProblemError, hasToken: boole
   }
   if (extras.members?.reason === 'stale') return `${message}; --read-only accepts that`;
   if (!(cause instanceof PlatformUnreachableError)) return message;
-  const isUntrusted = cause.failures.some((failure) => UNTRUSTED.test(errorCodeOf(failure.cause.cause) ?? ''));
-  return `${message}; ${isUntrusted ? 'give the certificate of its CA with --ca-file or CORRAL_CA_FILE' : 'check --url or CORRAL_URL'}`;
+  return `${message}; ${cause.isUntrusted ? 'check the URL, and give the certificate of its CA with --ca-file or CORRAL_CA_FILE' : 'check --url or CORRAL_URL'}`;
 }

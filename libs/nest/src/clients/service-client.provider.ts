@@ -1,10 +1,9 @@
 import type { Key } from '@corral/primitives';
 import type { PoolOptions, Strategy } from '@corral/registry';
+import { Coordination, Discovery } from '@corral/sdk/internal';
 import type { InjectionToken, Provider } from '@nestjs/common';
 import { loadClientProxy } from '../microservices/client-proxy-base.js';
 import type { ReadPacket } from '../microservices/types.js';
-import { Coordination } from '../ports/coordination.js';
-import { Discovery } from '../ports/discovery.js';
 import { OwnerPool } from '../sharding/owner-pool.js';
 import type { ServiceClientSettings } from './check-client-settings.js';
 import type { GrpcOptions } from './grpc-link.js';

@@ -1,6 +1,6 @@
 import type { ConfigSnapshot, ConfigTree, SnapshotHandler } from '@corral/live-config';
 import { type SnapshotSource, valueAt } from '@corral/live-config/internal';
-import type { ConfigSource } from './live-config.service.js';
+import type { ConfigSource } from '@corral/sdk/internal';
 import type { TypedConfigs } from './typed-configs.js';
 
 /** A subscription without an ensemble: a test publishes into it, and gets the acknowledgement back. */

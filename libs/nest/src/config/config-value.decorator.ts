@@ -1,8 +1,8 @@
 import type { ConfigValue as Value } from '@corral/live-config';
+import { ConfigUsageError } from '@corral/sdk/internal';
 import { Inject, Optional } from '@nestjs/common';
 import { Reflector } from '@nestjs/core';
 import { log } from '../nest-logging.js';
-import { ConfigUsageError } from './config-errors.js';
 import { asDeclared, type ScalarType, scalarTypeOf, typeOfValue } from './declared-type.js';
 import { isReadByFrameworkScan } from './framework-scan.js';
 import { LiveConfigService } from './live-config.service.js';

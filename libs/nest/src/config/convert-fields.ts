@@ -1,5 +1,5 @@
 import { getMetadataStorage } from 'class-validator';
-import type { ConfigIssue } from './config-errors.js';
+import type { ConfigIssue } from '@corral/sdk/internal';
 import { convert, type ScalarType, scalarTypeOf, typeFault, typeOfValue } from './declared-type.js';
 
 const TYPES_OF_VALIDATORS: Readonly<Record<string, ScalarType>> = {

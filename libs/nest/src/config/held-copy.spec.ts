@@ -1,18 +1,17 @@
 import 'reflect-metadata';
+import { HeldCopy } from '@corral/sdk/internal';
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { NestFactory } from '@nestjs/core';
+import { Transport } from '@nestjs/microservices';
+import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { Logger } from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
-import { Transport } from '@nestjs/microservices';
-import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { TestCorral } from '../../testing/index.js';
 import { CorralModule } from '../corral.module.js';
-import { HeldCopy } from './held-copy.js';
 
 let corral: TestCorral;
 let folder: string;
@@ -60,7 +59,6 @@ it.each(['HTTP', 'TCP'])('the local copy takes a release only once the %s server
 });
 
 it('a held write that fails is repeated, and never replaces a later one', async () => {
-  Logger.overrideLogger(false);
   jest.useFakeTimers({ doNotFake: ['Date', 'performance'] });
   const written: number[] = [];
   let failures = 2;
@@ -69,7 +67,7 @@ it('a held write that fails is repeated, and never replaces a later one', async 
     written.push(byte!);
   };
   const heldWith = async (...bytes: number[]) => {
-    const copy = new HeldCopy({ name: 'copy', read: async () => undefined, write });
+    const copy = new HeldCopy({ name: 'copy', read: async () => undefined, write }, () => undefined);
     for (const byte of bytes) await copy.write(Uint8Array.of(byte));
     copy.release();
     return copy;

@@ -1,36 +1,18 @@
-import { isDeepStrictEqual } from 'node:util';
 import { onAbort } from '@corral/client/internal';
-import type {
-  CloseOptions,
-  ConfigSnapshot,
-  ConfigValue,
-  SnapshotHandler,
-  SubscriptionFailure,
-} from '@corral/live-config';
+import type { CloseOptions, ConfigSnapshot, ConfigValue, SubscriptionFailure } from '@corral/live-config';
+import {
+  ChangeHandlers,
+  type ConfigSource,
+  ConfigUsageError,
+  ConfigValueMissingError,
+  StartReads,
+} from '@corral/sdk/internal';
 import type { Type } from '@nestjs/common';
+import { isDeepStrictEqual } from 'node:util';
 import { Subject } from 'rxjs';
-import { ChangeHandlers } from './change-handlers.js';
-import { ConfigUsageError, ConfigValueMissingError } from './config-errors.js';
 import { ConfigStream } from './config-stream.js';
-import { StartReads } from './start-reads.js';
 import type { TypedConfig } from './typed-config.js';
 import type { TypedConfigs } from './typed-configs.js';
-
-/** The part of `ConfigSubscription` that this package uses. */
-export interface ConfigSource {
-  /** The current release. */
-  readonly current: ConfigSnapshot;
-  /** Whether the ensemble is unreachable, so that there may be a newer release. */
-  readonly isStale: boolean;
-  /** The newest release that was not applied, and why. */
-  readonly lastFailure: SubscriptionFailure | undefined;
-  /** Calls the handler after each new snapshot. An error rejects the release. */
-  onChange(handler: SnapshotHandler): () => void;
-  /** @internal */
-  markUnconfirmed?(): void;
-  /** Ends the subscription. */
-  close?(options?: CloseOptions): Promise<void>;
-}
 
 /**
  * The current configuration of this service. Reads are synchronous look-ups in one snapshot, so all reads between two awaits see the same

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ConfigSnapshot, ConfigTree } from '@corral/live-config';
 import { valueAt } from '@corral/live-config/internal';
-import type { ConfigIssue } from './config-errors.js';
+import type { ConfigIssue } from '@corral/sdk/internal';
 import { convert, typeFault, typeOfValue } from './declared-type.js';
 import type { InjectedNamespace } from './injected-namespaces.js';
 import { keepInjectedObject } from './injected-object.js';

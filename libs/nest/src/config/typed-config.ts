@@ -1,5 +1,5 @@
 import type { InjectionToken, Type } from '@nestjs/common';
-import { ConfigUsageError } from './config-errors.js';
+import { ConfigUsageError } from '@corral/sdk/internal';
 
 const PATH = Symbol('corral:config-class');
 

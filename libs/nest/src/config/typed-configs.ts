@@ -1,6 +1,6 @@
 import type { ConfigSnapshot } from '@corral/live-config';
 import type { Type } from '@nestjs/common';
-import { type ConfigIssue, ConfigUsageError } from './config-errors.js';
+import { type ConfigIssue, ConfigUsageError } from '@corral/sdk/internal';
 import { type ScalarType, typeFault } from './declared-type.js';
 import { loadValidators } from './load-validators.js';
 import { declarationOf, type TypedConfig } from './typed-config.js';

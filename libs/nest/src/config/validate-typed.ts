@@ -1,7 +1,7 @@
 import { plainToInstance } from 'class-transformer';
 import type { Logger } from '@corral/primitives';
 import { getMetadataStorage, validate, type ValidationError } from 'class-validator';
-import { type ConfigIssue, ConfigUsageError } from './config-errors.js';
+import { type ConfigIssue, ConfigUsageError } from '@corral/sdk/internal';
 import { convertFields } from './convert-fields.js';
 import type { TypedConfig } from './typed-config.js';
 

@@ -1,8 +1,8 @@
+import { ConfigUsageError } from '@corral/sdk/internal';
 import type { DynamicModule, FactoryProvider, Provider } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { MODULE_OPTIONS_TOKEN } from '../corral-options.js';
-import { ConfigUsageError } from './config-errors.js';
-import { OVERLAY, type Overlay, overlayInHost } from './config-host.js';
+import { type Overlay, OVERLAY, overlayInHost } from './config-host.js';
 import { type ConfigModuleClass, environmentOf, type EnvValidationOptions, validatedValues } from './env-validation.js';
 import { LiveConfigService } from './live-config.service.js';
 import { LiveValues, type Readable } from './live-values.js';

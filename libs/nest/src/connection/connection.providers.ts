@@ -1,25 +1,26 @@
-import { directApi } from '@corral/api';
 import { Client } from '@corral/client';
 import { Failover } from '@corral/failover';
-import { subscribe } from '@corral/live-config';
-import { Registry, type RegistryOptions } from '@corral/registry';
+import { Registry } from '@corral/registry';
+import {
+  clientOf,
+  Configuration,
+  ConfigUsageError,
+  Connection,
+  Coordination,
+  CorralProcess,
+  directPorts,
+  Discovery,
+  isThroughPlatforms,
+  openPlatformPorts,
+  type Ports,
+  registryOptionsOf,
+  type ResolvedOptions,
+} from '@corral/sdk/internal';
 import type { Provider, Type } from '@nestjs/common';
-import { ConfigUsageError } from '../config/config-errors.js';
-import { type CorralUses, OPTIONS_IN_FORCE } from '../corral-options.js';
-import { DirectConnection } from '../direct/direct-connection.js';
-import { DirectCoordination } from '../direct/direct-coordination.js';
-import { CorralProcess } from '../lifecycle/corral-process.js';
+import { OPTIONS_IN_FORCE } from '../corral-options.js';
 import { StartGuard } from '../lifecycle/start-guard.js';
 import { log } from '../nest-logging.js';
-import { openPlatformPorts } from '../platform/platform-ports.js';
-import { Configuration } from '../ports/configuration.js';
-import { Connection } from '../ports/connection.js';
-import { Coordination } from '../ports/coordination.js';
-import { Discovery } from '../ports/discovery.js';
-import type { Ports } from '../ports/ports.js';
-import { checkServiceOptions } from '../registration/check-service-options.js';
 import { CorralApi } from './corral-api.js';
-import { type DirectOptions, isThroughPlatforms, type ResolvedOptions } from './resolve-connection.js';
 
 const PORTS = Symbol('corral:ports');
 
@@ -33,8 +34,10 @@ export const connectionProviders: Provider[] = [
   {
     provide: Client,
     inject: [OPTIONS_IN_FORCE, StartGuard],
-    useFactory: (options: ResolvedOptions, guard: StartGuard) =>
-      isThroughPlatforms(options) ? unavailable(Client) : clientOf(options, guard),
+    useFactory: (options: ResolvedOptions, guard: StartGuard) => {
+      if (isThroughPlatforms(options)) return unavailable(Client);
+      return 'client' in options ? options.client : guard.own(clientOf(options, log));
+    },
   },
   {
     provide: Registry,
@@ -42,7 +45,7 @@ export const connectionProviders: Provider[] = [
     useFactory: (client: Client, options: ResolvedOptions, guard: StartGuard, identity: CorralProcess) =>
       isThroughPlatforms(options)
         ? unavailable(Registry)
-        : guard.own(new Registry(client, registryOptionsOf(options, identity))),
+        : guard.own(new Registry(client, registryOptionsOf(options, identity, log))),
   },
   {
     provide: Failover,
@@ -64,45 +67,11 @@ export const connectionProviders: Provider[] = [
 
 async function portsOf(...[options, guard, identity, client, registry, failover]: PortDependencies): Promise<Ports> {
   if (isThroughPlatforms(options)) {
-    const ports = await openPlatformPorts(options, identity.name, registryOptionsOf(options, identity));
+    const ports = await openPlatformPorts(options, identity.name, registryOptionsOf(options, identity, log), log);
     guard.own(ports.connection);
     return ports;
   }
-  const api = directApi(client, { registry, keys: options.config?.keys, logger: log });
-  return {
-    api,
-    connection: new DirectConnection(client, registry, options, api),
-    discovery: {
-      register: (spec, call) => registry.register(spec, call),
-      pool: (service, pooling) => registry.pool(service, pooling),
-    },
-    configuration: { subscribe: (scope, subscribing) => subscribe(client, scope, subscribing) },
-    coordination: new DirectCoordination(client, failover),
-  };
-}
-
-/** The client connects in the background, so that an application with a local copy starts without the ensemble. */
-function clientOf(options: DirectOptions, guard: StartGuard): Client {
-  if ('client' in options) return options.client;
-  const {
-    processName: _name,
-    registerService: _service,
-    config: _config,
-    registry: _registry,
-    http: _http,
-    shutdownTimeoutMs: _timeoutMs,
-    shutdownStreamTimeoutMs: _streamTimeoutMs,
-    ...connection
-  } = options;
-  return guard.own(new Client({ logger: log, ...connection }).start());
-}
-
-function registryOptionsOf(
-  { registerService, registry }: CorralUses,
-  { host, incarnation, name }: CorralProcess,
-): RegistryOptions {
-  const caller = { host, incarnation, name, service: registerService && checkServiceOptions(registerService).name };
-  return { logger: log, caller, ...registry };
+  return directPorts({ client, registry, failover }, options, log);
 }
 
 /**

@@ -4,10 +4,10 @@ import type { Client } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
 import { type AcknowledgementReport, ConfigStore, type ConfigTree } from '@corral/live-config';
 import type { Clock } from '@corral/live-config/internal';
+import type { CorralUses } from '@corral/sdk/internal';
 import { type INestApplicationContext, Module, type ModuleMetadata } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { CorralModule } from '../corral.module.js';
-import type { CorralUses } from '../corral-options.js';
 
 /** A running example. */
 export interface Example {

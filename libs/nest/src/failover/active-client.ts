@@ -1,9 +1,9 @@
 import type { ConnectionOptions } from '@corral/failover';
+import { Coordination } from '@corral/sdk/internal';
 import type { InjectionToken, Provider } from '@nestjs/common';
-import { ServiceClient } from '../clients/service-client.js';
 import type { ServiceClientSettings } from '../clients/check-client-settings.js';
+import { ServiceClient } from '../clients/service-client.js';
 import { loadClientProxy } from '../microservices/client-proxy-base.js';
-import { Coordination } from '../ports/coordination.js';
 import { ActivePool } from './active-pool.js';
 
 interface OfGroup {

@@ -1,9 +1,9 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { CallOptions } from '@corral/client';
 import type { Active } from '@corral/failover';
 import { NoInstanceError, type PickedInstance, type PickOptions, type ServiceInstance } from '@corral/registry';
+import type { ActiveFinder } from '@corral/sdk/internal';
+import { isDeepStrictEqual } from 'node:util';
 import type { ServicePool } from '../clients/service-client.js';
-import type { ActiveFinder } from '../ports/coordination.js';
 
 /** Presents the active candidate of a failover group to a `ServiceClient` as the only instance of a service. */
 export class ActivePool implements ServicePool {

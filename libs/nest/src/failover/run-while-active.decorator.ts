@@ -1,12 +1,5 @@
-import type { CandidateOptions } from '@corral/failover';
-import { checkJobName } from '../jobs/leader.decorator.js';
+import { type ActiveMethodOptions, checkJobName } from '@corral/sdk/internal';
 import { MethodMarks } from '../method-marks.js';
-
-/** How this instance takes part in a failover group. */
-export interface ActiveMethodOptions extends Omit<CandidateOptions, 'id' | 'incarnation' | 'host'> {
-  /** Names this instance in the group; the name of the process by default. */
-  readonly id?: string;
-}
 
 interface ActiveMethod {
   readonly group: string;

@@ -1,9 +1,9 @@
 import { isCurrent } from '@corral/client/internal';
 import type { SubscriptionFailure } from '@corral/live-config';
 import type { InstanceHealth } from '@corral/registry';
+import { Connection, type ConnectionStatus } from '@corral/sdk/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { LiveConfigService } from '../config/live-config.service.js';
-import { Connection, type ConnectionStatus } from '../ports/connection.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
 
 /** What the indicator reports. */

@@ -1,6 +1,5 @@
+import { Connection, notReadyReason, type ReadinessOptions, ServerActivity } from '@corral/sdk/internal';
 import { Injectable } from '@nestjs/common';
-import { ServerActivity } from '../lifecycle/server-activity.js';
-import { Connection } from '../ports/connection.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
 
 /** A readiness result in the form that `@nestjs/terminus` 11 and 12 accept. `reason` says why the instance gets no calls. */
@@ -12,8 +11,8 @@ export type CorralReadinessResult<Key extends string> = Record<
 /**
  * A readiness indicator for `@nestjs/terminus`. It is `down` while Corral sends this instance no calls: before it is registered and its check
  * has passed, while it is drained or fails its check, and when the ensemble has refused its credentials. A rolling update that waits for it
- * stops an old instance only when the new one gets calls. An outage of Corral leaves the last verdict in force, and a start during an outage
- * is `up` after three seconds.
+ * stops an old instance only when the new one gets calls. An outage of Corral leaves the last verdict in force. A start during an outage is
+ * `down` with `requireRegistration`, and otherwise `up` after three seconds.
  *
  * Do not use it for liveness, because a restart would end an operator's drain.
  *
@@ -32,7 +31,7 @@ export type CorralReadinessResult<Key extends string> = Record<
  *
  *   @Get('ready')
  *   ready() {
- *     return this.health.check([() => this.corral.check()]);
+ *     return this.health.check([() => this.corral.check('corral', { requireRegistration: true })]);
  *   }
  * }
  * ```
@@ -46,10 +45,12 @@ export class CorralReadinessIndicator {
   ) {}
 
   /** Returns the result for Terminus, as in `HealthCheckService.check([() => corral.check()])`. */
-  check<const Key extends string = 'corral'>(key: Key = 'corral' as Key): CorralReadinessResult<Key> {
-    // Corral's own check may probe this indicator, and could never pass if it had to have passed before.
-    const reason =
-      this.connection.refusal ?? (this.activity.isAnsweringCheck ? undefined : this.registrar.notServingReason);
+  check<const Key extends string = 'corral'>(
+    key: Key = 'corral' as Key,
+    { requireRegistration = false }: ReadinessOptions = {},
+  ): CorralReadinessResult<Key> {
+    const { activity, connection, registrar } = this;
+    const reason = notReadyReason({ activity, connection, registrar }, requireRegistration);
     const result = reason === undefined ? { status: 'up' } : { status: 'down', reason };
     return { [key]: result } as CorralReadinessResult<Key>;
   }

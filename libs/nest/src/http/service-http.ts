@@ -1,9 +1,14 @@
+import {
+  type AxiosLike,
+  type CorralOptions,
+  Discovery,
+  routeAxios,
+  routeFetch,
+  ServiceRoutes,
+} from '@corral/sdk/internal';
 import { Inject, Injectable, type OnApplicationShutdown, type OnModuleInit } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';
-import { type CorralOptions, OPTIONS_IN_FORCE } from '../corral-options.js';
-import { Discovery } from '../ports/discovery.js';
-import { type AxiosLike, routeAxios } from './route-axios.js';
-import { ServiceRoutes } from './service-routes.js';
+import { OPTIONS_IN_FORCE } from '../corral-options.js';
 
 /**
  * Sends HTTP requests by service name, to the services that the option `http` lists. From `onModuleInit` on, every `HttpService` of
@@ -41,16 +46,8 @@ export class ServiceHttp implements OnModuleInit, OnApplicationShutdown {
    * Works like the global `fetch`, and also accepts `http://SERVICE/…`. The function is bound, so it can be passed as a callback.
    * @throws NoInstanceError
    */
-  readonly fetch = async (input: string | URL | Request, init: RequestInit = {}): Promise<Response> => {
-    const url = input instanceof Request ? input.url : String(input);
-    if (this.#routes?.has(url) !== true) return fetch(input, init);
-    const request = input instanceof Request ? { ...(await initOf(input)), ...init } : init;
-    return this.#routes.call(url, {
-      signal: request.signal ?? undefined,
-      body: request.body,
-      send: (address, signal) => fetch(address, { ...request, signal }),
-    });
-  };
+  readonly fetch = (input: string | URL | Request, init: RequestInit = {}): Promise<Response> =>
+    routeFetch(this.#routes, input, init);
 
   /** Routes the requests of an axios instance that no `HttpService` holds. The method is idempotent. */
   attach(axios: AxiosLike): void {
@@ -72,9 +69,4 @@ export class ServiceHttp implements OnModuleInit, OnApplicationShutdown {
     for (const detach of this.#attached.values()) detach();
     this.#attached.clear();
   }
-}
-
-async function initOf(request: Request): Promise<RequestInit> {
-  const { body, headers, method, redirect, signal } = request;
-  return { headers, method, redirect, signal, body: body && (await request.arrayBuffer()) };
 }

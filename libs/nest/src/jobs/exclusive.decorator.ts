@@ -1,11 +1,9 @@
 import type { Grant } from '@corral/recipes';
+import { checkJobName, checkJobOptions, ExclusiveJobs, type JobName, type JobOptions } from '@corral/sdk/internal';
 import { Inject, Optional } from '@nestjs/common';
 import { MethodMarks } from '../method-marks.js';
-import { checkJobOptions, type JobName, type JobOptions } from '../names/job-scope.js';
 import { log } from '../nest-logging.js';
-import { ExclusiveJobs } from './exclusive-jobs.js';
 import { jobArguments } from './job-arguments.js';
-import { checkJobName } from './leader.decorator.js';
 
 /** NestJS injects `ExclusiveJobs` into this hidden property of an instance. */
 const JOBS = Symbol('corral:exclusive-jobs');

@@ -1,10 +1,10 @@
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { ConnectionLossError } from '@corral/client';
 import type { Grant } from '@corral/recipes';
+import { ExclusiveJobs } from '@corral/sdk/internal';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { Injectable, SetMetadata } from '@nestjs/common';
 import { Interval } from '@nestjs/schedule';
 import { startExample, stopExamples } from '../examples/example.fake.js';
-import { ExclusiveJobs } from './exclusive-jobs.js';
 import { Exclusive } from './exclusive.decorator.js';
 import { JobGrant } from './job-arguments.js';
 import { Leader, type Leadership } from './leader.decorator.js';

@@ -1,6 +1,6 @@
 import type { Grant } from '@corral/recipes';
+import { checkJobName, checkJobOptions, type JobName, type JobOptions } from '@corral/sdk/internal';
 import { MethodMarks } from '../method-marks.js';
-import { checkJobOptions, type JobName, type JobOptions } from '../names/job-scope.js';
 
 /**
  * The argument of a method with `@Leader`. `signal` aborts before another instance can lead, and `fence` is the fencing token for writes.
@@ -37,12 +37,4 @@ export function Leader(name: string, options: JobOptions = {}): MethodDecorator 
   return (prototype, method) => {
     leaderMethods.add(prototype, method, election);
   };
-}
-
-/** @throws TypeError unless the name can be a part of a znode path */
-export function checkJobName(decorator: string, name: string): string {
-  if (typeof name === 'string' && /^[a-z0-9][\w.:-]*$/i.test(name)) return name;
-  throw new TypeError(
-    `${decorator}('${name}'): a name has letters, digits, '_', '.', ':' and '-', and begins with a letter or digit`,
-  );
 }

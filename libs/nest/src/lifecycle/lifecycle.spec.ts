@@ -1,16 +1,15 @@
 import 'reflect-metadata';
-import { afterEach, describe, expect, it } from '@jest/globals';
 import type { Transport } from '@corral/client';
 import { VirtualTimers } from '@corral/client/testing';
 import type { Grant } from '@corral/recipes';
 import { Registry } from '@corral/registry';
+import { type CorralUses, ExclusiveJobs } from '@corral/sdk/internal';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { Controller, Inject, Injectable, Module, type ModuleMetadata } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { ConfigValue } from '../config/config-value.decorator.js';
 import { CorralModule } from '../corral.module.js';
-import type { CorralUses } from '../corral-options.js';
 import { startExample, stopExamples } from '../examples/example.fake.js';
-import { ExclusiveJobs } from '../jobs/exclusive-jobs.js';
 import { Exclusive } from '../jobs/exclusive.decorator.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
 import { ServeShards } from '../sharding/serve-shards.decorator.js';

@@ -1,22 +1,34 @@
 import type { Client } from '@corral/client';
+import {
+  BackgroundWork,
+  candidacy,
+  Coordination,
+  type CorralOptions,
+  CorralProcess,
+  DirectCoordination,
+  type Duty,
+  type DutyContext,
+  election,
+  fullNameOf,
+  processOf,
+  servedGroup,
+  type ServedGroup,
+} from '@corral/sdk/internal';
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';
-import { type CorralOptions, OPTIONS_IN_FORCE } from '../corral-options.js';
-import { DirectCoordination } from '../direct/direct-coordination.js';
-import { candidates } from '../failover/candidates.js';
-import { elections } from '../jobs/elections.js';
-import { Coordination } from '../ports/coordination.js';
+import { OPTIONS_IN_FORCE } from '../corral-options.js';
+import { activeMethods } from '../failover/run-while-active.decorator.js';
+import { leaderMethods } from '../jobs/leader.decorator.js';
+import { log } from '../nest-logging.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
-import { type ServedGroup, servedGroups } from '../sharding/served-groups.js';
-import { BackgroundWork } from './background-work.js';
-import { CorralProcess, processOf } from './corral-process.js';
+import { shardMethods } from '../sharding/serve-shards.decorator.js';
 import { StartGuard } from './start-guard.js';
 
 /** Runs the methods with `@Leader`, `@RunWhileActive` and `@ServeShards`, from the start of the application until it shuts down. */
 @Injectable()
 export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationShutdown {
   protected served: readonly ServedGroup[] = [];
-  readonly #work = new BackgroundWork();
+  readonly #work = new BackgroundWork(log);
   /** The identity is absent if Nest did not create this runner. */
   @Inject(CorralProcess) private readonly identity?: CorralProcess;
 
@@ -34,13 +46,17 @@ export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationSh
     // Programs of release 263d0b71 that create the runner themselves pass a client.
     const coordination = 'inTurn' in connection ? connection : new DirectCoordination(connection);
     const { host, incarnation, name } = this.identity ?? processOf(this.options);
-    // The worker takes the id of the instance, because clients look up the owner of a shard among the instances by id.
     const role = { id: registrar.instanceId ?? name, incarnation, host };
+    const context = { coordination, uses: this.options, registrar, processName: name, role, log };
     try {
-      this.served = servedGroups(discovery, coordination, this.options, role);
+      this.served = shardMethods
+        .onePerGroup(discovery)
+        .map(({ call, mark }) => servedGroup(context, mark.group, call, mark.options));
       const duties = [
-        ...elections(discovery, coordination, this.options, name),
-        ...candidates(discovery, coordination, registrar, role),
+        ...elections(discovery, context),
+        ...activeMethods
+          .onePerGroup(discovery)
+          .map(({ call, mark }) => candidacy(context, mark.group, call, mark.options)),
         ...this.served,
       ];
       for (const duty of duties) this.#work.begin(duty);
@@ -54,4 +70,14 @@ export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationSh
   beforeApplicationShutdown(): Promise<void> {
     return this.#work.stop();
   }
+}
+
+/** The methods with the same name share one election. @throws ConfigUsageError */
+function elections(discovery: DiscoveryService, context: DutyContext): Duty[] {
+  const methods = leaderMethods.in(discovery).map(({ call, mark }) => ({ call, name: fullNameOf(mark, context.uses) }));
+  return [...new Set(methods.map(({ name }) => name))].map((name) =>
+    election(context, name, (leadership) =>
+      Promise.all(methods.filter((method) => method.name === name).map(async ({ call }) => call(leadership))),
+    ),
+  );
 }

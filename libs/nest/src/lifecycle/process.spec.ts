@@ -1,20 +1,19 @@
 import 'reflect-metadata';
-import { afterEach, describe, expect, it } from '@jest/globals';
 import { TestEnsemble } from '@corral/client/testing';
 import { Failover } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
 import { Election } from '@corral/recipes';
 import { Registry } from '@corral/registry';
+import { CorralProcess, type CorralUses } from '@corral/sdk/internal';
 import { ShardGroup } from '@corral/sharding';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { Injectable, Module, type ModuleMetadata } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { CorralModule } from '../corral.module.js';
-import type { CorralUses } from '../corral-options.js';
 import { RunWhileActive } from '../failover/run-while-active.decorator.js';
 import { Leader } from '../jobs/leader.decorator.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
 import { ServeShards } from '../sharding/serve-shards.decorator.js';
-import { CorralProcess } from './corral-process.js';
 
 const SCOPE = { namespace: 'shop', application: 'web' };
 const stops: (() => Promise<void>)[] = [];

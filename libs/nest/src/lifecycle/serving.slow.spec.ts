@@ -1,10 +1,11 @@
 /** A real HTTP server on an ensemble in memory: when an application is offered, when it is idle, and how its streams end. */
 import 'reflect-metadata';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
 import { Registry } from '@corral/registry';
 import { changeAvailability } from '@corral/registry/internal';
+import type { CorralUses } from '@corral/sdk/internal';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Controller, Get, type INestApplication, Module, Post, ServiceUnavailableException, Sse } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Transport } from '@nestjs/microservices';
@@ -15,7 +16,6 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { interval, map, type Observable, Subject, takeUntil } from 'rxjs';
 import { CorralModule } from '../corral.module.js';
-import type { CorralUses } from '../corral-options.js';
 import { CorralHealthIndicator } from '../health/corral.health.js';
 import { CorralReadinessIndicator } from '../health/corral.readiness.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';

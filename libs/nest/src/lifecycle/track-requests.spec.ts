@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import type { MessageHandler, Server } from '@nestjs/microservices';
 import { PassThrough } from 'node:stream';
 import { concat, NEVER, type Observable, of } from 'rxjs';
-import { InProgress } from './in-progress.js';
+import { InProgress } from '@corral/sdk/internal';
 import { trackMessages } from './track-requests.js';
 
 const grpcStream = Object.assign(new PassThrough(), { sendMetadata: () => undefined });

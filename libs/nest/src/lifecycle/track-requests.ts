@@ -1,6 +1,6 @@
-import type { MessageHandler, Server } from '../microservices/types.js';
+import type { InProgress } from '@corral/sdk/internal';
 import { defer, finalize, isObservable, tap } from 'rxjs';
-import type { InProgress } from './in-progress.js';
+import type { MessageHandler, Server } from '../microservices/types.js';
 
 /** Counts the handlers of a microservice until they have answered. This function must be called before the handlers are added. */
 export function trackMessages(server: Server, messages: InProgress): void {

@@ -3,8 +3,7 @@
  * `@nestjs/core` crashes when it is imported. So only this file imports its code, and only when a client is created.
  */
 import type * as Microservices from '@nestjs/microservices';
-import { ConfigUsageError } from '../config/config-errors.js';
-import { messageOf } from '../nest-logging.js';
+import { ConfigUsageError, messageOf } from '@corral/sdk/internal';
 
 let loaded: typeof Microservices | undefined;
 

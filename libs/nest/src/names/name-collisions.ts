@@ -1,31 +1,21 @@
+import type { UsedName } from '@corral/recipes/internal';
 import {
-  type Collision,
-  COLLISION_REMEDIES,
-  collisionOf,
-  encodeUser,
-  type NameUser,
-  type UsedName,
-} from '@corral/recipes/internal';
+  Coordination,
+  type CorralOptions,
+  fullNameOf,
+  type JobName,
+  type OwnName,
+  warnOfCollisions,
+} from '@corral/sdk/internal';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';
-import { type CorralOptions, OPTIONS_IN_FORCE } from '../corral-options.js';
+import { OPTIONS_IN_FORCE } from '../corral-options.js';
 import { activeMethods } from '../failover/run-while-active.decorator.js';
 import { exclusiveMethods } from '../jobs/exclusive.decorator.js';
 import { leaderMethods } from '../jobs/leader.decorator.js';
 import { StartGuard } from '../lifecycle/start-guard.js';
-import { log, messageOf } from '../nest-logging.js';
-import { Coordination } from '../ports/coordination.js';
+import { log } from '../nest-logging.js';
 import { shardMethods } from '../sharding/serve-shards.decorator.js';
-import { fullNameOf, type JobName, serviceOf } from './job-scope.js';
-
-interface OwnName extends UsedName {
-  readonly isShared: boolean;
-}
-
-const WARNINGS: Readonly<Record<Collision, string>> = {
-  services: 'another service uses the same name, so only one of the two runs its method',
-  environments: 'this service also runs with the configuration of another namespace, and the two share their work',
-};
 
 /** Publishes the names that this application uses, and logs a warning when another service or environment uses one of them too. */
 @Injectable()
@@ -48,11 +38,10 @@ export class NameCollisions implements OnApplicationBootstrap, OnModuleDestroy {
       this.guard.fail();
       throw error;
     }
-    const service = serviceOf(this.options);
-    if (service === undefined) return;
-    const namespace = this.options.config?.namespace;
+    const context = { coordination: this.coordination, uses: this.options, log };
+    const signal = AbortSignal.any([this.#stop.signal, this.guard.signal]);
     const distinct = new Map(names.map((used) => [`${used.kind}:${used.name}`, used]));
-    for (const used of distinct.values()) void this.#watch(used, { service, namespace, isShared: used.isShared });
+    for (const used of distinct.values()) void warnOfCollisions(context, used, signal);
   }
 
   onModuleDestroy(): void {
@@ -74,27 +63,5 @@ export class NameCollisions implements OnApplicationBootstrap, OnModuleDestroy {
       ...groups('failover', activeMethods.marksIn(discovery)),
       ...groups('shards', shardMethods.marksIn(discovery)),
     ];
-  }
-
-  async #watch({ kind, name }: UsedName, own: NameUser): Promise<void> {
-    const signal = AbortSignal.any([this.#stop.signal, this.guard.signal]);
-    let known: readonly string[] = [];
-    try {
-      for await (const users of this.coordination.useName({ kind, name }, own, { signal })) {
-        for (const other of users.filter((user) => !known.includes(encodeUser(user)))) {
-          const collision = collisionOf(own, other);
-          if (collision === undefined) continue;
-          const [message, remedy] = [WARNINGS[collision], COLLISION_REMEDIES[collision]];
-          log('warn', message, { [kind]: name, otherService: other.service, otherNamespace: other.namespace, remedy });
-        }
-        known = users.map(encodeUser);
-      }
-    } catch (error) {
-      if (signal.aborted) return;
-      log('warn', 'failed to check whether other services use the same name', {
-        [kind]: name,
-        error: messageOf(error),
-      });
-    }
   }
 }

@@ -1,12 +1,11 @@
 import 'reflect-metadata';
+import type { CorralUses, JobOptions } from '@corral/sdk/internal';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type INestApplicationContext, Injectable, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { TestCorral } from '../../testing/index.js';
-import type { CorralUses } from '../corral-options.js';
 import { Exclusive } from '../jobs/exclusive.decorator.js';
 import { Leader } from '../jobs/leader.decorator.js';
-import type { JobOptions } from './job-scope.js';
 
 let corral: TestCorral;
 let apps: INestApplicationContext[];

@@ -1,12 +1,10 @@
-import { setImmediate as turn } from 'node:timers/promises';
+import type { Listener, ServiceOptions } from '@corral/sdk/internal';
 import { describe, expect, it } from '@jest/globals';
-import type { AbstractHttpAdapter } from '@nestjs/core';
-import { HttpAdapterHost } from '@nestjs/core';
+import { type AbstractHttpAdapter, HttpAdapterHost } from '@nestjs/core';
+import { setImmediate as turn } from 'node:timers/promises';
 import { ManualTimers } from '../clients/manual-timers.fake.js';
-import type { Listener } from './listening-ports.js';
-import type { ServiceOptions } from './service-options.js';
-import { ServiceRegistrar } from './service-registrar.js';
 import { FakeRegistry } from './service-registrar.fake.js';
+import { ServiceRegistrar } from './service-registrar.js';
 
 /** A server that does not listen until the test tells it to. */
 class FakeServer {

@@ -1,7 +1,7 @@
+import type { Listener } from '@corral/sdk/internal';
 import type { Server as NetServer } from 'node:net';
 import { afterListen, protocolOf } from '../microservices/transport-servers.js';
 import type { Server } from '../microservices/types.js';
-import type { Listener } from './listening-ports.js';
 
 /** These private fields are the only source of a gRPC server's address, and of the port that it got when it asked for port 0. */
 interface GrpcInternals {

@@ -1,5 +1,5 @@
 import { defineGroup, type GroupOptions } from '@corral/sharding';
-import { checkJobName } from '../jobs/leader.decorator.js';
+import { checkJobName } from '@corral/sdk/internal';
 import { MethodMarks } from '../method-marks.js';
 
 interface ServedGroup {

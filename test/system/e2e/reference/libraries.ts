@@ -5,6 +5,7 @@ import { repositoryRoot } from '../../../harness/repository.js';
 import { codeBlock, linkTo, paragraphs } from './markdown.js';
 
 export const LIBRARIES = [
+  'sdk',
   'nest',
   'registry',
   'live-config',
@@ -20,7 +21,7 @@ export const LIBRARIES = [
 const SECTIONS = ['Classes', 'Functions and constants', 'Types', 'Errors'] as const;
 
 const entryPoints = (library: string): string[] =>
-  ['index.d.ts', ...(library === 'nest' ? ['test-kit/index.d.ts'] : [])].map((file) =>
+  ['index.d.ts', ...(['nest', 'sdk'].includes(library) ? ['test-kit/index.d.ts'] : [])].map((file) =>
     join(repositoryRoot(), 'libs', library, 'dist', file),
   );
 

@@ -1,0 +1,58 @@
+import type { LocalCopyStore } from '@corral/live-config';
+import type { Logger } from '@corral/primitives';
+import { messageOf } from '../message-of.js';
+
+const RETRY_MS = 10_000;
+
+/**
+ * A local copy that is not written until the application's servers listen. A release can name a port that is taken, and a copy of that
+ * release would then fail every start during an outage. Writes are kept in memory meanwhile, so that they hold up no release.
+ */
+export class HeldCopy implements LocalCopyStore {
+  readonly #store: LocalCopyStore;
+  #isHeld = true;
+  /** The newest bytes that the store does not have yet. */
+  #pending: Uint8Array | undefined;
+  #flushed: Promise<void> = Promise.resolve();
+
+  constructor(
+    store: LocalCopyStore,
+    private readonly log: Logger,
+  ) {
+    this.#store = store;
+  }
+
+  get name(): string {
+    return this.#store.name;
+  }
+
+  read(): Promise<Uint8Array | undefined> {
+    return this.#store.read();
+  }
+
+  async write(bytes: Uint8Array): Promise<void> {
+    this.#pending = this.#isHeld ? bytes : undefined;
+    if (this.#isHeld) return;
+    await this.#flushed;
+    await this.#store.write(bytes);
+  }
+
+  /** Writes what was kept, and lets later writes through. */
+  release(): void {
+    if (!this.#isHeld) return;
+    this.#isHeld = false;
+    this.#flush(true);
+  }
+
+  #flush(isFirst: boolean): void {
+    if (this.#pending === undefined) return;
+    this.#flushed = this.#store.write(this.#pending).then(
+      () => void (this.#pending = undefined),
+      (error: unknown) => {
+        const fields = { file: this.name, error: messageOf(error), retryMs: RETRY_MS };
+        if (isFirst) this.log('warn', 'failed to save the local copy of the configuration', fields);
+        setTimeout(() => this.#flush(false), RETRY_MS).unref();
+      },
+    );
+  }
+}

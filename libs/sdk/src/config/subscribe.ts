@@ -1,0 +1,84 @@
+import {
+  ConfigNotReadyError,
+  type ConfigSnapshot,
+  type LocalCopyStore,
+  type SnapshotValidator,
+} from '@corral/live-config';
+import type { Logger } from '@corral/primitives';
+import { defaultProcessName, type ProcessIdentity } from '@corral/recipes/internal';
+import { type ConfigOptions, isSubscriberName } from '../corral-options.js';
+import type { Configuration, Subscription } from '../ports/configuration.js';
+import type { ConnectionStatus } from '../ports/connection.js';
+import { ConfigInvalidError, type ConfigIssue } from './config-errors.js';
+
+export interface SubscribeDependencies {
+  readonly configuration: Configuration;
+  readonly connection: ConnectionStatus;
+  readonly log: Logger;
+  /** The file that the option `localCopy` names. */
+  readonly copy: LocalCopyStore | undefined;
+}
+
+export interface ReleaseChecks {
+  /** The declared types. Their issues are those of a `ConfigInvalidError`. */
+  readonly typed: { validate(snapshot: ConfigSnapshot): Promise<readonly ConfigIssue[]> };
+  readonly validators: readonly SnapshotValidator[];
+}
+
+/**
+ * Subscribes, and resolves with the newest release that the configuration classes accept, or with the local copy.
+ * @throws ConfigNotReadyError if no release is acceptable, or none can be read in time
+ */
+export async function subscribe(
+  { configuration, connection, copy, log }: SubscribeDependencies,
+  {
+    namespace,
+    application,
+    ignoreStartReads: _ignored,
+    isFailedStatus: _isFailed,
+    localCopy: _file,
+    localCopyAfterMs,
+    readyTimeoutMs,
+    ...options
+  }: ConfigOptions,
+  { host, incarnation, name }: ProcessIdentity,
+  { typed, validators }: ReleaseChecks,
+  signal: AbortSignal,
+): Promise<Subscription> {
+  let firstIssues: readonly ConfigIssue[] | undefined;
+  const validate: SnapshotValidator = async (snapshot) => {
+    const issues = await typed.validate(snapshot);
+    if (issues.length > 0) firstIssues ??= issues;
+    return issues;
+  };
+  const subscription = await configuration
+    .subscribe(
+      { namespace, application },
+      {
+        logger: log,
+        // A `registerService.id` may have characters that the name of a subscriber cannot have.
+        instanceId: isSubscriberName(name) ? name : defaultProcessName(),
+        incarnation,
+        host,
+        ...options,
+        isHealthy: false,
+        signal,
+        timeoutMs: readyTimeoutMs,
+        validators: [validate, ...validators],
+        ...(copy !== undefined && { localCopy: { store: copy, afterMs: localCopyAfterMs } }),
+      },
+    )
+    .catch((error: unknown) => {
+      if (!(error instanceof ConfigNotReadyError) || firstIssues === undefined) throw error;
+      throw new ConfigInvalidError(firstIssues, error.message);
+    });
+  const { release, source } = subscription.current;
+  if (source === 'local-copy')
+    log('warn', 'starting with the local copy of the configuration', { release, connection: connection.state });
+  if (source === 'read-only-member')
+    log('warn', 'starting with a stale configuration from a read-only member', {
+      release,
+      connection: connection.state,
+    });
+  return subscription;
+}

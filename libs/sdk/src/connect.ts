@@ -1,0 +1,53 @@
+import { checkOptionNames, logWarnings } from '@corral/client/internal';
+import type { OptionNames } from '@corral/primitives';
+import type { ConnectOptions } from './connect-options.js';
+import { openPorts } from './connection/open-ports.js';
+import { LOCAL_URL, resolveConnection } from './connection/resolve-connection.js';
+import { checkCorralOptions, type CorralOptions, PLATFORM_OPTIONS } from './corral-options.js';
+import { Corral } from './corral.js';
+import { processOf } from './lifecycle/corral-process.js';
+
+const OPTIONS: OptionNames<ConnectOptions> = {
+  ...PLATFORM_OPTIONS,
+  api: true,
+  client: true,
+  connect: true,
+  http: true,
+  localCopy: true,
+  logger: true,
+  processName: true,
+  shutdownStreamTimeoutMs: true,
+  shutdownTimeoutMs: true,
+};
+
+/**
+ * Connects to the Corral that `CORRAL_URL` names, or else to the one on this machine. It does not wait for an answer, so that a service
+ * can start during an outage.
+ * @throws InvalidOptionError
+ *
+ * @example
+ * ```ts
+ * import { connect } from '@corral/sdk';
+ *
+ * const corral = await connect();
+ * const response = await corral.fetch('http://catalog/products');
+ * await corral.close();
+ * ```
+ */
+export async function connect(options: ConnectOptions = {}): Promise<Corral> {
+  const { http: _http, localCopy: directory, ...connection } = checkOptionNames(options, OPTIONS);
+  const given: CorralOptions = {
+    ...connection,
+    ...(directory !== undefined && { registry: { localCopy: { directory } } }),
+  };
+  const resolved = resolveConnection(checkCorralOptions(given), process.env, LOCAL_URL);
+  const identity = processOf(resolved);
+  const log = options.logger ?? logWarnings;
+  const ports = await openPorts(resolved, identity, log);
+  try {
+    return new Corral(ports, identity, options, log);
+  } catch (error) {
+    await ports.connection.close();
+    throw error;
+  }
+}

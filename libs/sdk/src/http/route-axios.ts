@@ -1,0 +1,72 @@
+import type { ServiceRoutes } from './service-routes.js';
+
+/** The fields of a request's configuration that are read here. */
+interface AxiosConfig {
+  readonly baseURL?: string;
+  readonly url?: string;
+  readonly allowAbsoluteUrls?: boolean;
+  readonly timeout?: number | string;
+  readonly data?: unknown;
+  readonly signal?: AbortSignal;
+  readonly cancelToken?: { readonly promise: Promise<unknown> };
+}
+
+/** The part of an axios instance that is used here. Corral does not depend on axios. */
+export interface AxiosLike {
+  readonly defaults: { adapter?: unknown };
+  getUri(config: object): string;
+  request(config: object): Promise<unknown>;
+}
+
+/**
+ * Wraps the adapter, which runs after all interceptors, so that these see the name of the service and run once for all attempts.
+ * Returns the function that undoes it.
+ */
+export function routeAxios(axios: AxiosLike, routes: ServiceRoutes): () => void {
+  const { adapter } = axios.defaults;
+  // Without interceptors and defaults: the request has been through both.
+  const bare = (axios as AxiosLike & { create(): AxiosLike }).create();
+  for (const name of Object.keys(bare.defaults)) Reflect.deleteProperty(bare.defaults, name);
+  let isAttached = true;
+
+  const routing = async (config: AxiosConfig): Promise<unknown> => {
+    const send = (changes: object): Promise<unknown> =>
+      bare.request({ ...config, adapter, transformRequest: [], transformResponse: [], ...changes });
+    const { allowAbsoluteUrls, baseURL, data, url: path } = config;
+    const url = bare.getUri({ allowAbsoluteUrls, baseURL, url: path });
+    try {
+      if (!isAttached || !routes.has(url)) return withConfig(await send({}), config);
+      const response = await routes.call(url, {
+        signal: signalOf(config),
+        body: data,
+        timeoutMs: Number(config.timeout) || (config.signal && Infinity),
+        send: (address, signal) => send({ url: address, baseURL: undefined, signal }),
+      });
+      return withConfig(response, config);
+    } catch (error) {
+      withConfig((Object(error) as { readonly response?: unknown }).response, config);
+      throw withConfig(error, config);
+    }
+  };
+
+  axios.defaults.adapter = routing;
+  return () => {
+    isAttached = false;
+    // Several applications may share the default instance of axios.
+    if (axios.defaults.adapter === routing) axios.defaults.adapter = adapter;
+  };
+}
+
+/** Interceptors that retry send `error.config` again, which must name the service and not the instance. */
+function withConfig(outcome: unknown, config: AxiosConfig): unknown {
+  if (typeof outcome === 'object' && outcome !== null && 'config' in outcome) outcome.config = config;
+  return outcome;
+}
+
+/** `HttpService` cancels by token when its subscriber leaves. That is no failure of the instance. */
+function signalOf({ cancelToken, signal }: AxiosConfig): AbortSignal | undefined {
+  if (cancelToken == null) return signal;
+  const cancelled = new AbortController();
+  void cancelToken.promise.then((reason) => cancelled.abort(reason));
+  return signal ? AbortSignal.any([signal, cancelled.signal]) : cancelled.signal;
+}

@@ -1,0 +1,12 @@
+export type { ActiveTerm } from '@corral/failover';
+export { ConfigNotReadyError } from '@corral/live-config';
+export type { Grant } from '@corral/recipes';
+export { NoInstanceError } from '@corral/registry';
+export type { OwnedShard } from '@corral/sharding';
+export type { FollowOptions, LiveConfig } from './config/live-config.js';
+export { connect } from './connect.js';
+export type { ConnectOptions } from './connect-options.js';
+export type { Corral, LockOptions, RegisterOptions } from './corral.js';
+export type { ActiveMethodOptions } from './duties/candidacy.js';
+export type { JobOptions } from './names/job-scope.js';
+export type { Readiness, ReadinessOptions } from './registration/readiness.js';

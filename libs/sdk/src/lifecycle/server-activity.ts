@@ -1,0 +1,120 @@
+import type { HostClock } from '@corral/client/internal';
+import type { InstanceActivity } from '@corral/registry';
+import { CHECK_USER_AGENT } from '@corral/registry/internal';
+import type { IncomingMessage, Server as HttpServer, ServerResponse } from 'node:http';
+import { HttpConnections } from './http-connections.js';
+import { InProgress } from './in-progress.js';
+import { type OpenRequest, OpenRequests } from './open-requests.js';
+
+/** Anyone can send the user agent of a check, and must not be able to fill our memory with paths. */
+const CHECKED_PATHS_MAX = 16;
+
+/**
+ * What the servers of the application are working on. Requests are counted at the servers, because a global interceptor would miss
+ * middleware, guards and the microservices of a hybrid application.
+ */
+export class ServerActivity {
+  /**
+   * The work that a shutdown waits for. HTTP requests are added only once the shutdown begins, because adding them costs time for each
+   * request.
+   */
+  readonly #awaited = new InProgress();
+  #isShuttingDown = false;
+  #requests: readonly OpenRequest[] = [];
+  #begunRequestCount = 0;
+  /** The paths that Corral's checks have asked for. */
+  readonly #checkedPaths = new Set<string | undefined>();
+  readonly #connections: HttpConnections;
+  #hasUncountedConnections = false;
+
+  constructor(clock: HostClock) {
+    this.#connections = new HttpConnections(clock);
+  }
+
+  /** Whether a health check of Corral is being answered now, and no other probe that could be mistaken for it. */
+  get isAnsweringCheck(): boolean {
+    const has = (kind: OpenRequest['kind']): boolean => this.#requests.some((open) => open.kind === kind);
+    return has('check') && !has('foreign-probe');
+  }
+
+  attachHttp(server: HttpServer): void {
+    // An HTTP/2 server has sessions instead of plain connections, and only its clients end them.
+    if ('updateSettings' in server) this.#hasUncountedConnections = true;
+    else this.#connections.attach(server);
+    const requests = OpenRequests.of(server);
+    this.#requests = requests.all;
+    requests.observe({ began: (open) => this.#began(open) });
+  }
+
+  /** Returns the requests and messages that a shutdown waits for, now and from now on. */
+  beginShutdown(): InProgress {
+    if (!this.#isShuttingDown) for (const open of this.#requests) this.#await(open);
+    this.#isShuttingDown = true;
+    return this.#awaited;
+  }
+
+  /** Returns the counter for the messages of a server of another protocol. `hasConnections` is false if its callers connect to a broker. */
+  attachMessages(hasConnections: boolean): InProgress {
+    this.#hasUncountedConnections ||= hasConnections;
+    return this.#awaited;
+  }
+
+  read(): InstanceActivity {
+    const { plain, upgraded } = this.#connections;
+    const others = this.#requests.filter(({ kind, onEnd }) => kind !== 'check' && onEnd === undefined);
+    const startedCalls = this.#awaited.begunCount + this.#begunRequestCount;
+    return {
+      calls: this.#awaited.size + others.length + upgraded.length,
+      connections: plain.length + upgraded.length,
+      ...(this.#hasUncountedConnections && { hasUncountedConnections: true, startedCalls }),
+      peers: [...upgraded, ...plain].flatMap(({ remoteAddress }) => remoteAddress?.replace(/^::ffff:/, '') ?? []),
+    };
+  }
+
+  /** While the instance gets no new calls, its server ends connections between two calls. */
+  setDraining(isDraining: boolean): void {
+    this.#connections.setDraining(isDraining);
+  }
+
+  #began(open: OpenRequest): void {
+    open.kind = this.#kindOf(open.request);
+    if (this.#isShuttingDown) this.#await(open);
+    else if (isCallOnUncountedConnection(open)) this.#begunRequestCount += 1;
+  }
+
+  #await(open: OpenRequest): void {
+    if (isAwaited(open)) open.onEnd = this.#awaited.begin(() => isEventStream(open.response));
+  }
+
+  /** A foreign probe is the readiness probe of another program, such as a kubelet or a load balancer. */
+  #kindOf({ headers, url }: IncomingMessage): OpenRequest['kind'] {
+    const agent = headers['user-agent'];
+    if (agent === CHECK_USER_AGENT) {
+      if (this.#checkedPaths.size < CHECKED_PATHS_MAX) this.#checkedPaths.add(url);
+      return 'check';
+    }
+    if (headers.accept === 'text/event-stream') return 'event-source';
+    return this.#checkedPaths.has(url) || agent?.startsWith('kube-probe/') === true ? 'foreign-probe' : 'call';
+  }
+}
+
+/**
+ * A shutdown does not wait for the requests of an `EventSource`, because they never end by themselves and their clients reconnect. Only a
+ * drain counts them.
+ */
+function isAwaited({ kind }: OpenRequest): boolean {
+  return kind === 'call' || kind === 'foreign-probe';
+}
+
+/** Probes and scrapes keep arriving during a drain, so they must not pass for callers that still use a connection of HTTP/2. */
+function isCallOnUncountedConnection({ kind, request }: OpenRequest): boolean {
+  return request.httpVersionMajor > 1 && kind === 'call' && !request.headers['user-agent']?.startsWith('Prometheus/');
+}
+
+/** `getHeader` does not show what was passed to `writeHead`, which is how NestJS starts an event stream. */
+function isEventStream(response: ServerResponse): boolean {
+  const sent = (response as { _header?: string | null })._header;
+  return /^content-type: *text\/event-stream/im.test(
+    sent ?? `content-type: ${String(response.getHeader('content-type'))}`,
+  );
+}

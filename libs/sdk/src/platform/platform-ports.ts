@@ -1,0 +1,112 @@
+import { remoteApi, type RemoteApi } from '@corral/api';
+import type { HostAddress } from '@corral/client';
+import type { Logger } from '@corral/primitives';
+import type { RegistryOptions } from '@corral/registry';
+import type { ShardWorker } from '@corral/sharding';
+import { ConfigUsageError } from '../config/config-errors.js';
+import type { ThroughPlatforms } from '../connection/resolve-connection.js';
+import type { CorralUses } from '../corral-options.js';
+import type { Configuration } from '../ports/configuration.js';
+import type { Connection } from '../ports/connection.js';
+import type { Coordination } from '../ports/coordination.js';
+import type { Ports } from '../ports/ports.js';
+import { platformClientOf } from './platform-client.js';
+
+type Roles = Awaited<ReturnType<RemoteApi['openRoles']>>;
+
+/** These options have no effect through a platform, because the platform's own settings take their place. */
+const IGNORED = {
+  registry: ['root', 'stateRoot', 'notesRoot', 'payload', 'selfPreservation', 'guard', 'onBadInstance'],
+  config: ['root'],
+} as const;
+
+/** Provides the ports through the `Api` of platforms. No platform has to be reachable yet. @throws InvalidOptionError, ConfigUsageError */
+export async function openPlatformPorts(
+  options: ThroughPlatforms,
+  processName: string,
+  registry: RegistryOptions,
+  log: Logger,
+): Promise<Ports> {
+  checkUses(options, log);
+  const { api, close } = apiOf(options);
+  const roles = await api.openRoles({ processName, registry, logger: ('logger' in options && options.logger) || log });
+  return {
+    api,
+    connection: connectionOf(roles, close),
+    discovery: {
+      register: (spec, call) => roles.register(spec, call),
+      pool: (service, pooling) => roles.pool(service, pooling),
+    },
+    configuration: configurationOf(roles),
+    coordination: coordinationOf(roles),
+  };
+}
+
+function checkUses({ config, registerService, registry }: CorralUses, log: Logger): void {
+  if (registerService?.uriSpec !== undefined)
+    throw new ConfigUsageError(
+      'registerService.uriSpec does not work through a platform; remove it, or use the option connect',
+    );
+  const ignored = [
+    ...IGNORED.registry.filter((name) => registry?.[name] !== undefined).map((name) => `registry.${name}`),
+    ...IGNORED.config.filter((name) => config?.[name] !== undefined).map((name) => `config.${name}`),
+  ];
+  if (ignored.length > 0)
+    log('info', 'ignored options that are settings of the platforms', { options: ignored.join(',') });
+}
+
+function apiOf(options: ThroughPlatforms): { readonly api: RemoteApi; readonly close: () => Promise<void> } {
+  if ('api' in options) return { api: options.api, close: () => Promise.resolve() };
+  const platform = platformClientOf(options);
+  const api = remoteApi(platform);
+  return { api, close: () => api.close().finally(() => platform.close()) };
+}
+
+function connectionOf(roles: Roles, closeApi: () => Promise<void>): Connection {
+  return {
+    get state() {
+      return roles.isClosed ? 'closed' : roles.reachability.state;
+    },
+    get refusal() {
+      return roles.reachability.refusal;
+    },
+    clock: roles.clock,
+    servers: roles.urls.map(addressOf),
+    close: () => roles.close().finally(closeApi),
+  };
+}
+
+function addressOf(url: string): HostAddress {
+  const { hostname, port, protocol } = new URL(url);
+  return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || (protocol === 'https:' ? 443 : 80) };
+}
+
+function configurationOf(roles: Roles): Configuration {
+  return {
+    subscribe: async (scope, options) => {
+      const { instanceId, registeredAs } = options;
+      // With different names, a rollout would not find the instance of this subscriber, so it could pass a stage with a drained canary.
+      if (registeredAs !== undefined && registeredAs !== instanceId) {
+        throw new ConfigUsageError(
+          `through a platform, the instance (${registeredAs}) and the subscriber (${instanceId}) must have the same name; set only processName`,
+        );
+      }
+      return roles.subscribe(scope, options);
+    },
+  };
+}
+
+function coordinationOf(roles: Roles): Coordination {
+  return {
+    actives: roles.actives,
+    lead: (election, id, action, call) => roles.lead(election, id, action, call),
+    inTurn: (job, action, call) => roles.inTurn(job, action, call),
+    candidate: (group, options) => roles.candidate(group, options),
+    // `ShardWorkers.of` was released with the type of the class, and the leased worker has all of its public members.
+    shardWorker: (group, options) =>
+      roles.shardWorker(group, options) as Pick<ShardWorker, keyof ShardWorker> as ShardWorker,
+    declareShards: (group, options, call) => roles.declareShards(group, options, call),
+    shardOwners: (group) => roles.shardOwners(group),
+    useName: (used, user, call) => roles.useName(used, user, call),
+  };
+}

@@ -1,0 +1,36 @@
+import type {
+  CloseOptions,
+  ConfigSnapshot,
+  ConfigSubscription,
+  SnapshotHandler,
+  SubscribeOptions,
+  SubscriptionFailure,
+} from '@corral/live-config';
+
+/** The part of `ConfigSubscription` that this package uses. */
+export interface ConfigSource {
+  /** The current release. */
+  readonly current: ConfigSnapshot;
+  /** Whether the ensemble is unreachable, so that there may be a newer release. */
+  readonly isStale: boolean;
+  /** The newest release that was not applied, and why. */
+  readonly lastFailure: SubscriptionFailure | undefined;
+  /** Calls the handler after each new snapshot. An error rejects the release. */
+  onChange(handler: SnapshotHandler): () => void;
+  /** @internal */
+  markUnconfirmed?(): void;
+  /** Ends the subscription. */
+  close?(options?: CloseOptions): Promise<void>;
+}
+
+/** A subscription that has its first release. */
+export type Subscription = ConfigSource & Pick<ConfigSubscription, 'countRequest' | 'setHealthy'>;
+
+/** Subscribes to the configuration of an application. */
+export abstract class Configuration {
+  /** Resolves with the first release that the validators accept. @throws ConfigNotReadyError */
+  abstract subscribe(
+    scope: { readonly namespace: string; readonly application: string },
+    options: SubscribeOptions,
+  ): Promise<Subscription>;
+}

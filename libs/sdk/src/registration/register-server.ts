@@ -1,0 +1,27 @@
+import { ProblemError } from '@corral/api';
+import type { Server } from 'node:net';
+import { endsWithin } from '../lifecycle/background-work.js';
+import type { ConnectionStatus } from '../ports/connection.js';
+import { type Registrar, UNREACHABLE_AFTER_MS } from './registrar.js';
+
+/** A server whose `listen` has been called listens within this time. Otherwise the program calls it later, and must not be held up. */
+const LISTEN_MS = 100;
+
+/** Registers a server once it listens. A refusal at the start is thrown, while an outage only delays the registration. */
+export async function registerServer(
+  registrar: Registrar,
+  server: Server,
+  connection: ConnectionStatus,
+): Promise<void> {
+  registrar.warnUnlessAnnounced('call listen() on the server that was given to register()');
+  const listening = new Promise<void>((resolve) => (server.listening ? resolve() : server.once('listening', resolve)));
+  const announced = listening.then(() => {
+    registrar.addHttp(server);
+    registrar.announce(server);
+  });
+  if (!(await endsWithin(LISTEN_MS, announced))) return;
+  await endsWithin(UNREACHABLE_AFTER_MS, registrar.register(server)).catch((error: unknown) => {
+    if (connection.refusal === undefined) throw error;
+  });
+  if (connection.refusal !== undefined) throw new ProblemError('unauthenticated', connection.refusal);
+}

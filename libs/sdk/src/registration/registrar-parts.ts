@@ -1,0 +1,30 @@
+import { systemTimers } from '@corral/client';
+import type { Logger } from '@corral/primitives';
+import { ownHostAddresses, type ProcessIdentity } from '@corral/recipes/internal';
+import { networkProbes } from '@corral/registry/internal';
+import type { ServerActivity } from '../lifecycle/server-activity.js';
+import type { Ports } from '../ports/ports.js';
+import type { RegistrarParts } from './registrar.js';
+import { addressTowards } from './route-address.js';
+
+/** Returns the dependencies of a registrar that runs on this machine. */
+export function registrarParts(
+  { connection, discovery }: Pick<Ports, 'connection' | 'discovery'>,
+  { host, incarnation }: ProcessIdentity,
+  activity: ServerActivity,
+  log: Logger,
+): RegistrarParts {
+  return {
+    registry: {
+      register: (spec, call) => {
+        const hostAddresses = ownHostAddresses().filter((address) => address !== spec.address);
+        return discovery.register({ ...spec, host, hostAddresses, incarnation }, call);
+      },
+    },
+    activity,
+    probes: networkProbes,
+    addressTowardsEnsemble: () => addressTowards(connection.servers),
+    timers: systemTimers,
+    log,
+  };
+}

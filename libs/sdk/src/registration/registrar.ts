@@ -1,0 +1,304 @@
+import type { Timers } from '@corral/client';
+import type { Logger } from '@corral/primitives';
+import { type InstanceSpec, type Registration, servingOf } from '@corral/registry';
+import { allChecks, type Probes, reportActivity } from '@corral/registry/internal';
+import type { Server } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import { Server as TlsServer } from 'node:tls';
+import { isDeepStrictEqual } from 'node:util';
+import type { ServerActivity } from '../lifecycle/server-activity.js';
+import { messageOf } from '../message-of.js';
+import { advertisedAddress } from './advertised-address.js';
+import { checkServiceOptions } from './check-service-options.js';
+import { drainAndLeave } from './drain-and-leave.js';
+import { type Listener, portsOf } from './listening-ports.js';
+import type { ServiceOptions } from './service-options.js';
+import { localAddressOf, StartupCheck } from './startup-check.js';
+import { withStatusListener } from './with-status-listener.js';
+
+/**
+ * `none`: this application registers no service. `waiting`: the server does not listen yet. `registering`: the request is in flight, or
+ * the ensemble is unreachable. `left`: the registration was removed at shutdown.
+ */
+export type RegistrarState = 'none' | 'waiting' | 'registering' | 'registered' | 'leaving' | 'left';
+
+/** Where a server listens. */
+export interface Listening {
+  readonly address?: string;
+  readonly port?: number;
+}
+
+/** A registration that takes longer than this is logged, and Corral then counts as unreachable. */
+export const UNREACHABLE_AFTER_MS = 3000;
+/** An application that is still waiting for a server after this time is warned. */
+const LISTEN_MS_MAX = 10_000;
+/** A rejected registration is retried, because an operator may correct the ACL. */
+const RETRY_AFTER_REFUSAL_MS = 5000;
+
+/**
+ * Registers this instance when it listens, and removes the registration before the server closes. An instance that declares a check is
+ * `DOWN` until that has passed once.
+ */
+export class Registrar {
+  readonly #options: ServiceOptions | undefined;
+  readonly #parts: RegistrarParts;
+  readonly #stop = new AbortController();
+  readonly #listeners: Listener[] = [];
+  readonly #left = new AbortController();
+  #registration: Registration | undefined;
+  /** The attempt to register that is in progress, or has succeeded. */
+  #attempt: Promise<Registration> | undefined;
+  #warningTimer: unknown;
+  #startupCheck: StartupCheck | undefined;
+  /** Whether the application has set a status. Corral then no longer sets `UP` when the check passes. */
+  #hasOwnStatus = false;
+  /** Why the last attempt to register was rejected. */
+  #refusal: string | undefined;
+  /** Whether the first registration has waited so long that the ensemble counts as unreachable. */
+  #isOverdue = false;
+  #tellRegistered: (registration: Registration) => void = () => undefined;
+  /** Resolves with the first registration. It never resolves if this application registers no service. */
+  readonly whenRegistered = new Promise<Registration>((resolve) => (this.#tellRegistered = resolve));
+  #state: RegistrarState;
+
+  /** @throws InvalidInstanceError for options that cannot be registered */
+  constructor(options: ServiceOptions | undefined, parts: RegistrarParts) {
+    this.#options = options && checkServiceOptions(options);
+    this.#parts = parts;
+    this.#state = options === undefined ? 'none' : 'waiting';
+  }
+
+  /** A registration that was lost with its session is `registering` until it is restored. */
+  get state(): RegistrarState {
+    return this.#state === 'registered' && this.#registration?.isRegistered !== true ? 'registering' : this.#state;
+  }
+
+  /** The id under which this instance is or will be registered. It is `undefined` if the application registers no service. */
+  get instanceId(): string | undefined {
+    return this.#options?.id;
+  }
+
+  /** The registration, once there is one. Its metadata, status and weight can be changed. */
+  get registration(): Registration | undefined {
+    return this.#registration;
+  }
+
+  /**
+   * Why Corral sends this instance no calls. It is `undefined` if the instance gets calls, or if only an outage of Corral prevents them.
+   */
+  get notServingReason(): string | undefined {
+    if (this.#options === undefined) return undefined;
+    if (this.#stop.signal.aborted) return 'the application is shutting down';
+    const failure = this.#startupCheck?.failure;
+    if (failure !== undefined) return `its health check has not passed yet: ${failure}`;
+    if (this.#registration !== undefined) {
+      const serving = servingOf(this.#registration.instance);
+      return serving.isServing ? undefined : serving.reason;
+    }
+    if (this.#refusal !== undefined) return `its registration was rejected: ${this.#refusal}`;
+    return this.#isOverdue ? undefined : 'it is not registered yet';
+  }
+
+  /** Whether no registration has been attempted yet. */
+  protected get isUnannounced(): boolean {
+    return this.#state === 'waiting' && this.#refusal === undefined;
+  }
+
+  /** @internal Adds the port of an HTTP server that listens. */
+  addHttp(server: Server): void {
+    const { address, port } = listeningAt(server);
+    const protocol = server instanceof TlsServer ? 'https' : 'http';
+    if (address !== undefined && port !== undefined) this.addListener({ protocol, address, port });
+  }
+
+  /** Registers in the background. Failures are logged and retried every 5 s; the service works meanwhile. */
+  announce(server?: Server | Listening): void {
+    const { log, timers } = this.#parts;
+    this.register(server).catch((error: unknown) => {
+      if (this.#stop.signal.aborted) return;
+      log('error', 'failed to register service', {
+        service: this.#options?.name,
+        error: messageOf(error),
+        retryMs: RETRY_AFTER_REFUSAL_MS,
+      });
+      const timer = timers.setTimeout(() => this.announce(server), RETRY_AFTER_REFUSAL_MS);
+      this.#stop.signal.addEventListener('abort', () => timers.clearTimeout(timer), { once: true });
+    });
+  }
+
+  /**
+   * Registers what listens at `server`, and resolves when clients can find it. Waits until the ensemble is reachable. A second call returns
+   * the same registration, unless the first call failed.
+   * @throws InvalidInstanceError, ServerError; the reason of the shutdown if the application stops meanwhile
+   */
+  async register(server?: Server | Listening): Promise<Registration | undefined> {
+    if (this.#options === undefined || this.#state !== 'waiting') return this.#attempt;
+    this.#state = 'registering';
+    this.#parts.timers.clearTimeout(this.#warningTimer);
+    const { name } = this.#options;
+    const timer = this.#parts.timers.setTimeout(() => {
+      this.#isOverdue = true;
+      this.#parts.log('warn', 'Corral is not reachable; the service will be registered later', { service: name });
+    }, UNREACHABLE_AFTER_MS);
+    try {
+      const hasPort = (this.#options.port ?? this.#options.sslPort) !== undefined;
+      const where = server ?? (hasPort ? undefined : this.#parts.transportAddress?.());
+      return await (this.#attempt = this.#registerAs(this.#options, listeningAt(where)));
+    } catch (error) {
+      this.#state = 'waiting';
+      this.#refusal = messageOf(error);
+      throw error;
+    } finally {
+      this.#parts.timers.clearTimeout(timer);
+    }
+  }
+
+  async #registerAs(options: ServiceOptions, listening: Listening): Promise<Registration> {
+    const { name, drainGraceMs: minMs, leaveTimeoutMs: _leave, ...spec } = options;
+    const port = spec.port ?? listening.port;
+    const address = advertisedAddress({
+      configured: spec.address,
+      bound: listening.address,
+      towardsEnsemble: await this.#parts.addressTowardsEnsemble(),
+      interfaces: Object.values(networkInterfaces()).flatMap((entries) => entries ?? []),
+    });
+    const { signal } = this.#stop;
+    signal.throwIfAborted();
+    const { activity, timers } = this.#parts;
+    const ports = portsOf(this.#listeners, { ...spec, address, port });
+    const listenerCount = this.#listeners.length;
+    const instance: InstanceSpec = {
+      ...spec,
+      service: name,
+      address,
+      ...(port === undefined ? {} : { port }),
+      ...(Object.keys(ports).length > 0 && { ports }),
+      ...(activity !== undefined && { drain: { minMs, activity: 'unknown' } }),
+    };
+    const check = (this.#startupCheck ??= this.#startCheck(instance, listening));
+    if (check !== undefined) await check.firstResult;
+    const isStarting = check?.failure !== undefined;
+    const made = await this.#parts.registry.register(isStarting ? { ...instance, status: 'DOWN' } : instance, {
+      signal,
+    });
+    const registration = isStarting ? withStatusListener(made, () => (this.#hasOwnStatus = true)) : made;
+    if (isStarting) void check.passed.then(() => this.#markReady(made));
+    if (activity !== undefined) {
+      const follow = (): void =>
+        // The server keeps ending connections after the deregistration, because calls on them would meet the shutdown hooks.
+        activity.setDraining(this.#left.signal.aborted || registration.instance.status !== 'UP');
+      registration.onChange(follow);
+      follow();
+      reportActivity({ registration, activity: () => activity.read(), timers, signal: this.#left.signal });
+    }
+    this.#registration = registration;
+    this.#state = 'registered';
+    this.#tellRegistered(registration);
+    this.#parts.log('info', 'registered service', { service: name, address, port });
+    if (this.#listeners.length > listenerCount) this.#updatePorts(registration);
+    return registration;
+  }
+
+  /** The check goes to the server itself, because the registered address may be that of a proxy or a published port. */
+  #startCheck(spec: InstanceSpec, listening: Listening): StartupCheck | undefined {
+    const { log, probes, timers } = this.#parts;
+    if (probes === undefined || allChecks(spec).every(({ kind }) => kind === 'ttl')) return undefined;
+    const address = listening.address === undefined ? spec.address : localAddressOf(listening.address);
+    const isPassingElsewhere = (): boolean =>
+      ['passing', 'warning'].includes(this.#registration?.instance.health ?? '');
+    return new StartupCheck(
+      { ...spec, address, port: listening.port ?? spec.port },
+      { probes, timers, log, isPassingElsewhere, signal: this.#stop.signal },
+    );
+  }
+
+  /** Sets the status to `UP` after the checks have passed, unless the application has set a status of its own meanwhile. */
+  #markReady(registration: Registration): void {
+    const { log, timers } = this.#parts;
+    const { signal } = this.#stop;
+    const { service } = registration.instance;
+    const write = (): void => {
+      if (signal.aborted || this.#hasOwnStatus || registration.instance.ownStatus === 'DRAINING') return;
+      registration.update({ status: 'UP' }, { signal }).then(
+        () => log('info', 'own health check has passed; this instance is ready', { service }),
+        (error: unknown) => {
+          if (signal.aborted) return;
+          log('error', 'failed to report readiness', {
+            service,
+            error: messageOf(error),
+            retryMs: RETRY_AFTER_REFUSAL_MS,
+          });
+          const timer = timers.setTimeout(write, RETRY_AFTER_REFUSAL_MS);
+          signal.addEventListener('abort', () => timers.clearTimeout(timer), { once: true });
+        },
+      );
+    };
+    write();
+  }
+
+  /** @internal */
+  warnUnlessAnnounced(remedy: string): void {
+    const { log, timers } = this.#parts;
+    if (this.#state !== 'waiting' || this.#warningTimer !== undefined) return;
+    const warn = (): void =>
+      log('warn', 'service is not registered, because no server is known to listen', {
+        service: this.#options?.name,
+        remedy,
+      });
+    this.#warningTimer = timers.setTimeout(warn, LISTEN_MS_MAX);
+    // A script that only creates the application must be able to exit.
+    (this.#warningTimer as Partial<NodeJS.Timeout>).unref?.();
+  }
+
+  protected addListener(listener: Listener): void {
+    this.#listeners.push(listener);
+    if (this.#state === 'registered') this.#updatePorts(this.#registration!);
+  }
+
+  /** Adds the port of a server that began to listen after the registration. */
+  #updatePorts(registration: Registration): void {
+    const { instance } = registration;
+    const ports = portsOf(this.#listeners, instance);
+    if (isDeepStrictEqual(ports, instance.ports ?? {})) return;
+    const { signal } = this.#stop;
+    registration.update({ ports }, { signal }).catch((error: unknown) => {
+      if (!signal.aborted)
+        this.#parts.log('error', 'failed to register port', { service: instance.service, error: messageOf(error) });
+    });
+  }
+
+  /** Drains the registration before the server closes, so that clients choose other instances first. */
+  async leave(): Promise<void> {
+    this.#stop.abort(new Error('the application shuts down'));
+    this.#parts.timers.clearTimeout(this.#warningTimer);
+    const registration = this.#registration;
+    if (registration === undefined || this.#options === undefined || this.#state !== 'registered') return;
+    this.#state = 'leaving';
+    await drainAndLeave(registration, this.#options, this.#parts);
+    this.#left.abort();
+    this.#state = 'left';
+  }
+}
+
+/** The dependencies of a registrar. */
+export interface RegistrarParts {
+  readonly registry: {
+    register(spec: InstanceSpec, call: { readonly signal: AbortSignal }): Promise<Registration>;
+  };
+  addressTowardsEnsemble(): Promise<string | undefined>;
+  /** Where the application's TCP or gRPC microservice listens. */
+  transportAddress?(): Server | Listening | undefined;
+  /** Without the server's activity, the registrar cannot tell when the instance is idle. */
+  readonly activity?: Pick<ServerActivity, 'read' | 'setDraining'>;
+  /** Without probes, the instance is registered as `UP` as soon as it listens. */
+  readonly probes?: Probes;
+  readonly timers: Timers;
+  readonly log: Logger;
+}
+
+function listeningAt(server: Server | Listening | undefined): Listening {
+  if (server === undefined) return {};
+  const where = 'listen' in server ? server.address() : server;
+  // The address of a pipe or a Unix socket is a string. It is ignored, because other machines cannot reach it.
+  return where === null || typeof where === 'string' ? {} : where;
+}

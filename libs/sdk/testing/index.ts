@@ -1,0 +1,1 @@
+export { TestCorral, type TestInstance } from './test-corral.js';
