@@ -68,6 +68,7 @@ import {
 import { RemoveInput } from './features/config/dto/config.input.js';
 import { SpringImportDto } from './features/config/spring/spring-import.dto.js';
 import {
+  AbilitiesDto,
   AcknowledgementDto,
   AppliedInput,
   ConfigWatchInput,
@@ -204,7 +205,7 @@ export const everyInput: readonly InputCase[] = [
   {
     inputClass: PublishDto,
     samples: [
-      { ...publish, fence, ...origin },
+      { ...publish, fence, ...origin, allowRefusals: true },
       { changes: publish.changes, emergency: 'the database has moved' },
     ],
   },
@@ -214,7 +215,10 @@ export const everyInput: readonly InputCase[] = [
     samples: [{ changes: publish.changes, schemas, timeoutMs: 5000, defaults: publish.changes }],
   },
   { inputClass: FenceDto, samples: [fence] },
-  { inputClass: RollbackDto, samples: [{ ...note, fence, withSchemas: true, rollout, strategy: 'canary', wait }] },
+  {
+    inputClass: RollbackDto,
+    samples: [{ ...note, fence, withSchemas: true, rollout, strategy: 'canary', allowRefusals: true, wait }],
+  },
   { inputClass: RemovalQuery, samples: [{ ...note, force: true }] },
   { inputClass: SchemaDto, samples: [{ ...note, fence, schema: { type: 'object' } }] },
   {
@@ -227,11 +231,12 @@ export const everyInput: readonly InputCase[] = [
     samples: [
       { revision: '12.3', error: 'too large', profiles: ['a', 'b'], running: '11.3', harmful: true, unconfirmed: true },
       { revision: '12.3', incarnation: 'k2x9fq', soaked: ['12.0'], preflight: { id: 'p1', error: 'too large' } },
-      { revision: '12.3', counts: [counts] },
+      { revision: '12.3', counts: [counts], abilities: { countsRequests: true, validates: false } },
     ],
   },
-  { inputClass: CountAnswerDto, samples: [counts] },
-  { inputClass: RequestCountsDto, samples: [counts.before] },
+  { inputClass: CountAnswerDto, samples: [{ ...counts, refused: 1 }] },
+  { inputClass: AbilitiesDto, samples: [{ countsRequests: true, validates: false }] },
+  { inputClass: RequestCountsDto, samples: [{ ...counts.before, refused: 1 }] },
   { inputClass: PreflightAnswerDto, samples: [{ id: 'p1', error: 'too large' }] },
   { inputClass: RolloutDto, samples: [rollout] },
   { inputClass: StageDto, samples: [stage] },

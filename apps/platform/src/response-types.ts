@@ -77,6 +77,7 @@ declare module './transport/http/openapi/response.decorators.js' {
     NamespaceList: api.NamespaceList;
     NamespacePlan: config.NamespacePlan;
     NamespacePolicy: config.NamespacePolicy;
+    ReleasePlan: config.ReleasePlan;
     PreflightReport: config.PreflightReport;
     ProblemList: admin.ProblemList;
     PrometheusTargetGroup: TargetGroup;

@@ -1,6 +1,6 @@
 import type { ConfigDocument, DocumentFormat } from './documents.js';
 import type { DocumentKey } from './names.js';
-import { merge, mergeTrees } from './values/merge.js';
+import { mergeLayers } from './values/removals.js';
 import { type ConfigTree, type ConfigValue, isTree } from './values/tree.js';
 
 /** A document of one level, in the clear. */
@@ -31,10 +31,15 @@ export function mergeLevels(scopes: readonly (readonly LevelDocument[])[], profi
       for (const document of level.sort((a, b) => (a.name < b.name ? -1 : 1))) {
         const { name, format, content, value } = document;
         const under = documents.get(name)?.value;
-        documents.set(name, { name, format, content, value: merge(under, value) });
+        documents.set(name, {
+          name,
+          format,
+          content,
+          value: isTree(value) ? mergeLayers(isTree(under) ? [under, value] : [value]) : value,
+        });
         if (isTree(value)) trees.push(value);
       }
     }
   }
-  return { documents, values: mergeTrees(trees) };
+  return { documents, values: mergeLayers(trees) };
 }

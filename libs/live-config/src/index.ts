@@ -3,7 +3,15 @@ export type { DocumentChange, DocumentFormat, SourceFormat } from './documents.j
 export { type EncryptionKey, KeyRing } from './encryption/key-ring.js';
 export * from './errors.js';
 export type { DocumentKey, Scope } from './names.js';
-export type { DesiredScope, NamespacePlan, PlanRequest, ScopePlan } from './plan/types.js';
+export type {
+  DesiredScope,
+  NamespacePlan,
+  PlanRequest,
+  ReleasePlan,
+  ReleasePlanRequest,
+  ScopePlan,
+} from './plan/types.js';
+export type { RequestOutcome } from './subscription/request-outcome.js';
 export type { ApprovalDetails } from './policy/approvals.js';
 export type { NamespacePolicy } from './policy/policy.js';
 export type { Approval } from './policy/proposal-store.js';

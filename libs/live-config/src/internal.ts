@@ -73,11 +73,11 @@ export {
 export { plannedRelease } from './plan/planned-release.js';
 export { hasChanges } from './plan/planner.js';
 export { CALLER } from './policy/identity.js';
-export { checkPolicy, checkStrategy, rolloutUnder } from './policy/policy.js';
+export { checkPolicy, checkStrategy } from './policy/policy.js';
 export { followRollout, type RolloutProgress } from './rollout/progress.js';
 export { RolloutController } from './rollout/controller.js';
 export { createGates, gateNames, type GateSpec } from './rollout/gates.js';
-export { SoakEvidence } from './rollout/soak-evidence.js';
+export { outcomeOfStatus, statusOfError, statusOfGrpcCode } from './subscription/request-outcome.js';
 export { StageJudge } from './rollout/stage-judge.js';
 export type { InstanceIdentity, StageSpec } from './rollout/spec.js';
 export { leaveStage, type RolloutOutcome, type RolloutState } from './rollout/state.js';

@@ -42,6 +42,9 @@ export interface paths {
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/check': {
     readonly post: operations['checkRelease'];
   };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/release-plan': {
+    readonly post: operations['planRelease'];
+  };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/preflight': {
     readonly post: operations['preflightRelease'];
   };
@@ -286,6 +289,7 @@ export interface components {
       readonly scopes: readonly components['schemas']['DesiredScopeDto'][];
       readonly prune?: boolean;
       readonly partial?: boolean;
+      readonly reapply?: boolean;
       readonly resumes?: string;
       readonly rollout?: components['schemas']['RolloutDto'];
       readonly strategy?: string;
@@ -307,6 +311,7 @@ export interface components {
       readonly changes: readonly components['schemas']['ChangeDto'][];
       readonly schemas?: { readonly [key: string]: unknown };
       readonly strategy?: string;
+      readonly allowRefusals?: boolean;
       readonly source?: components['schemas']['SourceDto'];
       readonly emergency?: string;
       readonly wait?: components['schemas']['WaitDto'];
@@ -315,6 +320,15 @@ export interface components {
     readonly CheckReleaseDto: {
       readonly changes: readonly components['schemas']['ChangeDto'][];
       readonly schemas?: { readonly [key: string]: unknown };
+    };
+    readonly PlannedRollbackDto: { readonly release?: number; readonly withSchemas?: boolean };
+    readonly PlanReleaseDto: {
+      readonly changes?: readonly components['schemas']['ChangeDto'][];
+      readonly schemas?: { readonly [key: string]: unknown };
+      readonly rollback?: components['schemas']['PlannedRollbackDto'];
+      readonly strategy?: string;
+      readonly rollout?: components['schemas']['RolloutDto'];
+      readonly emergency?: string;
     };
     readonly PreflightDto: {
       readonly changes: readonly components['schemas']['ChangeDto'][];
@@ -330,6 +344,7 @@ export interface components {
       readonly rollout?: components['schemas']['RolloutDto'];
       readonly withSchemas?: boolean;
       readonly strategy?: string;
+      readonly allowRefusals?: boolean;
       readonly wait?: components['schemas']['WaitDto'];
     };
     readonly EmergencyRollbackDto: {
@@ -339,14 +354,16 @@ export interface components {
     };
     readonly PromoteDto: { readonly release?: number; readonly stage?: number };
     readonly AbortDto: { readonly reason: string };
-    readonly RequestCountsDto: { readonly total: number; readonly failed: number };
+    readonly RequestCountsDto: { readonly total: number; readonly failed: number; readonly refused?: number };
     readonly CountAnswerDto: {
       readonly total: number;
       readonly failed: number;
+      readonly refused?: number;
       readonly key: string;
       readonly round: number;
       readonly before?: components['schemas']['RequestCountsDto'];
     };
+    readonly AbilitiesDto: { readonly countsRequests: boolean; readonly validates: boolean };
     readonly PreflightAnswerDto: { readonly id: string; readonly error?: string };
     readonly AcknowledgementDto: {
       readonly revision: string;
@@ -358,6 +375,7 @@ export interface components {
       readonly unconfirmed?: boolean;
       readonly soaked?: readonly string[];
       readonly counts?: readonly components['schemas']['CountAnswerDto'][];
+      readonly abilities?: components['schemas']['AbilitiesDto'];
       readonly preflight?: components['schemas']['PreflightAnswerDto'];
     };
     readonly SpringImportDto: {
@@ -1223,6 +1241,26 @@ export interface components {
       readonly requireApproval: boolean;
       readonly emergencyRequiresAdmin?: boolean;
     };
+    readonly ReleasePlan: {
+      readonly strategy?: string;
+      readonly stages?: readonly components['schemas']['RolloutStage'][];
+      readonly strategySkipped?: string;
+      readonly groups?: readonly {
+        readonly application: string;
+        readonly profiles: readonly string[];
+        readonly subscribers: number;
+        readonly canaries: readonly string[];
+        readonly stage?: number;
+        readonly evidence?: 'health' | 'presence' | 'requests';
+      }[];
+      readonly base: number;
+      readonly rollbackOf?: number;
+      readonly documents: readonly components['schemas']['DocumentDiff'][];
+      readonly instances: readonly string[];
+      readonly requiresApproval: boolean;
+      readonly rollingOut?: number;
+      readonly warnings: readonly string[];
+    };
     readonly PreflightReport: {
       readonly summary: string;
       readonly accepted: readonly { readonly application: string; readonly instanceId: string }[];
@@ -1280,6 +1318,14 @@ export interface components {
       readonly release: components['schemas']['Release'];
       readonly acknowledgement?: components['schemas']['AcknowledgementReport'];
       readonly strategySkipped?: string;
+      readonly groups?: readonly {
+        readonly application: string;
+        readonly profiles: readonly string[];
+        readonly subscribers: number;
+        readonly canaries: readonly string[];
+        readonly stage?: number;
+        readonly evidence?: 'health' | 'presence' | 'requests';
+      }[];
       readonly warnings?: readonly string[];
     };
     readonly RevealedValue: { readonly value: unknown };
@@ -1290,20 +1336,32 @@ export interface components {
       readonly stage: number;
       readonly status: 'soaking' | 'awaiting-promotion';
       readonly hasSelected?: boolean;
+      readonly seats?: readonly {
+        readonly group: string;
+        readonly name: string;
+        readonly state: 'left' | 'offered' | 'running' | 'soaked';
+        readonly handovers: number;
+        readonly lapse?: string;
+        readonly wasRegistered?: boolean;
+        readonly isUntraced?: boolean;
+      }[];
+      readonly seatedStage?: number;
       readonly canaries?: readonly string[];
+      readonly allowRefusals?: boolean;
       readonly untraced?: readonly string[];
       readonly untracedGroups?: readonly string[];
+      readonly lapsedInStage?: number;
       readonly awaitsStart?: readonly string[];
       readonly rollCall?: number;
-      readonly lapsedInStage?: number;
       readonly requests?: {
         readonly stage: number;
         readonly groups: readonly {
           readonly group: string;
-          readonly canaries: { readonly total: number; readonly failed: number };
-          readonly others: { readonly total: number; readonly failed: number };
-          readonly before?: { readonly total: number; readonly failed: number };
+          readonly canaries: { readonly total: number; readonly failed: number; readonly refused?: number };
+          readonly others: { readonly total: number; readonly failed: number; readonly refused?: number };
+          readonly before?: { readonly total: number; readonly failed: number; readonly refused?: number };
           readonly result: 'fail' | 'idle' | 'pass' | 'unknown';
+          readonly isUncounted?: boolean;
         }[];
       };
       readonly stageStartedAtMs: number;
@@ -1316,6 +1374,7 @@ export interface components {
       readonly outcome: 'completed' | 'aborted' | 'rolled-back';
       readonly stage: number;
       readonly reason: string;
+      readonly evidence?: readonly string[];
       readonly atMs: number;
     };
     readonly RolloutStage: {
@@ -1331,6 +1390,17 @@ export interface components {
       readonly promote?: 'auto' | 'manual';
     };
     readonly ScopePlan: {
+      readonly strategy?: string;
+      readonly stages?: readonly components['schemas']['RolloutStage'][];
+      readonly strategySkipped?: string;
+      readonly groups?: readonly {
+        readonly application: string;
+        readonly profiles: readonly string[];
+        readonly subscribers: number;
+        readonly canaries: readonly string[];
+        readonly stage?: number;
+        readonly evidence?: 'health' | 'presence' | 'requests';
+      }[];
       readonly scope: { readonly namespace: string; readonly application?: string };
       readonly release: number;
       readonly step: number;
@@ -1339,13 +1409,7 @@ export interface components {
       readonly unmanaged: readonly string[];
       readonly outsideEdits: readonly { readonly release: number; readonly author: string; readonly comment: string }[];
       readonly instances: readonly string[];
-      readonly groups?: readonly {
-        readonly application: string;
-        readonly profiles: readonly string[];
-        readonly subscribers: number;
-        readonly canaries: readonly string[];
-        readonly stage?: number;
-      }[];
+      readonly held?: string;
       readonly rollingOut?: number;
       readonly errors: readonly string[];
       readonly warnings?: readonly string[];
@@ -1608,6 +1672,7 @@ export interface components {
         readonly soakMs: number;
       }[];
       readonly counts?: readonly { readonly key: string; readonly round: number }[];
+      readonly takesAbilities?: boolean;
     };
     readonly PreflightQuestion: {
       readonly id: string;
@@ -1958,6 +2023,15 @@ export interface operations {
     };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['Release'] } };
+    };
+  };
+  readonly planRelease: {
+    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['PlanReleaseDto'] };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['ReleasePlan'] } };
     };
   };
   readonly preflightRelease: {

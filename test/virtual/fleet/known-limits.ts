@@ -76,8 +76,6 @@ export const KNOWN_LIMITS = {
     'A subscriber that polls, and whose host vanishes, stays listed for up to 20 s longer than its time to live.',
   'anonymous-canary':
     'The crash of a subscriber that sends no incarnation looks like a graceful restart, so it does not fail the stage.',
-  'approximate-percent':
-    'A stage with a percentage selects each process by chance, so in a small fleet it can select far more than that share.',
   'canary-per-profile':
     'Each combination of profiles gets a canary of its own, so a stage can harm more processes than its text says.',
   'stand-in-canary':

@@ -1,6 +1,7 @@
 /**
  * Measures the gate `requests`: how many releases it stops that raise failures from 1 % to 10 %, and how many harmless ones it rolls
- * back. `node request-gate.js FIRST_SEED COUNT` runs that many fleets, with four bad and eight harmless releases each.
+ * back. `node request-gate.js FIRST_SEED COUNT [canary]` runs that many fleets, with four bad and eight harmless releases each. With
+ * `canary`, it measures the built-in strategy instead.
  */
 import type { Api, ConfigSubscriptionHandle } from '@corral/api';
 import { silentLogger } from '@corral/primitives';
@@ -11,7 +12,10 @@ import { World } from './world/world.js';
 
 const SCOPE = { namespace: NAMESPACE, application: 'web' };
 const STAGE = { select: { percent: 10 }, soakMs: 30_000, gate: 'requests' };
+const STAGING = process.argv[4] === 'canary' ? { strategy: 'canary' } : { rollout: { stages: [STAGE] } };
 const RELEASES = ['good', 'bad', 'good'].flatMap((kind) => Array.from({ length: 4 }, () => kind));
+/** Callers cause refusals on every release, which the gate must not hold against a harmless one. */
+const REFUSED_SHARE = 0.1;
 const TICK_MS = 500;
 const FAILURE_SHARES: Readonly<Record<string, number>> = { good: 0.01, bad: 0.1 };
 
@@ -37,7 +41,9 @@ async function keepServing(world: World, dice: Dice, fleet: readonly Server[], h
     if (hasOutages && dice.chance(TICK_MS / 15_000)) outageShare = outageShare > 0 ? 0 : dice.pick([0.2, 0.5, 1]);
     for (const { handle, kind, requestsPerTick } of fleet) {
       for (let count = dice.between(0, 2 * requestsPerTick); count > 0; count -= 1)
-        handle.countRequest(dice.chance(outageShare) || dice.chance(FAILURE_SHARES[kind()]!));
+        handle.countRequest(
+          dice.chance(outageShare) || dice.chance(FAILURE_SHARES[kind()]!) || (dice.chance(REFUSED_SHARE) && 'refused'),
+        );
     }
   }
 }
@@ -45,13 +51,13 @@ async function keepServing(world: World, dice: Dice, fleet: readonly Server[], h
 /** Resolves with how the rollout has ended. */
 async function release(world: World, { config }: Api, kind: string, isStaged: boolean): Promise<string> {
   const changes = [{ name: 'main', format: 'json', content: JSON.stringify({ kind, atMs: world.nowMs }) } as const];
-  await config.publish({ ...SCOPE, changes, ...(isStaged && { rollout: { stages: [STAGE] } }) });
+  await config.publish({ ...SCOPE, changes, ...(isStaged && STAGING) });
   for (;;) {
     await world.sleep(3000);
     const { lastRollout, rollout } = await config.status(SCOPE);
     if (rollout !== undefined) continue;
     if (lastRollout?.outcome !== 'rolled-back') return 'completed';
-    return lastRollout.reason.includes('gate requests failed') ? 'failed the gate' : 'timed out';
+    return /gate \w+ failed/.test(lastRollout.reason) ? 'failed the gate' : 'timed out';
   }
 }
 

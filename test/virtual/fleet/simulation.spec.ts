@@ -1,6 +1,5 @@
 /** The simulation itself: it repeats, it finds faults, and it tells their story. */
 import { describe, expect, it } from '@jest/globals';
-import { mostByChance } from './judges/releases/selection.js';
 import { mutants } from './mutants/all.js';
 import { findMutant } from './mutants/find-mutant.js';
 import { runSeed } from './run-seed.js';
@@ -30,14 +29,5 @@ describe('the simulated fleet', () => {
     const story = storyOf(outcome!).split('\n');
     expect(story.slice(-2)).toEqual([expect.stringContaining('VIOLATION'), `  replay: ${replayOf(outcome!.seed)}`]);
     expect(story.length).toBeLessThan(40);
-  });
-
-  it.each([
-    [3, 1, 3],
-    [0, 0.5, 0],
-    // Six or more of ten have the chance 2.8 in a million, and seven or more 0.08.
-    [10, 0.05, 6],
-  ])('lets a stage select, of %d processes and with a share of %d, at most %d', (count, share, most) => {
-    expect(mostByChance(count, share)).toBe(most);
   });
 });

@@ -58,6 +58,17 @@ export interface ConfigSpec {
   readonly instanceId: string;
 }
 
+/** Where the program exports its request counts, in Prometheus's text format. */
+export interface MetricsSpec {
+  readonly url: string;
+  /** The counter of requests. Default: the usual ones. */
+  readonly metric?: string | undefined;
+  /** The label that has the status of HTTP or gRPC. Default: the usual ones. */
+  readonly statusLabel?: string | undefined;
+  /** The requests for these paths are the run's own. */
+  readonly ignoredPaths: readonly string[];
+}
+
 /** A process that the program needs beside it, such as a proxy. It starts first and stops last; its exit ends the run. */
 export interface Companion {
   readonly name: string;
@@ -112,6 +123,7 @@ export interface RunOptions {
   /** The health check of the process. Without one, the process is healthy while it runs. */
   readonly check?: Probe | undefined;
   readonly config?: ConfigSpec | undefined;
+  readonly metrics?: MetricsSpec | undefined;
   /** Whether the configuration goes into the environment of the process. */
   readonly exportsEnv: boolean;
   /** These rules for variables also apply to dotenv files. */

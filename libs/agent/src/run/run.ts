@@ -18,6 +18,7 @@ import { Program } from './program.js';
 import { Registrar } from './registrar.js';
 import { RejectionRetry } from './rejection-retry.js';
 import { deliverTo, type Release } from './release.js';
+import { scrapeRequests } from './request-scraper.js';
 import { Stagger } from './stagger.js';
 import { StalenessLog } from './staleness-log.js';
 import { within } from './waiting.js';
@@ -112,9 +113,19 @@ export class Run {
       throw new Error(`got no configuration within ${timing.waitMs} ms: ${cause}; ${copy}`);
     }
     this.#isStarted ||= await within(this.#clock, Infinity, started, signal);
-    if (!once) return;
+    if (!once) return this.#countRequests();
     await this.#subscription?.close();
     await this.#discovery?.close();
+  }
+
+  #countRequests(): void {
+    const [options, subscription] = [this.#options, this.#subscription];
+    if (options.metrics === undefined || subscription === undefined) return;
+    void scrapeRequests(
+      options.metrics,
+      { options, subscription, isHealthy: () => this.#isHealthy },
+      this.#stopping.signal,
+    );
   }
 
   #subscribe(
@@ -132,6 +143,7 @@ export class Run {
         // them out of the soak time.
         incarnation: this.#incarnation,
         ...deliverTo(delivery, logger),
+        isValidationPartial: this.#options.validators.length === 0,
         keys,
         localCopy,
         logger,

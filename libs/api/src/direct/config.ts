@@ -97,16 +97,23 @@ const documents = (store: ConfigStore, recorded: Recorder): Implementation<Docum
 });
 
 const releases = (store: ConfigStore, recorded: Recorder): Implementation<ReleaseOperations> => ({
-  publish: async ({ emergency, rollout, source, strategy, wait, ...request }, call) => {
+  publish: async ({ allowRefusals, emergency, rollout, source, strategy, wait, ...request }, call) => {
     const { signal, ...note } = noteOf(request, call);
     const result = await store.publish(
-      { ...contentOf(request), ...note, emergency, rollout: rollout as RolloutSpec, source, strategy },
+      { ...contentOf(request), ...note, emergency, rollout: rollout as RolloutSpec, source, strategy, allowRefusals },
       { wait, signal },
     );
     if (emergency === undefined) return result;
     return recorded(scopeOf(request), call, `forced release ${result.release.release} in an emergency`, result);
   },
   check: (request, { signal }) => store.check(contentOf(request), { signal }),
+  planRelease: ({ changes, emergency, rollback, rollout, strategy, ...request }, { signal }) => {
+    const content = { ...contentOf({ ...request, changes: [] }), changes: changes?.map(changeOf) };
+    return store.planRelease(
+      { ...content, emergency, rollback, rollout: rollout as RolloutSpec, strategy },
+      { signal },
+    );
+  },
   preflight: ({ defaults, timeoutMs, ...request }, { signal }) =>
     store.preflight(contentOf(request), { defaults: defaults?.map(changeOf), timeoutMs, signal }),
   history: async ({ before, limit, ...scope }, { signal }) => ({
@@ -115,11 +122,12 @@ const releases = (store: ConfigStore, recorded: Recorder): Implementation<Releas
   release: ({ release, ...scope }, { signal }) => store.release(scope, release, { signal }),
   acknowledgement: ({ release, ...scope }, { signal }) => store.acknowledgement(scope, release, { signal }),
   diff: ({ from, to, ...scope }, { signal }) => store.diff(scope, from, to, { signal }),
-  rollback: ({ release, rollout, strategy, wait, withSchemas, ...request }, call) =>
+  rollback: ({ allowRefusals, release, rollout, strategy, wait, withSchemas, ...request }, call) =>
     store.rollback(scopeOf(request), release, {
       ...noteOf(request, call),
       rollout: rollout as RolloutSpec,
       strategy,
+      allowRefusals,
       wait,
       withSchemas,
     }),

@@ -13,6 +13,7 @@ import { isProblem } from '../contract/problem.js';
 import { remoteProblem } from './connection.js';
 import { rejectsIncarnation } from './legacy/rejected-fields.js';
 import type { ProcessHeartbeat, Role } from './process-heartbeat.js';
+import type { SoakQuestion } from '../contract/config/responses.js';
 
 const SUBSCRIBER = '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}';
 const RETRY_MS = 1000;
@@ -34,6 +35,9 @@ export class SubscriptionReports {
   readonly #profiles: string[] | undefined;
   #soaks: readonly Soak[] = [];
   #preflight: { readonly id: string; readonly error: string | undefined } | undefined;
+  #takesAbilities = false;
+  /** Whether the last report went without the abilities. */
+  #owesAbilities = false;
   #isDue = false;
   #isReporting = false;
 
@@ -63,6 +67,13 @@ export class SubscriptionReports {
     const hadSoaked = this.#timers.soaked !== undefined;
     this.#timers.follow((this.#soaks = soaks), this.#subscriber.status);
     if (hadSoaked && !this.#subscriber.status.isHealthy) this.report();
+  }
+
+  /** Call this with each `soak` event. */
+  asked({ soaks, takesAbilities = false }: SoakQuestion): void {
+    this.#takesAbilities = takesAbilities;
+    this.followSoaks(soaks);
+    if (takesAbilities && this.#owesAbilities) this.report();
   }
 
   answerPreflight(id: string, error: string | undefined): void {
@@ -175,16 +186,32 @@ export class SubscriptionReports {
         incarnation,
         unconfirmed: isUnconfirmed || undefined,
         soaked: this.#timers.soaked,
-        counts: this.#subscriber.requests.answers,
+        ...this.#countsAndAbilities(),
         preflight: this.#preflight,
       });
     } catch (error) {
       // A platform of release 263d0b71 takes no counts, and must still learn what the process runs.
-      if (isProblem(remoteProblem(error), 'invalid-input')) this.#subscriber.requests.ask([]);
+      if (isProblem(remoteProblem(error), 'invalid-input')) {
+        if (!this.#takesAbilities) this.#subscriber.requests.ask([]);
+        this.#takesAbilities = false;
+      }
       if (!rejectsIncarnation(remoteProblem(error))) throw error;
       // The running release is reported before the rejection, because reporting it clears any rejection.
       for (const part of [accepted, rejection]) if (part !== undefined) await this.#post(part);
     }
+  }
+
+  #countsAndAbilities(): object {
+    const { requests, status } = this.#subscriber;
+    this.#owesAbilities = !this.#takesAbilities;
+    if (this.#takesAbilities) return { counts: requests.answers, abilities: status.abilities };
+    return {
+      counts: requests.answers?.map(({ before, ...each }) => ({
+        ...each,
+        refused: undefined,
+        before: before && { ...before, refused: undefined },
+      })),
+    };
   }
 
   async #post<Body extends { readonly revision: string }>(body: Body, signal = this.#subscriber.closed): Promise<void> {

@@ -208,7 +208,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
           });
     for await (const message of events) {
       if (message.event === 'config') this.#received(message.data as EffectiveState);
-      if (message.event === 'soak') this.#reports?.followSoaks(message.data.soaks);
+      if (message.event === 'soak') this.#reports?.asked(message.data);
       if (message.event === 'soak' && this.#subscriber.requests.ask(message.data.counts ?? [])) this.report();
       // The subscriber is notified of soak events too, because a rollout that completes changes the soak times and not the configuration.
       if (message.event === 'soak') this.#subscriber.changed();

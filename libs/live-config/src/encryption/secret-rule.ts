@@ -10,6 +10,7 @@ import { decryptText, isEncrypted, keyIdOf, MASK } from './encrypted-value.js';
 import type { KeyRing } from './key-ring.js';
 import { type ListItems, listItemsOf, mayHaveMoved, shapeOf } from './list-items.js';
 import type { NamedValue } from './named-values.js';
+import { REMOVE_MARK } from '../values/removals.js';
 
 export const KEYS_REMEDY = 'set the option keys, --key-file or CORRAL_CONFIG_KEYS';
 /** The limit is for each document. */
@@ -135,6 +136,7 @@ function judge(value: NamedValue, input: Context): Verdict {
   }
   // An encrypted value is always a string, so encrypting null or a boolean would change its meaning.
   if (document.encrypted || kind === 'other' || text.startsWith(ENCRYPT_MARK) || isEncrypted(text)) return {};
+  if (text === REMOVE_MARK) return {};
   const plainTexts = names.flatMap((name) => plainShapes.get(shapeOf(name)) ?? []);
   if (plainTexts.some((texts) => texts.has(text))) return {};
   // The writer has ended the encryption of the whole document, or this rule would not be asked about its plain values.

@@ -6,6 +6,13 @@ import { partsOfAckName } from './paths.js';
 /** The error that a subscriber reports is cut to this many characters. */
 const ERROR_LENGTH_MAX = 1000;
 
+/** What a subscriber can tell about a release. Subscribers up to 0.3.0 do not say. */
+export interface Abilities {
+  readonly countsRequests: boolean;
+  /** This is false if the subscriber finds a bad value only by running it, so that its consent in a preflight means nothing. */
+  readonly validates: boolean;
+}
+
 /**
  * What a subscription tells other subscriptions, controllers and preflights. Older libraries report no details, and a hosted subscriber has
  * them only if it confirms soak times itself.
@@ -25,6 +32,7 @@ export interface AckDetails {
   readonly soaked?: readonly string[] | undefined;
   /** The subscriber's answers to the gate `requests`. */
   readonly counts?: readonly CountAnswer[] | undefined;
+  readonly abilities?: Abilities | undefined;
   /** ACLs prevent the subscriber from recording its ending. */
   readonly isUntraced?: boolean | undefined;
   /** The subscriber's answer to the last preflight. */

@@ -13,17 +13,17 @@ import { isApplicationNode } from '../layout/paths.js';
 import type { ReleaseRecord } from '../layout/record.js';
 import { checkScope, describeScope, documentId, type Scope } from '../names.js';
 import { PolicyStore } from '../policy/policy-store.js';
-import { rolloutUnder } from '../policy/policy.js';
+import { type NamespacePolicy, rolloutUnder } from '../policy/policy.js';
 import { type Fleet, groupsOf } from '../rollout/groups.js';
 import type { ProcessFinder } from '../rollout/registered-process.js';
 import { readAudience } from '../rollout/read-audience.js';
-import { checkRolloutSpec, type RolloutSpec } from '../rollout/spec.js';
+import { checkRolloutSpec } from '../rollout/spec.js';
 import { levelDocument } from '../store/reading/levels.js';
 import type { ReleaseCheckInputs } from '../store/publishing/release-check.js';
 import type { Subscribers } from '../store/subscribers/subscribers.js';
 import { knownProfileSets, validateProposal } from '../validation/validate.js';
-import { withWarnings } from './plan-warnings.js';
-import { withGroups } from './planned-groups.js';
+import { planStaging } from './staging.js';
+import { whyTakenBack } from './taken-back.js';
 import { compareScope, type Comparison, type ScopeContent } from './scope-comparison.js';
 import type { DesiredScope, NamespacePlan, PlanOptions, PlanRequest, ScopePlan } from './types.js';
 
@@ -47,6 +47,7 @@ interface StoredScope {
 }
 
 interface ComparedScope extends StoredScope, Comparison {
+  readonly takenBack?: string | undefined;
   readonly errors: readonly string[];
 }
 
@@ -99,26 +100,32 @@ export class Planner {
       if (!isWorthReporting(plan)) continue;
       const present = (i === 0 ? applications : [loaded[i]!]).filter((each) => each.subscribers.length > 0);
       const fleet = new Map(present.map((each) => [each.scope.application!, each.subscribers]));
-      scopes.push(rollout === undefined ? plan : await this.#withRollout(plan, rollout, fleet, signal));
+      scopes.push(rollout === undefined ? plan : await this.#withStaging(plan, { request, policy, fleet }, signal));
     }
     scopes.sort((a, b) => a.step - b.step);
     const unchanged = loaded.filter((one) => one.desired && !hasChanges(one) && one.errors.length === 0);
     return { hash: hashOf(request, loaded, keys), scopes, unchanged: unchanged.length };
   }
 
-  async #withRollout(plan: ScopePlan, rollout: RolloutSpec, fleet: Fleet, signal?: AbortSignal): Promise<ScopePlan> {
+  async #withStaging(
+    plan: ScopePlan,
+    {
+      fleet,
+      policy,
+      request,
+    }: { readonly fleet: Fleet; readonly policy: NamespacePolicy; readonly request: PlanRequest },
+    signal?: AbortSignal,
+  ): Promise<ScopePlan> {
     const { reader } = this.#in;
-    const { documents: changes, scope } = plan;
-    if (changes.length === 0 || fleet.size === 0) return plan;
+    const { documents: changes, release: base, scope } = plan;
+    if (!hasChanges(plan)) return plan;
     const { current } = await reader.current(scope, signal);
     const sources = { reader, findProcesses: this.#findProcesses };
     const groups = groupsOf(fleet, await readAudience(sources, { scope, fleet, changes }, signal));
-    return withGroups(
-      withWarnings(plan, rollout, [...fleet.values()].flat()),
-      current.lastRelease + 1,
-      rollout,
-      groups,
-    );
+    const kind = { changesDocuments: changes.length > 0, goesBack: false, isFromFolder: request.partial !== true };
+    const change = { ...request, ...kind, scope, base, release: current.lastRelease + 1 };
+    const { state: _state, warnings, ...staging } = planStaging(change, policy, groups);
+    return { ...plan, ...staging, ...(warnings.length > 0 && { warnings: [...(plan.warnings ?? []), ...warnings] }) };
   }
 
   async #read(scope: Scope, desired: DesiredScope | undefined, signal: AbortSignal | undefined): Promise<StoredScope> {
@@ -132,7 +139,7 @@ export class Planner {
 
   async #compare(
     found: StoredScope,
-    { partial = false, prune = false }: PlanRequest,
+    { partial = false, prune = false, reapply = false }: PlanRequest,
     inherited: ScopeContent['documents'],
     signal: AbortSignal | undefined,
   ): Promise<ComparedScope> {
@@ -142,7 +149,9 @@ export class Planner {
     try {
       const context = { scope, reader, keys, signal, inherited };
       const comparison = await compareScope(record, desired ?? { documents: [] }, prune && !isIgnored, context);
-      return { ...found, ...comparison, ...(isIgnored && { unmanaged: [], outsideEdits: [] }), errors: [] };
+      const mayRepeat = partial || reapply || comparison.documents.length === 0;
+      const takenBack = mayRepeat ? undefined : await whyTakenBack(comparison, context);
+      return { ...found, ...comparison, takenBack, ...(isIgnored && { unmanaged: [], outsideEdits: [] }), errors: [] };
     } catch (error) {
       if (!(error instanceof LiveConfigError)) throw error;
       return { ...found, ...NO_DIFFERENCE, errors: [error.message] };
@@ -233,14 +242,17 @@ function planOf(loaded: ComparedScope, step: number, invalid: readonly string[])
   const { desired, documents, outsideEdits, record, release, schemas, scope, subscribers, unmanaged } = loaded;
   const isRollingOut = record.release !== release;
   const errors = [...loaded.errors, ...invalid];
-  if (isRollingOut && hasChanges(loaded))
-    errors.push(`release ${record.release} is being rolled out; wait for it, or abort it`);
+  const held =
+    isRollingOut && hasChanges(loaded)
+      ? `release ${record.release} is being rolled out; wait for it, or abort it`
+      : loaded.takenBack;
+  if (held !== undefined) errors.push(held);
   const instances = subscribers
     .filter(({ profiles }) => documents.some(({ profile }) => profile === undefined || profiles.includes(profile)))
     .map(({ instanceId }) => instanceId);
   const rolling = isRollingOut && desired !== undefined && { rollingOut: record.release };
   const { warnings = [] } = loaded;
-  const notes = { ...rolling, ...(warnings.length > 0 && { warnings }) };
+  const notes = { ...rolling, ...(held !== undefined && { held }), ...(warnings.length > 0 && { warnings }) };
   return { scope, release, step, documents, schemas, unmanaged, outsideEdits, instances, ...notes, errors };
 }
 

@@ -17,6 +17,7 @@ import { readDocuments } from '../store/reading/levels.js';
 import { checkSchemaName } from '../store/publishing/release-builders.js';
 import { checkNewSchema } from '../validation/check-schemas.js';
 import type { DesiredScope, OutsideEdit, SchemaChange } from './types.js';
+import { nullWarnings } from '../store/publishing/null-warnings.js';
 
 /** How far back a plan looks for edits outside the folder. */
 const EDITS_MAX = 20;
@@ -132,7 +133,7 @@ async function storedFormsOf(
   for (const change of await keepSecrets(prepared, record, context.inherited, context)) {
     if (change.entry === undefined) continue;
     forms.set(change.id, change.stored);
-    warnings.push(...change.warnings);
+    warnings.push(...change.warnings, ...(await nullWarnings(change.stored, record, context.inherited, context)));
   }
   return { forms, warnings };
 }

@@ -2,7 +2,9 @@ import type { CallOptions } from '@corral/client';
 import type { DocumentDiff } from '../diff/documents.js';
 import type { DocumentWrite } from '../documents.js';
 import type { Scope } from '../names.js';
-import type { RolloutSpec } from '../rollout/spec.js';
+import type { RolloutSpec, StageSpec } from '../rollout/spec.js';
+import type { ReleaseRequest } from '../store/types.js';
+import type { PlannedGroup } from './planned-group.js';
 
 /** The documents and schemas that an application should have. Without `application`, they are the defaults of the namespace. */
 export interface DesiredScope {
@@ -19,6 +21,8 @@ export interface PlanRequest {
   readonly prune?: boolean | undefined;
   /** If true, the plan ignores the applications that `scopes` does not name. */
   readonly partial?: boolean | undefined;
+  /** If true, changes that were rolled back or aborted may be released again. */
+  readonly reapply?: boolean | undefined;
   /** The hash of a plan that is being applied. The releases that it has made do not change the hash. */
   readonly resumes?: string | undefined;
   /** The stages to check against the running instances. Default: those of the required strategy. */
@@ -41,20 +45,47 @@ export interface OutsideEdit {
   readonly comment: string;
 }
 
-/** The subscribers of one application that run the same effective configuration. */
-export interface PlannedGroup {
-  readonly application: string;
-  /** The profiles that set the group apart. Profiles without a document are left out. */
-  readonly profiles: readonly string[];
-  readonly subscribers: number;
-  /** The subscribers that would get the release first, at most 100. The list is empty if no stage gives the group a canary. */
-  readonly canaries: readonly string[];
-  /** The stage in which the canaries would get the release, counted from 0. */
-  readonly stage?: number | undefined;
+/** How a change would reach its subscribers. */
+export interface StagingPlan {
+  /** The name of the strategy from which the stages come. */
+  readonly strategy?: string | undefined;
+  /** The field is absent if all subscribers would get the change at once. */
+  readonly stages?: readonly StageSpec[] | undefined;
+  /** Why the change would not be staged, although stages were asked for or are required. */
+  readonly strategySkipped?: string | undefined;
+  /** The groups that the change affects, if it would be released in stages. */
+  readonly groups?: readonly PlannedGroup[];
+}
+
+/** One change of one scope: either documents and schemas, or a rollback. */
+export interface ReleasePlanRequest extends Pick<
+  ReleaseRequest,
+  'emergency' | 'rollout' | 'schemas' | 'scope' | 'strategy'
+> {
+  readonly changes?: ReleaseRequest['changes'] | undefined;
+  /** Plans a rollback to `release`, by default to the previous one. */
+  readonly rollback?: { readonly release?: number | undefined; readonly withSchemas?: boolean | undefined } | undefined;
+}
+
+/** What publishing a valid change would do now. */
+export interface ReleasePlan extends StagingPlan {
+  /** The current release. Pass it as `expectedRelease` when publishing. */
+  readonly base: number;
+  /** The release that a rollback would repeat. */
+  readonly rollbackOf?: number | undefined;
+  /** The differences in the documents, with secrets masked. */
+  readonly documents: readonly DocumentDiff[];
+  /** The live subscribers that see a changed document. */
+  readonly instances: readonly string[];
+  /** Whether the change would become a proposal. */
+  readonly requiresApproval: boolean;
+  /** The release that is being rolled out. Only an emergency can be published before that rollout has ended. */
+  readonly rollingOut?: number | undefined;
+  readonly warnings: readonly string[];
 }
 
 /** What would happen to one scope. */
-export interface ScopePlan {
+export interface ScopePlan extends StagingPlan {
   readonly scope: Scope;
   /** The current release. Pass it as `expectedRelease` when applying the plan. */
   readonly release: number;
@@ -69,8 +100,8 @@ export interface ScopePlan {
   readonly outsideEdits: readonly OutsideEdit[];
   /** The live subscribers that see a changed document. */
   readonly instances: readonly string[];
-  /** The groups that the change affects, if it would be released in stages. */
-  readonly groups?: readonly PlannedGroup[];
+  /** Why these changes must wait, although other scopes can be released. `errors` has this reason too. */
+  readonly held?: string | undefined;
   /** The release that is being rolled out, if any. The differences then refer to that release. */
   readonly rollingOut?: number;
   readonly errors: readonly string[];

@@ -17,7 +17,7 @@ async function idOf(change: Promise<unknown>): Promise<string> {
 
 it.each([
   [{ requireAproval: true }, /requireAproval/],
-  [{ requiredStrategy: 'canary' }, /requiredStrategy must be a strategy/],
+  [{ requiredStrategy: 'careful' }, /requiredStrategy must be a strategy/],
   [{ strategies: { a: { stages: [{ soakMs: 1 }] } } }, /strategies\.a\.stages\[0\]\.select/],
   [{ strategies: { a: { stages: [{ ...canary.stages[0], gates: 'x' }] } } }, /gates/],
 ])('rejects the policy %j', async (policy, message) => {

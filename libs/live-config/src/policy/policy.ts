@@ -2,7 +2,7 @@ import { checkFlag } from '../check-value.js';
 import { InvalidInputError, TooLargeError } from '../errors.js';
 import { checkName } from '../names.js';
 import { checkOptionNames } from '../option-names.js';
-import { checkRolloutSpec, objectAt, type RolloutSpec } from '../rollout/spec.js';
+import { AUTO, checkRolloutSpec, objectAt, type RolloutSpec } from '../rollout/spec.js';
 
 const STRATEGIES_MAX = 32;
 
@@ -20,10 +20,16 @@ export interface NamespacePolicy {
 
 export const NO_POLICY: NamespacePolicy = { strategies: {}, requireApproval: false };
 
+/** Every namespace has these strategies, unless its policy defines one of the same name. */
+const BUILT_IN_STRATEGIES: NamespacePolicy['strategies'] = {
+  canary: { stages: [{ name: 'canary', select: { percent: 10 }, soakMs: 60_000, gate: AUTO }] },
+};
+
 /** How a release asks to be staged. */
 export interface RolloutChoice {
   readonly rollout?: RolloutSpec | undefined;
   readonly strategy?: string | undefined;
+  readonly allowRefusals?: boolean | undefined;
 }
 
 /** A misspelt key would silently switch a rule off, so every key is checked. @throws InvalidInputError | TooLargeError */
@@ -72,8 +78,9 @@ export function rolloutUnder(policy: NamespacePolicy, { rollout, strategy }: Rol
   return name === undefined ? rollout : strategyNamed(strategies, 'strategy', name);
 }
 
-function strategyNamed(strategies: NamespacePolicy['strategies'], field: string, name: string): RolloutSpec {
+function strategyNamed(own: NamespacePolicy['strategies'], field: string, name: string): RolloutSpec {
+  const strategies = { ...BUILT_IN_STRATEGIES, ...own };
   if (Object.hasOwn(strategies, checkName(field, name))) return strategies[name]!;
-  const known = Object.keys(strategies).join(', ') || 'none';
+  const known = Object.keys(strategies).join(', ');
   throw new InvalidInputError(field, `must be a strategy of the namespace's policy (${known}), not ${name}`);
 }

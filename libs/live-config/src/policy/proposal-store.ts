@@ -167,8 +167,8 @@ export class ProposalStore {
     identities: readonly string[],
     signal: AbortSignal | undefined,
   ): Promise<string | undefined> {
-    const effectOf = async ({ draft, force, rollout, strategy }: ProposedChange): Promise<string> =>
-      JSON.stringify([draft && (await meaningOf(draft, scope, this.#keys)), force, rollout, strategy]);
+    const effectOf = async ({ allowRefusals, draft, force, rollout, strategy }: ProposedChange): Promise<string> =>
+      JSON.stringify([draft && (await meaningOf(draft, scope, this.#keys)), force, rollout, strategy, allowRefusals]);
     let wanted: string | undefined;
     for (const { approval, identities: proposers } of await this.list(scope.namespace, signal)) {
       const isOpen = approval.status === 'pending' && approval.base === base;

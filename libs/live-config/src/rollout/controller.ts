@@ -15,7 +15,6 @@ import type { GateAnswer } from './gate-watch.js';
 import { groupsOf } from './groups.js';
 import type { ProcessFinder } from './registered-process.js';
 import { type AudienceSources, readAudience } from './read-audience.js';
-import { requestsGate } from './requests/requests-gate.js';
 import { nextSurvey, periodMsOf } from './requests/survey.js';
 import type { StageSpec } from './spec.js';
 import { StageJudge } from './stage-judge.js';
@@ -69,7 +68,7 @@ export class RolloutController {
   readonly #audience: AudienceSources;
   readonly #rollouts: Rollouts;
   readonly #subscribers: Subscribers;
-  readonly #gates: Readonly<Record<string, Gate>>;
+  readonly #gates: Readonly<Record<string, Gate & { readonly needsCounts?: boolean }>>;
   readonly #logger: Logger;
   readonly #clock: HostClock;
   readonly #rounds: JobRounds;
@@ -155,7 +154,7 @@ export class RolloutController {
     const audience = await readAudience(this.#audience, { scope, fleet, changes }, signal);
     const nowMs = this.#clock.nowMs();
     const key = `${describeScope(scope)}:${state.release}:${state.stage}`;
-    const judge = this.#judges.get(key) ?? new StageJudge(nowMs);
+    const judge = this.#judges.get(key) ?? new StageJudge();
     // The judge is stored in both maps, because a round that fails halfway must not restart the stage.
     for (const each of [judges, this.#judges]) each.set(key, judge);
     const neighbours = active.filter(({ namespace }) => namespace === scope.namespace);
@@ -172,7 +171,7 @@ export class RolloutController {
     const trial = { level: levelOf(scope), state };
     const step = judge.step(trial, facts);
     if (step.kind === 'stay') {
-      if (this.#gates[stageOf(state).gate ?? ''] !== requestsGate) return;
+      if (this.#gates[stageOf(state).gate ?? '']?.needsCounts !== true) return;
       const groups = groupsOf(fleet, audience);
       if (nowMs - (this.#surveyedAtMs.get(judge) ?? -Infinity) < periodMsOf(state, groups)) return;
       this.#surveyedAtMs.set(judge, nowMs);
@@ -180,7 +179,8 @@ export class RolloutController {
       return void (await this.#rollouts.carryOut(scope, from, { kind: 'change', state: surveyed }, signal));
     }
     const done = await this.#rollouts.carryOut(scope, from, step, signal);
-    if (done === undefined) return;
+    if (done === undefined || (done.rollout?.state.stage === state.stage && done.rollout.state.status === state.status))
+      return;
     const fields = { scope: describeScope(scope), release: state.release, stage: done.rollout?.state.stage };
     const outcome = step.kind === 'end' ? `${step.outcome.outcome}: ${step.outcome.reason}` : step.state.status;
     this.#logger('info', 'advanced rollout', { ...fields, outcome });

@@ -1,10 +1,10 @@
 import { releaseOf } from '../store/subscribers/acknowledgement.js';
 import type { ConfigStore } from '../store/config-store.js';
 import { needsRestart } from '../subscription/needs-restart.js';
-import { APPLIED, CONFIRMED } from './canaries.js';
 import type { Gate, GateQuestion } from './controller.js';
 import type { GateReading } from './gate-watch.js';
-import { REQUESTS, requestsGate } from './requests/requests-gate.js';
+import { APPLIED, AUTO, CONFIRMED, REQUESTS } from './spec.js';
+import { judgeRequests } from './requests/requests-gate.js';
 import { isRejecting } from './soak-evidence.js';
 
 /** The specification of a gate, as it is written in a configuration file. */
@@ -43,7 +43,7 @@ export interface GateSources {
 
 /** The names that stages may use. */
 export function gateNames(specs: ReadonlyMap<string, GateSpec>): string[] {
-  return [...new Set([APPLIED, CONFIRMED, REQUESTS, ...specs.keys()])];
+  return [...new Set([APPLIED, CONFIRMED, REQUESTS, AUTO, ...specs.keys()])];
 }
 
 /**
@@ -52,10 +52,17 @@ export function gateNames(specs: ReadonlyMap<string, GateSpec>): string[] {
  */
 export function createGates(specs: ReadonlyMap<string, GateSpec>, sources: GateSources): Record<string, Gate> {
   const named = Object.fromEntries([...specs].map(([name, spec]) => [name, createGate(spec, sources)]));
+  const applied = subscribersGate(sources, true);
+  const requests: Gate = ({ state }) => Promise.resolve(judgeRequests(state, REQUESTS));
+  const auto: Gate = async (question, signal) => {
+    const [uptake, counts] = [await applied(question, signal), judgeRequests(question.state, AUTO)];
+    return typeof uptake === 'object' || counts === 'pass' ? uptake : counts;
+  };
   return {
-    [APPLIED]: subscribersGate(sources, true),
+    [APPLIED]: applied,
     [CONFIRMED]: subscribersGate(sources, false),
-    [REQUESTS]: requestsGate,
+    [REQUESTS]: Object.assign(requests, { needsCounts: true }),
+    [AUTO]: Object.assign(auto, { needsCounts: true }),
     ...named,
   };
 }

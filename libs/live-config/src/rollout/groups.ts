@@ -43,6 +43,8 @@ export const DUTY_RANKS: Readonly<Record<Duty['duty'], number>> = {
   unregistered: 3,
 };
 
+export const isRegistered = ({ duty, isAssumed }: Duty): boolean => duty !== 'unregistered' && isAssumed !== true;
+
 export const registryIdOf = ({ details, instanceId }: Ack): string => details?.registeredAs ?? instanceId;
 
 export function groupsOf(fleet: Fleet, { changedProfiles, processes, usedProfiles }: Audience): Group[] {

@@ -24,6 +24,8 @@ export interface RolloutProgress {
   readonly delivered?: number | undefined;
   /** What the gate `requests` has counted in this stage, in one sentence for each group. */
   readonly requests?: readonly string[] | undefined;
+  /** What the canaries of a completed rollout have shown. */
+  readonly evidence?: readonly string[] | undefined;
   /** Why the rollout ended, or which subscriber rejects the release. */
   readonly reason: string;
 }
@@ -75,7 +77,8 @@ async function outcomeOf(
   signal: AbortSignal | undefined,
 ): Promise<RolloutProgress> {
   const ended = { release, stage: 0, stages: 0, selected: 0, applied: 0 };
-  if (lastRollout?.release === release) return { ...ended, status: lastRollout.outcome, reason: lastRollout.reason };
+  if (lastRollout?.release === release)
+    return { ...ended, status: lastRollout.outcome, reason: lastRollout.reason, evidence: lastRollout.evidence };
   const [info] = await store.history(scope, { before: release + 1, limit: 1, signal });
   const reason = info?.release === release ? info.withdrawn : 'the release is no longer retained';
   return { ...ended, status: reason === undefined ? 'completed' : 'withdrawn', reason: reason ?? '' };

@@ -8,6 +8,7 @@ export interface RolloutReach {
   /** The current stage, from 0. */
   readonly stage: number;
   readonly canaries?: readonly string[] | undefined;
+  readonly seats?: readonly unknown[] | undefined;
 }
 
 /**
@@ -16,8 +17,14 @@ export interface RolloutReach {
  */
 export function seesCandidate(reach: RolloutReach, instance: InstanceIdentity): boolean {
   if (reach.canaries?.includes(instance.instanceId) === true) return true;
-  return reach.stages.slice(0, reach.stage + 1).some(({ select }) => selects(select, reach.release, instance));
+  return reach.stages
+    .slice(0, reach.stage + 1)
+    .some((stage) => !isCounted(reach, stage) && selects(stage.select, reach.release, instance));
 }
+
+/** Whether the stage selects only the names in `canaries`, instead of comparing a hash with its percentage. */
+export const isCounted = ({ seats }: RolloutReach, { requestedPercent, select }: StageSpec): boolean =>
+  seats !== undefined && requestedPercent === undefined && 'percent' in select && select.percent < 100;
 
 function selects(select: StageSelector, release: number, instance: InstanceIdentity): boolean {
   return (

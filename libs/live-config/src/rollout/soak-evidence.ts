@@ -1,64 +1,101 @@
 import type { Ack } from '../layout/ack.js';
 import { needsRestart } from '../subscription/needs-restart.js';
-import { stageOf } from './state.js';
+import { type Group, isRegistered } from './groups.js';
+import { seesCandidate } from './select.js';
+import { APPLIED, CONFIRMED } from './spec.js';
+import { type Seat, stageOf } from './state.js';
 import { releaseAt, soakKey, type Trial, trialKey } from './trials.js';
 
-/**
- * `unanswered` means that the subscriber has run the release for the soak time, provided that it is still alive. Only a roll call can tell
- * that.
- */
-export type Proof = 'none' | 'unanswered' | 'soaked';
+/** Returns how far `now`, by default the time, has advanced since the first of the consecutive rounds that have stated this fact. */
+export type Stopwatch = (fact: readonly unknown[], now?: number) => number;
 
-interface Observation {
-  readonly run: string | undefined;
-  readonly setbacks: number;
-  readonly sinceMs: number;
-  /** The first roll call that can begin after the subscriber's soak time. */
-  rollCall?: number;
+/** A canary that cannot confirm its soak time must answer a roll call after it, because the record of a crashed process stays for a while. */
+const PROOFS = ['none', 'uncalled', 'unanswered', 'soaked'] as const;
+
+/** What one round shows about a seat. */
+export interface SeatReport {
+  readonly seat: Seat;
+  readonly isPresent: boolean;
+  readonly isAwaited: boolean;
+  readonly proof: (typeof PROOFS)[number];
+  readonly runsForMs?: number | undefined;
+  /** Why a present canary does not yet prove the release for its group. */
+  readonly lack?: string | undefined;
 }
 
-/**
- * Whether a subscriber has survived the soak time of one stage. Its acknowledgement does not prove that: the record of a crashed
- * process stays until its time to live has passed.
- *
- * | subscriber | measured by | sign of life afterwards |
- * | --- | --- | --- |
- * | confirms, with an incarnation | itself | its confirmation |
- * | library of an earlier release | this class | its confirmation, which may come early |
- * | other client of a platform | this class | its platform answers a roll call |
- * | client of an earlier platform | this class | its record, which goes with its connection |
- */
-export class SoakEvidence {
-  #observed = new Map<string, Observation>();
-
-  /** Call it in each round with every selected subscriber: one that is missing or not running the release starts from zero. */
-  judge(trial: Trial, selected: ReadonlyMap<string, Ack>, nowMs: number): Map<string, Proof> {
-    const before = this.#observed;
-    this.#observed = new Map();
-    return new Map([...selected].map(([key, one]) => [key, this.#proofOf(trial, key, one, before.get(key), nowMs)]));
-  }
-
-  /** Whether one of these subscribers waits for a roll call that has not begun. */
-  needsRollCall({ state }: Trial, keys: readonly string[]): boolean {
-    return keys.some((key) => (this.#observed.get(key)?.rollCall ?? 0) > (state.rollCall ?? 0));
-  }
-
-  #proofOf(trial: Trial, key: string, one: Ack, known: Observation | undefined, nowMs: number): Proof {
-    if (!isRunning(trial, one)) return 'none';
-    const { details, hosting, incarnation } = one;
-    const hasConfirmed = details?.soaked?.includes(soakKey(trial)) === true;
-    if (details !== undefined && incarnation !== undefined) return hasConfirmed ? 'soaked' : 'none';
-    const [run, setbacks] = [hosting?.run, hosting?.setbacks?.[trial.level] ?? 0];
-    const isUnbroken = known !== undefined && known.run === run && known.setbacks === setbacks;
-    const seen: Observation = isUnbroken ? known : { run, setbacks, sinceMs: nowMs };
-    this.#observed.set(key, seen);
-    if (nowMs - seen.sinceMs < stageOf(trial.state).soakMs) return 'none';
-    if (details !== undefined) return hasConfirmed ? 'soaked' : 'none';
-    if (hosting === undefined) return 'soaked';
-    seen.rollCall ??= (trial.state.rollCall ?? 0) + 1;
-    return (hosting.answers?.[trialKey(trial)] ?? 0) >= seen.rollCall ? 'soaked' : 'unanswered';
-  }
+export function observeSeats(trial: Trial, groups: readonly Group[], since: Stopwatch): SeatReport[] {
+  return (trial.state.seats ?? []).map((seat) => {
+    const holders = ({ members }: Group): Ack[] =>
+      [...members.keys()].filter((one) => one.instanceId === seat.name && seesCandidate(trial.state, one));
+    // A release of the other level may have moved the canary to another group of its application.
+    const homes = groups.filter((each) => each.application === seat.group.split(' ')[0] && holders(each).length > 0);
+    const group = homes.find(({ key }) => key === seat.group) ?? homes[0];
+    if (group === undefined)
+      return { seat: { ...seat, state: 'left' }, isPresent: false, isAwaited: false, proof: 'none' };
+    // If several processes have the name, the one with the least proof counts.
+    const reports = holders(group).map((one) => observe(trial, seat, [group, one], since));
+    return reports.sort((a, b) => PROOFS.indexOf(a.proof) - PROOFS.indexOf(b.proof))[0]!;
+  });
 }
+
+function observe(trial: Trial, known: Seat, [group, one]: readonly [Group, Ack], since: Stopwatch): SeatReport {
+  const { gate, soakMs } = stageOf(trial.state);
+  const run = [
+    group.application,
+    one.instanceId,
+    one.incarnation,
+    one.hosting?.run,
+    one.hosting?.setbacks?.[trial.level] ?? 0,
+  ];
+  const runsForMs = isRunning(trial, one) ? since(['runs', run]) : undefined;
+  const proof = runsForMs === undefined ? 'none' : proofOf(trial, one, runsForMs, (now) => since(['calls', run], now));
+  const { isIdle, reason, wasRegistered } = serviceOf(trial, known, group, one);
+  const lapse = reason ?? (known.lapse !== undefined && since(['serves', run]) < soakMs ? known.lapse : undefined);
+  const state = proof === 'soaked' ? (isIdle ? 'left' : 'soaked') : runsForMs === undefined ? 'offered' : 'running';
+  const unproven = awaitsRestart(trial, one) ? one.failed!.error : 'did not confirm that it runs the release';
+  const lack = proof === 'soaked' ? lapse && `was not serving (${lapse})` : unproven;
+  // Other gates do not wait for a canary that rejects the release, or for a client without an incarnation, which may never acknowledge.
+  const isAwaited =
+    gate === APPLIED ||
+    gate === CONFIRMED ||
+    state !== 'offered' ||
+    (one.incarnation !== undefined && !isRejecting(trial, one));
+  const seat: Seat = { ...known, group: group.key, state, wasRegistered, lapse };
+  return { seat, isPresent: true, isAwaited, proof, runsForMs, lack: lack && `${seat.name} ${lack}` };
+}
+
+/** Says why a canary is not serving. It is idle only if the release is an unlikely cause, and it may be why a registration has ended. */
+function serviceOf(
+  { state }: Trial,
+  seat: Seat,
+  { key, members }: Group,
+  one: Ack,
+): { isIdle: boolean; reason: string | undefined; wasRegistered: true | undefined } {
+  const { duty, isAssumed, reason = duty } = members.get(one)!;
+  const wasRegistered = seat.wasRegistered || isRegistered(members.get(one)!) || undefined;
+  if (
+    isAssumed === true &&
+    (wasRegistered ?? state.seats!.some((each) => each.group === key && each.wasRegistered && each.state !== 'left'))
+  )
+    return { isIdle: false, reason: 'its group is no longer registered', wasRegistered };
+  const isIdle = duty === 'withheld' || (duty === 'unregistered' && !wasRegistered);
+  return { isIdle, reason: duty === 'serving' ? undefined : reason, wasRegistered };
+}
+
+function proofOf(trial: Trial, one: Ack, runsForMs: number, callsSince: (now: number) => number): SeatReport['proof'] {
+  const { details, hosting, incarnation } = one;
+  // Libraries without an incarnation may confirm early, so the controller measures their time too.
+  if ((details === undefined || incarnation === undefined) && runsForMs < stageOf(trial.state).soakMs) return 'none';
+  if (details !== undefined) return details.soaked?.includes(soakKey(trial)) === true ? 'soaked' : 'none';
+  if (hosting === undefined) return 'soaked';
+  const { rollCall = 0 } = trial.state;
+  const callCount = callsSince(rollCall);
+  if (callCount === 0) return 'uncalled';
+  return (hosting.answers?.[trialKey(trial)] ?? 0) > rollCall - callCount ? 'soaked' : 'unanswered';
+}
+
+export const awaitsRestart = ({ level, state }: Trial, { failed }: Ack): boolean =>
+  failed != null && releaseAt(level, failed) === state.release && needsRestart(failed.error);
 
 export function isRunning(trial: Trial, one: Ack): boolean {
   return releaseAt(trial.level, one) === trial.state.release && !isRetracting(trial, one);

@@ -27,7 +27,7 @@ export interface StageSpec {
   readonly name?: string | undefined;
   readonly select: StageSelector;
   /**
-   * The percentage that was asked for. Corral sets this field if it has raised `select.percent` to select a library of an earlier release.
+   * The percentage that was asked for. Corral sets this field if the stage selects by a hash instead of counting its canaries.
    * @fractional
    */
   readonly requestedPercent?: number | undefined;
@@ -54,6 +54,9 @@ export interface InstanceIdentity {
   readonly instanceId: string;
   readonly labels: Readonly<Record<string, string>>;
 }
+
+/** These gates are built in. */
+export const [APPLIED, AUTO, CONFIRMED, REQUESTS] = ['applied', 'auto', 'confirmed', 'requests'] as const;
 
 /** How long an undecided gate is waited for unless the stage says otherwise. */
 export const GATE_TIMEOUT_MS_DEFAULT = 600_000;

@@ -35,7 +35,7 @@ const ending = (how: Ending['ending'], trials = ['own:7']): Ending => ({
 class Scene {
   state;
   nowMs = 0;
-  #judge = new StageJudge(0);
+  #judge = new StageJudge();
 
   constructor(stage: Partial<StageSpec> = {}) {
     const select = { labels: { tier: 'canary' } };
@@ -43,7 +43,7 @@ class Scene {
   }
 
   takeOver() {
-    this.#judge = new StageJudge(this.nowMs);
+    this.#judge = new StageJudge();
   }
 
   /** Lets `ms` pass, and returns the outcome if the rollout ends in that time. */
@@ -102,16 +102,16 @@ describe('StageJudge', () => {
   });
 
   it.each([
-    ['adds a serving canary to one that has never been registered', [], ['canary-web']],
-    ['adds no canary to one that has lost its registration', ['canary'], []],
-  ])('%s, when a peer returns from a restart', (_what, registeredFirst, added) => {
+    ['gives the seat of a canary that has never been registered to a serving one', [], ['canary-web']],
+    ['adds no canary to one that has lost its registration', ['canary'], ['canary']],
+  ])('%s, when a peer returns from a restart', (_what, registeredFirst, canaries) => {
     const peer = subscriber('canary-web');
     const scene = new Scene({ select: { percent: 0.001 } });
     scene.state = { ...scene.state, canaries: ['canary'], hasSelected: true };
     scene.pass(3000, [running, peer], serving(registeredFirst));
     scene.pass(SOAK_MS, [running, peer], serving(['canary-web']));
     scene.pass(3000, [soaked, peer], serving(['canary-web']));
-    expect(scene.state.canaries).toEqual(['canary', ...added]);
+    expect(scene.state.canaries).toEqual(canaries);
   });
 
   it.each([

@@ -4,6 +4,24 @@ import type { StageSpec } from './spec.js';
 /** What a gate says of a stage now. */
 export type GateVerdict = 'pass' | 'fail' | 'unknown' | { readonly failure: string };
 
+/** The place of one canary in a stage. */
+export interface Seat {
+  /** The application, with the profiles that set the group apart. */
+  readonly group: string;
+  /** The instance id of the canary. */
+  readonly name: string;
+  /** `offered` means that the canary does not run the release yet, and `left` that it has ended or is drained. */
+  readonly state: 'left' | 'offered' | 'running' | 'soaked';
+  /** How many canaries have had the seat before this one. */
+  readonly handovers: number;
+  /** Why the canary has not been serving. It is cleared when the canary has served for a whole soak time. */
+  readonly lapse?: string | undefined;
+  /** Whether the canary has been seen in the registry. */
+  readonly wasRegistered?: boolean | undefined;
+  /** Whether a crash of the canary would look like a graceful stop. */
+  readonly isUntraced?: boolean | undefined;
+}
+
 /** A rollout in progress. Its whole state is stored in the `current` znode, so any platform can continue it. */
 export interface RolloutState {
   /** The release that is being rolled out. */
@@ -17,18 +35,21 @@ export interface RolloutState {
   readonly status: 'soaking' | 'awaiting-promotion';
   /** Set once a stage has selected a subscriber. */
   readonly hasSelected?: boolean | undefined;
-  /** Instances that are selected besides those of the stages, so that each effective configuration has a serving canary. */
+  /** The canaries on which the stage `seatedStage` is judged. The field is absent until a subscriber is present. */
+  readonly seats?: readonly Seat[] | undefined;
+  readonly seatedStage?: number | undefined;
+  /** The instances that get the release by name, besides those that a stage selects by their labels alone. */
   readonly canaries?: readonly string[] | undefined;
-  /** The applications that have had a canary whose ending cannot be recorded. Such a canary gets no successor. */
+  /** Whether the release is meant to refuse more requests, so that the gates compare only failures. */
+  readonly allowRefusals?: boolean | undefined;
+  /** Only releases up to 0.3.0 write this field, `untracedGroups` and `lapsedInStage`. The seats now hold these facts. */
   readonly untraced?: readonly string[] | undefined;
-  /** The groups within those applications that have had such a canary. */
   readonly untracedGroups?: readonly string[] | undefined;
+  readonly lapsedInStage?: number | undefined;
   /** Applications whose canaries need a restart for the release. Their new processes wait for a moment to be named a canary. */
   readonly awaitsStart?: readonly string[] | undefined;
   /** The controller raises this number to ask the platforms which of the selected subscribers are still connected. */
   readonly rollCall?: number | undefined;
-  /** The last stage in which a canary was seen not serving. A controller that takes over that stage watches a whole soak time itself. */
-  readonly lapsedInStage?: number | undefined;
   /** What the gate `requests` has counted. */
   readonly requests?: RequestSurvey | undefined;
   /** When the stage began, by the wall clock. */
@@ -48,6 +69,8 @@ export interface RolloutOutcome {
   readonly stage: number;
   /** A human-readable reason. */
   readonly reason: string;
+  /** What the canaries of a completed rollout have shown, in one sentence for each group. */
+  readonly evidence?: readonly string[] | undefined;
   readonly atMs: number;
 }
 

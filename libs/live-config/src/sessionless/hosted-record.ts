@@ -36,7 +36,7 @@ export interface Arrival extends SessionlessSubscriber, InstanceIdentity {
 
 /** A subscriber's answer to a release. */
 export interface Acknowledgement
-  extends ReleaseNumbers, Pick<AckDetails, 'counts' | 'isHarmed' | 'preflight' | 'soaked'> {
+  extends ReleaseNumbers, Pick<AckDetails, 'abilities' | 'counts' | 'isHarmed' | 'preflight' | 'soaked'> {
   /** Why the subscriber rejects the release. It then keeps running what it had. */
   readonly error?: string | undefined;
   /** Whether the running release has only been delivered to the subscriber's program, without evidence of a reload. */
@@ -106,7 +106,7 @@ export function takesBack(known: Ack, said: Acknowledgement): boolean {
 }
 
 export function acknowledged(known: Ack, said: Acknowledgement): AckData {
-  const { counts, defaultsRelease, error, isHarmed, preflight, release, running, soaked } = said;
+  const { abilities, counts, defaultsRelease, error, isHarmed, preflight, release, running, soaked } = said;
   const runs = error === undefined ? said : (running ?? known);
   // A process names no release until it has finished its start, and must keep its place as a canary meanwhile.
   const isStarting = known.details?.isServing === false && runs.release + runs.defaultsRelease === 0;
@@ -116,7 +116,14 @@ export function acknowledged(known: Ack, said: Acknowledgement): AckData {
     defaultsRelease: runs.defaultsRelease,
     unconfirmed: runs === known ? known.unconfirmed : said.unconfirmed === true || undefined,
     failed: error === undefined ? undefined : { release, defaultsRelease, error },
-    details: known.details && { soaked, preflight, isHarmed, counts, ...(isStarting && { isServing: false }) },
+    details: known.details && {
+      soaked,
+      preflight,
+      isHarmed,
+      counts,
+      abilities,
+      ...(isStarting && { isServing: false }),
+    },
     hosting: known.hosting && withSetbacks(known.hosting, known, runs),
   };
 }

@@ -8,7 +8,7 @@ import { isLarge, parseInBackground } from '../ensemble/content-cache.js';
 import { parseTexts } from '../formats/parse.js';
 import { checkProfiledScope, checkScope, describeScope, documentId, type Scope, type Target } from '../names.js';
 import type { ConfigStore } from '../store/config-store.js';
-import { mergeTrees } from '../values/merge.js';
+import { mergeLayers } from '../values/removals.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
 import {
   type ContextZnodes,
@@ -194,7 +194,7 @@ async function viewOf(documents: readonly StoredDocument[]): Promise<PropertiesV
         : parseTexts(format, content, id),
     );
   }
-  return toProperties(mergeTrees(trees.filter(isTree)));
+  return toProperties(mergeLayers(trees.filter(isTree)));
 }
 
 /** What would be lost if these properties took the place of what is there. */

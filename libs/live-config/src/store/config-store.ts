@@ -6,7 +6,7 @@ import type { KeyRing } from '../encryption/key-ring.js';
 import { type ConfigClient, withSignal } from '../ensemble/client-port.js';
 import { childrenOf } from '../ensemble/ensure-znodes.js';
 import { ScopeReader } from '../ensemble/scope-reader.js';
-import { ForbiddenError, InvalidInputError } from '../errors.js';
+import { InvalidInputError } from '../errors.js';
 import { isApplicationNode, scopeOf } from '../layout/paths.js';
 import {
   checkDocumentKey,
@@ -21,13 +21,13 @@ import {
 } from '../names.js';
 import { checkOptionNames } from '../option-names.js';
 import { checkMs } from '../subscription/subscription-settings.js';
-import type { ReleaseRecord } from '../layout/record.js';
-import type { Draft, DraftBuilder } from './publishing/draft.js';
-import { keepRestoredSecrets } from './publishing/keep-secrets.js';
-import { withdrawalsSince } from './reading/withdrawals.js';
+import type { Draft } from './publishing/draft.js';
+import { rollBackInEmergency, type RollbackMaker, rollBackTo } from './publishing/rollbacks.js';
+import { planRelease } from '../plan/release-plan.js';
+import type { Group } from '../rollout/groups.js';
 import { type Candidate, Preflight, type PreflightOptions, type PreflightReport } from './subscribers/preflight.js';
 import { Planner } from '../plan/planner.js';
-import type { NamespacePlan, PlanOptions, PlanRequest } from '../plan/types.js';
+import type { NamespacePlan, PlanOptions, PlanRequest, ReleasePlan, ReleasePlanRequest } from '../plan/types.js';
 import { Approvals } from '../policy/approvals.js';
 import { checkPolicy, type NamespacePolicy } from '../policy/policy.js';
 import { PolicyStore } from '../policy/policy-store.js';
@@ -41,17 +41,17 @@ import {
   requireKeys,
   type UnpublishedDocument,
 } from './publishing/encrypt-ahead.js';
-import { changeSchema, checkSchemaName, reencryptAll, repeatRelease } from './publishing/release-builders.js';
+import { changeSchema, checkSchemaName, reencryptAll } from './publishing/release-builders.js';
 import { ReleaseWriter } from './publishing/release-writer.js';
 import { ReleaseCheck } from './publishing/release-check.js';
 import { checkRelease, type HistoryOptions, ReleaseHistory } from './reading/release-history.js';
-import { Publisher, type ReleaseOptions } from './publishing/publisher.js';
+import { type PlannedRelease, Publisher } from './publishing/publisher.js';
 import { Remover } from './publishing/remover.js';
 import { Repairer } from './maintenance/repairer.js';
 import { Rollouts } from './publishing/rollouts.js';
 import { statusOf } from '../layout/current-release.js';
-import { releaseChanges, type ReleaseMaker } from './publishing/release-changes.js';
-import { checkRemoveOptions, checkRollbackOptions, checkStoreOptions } from './store-options.js';
+import { releaseChanges } from './publishing/release-changes.js';
+import { checkRemoveOptions, checkStoreOptions } from './store-options.js';
 import { checkWait, Subscribers } from './subscribers/subscribers.js';
 import type {
   AcknowledgementReport,
@@ -249,14 +249,19 @@ export class ConfigStore {
     }
     const candidateOf = async (one: ReleaseRequest): Promise<Candidate> => {
       let draft!: Draft;
-      const onDraft = (built: Draft): void => void (draft = built);
-      const maker = { ...this.#releaseMaker(true), onDraft, skipsValidation: defaults !== undefined };
+      const onPlanned = (planned: PlannedRelease): void => void ({ draft } = planned);
+      const maker = { ...this.#releaseMaker(true), onPlanned, skipsValidation: defaults !== undefined };
       const { release } = (await releaseChanges(one, { signal }, maker)).release;
       return { scope: checkScope(one.scope), release, draft };
     };
     const own = await candidateOf(request);
     const shared = defaults && (await candidateOf({ scope: { namespace }, changes: defaults }));
     return this.#preflight.ask({ ...own, defaults: shared }, timeoutMs, signal);
+  }
+
+  /** Returns what publishing a change or a rollback would do now: the changed values, the stages and their canaries. @throws as `publish` */
+  async planRelease(request: ReleasePlanRequest, options: PlanOptions = {}): Promise<ReleasePlan> {
+    return planRelease(request, options, this.#releaseMaker(true));
   }
 
   /** Compares a namespace with a desired state, and validates that state. Nothing is written; errors of a scope are part of the plan. */
@@ -266,6 +271,7 @@ export class ConfigStore {
       scopes: true,
       prune: true,
       partial: true,
+      reapply: true,
       resumes: true,
       rollout: true,
       strategy: true,
@@ -289,22 +295,22 @@ export class ConfigStore {
     return checked;
   }
 
-  #releaseMaker(isRehearsal: boolean): ReleaseMaker {
-    return { publisher: this.#maker, reader: this.#reader, keys: this.#keys, isRehearsal };
+  #releaseMaker(isRehearsal: boolean): RollbackMaker {
+    return {
+      publisher: this.#maker,
+      reader: this.#reader,
+      keys: this.#keys,
+      subscribers: this.#subscribers,
+      isRehearsal,
+    };
   }
 
   /**
    * Publishes the documents of an earlier release as a new one. Release 0 has no documents. The current schemas stay, unless `withSchemas`
-   * is set. @throws as `publish`; NotFoundError
+   * is set. Going back to the previous release skips a required strategy, unless the options ask for stages. @throws as `publish`; NotFoundError
    */
   async rollback(scope: Scope | string, release: number, options: RollbackOptions = {}): Promise<ReleaseResult> {
-    const checked = checkScope(scope);
-    const { signal, comment = `back to release ${release}` } = checkRollbackOptions(options);
-    checkRelease('release', release);
-    await this.#reader.sync(checked, signal);
-    const old = await this.#reader.recordOf(checked, release, signal);
-    const make = repeatRelease(this.#reader, checked, old, options);
-    return this.#restore(checked, make, { ...options, comment, repeats: old });
+    return rollBackTo(checkScope(scope), checkRelease('release', release), options, this.#releaseMaker(false));
   }
 
   /**
@@ -318,43 +324,7 @@ export class ConfigStore {
     reason: string,
     { author, signal, wait }: Pick<RollbackOptions, 'author' | 'signal' | 'wait'> = {},
   ): Promise<ReleaseResult> {
-    const checked = checkScope(scope);
-    if (checkText('reason', reason).trim() === '') throw new InvalidInputError('reason', 'must not be empty');
-    await this.#reader.sync(checked, signal);
-    const old = await this.#reader.recordOf(checked, checkRelease('release', release), signal);
-    const { current } = await this.#reader.current(checked, signal);
-    const withdrawals = await withdrawalsSince(this.#reader, { scope: checked, current, first: release }, signal);
-    if (release === 0 || release === current.rollout?.candidate.release || withdrawals.has(release)) {
-      throw new ForbiddenError(
-        'an emergency rollback requires a release that was in force, and has not been withdrawn',
-      );
-    }
-    const make = repeatRelease(this.#reader, checked, old, { signal });
-    const options = { author, comment: reason, signal, wait, repeats: old, isEmergency: true };
-    return this.#restore(checked, make, options);
-  }
-
-  /**
-   * Releases the draft of a rollback. The encryption of a key may itself be what has to be undone, because a subscriber lacks the key ring.
-   * So nothing is encrypted anew in an emergency, or while a subscriber rejects a release.
-   */
-  async #restore(
-    scope: Scope,
-    repeat: DraftBuilder,
-    options: ReleaseOptions & { readonly repeats: ReleaseRecord },
-  ): Promise<ReleaseResult> {
-    const { isEmergency, repeats, signal } = options;
-    const mayEncrypt = async (): Promise<boolean> =>
-      isEmergency !== true && (await this.#subscribers.list(scope, signal)).every(({ failed }) => failed === undefined);
-    const keys = this.#keys !== undefined && (await mayEncrypt()) ? this.#keys : undefined;
-    let warnings: string[] = [];
-    const make: DraftBuilder = async (base) => {
-      const kept = await keepRestoredSecrets(await repeat(base), base, { scope, keys, reader: this.#reader, signal });
-      ({ warnings } = kept);
-      return kept.draft;
-    };
-    const result = await this.#maker.make(scope, make, repeats.documents.map(documentId), options);
-    return warnings.length === 0 ? result : { ...result, warnings: [...warnings, ...(result.warnings ?? [])] };
+    return rollBackInEmergency(checkScope(scope), release, { author, reason, signal, wait }, this.#releaseMaker(false));
   }
 
   /**
@@ -473,7 +443,9 @@ export class ConfigStore {
   async promote(scope: Scope | string, options: PromoteOptions = {}): Promise<ScopeStatus> {
     const checked = checkScope(scope);
     const { requiredStrategy } = await this.#policies.read(checked.namespace, options.signal);
-    return statusOf(checked, await this.#rollouts.promote(checked, options, requiredStrategy));
+    const readGroups = async (release: number): Promise<Group[]> =>
+      this.#maker.readGroups(checked, await this.#reader.recordOf(checked, release, options.signal), options.signal);
+    return statusOf(checked, await this.#rollouts.promote(checked, options, requiredStrategy, readGroups));
   }
 
   /** Aborts a rollout: all subscribers return to the previous release. @throws NotFoundError when there is none */

@@ -45,6 +45,7 @@ export const RELEASE_REQUEST: OptionNames<ReleaseRequest> = {
   ...NOTE,
   rollout: true,
   strategy: true,
+  allowRefusals: true,
   source: true,
   emergency: true,
 };
@@ -64,6 +65,7 @@ const ROLLBACK_OPTIONS: OptionNames<RollbackOptions> = {
   withSchemas: true,
   rollout: true,
   strategy: true,
+  allowRefusals: true,
   ...PUBLISH_OPTIONS,
 };
 

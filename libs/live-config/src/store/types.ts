@@ -8,6 +8,7 @@ import type { ProcessFinder } from '../rollout/registered-process.js';
 import type { RolloutSpec } from '../rollout/spec.js';
 import type { RolloutOutcome, RolloutState } from '../rollout/state.js';
 import type { ConfigValidator } from '../validation/validate.js';
+import type { PlannedGroup } from '../plan/planned-group.js';
 
 /** The options of a `ConfigStore`. All of them have a default. */
 export interface ConfigStoreOptions {
@@ -57,8 +58,10 @@ export interface ReleaseRequest {
   readonly fence?: Fence | undefined;
   /** The stages in which the release is rolled out. By default, all subscribers get it at once. */
   readonly rollout?: RolloutSpec | undefined;
-  /** The name of a strategy in the namespace's policy, by which the release is rolled out in stages. */
+  /** The strategy by which the release is rolled out in stages: `canary`, or one of the namespace's policy. */
   readonly strategy?: string | undefined;
+  /** Says that the release is meant to refuse more requests, as with 401 or 429, so that the gates compare only failures. */
+  readonly allowRefusals?: boolean | undefined;
   readonly source?: ReleaseSource | undefined;
   /** The reason for releasing at once, without the approval or the strategy that the namespace requires. It aborts a running rollout. */
   readonly emergency?: string | undefined;
@@ -103,6 +106,8 @@ export interface RollbackOptions extends ReleaseNote {
   readonly withSchemas?: boolean | undefined;
   readonly rollout?: RolloutSpec | undefined;
   readonly strategy?: string | undefined;
+  /** Says that the release is meant to refuse more requests, as with 401 or 429, so that the gates compare only failures. */
+  readonly allowRefusals?: boolean | undefined;
   readonly wait?: PublishWait | undefined;
 }
 
@@ -128,6 +133,8 @@ export interface ReleaseResult {
   readonly acknowledgement?: AcknowledgementReport | undefined;
   /** Why the release was not staged, although a strategy was named or is required. */
   readonly strategySkipped?: string | undefined;
+  /** The affected groups with their canaries, if the release is staged. */
+  readonly groups?: readonly PlannedGroup[] | undefined;
   /** Warnings about parts of the release that are probably a mistake. The field is absent if there are none. */
   readonly warnings?: readonly string[] | undefined;
 }

@@ -15,7 +15,7 @@ export interface CanaryOfferInputs {
   readonly onOver: () => void;
 }
 
-/** Holds back the start of a subscriber for a moment while a rollout looks for a canary among new processes. See `starting-canaries.ts`. */
+/** Holds back the start of a subscriber for a moment while a rollout looks for a canary among new processes. See `seatStarters`. */
 export class CanaryOffer {
   readonly #in: CanaryOfferInputs;
   #hasDecided = false;

@@ -16,6 +16,7 @@ import type {
   SubscriptionOptions,
   SubscriptionView,
 } from './types.js';
+import type { RequestOutcome } from './request-outcome.js';
 
 /**
  * Keeps the configuration of an application current. It always shows one complete release, and keeps the last valid one when a newer one
@@ -178,11 +179,11 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
   }
 
   /**
-   * Counts a request that the process has served, for the gate `requests`. It only increments two counters, so it can be called for every
-   * request.
+   * Counts a request that the process has answered, for the gates of rollouts. `true` means `failed`, and `false` `served`. It only
+   * increments counters, so it can be called for every request. A `count` of 0 tells plans that an idle process can count.
    */
-  countRequest(isFailure: boolean): void {
-    this.#machine.countRequest(isFailure);
+  countRequest(outcome: RequestOutcome | boolean, count?: number): void {
+    this.#machine.countRequest(outcome, count);
   }
 
   /** Validates the newest release again, if the validators have rejected it. Call it when the cause may have passed. */

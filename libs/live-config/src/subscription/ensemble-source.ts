@@ -207,6 +207,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
       isHarmed: isHarmed || undefined,
       soaked: this.#soaks!.soaked,
       counts: this.#subscriber.requests.answers,
+      abilities: this.#subscriber.status.abilities,
       preflight: this.#preflight,
     };
     const unconfirmed = isUnconfirmed || undefined;

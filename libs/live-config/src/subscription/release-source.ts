@@ -4,6 +4,7 @@ import type { SubscriberCallbacks } from './subscriber-callbacks.js';
 import type { SavedState } from './local-copy.js';
 import type { Origin, SubscriberState } from './snapshot.js';
 import type { ConfigSnapshot, ReleaseNumbers, SubscriptionFailure } from './types.js';
+import type { Abilities } from '../layout/ack.js';
 
 /**
  * The releases to take, if any are acceptable, and those that were rejected on the way. The wanted releases come first among the
@@ -37,6 +38,7 @@ export interface SubscriberStatus {
   /** Whether the rejected release failed in the process, and not only in its validation. */
   readonly isHarmed: boolean;
   readonly isDeferring: boolean;
+  readonly abilities: Abilities;
   /** Whether the process passes its checks. */
   readonly isHealthy: boolean;
   /** Whether the wanted releases have been taken or rejected. */

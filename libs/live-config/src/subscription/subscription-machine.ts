@@ -19,6 +19,7 @@ import {
   type ReleaseNumbers,
   type SubscriptionFailure,
 } from './types.js';
+import type { RequestOutcome } from './request-outcome.js';
 
 const RETRY_LIMITS = { minMs: 500, maxMs: 30_000 };
 const LOCAL_COPY_AFTER_MS = 3000;
@@ -84,6 +85,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   /** Whether the program has ever given evidence of running a release. */
   #hasConfirmed = false;
   #isHealthy: boolean;
+  #countsRequests = false;
   /** Whether the process has been healthy at some time. Until then, nothing says that it can start on its release. */
   #hasStarted: boolean;
   #cancelSaveRetry: (() => void) | undefined;
@@ -149,6 +151,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       isHarmed: rejected !== undefined && this.#harmfulRelease !== undefined && isSame(rejected, this.#harmfulRelease),
       isDeferring: this.#deferred !== undefined,
       isHealthy: this.#isHealthy,
+      abilities: { countsRequests: this.#countsRequests, validates: this.#settings.validates !== false },
       isStarting: !this.#hasStarted && this.#replaced === undefined,
       hasJudged: this.#judged !== undefined,
     };
@@ -210,8 +213,15 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     if (this.#judged !== undefined) this.source.report();
   }
 
-  countRequest(isFailure: boolean): void {
-    this.requests.count(isFailure);
+  get isAskedForCounts(): boolean {
+    return this.requests.isAsked;
+  }
+
+  countRequest(outcome: RequestOutcome | boolean, count = 1): void {
+    this.requests.count(outcome === 'refused' || outcome === 'served' ? outcome : outcome ? 'failed' : 'served', count);
+    if (this.#countsRequests) return;
+    this.#countsRequests = true;
+    if (this.#applied !== undefined && this.#judged !== undefined && !this.closed.aborted) this.source.report();
   }
 
   retry(): void {

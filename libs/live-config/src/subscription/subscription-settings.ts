@@ -47,6 +47,7 @@ export interface SubscriptionSettings extends SubscriptionHost {
   readonly identity: InstanceIdentity;
   readonly process: { readonly incarnation: string; readonly host: string };
   readonly registeredAs?: string | undefined;
+  readonly validates?: boolean | undefined;
   readonly isHealthy?: boolean | undefined;
   readonly debounceMs: number;
   readonly ackSpreadMs: number;

@@ -2,6 +2,8 @@ import { type LevelDocument, mergeLevels } from '../effective.js';
 import type { ValidationIssue } from '../errors.js';
 import { limits } from '../limits.js';
 import { type CompiledSchema, compileSchema } from './json-schema.js';
+import { valueAt } from '../values/look-up.js';
+import { viewFor } from './schema-view.js';
 
 /** The schema of the merged tree; any other name is a document's. */
 export const APPLICATION_SCHEMA = '*';
@@ -16,11 +18,11 @@ export interface SchemaCheck {
 }
 
 /** Schemas ready for use, with their names. */
-export type CompiledSchemas = readonly (readonly [name: string, check: CompiledSchema])[];
+export type CompiledSchemas = readonly (readonly [name: string, check: CompiledSchema, schema: unknown])[];
 
 /** @throws InvalidInputError */
 export function compileSchemas(schemas: SchemaCheck['schemas']): CompiledSchemas {
-  return schemas.map(([name, schema]) => [name, compileSchema(schema, `schema ${name}`)]);
+  return schemas.map(([name, schema]) => [name, compileSchema(schema, `schema ${name}`), schema]);
 }
 
 /** What the schemas reject in any of the combinations, up to a bound. `onSchema` is called before each use of a schema. */
@@ -30,13 +32,22 @@ export function schemaIssues(
   onSchema?: (name: string) => void,
 ): ValidationIssue[] {
   const issues: ValidationIssue[] = [];
+  const untyped = scopes.flat().filter(({ format }) => format === 'properties');
+  const isUntyped = (name: string, text: string): boolean => untyped.some(({ value }) => valueAt(value, name) === text);
   for (const profiles of profileSets) {
     const { documents, values } = mergeLevels(scopes, profiles);
-    for (const [name, check] of compiled) {
+    for (const [name, check, root] of compiled) {
       const value = name === APPLICATION_SCHEMA ? values : documents.get(name)?.value;
       if (value === undefined) continue;
       onSchema?.(name);
-      issues.push(...check(value).map(({ path, message }) => ({ document: name, path, message, profiles })));
+      issues.push(
+        ...check(viewFor(value, { root, isUntyped })).map(({ path, message }) => ({
+          document: name,
+          path,
+          message,
+          profiles,
+        })),
+      );
     }
     if (issues.length >= limits.issuesMax) break;
   }

@@ -81,7 +81,7 @@ export class GracefulShutdown {
 
   #attach(server: Server): void {
     this.#hasTransport = true;
-    trackMessages(server, this.activity.attachMessages(protocolOf(server) !== undefined));
+    trackMessages(server, this.activity.attachMessages(protocolOf(server) !== undefined), this.health);
     const close = server.close.bind(server) as () => unknown;
     // A microservice closes its server before it calls any hook, so the drain must begin here. In a hybrid application, closing the server
     // does not end the application, so no drain begins.

@@ -2,6 +2,7 @@ import { CorralProcess, ProcessState } from '@corral/sdk/internal';
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Server } from 'node:http';
+import { observeThrownErrors } from '../config/thrown-errors.js';
 import { afterListen, onTransportServer } from '../microservices/transport-servers.js';
 
 /** Tells the state of the process about the servers of a Nest application. */
@@ -18,6 +19,8 @@ export class ProcessHealth extends ProcessState implements OnModuleInit {
 
   onModuleInit(): void {
     const server = this.http.httpAdapter?.getHttpServer() as Server | undefined;
-    if (typeof server?.on === 'function') this.attachHttp(server);
+    if (typeof server?.on !== 'function') return;
+    this.attachHttp(server);
+    observeThrownErrors();
   }
 }

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { MessageHandler, Server } from '@nestjs/microservices';
 import { PassThrough } from 'node:stream';
-import { concat, NEVER, type Observable, of } from 'rxjs';
+import { concat, NEVER, type Observable, of, throwError } from 'rxjs';
 import { InProgress } from '@corral/sdk/internal';
 import { trackMessages } from './track-requests.js';
 
@@ -19,4 +19,19 @@ it.each<[string, Observable<unknown>, unknown, number]>([
   server.addHandler('prices', async () => result);
   ((await tracked({}, call)) as Observable<unknown>).subscribe();
   expect([messages.releaseStreams(), messages.size]).toEqual([streamCount, 1 - streamCount]);
+});
+
+it.each<[string[], unknown, Observable<unknown>]>([
+  [['served'], 'prices', of(1)],
+  [['failed'], 'prices', throwError(() => ({ status: 'error', message: 'Internal server error' }))],
+  [['refused'], { service: 'Prices', rpc: 'Get' }, throwError(() => ({ code: 16 }))],
+  [[], { service: 'Health', rpc: 'Check' }, of(1)],
+])('counts %j for a message to %j', async (expected, pattern, result) => {
+  let tracked!: MessageHandler;
+  const server = { addHandler: (_pattern: unknown, handler: MessageHandler) => void (tracked = handler) } as Server;
+  const outcomes: string[] = [];
+  trackMessages(server, new InProgress(), { countRequest: (outcome, count) => count ?? outcomes.push(outcome) });
+  server.addHandler(pattern, async () => result);
+  ((await tracked({})) as Observable<unknown>).subscribe({ error: () => undefined });
+  expect(outcomes).toEqual(expected);
 });

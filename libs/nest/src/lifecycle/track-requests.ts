@@ -1,21 +1,42 @@
-import type { InProgress } from '@corral/sdk/internal';
+import { outcomeOfStatus, statusOfError } from '@corral/live-config/internal';
+import type { InProgress, ProcessState } from '@corral/sdk/internal';
 import { defer, finalize, isObservable, tap } from 'rxjs';
 import type { MessageHandler, Server } from '../microservices/types.js';
 
-/** Counts the handlers of a microservice until they have answered. This function must be called before the handlers are added. */
-export function trackMessages(server: Server, messages: InProgress): void {
+type Counter = Pick<ProcessState, 'countRequest'>;
+
+interface Observer {
+  readonly next: () => void;
+  readonly error: (error: unknown) => void;
+  readonly end: () => void;
+}
+
+/** Health checks would give a canary without users the traffic that it needs to pass. */
+const HEALTH_CHECK = /"service":"(?:grpc\.health\.v1\.)?Health"/u;
+
+/**
+ * Counts the handlers of a microservice until they have answered, and their outcomes for the gates of rollouts. This function must be called
+ * before the handlers are added.
+ */
+export function trackMessages(server: Server, messages: InProgress, outcomes?: Counter): void {
   const addHandler = server.addHandler.bind(server);
   server.addHandler = (pattern: unknown, handler, ...rest) => {
+    const counter = HEALTH_CHECK.test(JSON.stringify(pattern)) ? undefined : outcomes;
+    counter?.countRequest('served', 0);
     // The wrapper is a proxy, because NestJS chains the handlers of an event through their properties.
     const tracked = new Proxy<MessageHandler>(handler, {
       apply: (target, self, args: unknown[]) => {
         let hasEmitted = false;
         const end = messages.begin(() => hasEmitted || args.some(isGrpcStream));
-        return untilAnswered(
-          () => Reflect.apply(target, self, args),
-          end,
-          () => void (hasEmitted = true),
-        );
+        let status = 200;
+        return untilAnswered(() => Reflect.apply(target, self, args), {
+          next: () => void (hasEmitted = true),
+          error: (error) => void (status = statusOfError(error)),
+          end: () => {
+            end();
+            counter?.countRequest(outcomeOfStatus(status));
+          },
+        });
       },
     });
     addHandler(pattern, tracked, ...rest);
@@ -28,10 +49,13 @@ function isGrpcStream(argument: unknown): boolean {
   return typeof pipe === 'function' && typeof sendMetadata === 'function';
 }
 
-async function untilAnswered(handle: () => unknown, end: () => void, onValue: () => void): Promise<unknown> {
+async function untilAnswered(handle: () => unknown, { end, error, next }: Observer): Promise<unknown> {
   let result: unknown;
   try {
     result = await handle();
+  } catch (cause) {
+    error(cause);
+    throw cause;
   } finally {
     if (!isObservable(result)) end();
   }
@@ -41,6 +65,6 @@ async function untilAnswered(handle: () => unknown, end: () => void, onValue: ()
   const unused = setImmediate(end);
   return defer(() => {
     clearImmediate(unused);
-    return stream.pipe(tap(onValue), finalize(end));
+    return stream.pipe(tap({ next, error }), finalize(end));
   });
 }

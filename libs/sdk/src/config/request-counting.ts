@@ -1,5 +1,6 @@
 import type { Server, ServerResponse } from 'node:http';
 import type { ConfigSubscription } from '@corral/live-config';
+import { outcomeOfStatus, statusOfError } from '@corral/live-config/internal';
 import { CHECK_USER_AGENT } from '@corral/registry/internal';
 import { OpenRequests } from '../lifecycle/open-requests.js';
 
@@ -20,6 +21,13 @@ export interface CountingOptions {
   readonly nowMs: () => number;
 }
 
+const thrownStatuses = new WeakMap<object, number>();
+
+/** Makes a request count by the worst error that was thrown for it, unless its response has the status of an error anyway. */
+export function noteThrownError(request: object, error: unknown): void {
+  thrownStatuses.set(request, Math.max(thrownStatuses.get(request) ?? 0, statusOfError(error)));
+}
+
 /** A client ends an event stream by leaving, so only other responses must be complete. */
 const isCutShort = (response: ServerResponse): boolean =>
   !response.writableEnded && response.req.headers.accept?.includes('text/event-stream') !== true;
@@ -31,8 +39,9 @@ const isCutShort = (response: ServerResponse): boolean =>
 export function countRequests(
   server: Server,
   subscription: Pick<ConfigSubscription, 'countRequest'>,
-  { isFailedStatus = (status) => status >= 500, nowMs }: CountingOptions,
+  { isFailedStatus, nowMs }: CountingOptions,
 ): void {
+  subscription.countRequest('served', 0);
   const requests = OpenRequests.of(server);
   // The first request after a period ends that period, so no request needs a timer.
   let period = 0;
@@ -41,7 +50,7 @@ export function countRequests(
     for (const open of requests.all) {
       if (open.period === undefined || open.period === period || open.response.headersSent) continue;
       open.period = undefined;
-      subscription.countRequest(true);
+      subscription.countRequest('failed');
     }
     period += 1;
     periodEndMs = nowMs() + ANSWER_PERIOD_MS;
@@ -52,9 +61,13 @@ export function countRequests(
       const agent = open.request.headers['user-agent'] ?? '';
       if (agent !== CHECK_USER_AGENT && !CHECKERS.test(agent)) open.period = period;
     },
-    ended: ({ period: begunIn, response }) => {
+    ended: ({ period: begunIn, request, response }) => {
       if (begunIn === undefined) return;
-      subscription.countRequest(!response.headersSent || isFailedStatus(response.statusCode) || isCutShort(response));
+      const status =
+        response.statusCode >= 400 ? response.statusCode : (thrownStatuses.get(request) ?? response.statusCode);
+      subscription.countRequest(
+        !response.headersSent || isCutShort(response) ? 'failed' : outcomeOfStatus(status, isFailedStatus),
+      );
     },
   });
 }

@@ -1,3 +1,4 @@
+import type { RequestOutcome } from '@corral/live-config';
 import { errorMonitor, type EventEmitter } from 'node:events';
 import type { Server } from 'node:http';
 import { type CountingOptions, countRequests } from '../config/request-counting.js';
@@ -55,6 +56,11 @@ export class ProcessState {
       if (this.#state === 'failed') this.#become('running');
     });
     if (!server.listening) server.once('listening', this.expectServer(server));
+  }
+
+  /** Counts requests that have come by another transport than HTTP. */
+  countRequest(outcome: RequestOutcome, count?: number): void {
+    for (const subscription of this.#subscriptions.keys()) subscription.countRequest(outcome, count);
   }
 
   /** Makes the start wait for a server, and returns the function to call when it listens. */

@@ -10,7 +10,8 @@ const DOCUMENT = /^Document /;
 async function publish(page: Page, comment: string, isGradual = false): Promise<void> {
   await page.getByRole('button', { name: /^Publish the change/ }).click();
   await page.getByRole('textbox', { name: 'Reason' }).fill(comment);
-  if (isGradual) await page.getByText('Staged rollout').click();
+  await page.getByRole('region', { name: 'Plan' }).getByText('pricing (2 running) begins with').waitFor();
+  await page.getByText(isGradual ? 'Staged rollout' : 'All instances at once').click();
   await page.getByRole('button', { name: 'Publish', exact: true }).click();
 }
 

@@ -116,6 +116,7 @@ describe.each(WAYS)('every operation, %s', (way) => {
     );
     const running = (n: number) => fleet.flatMap(({ current }, i) => (current.values['n'] === n ? [i] : []));
     const rollout = { stages: [{ select: { labels: { track: 'canary' }, percent: 50 }, soakMs: 600_000 }] };
+    expect((await call('config.planRelease', { ...scope, changes: main('n: 77') })).documents).toHaveLength(1);
     expect((await call('config.preflight', { ...scope, changes: main('n: 2') })).accepted).toHaveLength(40);
 
     await call('config.publish', { ...scope, changes: main('n: 2'), rollout });

@@ -1,4 +1,5 @@
 import './acknowledgement.suite.js';
+import './canary.suite.js';
 import './judgement.suite.js';
 import './leaks.suite.js';
 import './nest.suite.js';

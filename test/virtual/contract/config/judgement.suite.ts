@@ -46,8 +46,8 @@ describe.each(['direct', 'remote'] as const)('among processes that subscribe (%s
     expect([countOn(2, eu), countOn(2, plain)]).toEqual([1, 1]);
     const { canaries } = (await two.apis[0].get(`${CART}/status`)).body.rollout;
     expect(groups).toEqual([
-      { application: 'cart', profiles: ['eu'], subscribers: 2, canaries: [canaries[0]], stage: 0 },
-      { application: 'cart', profiles: [], subscribers: 2, canaries: [canaries[1]], stage: 0 },
+      { application: 'cart', profiles: ['eu'], subscribers: 2, canaries: [canaries[0]], stage: 0, evidence: 'health' },
+      { application: 'cart', profiles: [], subscribers: 2, canaries: [canaries[1]], stage: 0, evidence: 'health' },
     ]);
   });
 
@@ -77,7 +77,7 @@ describe.each(['direct', 'remote'] as const)('among processes that subscribe (%s
     expect([countOn(2, idle), serving.seen]).toEqual([0, [1, 2]]);
   });
 
-  it('a canary that is drained during its stage is joined by another, which soaks in full', async () => {
+  it('a canary that is drained during its stage is replaced by another, which soaks in full', async () => {
     const replicas = await startAll('a b c', { registers: true });
     await fleet.publish(2, { stage: SMALL });
     await drain((await two.apis[0].get(`${CART}/status`)).body.rollout.canaries[0] as string);
@@ -147,7 +147,7 @@ describe.each(['direct', 'remote'] as const)('among processes that subscribe (%s
     });
 
     it('is undecided without traffic, and says so', async () => {
-      await startTwo();
+      for (const { handle } of await startTwo()) handle.countRequest('served', 0);
       expect(await serve([], () => 0)).toContain('gate requests did not decide in time (cart has no traffic)');
     });
   });

@@ -119,7 +119,7 @@ describe.each(['direct', 'remote'] as const)('a process that subscribes (%s)', (
     expect(await outcome()).toBe('completed: all stages passed');
   });
 
-  it('fails the stage when the successor of such a scale-in leaves too', async () => {
+  it('fails the stage when three successors of such a scale-in leave too', async () => {
     // Without a peer that stays, the group would vanish with its canaries, and no departure would be counted.
     await start('peer');
     const canaries = [];
@@ -128,11 +128,13 @@ describe.each(['direct', 'remote'] as const)('a process that subscribes (%s)', (
     await sleep(4000);
     await two.stage.wait(Promise.all(canaries.map(({ handle }) => handle.close())));
     await sleep(3000);
-    const successor = await start('e', { labels: CANARY });
-    await sleep(3000);
-    await two.stage.wait(successor.handle.close());
-    await sleep(3000);
-    expect(await outcome()).toContain('5 canaries left');
+    for (const name of ['e', 'f', 'g']) {
+      const successor = await start(name, { labels: CANARY });
+      await sleep(3000);
+      await two.stage.wait(successor.handle.close());
+      await sleep(3000);
+    }
+    expect(await outcome()).toContain('7 canaries left');
   });
 
   it('gets at most three successors', async () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { NAMESPACE, Replicas } from '../config/replicas.js';
 import { ConsulCaller } from './consul-caller.js';
 import { KeyStage, yaml } from './key-stage.js';
 
@@ -64,6 +65,17 @@ describe("writes to keys of Consul's API keep", () => {
     await set(key, value);
     expect(JSON.stringify(await config('till/effective?secrets=masked'))).not.toContain('second');
     expect(await effective()).toEqual({ pin: 'second' });
+  });
+
+  it('a required strategy, and wait for its rollout', async () => {
+    const fleet = new Replicas(two, 'remote');
+    await fleet.publish(1);
+    const replicas = [await fleet.start('a'), await fleet.start('b')];
+    await two.as('root').send('PUT', `${NAMESPACE}/policy`, { requiredStrategy: 'canary', requireApproval: false });
+    await first.put('kv/shop/cart/limit', '2');
+    expect((await first.put('kv/shop/cart/limit', '3')).status).toBe(409);
+    await two.stage.sleep(2000);
+    expect(replicas.map(({ seen }) => seen.at(-1)).sort()).toEqual([1, 2]);
   });
 
   it('the encryption of a key that is deleted and written again', async () => {

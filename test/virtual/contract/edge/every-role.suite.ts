@@ -84,7 +84,7 @@ const BODIES: readonly (readonly [RegExp, object])[] = [
   [/\/heartbeats$/, { heartbeats: [{ service: 'shop-web', id: 'w' }] }],
   [/\/certificates$/, { csr: 'PEM' }],
   [/\/drain$/, { graceMs: 0 }],
-  [/\/(releases|check|preflight)$/, { changes }],
+  [/\/(releases|check|preflight|release-plan)$/, { changes }],
   [/\{application\}\/reveal$/, { path: 'a' }],
   [/\/encrypt$/, { format: 'yaml', content: 'x: 1' }],
   [/\{namespace\}\/plan$/, { scopes: [] }],

@@ -12,6 +12,7 @@ import type { TestCommand } from '../cli/test-command.js';
 import { canarySuite } from './canary.suite.js';
 import { historySuite } from './history.suite.js';
 import { INSTANCES_COPY } from './released-copies.js';
+import { metricsSuite } from './metrics.suite.js';
 import { reloadsSuite } from './reloads.suite.js';
 import { restartsSuite } from './restarts.suite.js';
 import { subscriptionSuite } from './subscription.suite.js';
@@ -441,6 +442,7 @@ describe.each(VIAS)('a job under corral run through the %s', (via) => {
 });
 
 describe('a canary', () => canarySuite(stage));
+describe('the evidence of a program', () => metricsSuite(stage));
 describe('reloads', () => reloadsSuite(stage));
 describe('restarts of replicas', () => restartsSuite(stage));
 describe('--wait for a release', () => waitSuite(stage));

@@ -7,7 +7,6 @@ import {
   reportOf,
   ScopeReader,
   SessionlessSubscribers,
-  SoakEvidence,
   SoakTimers,
   StageJudge,
   Subscribers,
@@ -52,15 +51,25 @@ const hostingWith = (change: Partial<Arrival>, lingerMs?: number): Mutation =>
   );
 
 /** The stage's own time counts for each subscriber that has acknowledged the release. */
-const soakingByStage = replacing(SoakEvidence.prototype, 'judge', () => {
-  const sinceMs = new WeakMap<SoakEvidence, number>();
-  return function (this: SoakEvidence, { level, state }, selected, nowMs) {
-    sinceMs.set(this, sinceMs.get(this) ?? nowMs);
-    const isOver = nowMs - sinceMs.get(this)! >= state.stages[state.stage]!.soakMs;
-    const runs = (one: Ack): boolean => (level === 'own' ? one.release : one.defaultsRelease) === state.release;
-    return new Map([...selected].map(([key, one]) => [key, isOver && runs(one) ? 'soaked' : 'none']));
-  };
-});
+const stageStartsMs = new WeakMap<StageJudge, number>();
+const soakingByStage = replacing(
+  StageJudge.prototype,
+  'step',
+  (step) =>
+    function (this: StageJudge, trial, facts) {
+      const { release, stage, stages } = trial.state;
+      stageStartsMs.set(this, stageStartsMs.get(this) ?? facts.nowMs);
+      if (facts.nowMs - stageStartsMs.get(this)! < stages[stage]!.soakMs) return step.call(this, trial, facts);
+      const soaked = [`${trial.level}:${release}:${stage}`];
+      const confirming = (one: Ack): Ack => ({
+        ...one,
+        incarnation: one.incarnation ?? 'any',
+        details: { ...one.details, soaked },
+      });
+      const fleet = new Map([...facts.fleet].map(([application, all]) => [application, all.map(confirming)]));
+      return step.call(this, trial, { ...facts, fleet });
+    },
+);
 
 export const rolloutMutants: readonly Mutant[] = [
   {
@@ -161,7 +170,16 @@ export const rolloutMutants: readonly Mutant[] = [
     apply: judging((step, { level, state }, facts) => {
       if (level === 'own') return step({ level, state }, facts);
       const fleet = new Map([['all', [...facts.fleet.values()].flat()]]);
-      return step({ level, state: { ...state, untraced: [] } }, { ...facts, fleet });
+      return step(
+        {
+          level,
+          state: {
+            ...state,
+            seats: state.seats?.map((seat) => ({ ...seat, group: seat.group.replace(/^\S+/, 'all') })),
+          },
+        },
+        { ...facts, fleet },
+      );
     }),
   },
   {

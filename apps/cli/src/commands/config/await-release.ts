@@ -52,6 +52,7 @@ export async function awaitRelease(
     onOutage: (line) => log.interrupt(line),
   };
   const outcome = await awaitOutcome(store, { ...checkScope(scope), release }, options).finally(() => log.close());
+  for (const line of outcome.evidence ?? []) writeError(`evidence: ${printable(line)}\n`);
   await say(outcome.error ?? outcome.acknowledgement!.summary);
   return outcome;
 }

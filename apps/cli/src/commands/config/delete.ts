@@ -23,9 +23,9 @@ export function defineDelete(parent: Command): void {
     )
     .action(async (scope, name, { all, comment, force, profile, wait, ...options }) => {
       if (all) {
-        if ((name ?? profile ?? comment ?? wait ?? options.rollout) === undefined)
+        if ((name ?? profile ?? comment ?? wait ?? options.rollout ?? options.canary) === undefined)
           return deleteAll(scope, { ...options, force });
-        throw new UsageError('--all takes no document, --profile, --comment, --rollout or --wait');
+        throw new UsageError('--all takes no document, --profile, --comment, --canary, --rollout or --wait');
       }
       if (name === undefined) throw new UsageError('name a document, or delete the whole application with --all');
       if (force) throw new UsageError('--force requires --all');

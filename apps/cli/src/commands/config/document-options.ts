@@ -3,6 +3,7 @@ import type { WaitOutcome } from '@corral/api';
 import type {
   AcknowledgementReport,
   DocumentKey,
+  ReleasePlan,
   ReleaseRequest,
   ReleaseResult,
   RolloutSpec,
@@ -13,6 +14,7 @@ import { durationMs } from '../../command-line/parsers.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
+import { groupLine, printable, releasePlanLines, skippedInWords } from './as-code/plan-lines.js';
 import { awaitRelease, waitingOf } from './await-release.js';
 import { readSpec } from './read-spec.js';
 import { type StoreOptions, withStore } from './with-store.js';
@@ -41,6 +43,8 @@ export interface ReleaseOptions extends OutputOptions {
   readonly wait?: number | true | undefined;
   readonly confirmed?: boolean | undefined;
   readonly rollout?: string | undefined;
+  readonly canary?: boolean | undefined;
+  readonly allowRefusals?: boolean | undefined;
 }
 
 export const waitOption = () =>
@@ -50,23 +54,37 @@ export const waitOption = () =>
   ).argParser(durationMs);
 
 export const emergencyOption = (description = 'skip approval and strategy, and abort a running rollout') =>
-  new Option('--emergency <reason>', description).conflicts(['comment', 'rollout']);
+  new Option('--emergency <reason>', description).conflicts(['comment', 'rollout', 'canary']);
 
 export const confirmedOption = () =>
   new Option('--confirmed', 'wait, and do not count subscribers to which it is only delivered').implies({ wait: true });
 
-/** Returns the strategy name or the rollout file that `--rollout` gives. @throws InvalidInputError | ParseError */
-export function rolloutOf({ rollout }: Pick<ReleaseOptions, 'rollout'>): Pick<ReleaseRequest, 'rollout' | 'strategy'> {
+export const canaryOption = () =>
+  new Option('--canary', 'try it on a few replicas first, and roll back if they fail').conflicts('rollout');
+
+type StageFlags = Pick<ReleaseOptions, 'allowRefusals' | 'canary' | 'rollout'>;
+
+/** Returns the fields of a release that say how it is rolled out. @throws as `stagesOf` */
+export const rolloutOf = (flags: StageFlags): Pick<ReleaseRequest, 'allowRefusals' | 'rollout' | 'strategy'> => ({
+  ...stagesOf(flags),
+  allowRefusals: flags.allowRefusals,
+});
+
+/** Returns the strategy name or the rollout file that the flags give. @throws InvalidInputError | ParseError */
+export function stagesOf({ canary, rollout }: StageFlags): Pick<ReleaseRequest, 'rollout' | 'strategy'> {
+  if (canary === true) return { strategy: 'canary' };
   if (rollout === undefined || !/\.(?:ya?ml|json)$/.test(rollout)) return { strategy: rollout };
   return { rollout: checkStrategy(rollout, readSpec(rollout) as RolloutSpec) };
 }
 
-/** Adds `--comment`, `--rollout`, `--wait`, `--confirmed` and `--output`. */
+/** Adds the flags of `ReleaseOptions`. */
 export function releasing<Args extends unknown[], Own extends OptionValues>(
   command: Command<Args, Own>,
 ): Command<Args, Own & ReleaseOptions> {
   return command
     .option('-m, --comment <text>', 'comment for the history')
+    .addOption(canaryOption())
+    .option('--allow-refusals', 'the canaries are meant to answer more requests with 4xx')
     .option('--rollout <strategy>', 'release in stages: a strategy of the namespace, or a YAML file')
     .addOption(waitOption())
     .addOption(confirmedOption())
@@ -77,8 +95,6 @@ export function printWarnings(warnings: readonly string[] = []): void {
   for (const warning of warnings) console.error(`corral: warning: ${withoutControls(warning)}`);
 }
 
-export const skippedInWords = (reason: string): string => `the strategy was skipped: ${reason}`;
-
 /**
  * Prints which release was made. With `--wait`, it follows the release until that is in force. The wait is separate from the publishing
  * request, because the command could not tell whether there is a release if the platform stopped during that request.
@@ -86,8 +102,9 @@ export const skippedInWords = (reason: string): string => `the strategy was skip
 export async function printRelease(
   options: OutputOptions & StoreOptions & Pick<ReleaseOptions, 'confirmed' | 'wait'>,
   scope: string,
-  result: ReleaseResult,
+  result: ReleasePlan | ReleaseResult,
 ): Promise<void> {
+  if (!('release' in result)) return show(options, result, () => releasePlanLines(scope, result));
   const { release, staged = false } = result.release;
   const { output, wait } = options;
   const isDefaults = !scope.includes('/');
@@ -97,6 +114,8 @@ export async function printRelease(
       ...(result.strategySkipped === undefined ? [] : [skippedInWords(result.strategySkipped)]),
     ]);
   printWarnings(result.warnings);
+  // Scripts read the release from standard output, so the canaries are shown with the progress.
+  if (output === 'table') for (const group of result.groups ?? []) console.error(printable(groupLine(group)));
   if (wait === undefined) return print();
   // A program gets a single value, which normally includes the acknowledgement. A rollout is printed before the wait, because the program
   // may have to promote it.

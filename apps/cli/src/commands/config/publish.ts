@@ -12,6 +12,7 @@ import {
   releasing,
   rolloutOf,
 } from './document-options.js';
+import { dryRunOption, publishOrPlan } from './dry-run.js';
 import { readText } from './read-text.js';
 import { isSectionOf, springSections } from './spring-sections.js';
 import { documentIfAny, warnIfSimilar, withWritableStore } from './with-store.js';
@@ -26,6 +27,7 @@ export function definePublish(parent: Command): void {
     .option('--document <name>', 'its name', 'main')
     .option('--profile <name>', 'only applications with this profile see it')
     .addOption(new Option('--format <format>', 'inferred from the file name by default').choices(SOURCE_FORMATS))
+    .addOption(dryRunOption())
     .addOption(emergencyOption())
     .addOption(keyFileOption())
     .addHelpText('after', notes({ examples: ['corral config publish shop/web web.yaml --comment "more workers"'] }))
@@ -51,7 +53,7 @@ export function definePublish(parent: Command): void {
         const written = new Set(sections.map(documentId));
         const stored = status.release === 0 ? [] : (await store.documents(checkScope(scope))).documents;
         const outdated = stored.filter((each) => isSectionOf(key, each) && !written.has(documentId(each)));
-        return store.publish({
+        return publishOrPlan(store, options, {
           ...checkScope(scope),
           changes: [
             ...sections.map((section) => ({ ...section, format })),

@@ -1,15 +1,14 @@
 import type { Command } from '@commander-js/extra-typings';
-import { type ConfigApi, isProblem } from '@corral/api';
 import type { ReleaseInfo } from '@corral/live-config';
 import { checkScope, documentId } from '@corral/live-config/internal';
-import { UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { wholeNumber } from '../../command-line/parsers.js';
 import { colouredDiff } from '../../output/coloured-diff.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
-import { keyFileOption, ofScope, printRelease, releasing, rolloutOf } from './document-options.js';
+import { ofScope } from './document-options.js';
 import { describeRejections, type Rejection, rejectionsIn } from './rejections.js';
+import { defineRollback } from './rollback.js';
 import { defineRolloutStatus } from './rollout-status.js';
 import { defineSubscribers } from './subscribers.js';
 import { requireReleases, withStore } from './with-store.js';
@@ -50,39 +49,8 @@ export function defineReleases(parent: Command): void {
         ]),
       );
     });
-  releasing(ofScope(parent, 'rollback', 'roll back to an earlier release'))
-    .argument('<release>', 'its number; 0 removes all documents', wholeNumber)
-    .option('--with-schemas', 'also restore its schemas')
-    .option('--emergency <reason>', 'skip approval and strategy, and abort a running rollout')
-    .addOption(keyFileOption())
-    .addHelpText('after', notes({ examples: ['corral config rollback shop/web 1'] }))
-    .action(async (scope, release, { comment, emergency, withSchemas, ...options }) => {
-      if (emergency !== undefined && (comment ?? withSchemas ?? options.rollout) !== undefined) {
-        throw new UsageError('--emergency cannot be combined with --comment, --with-schemas or --rollout');
-      }
-      const result = await withStore(options, async (store) => {
-        if (emergency !== undefined)
-          return store.emergencyRollback({ ...checkScope(scope), release, reason: emergency });
-        if (release === 0) {
-          await warnOfEmptying(store, scope).catch((error: unknown) => {
-            // A denial is ignored here, because the rollback's own denial names the role that it requires.
-            if (!isProblem(error, 'forbidden')) throw error;
-          });
-        }
-        return store.rollback({ ...checkScope(scope), release, comment, withSchemas, ...rolloutOf(options) });
-      });
-      await printRelease(options, scope, result);
-    });
+  defineRollback(parent);
   defineRollout(parent);
-}
-
-/** Warns that release 0 empties the scope, because 0 is easily mistaken for the previous release. */
-async function warnOfEmptying(store: ConfigApi, scope: string): Promise<void> {
-  const { release } = await store.status(checkScope(scope));
-  if (release === 0) return;
-  console.error(
-    `corral: release 0 has no documents, so this empties ${scope}; "corral config rollback ${scope} ${release}" restores them`,
-  );
 }
 
 type Marks = Partial<ReleaseInfo> & { readonly rejectedBy: readonly Rejection[] | undefined };

@@ -35,21 +35,40 @@ export function defineRolloutStatus(parent: Command): void {
 function statusLines({ lastRollout, rollout }: ScopeStatus): string[] {
   if (rollout === undefined) {
     if (lastRollout === undefined) return ['there has been no rollout'];
-    return [`release ${lastRollout.release} was ${lastRollout.outcome.replace('-', ' ')}: ${lastRollout.reason}`];
+    return [
+      `release ${lastRollout.release} was ${lastRollout.outcome.replace('-', ' ')}: ${lastRollout.reason}`,
+      ...(lastRollout.evidence ?? []),
+    ];
   }
-  const { canaries = [], release, stage, stages, status } = rollout;
+  const { canaries = [], release, seats = [], stage, stages, status } = rollout;
   const lines = [`release ${release} is ${status.replace('-', ' ')} in stage ${stage + 1} of ${stages.length}`];
-  if (canaries.length > 0) lines.push(`named canaries: ${canaries.join(', ')}`);
-  const rows = (surveyOf(rollout)?.groups ?? []).map(({ before, canaries: own, group, others, result }) => [
-    group,
-    failures(own),
-    before === undefined ? failures(others) : `${failures(before)}, before the release`,
-    VERDICTS[result],
-  ]);
+  if (seats.length > 0)
+    lines.push(
+      ...tableOf([['group', 'canary', 'state'], ...seats.map(({ group, name, state }) => [group, name, state])]),
+    );
+  else if (canaries.length > 0) lines.push(`named canaries: ${canaries.join(', ')}`);
+  const rows = (surveyOf(rollout)?.groups ?? []).map(
+    ({ before, canaries: own, group, isUncounted, others, result }) => [
+      group,
+      failures(own),
+      before === undefined ? failures(others) : `${failures(before)}, before the release`,
+      isUncounted === true ? 'not counted' : VERDICTS[result],
+    ],
+  );
   return rows.length === 0
     ? lines
     : [...lines, ...tableOf([['group', 'canaries failed', 'others failed', 'verdict'], ...rows])];
 }
 
-const failures = ({ failed, total }: { readonly failed: number; readonly total: number }): string =>
-  total === 0 ? 'no requests' : `${failed} of ${total} (${((100 * failed) / total).toFixed(1)} %)`;
+const failures = ({
+  failed,
+  refused,
+  total,
+}: {
+  readonly failed: number;
+  readonly refused?: number | undefined;
+  readonly total: number;
+}): string =>
+  total === 0
+    ? 'no requests'
+    : `${failed} of ${total} (${((100 * failed) / total).toFixed(1)} %)${refused ? `, ${refused} refused` : ''}`;

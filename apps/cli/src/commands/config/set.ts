@@ -19,6 +19,7 @@ import {
   releasing,
   rolloutOf,
 } from './document-options.js';
+import { dryRunOption, publishOrPlan } from './dry-run.js';
 import { numberTypeOf } from './number-type.js';
 import { warnIfOverridden } from './overridden-values.js';
 import { editableDocument, warnIfSimilar, withWritableStore } from './with-store.js';
@@ -34,6 +35,7 @@ export function defineSet(parent: Command): void {
     .argument('<name=value...>', 'such as currency=EUR, server.port=8080 or hosts[1]=b', assignments)
     .option('--document <name>', 'document name; created if missing', 'main')
     .option('--profile <name>', 'the document of a profile')
+    .addOption(dryRunOption())
     .addOption(emergencyOption())
     .addOption(keyFileOption())
     .addHelpText(
@@ -70,7 +72,7 @@ export function defineSet(parent: Command): void {
             values.map((one) => one.name),
           );
         const changes = [{ ...key, format, content: edited }];
-        return store.publish({
+        return publishOrPlan(store, options, {
           ...checkScope(scope),
           changes,
           comment,

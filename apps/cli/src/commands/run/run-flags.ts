@@ -56,6 +56,8 @@ const withDeliveryFlags = (command: Command) =>
     .option('--config <scope>', 'subscribe to NAMESPACE/APPLICATION')
     .option('--profile <names>', 'profiles; the last one wins', listed)
     .option('--label <key=value>', 'selects rollout stages; repeatable', repeated)
+    .option('--metrics <path>', "the program's Prometheus endpoint, for canaries: /PATH or a URL")
+    .option('--request-metric <name[:label]>', 'its counter of requests and status label, if they are unusual')
     .option('--key-file <file>', 'keys of encrypted values [CORRAL_CONFIG_KEYS]')
     .option('--env', 'pass values as environment variables')
     .option('--env-prefix <text>', 'prefix of their names')

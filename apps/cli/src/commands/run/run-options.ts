@@ -19,6 +19,7 @@ import {
   templateOf,
   urlOf,
 } from './flag-values.js';
+import { metricsOf } from './metrics-flag.js';
 import type { RunFlags } from './run-flags.js';
 
 const DURATION_MS_MAX = 86_400_000;
@@ -33,7 +34,8 @@ const REQUIRES: readonly (readonly [keyof RunFlags, readonly (keyof RunFlags)[]]
     ['envoy', 'meshPlatform', 'meshPort', 'meshProtocol', 'meshListen', 'upstream', 'meshNamespace', 'meshAdmin'],
   ],
   ['port', ['service']],
-  ['config', ['env', 'file', 'profile', 'label', 'keyFile']],
+  ['config', ['env', 'file', 'profile', 'label', 'keyFile', 'metrics']],
+  ['metrics', ['requestMetric']],
 ];
 
 /** Where the run takes place. */
@@ -77,6 +79,7 @@ export function runOptionsOf(flags: RunFlags, words: readonly string[], place: P
         : { service, id, address: place.address, metadata, ...Object.fromEntries(details) },
     check: checkOf(flags, place.address),
     config: configOf(flags, id),
+    metrics: metricsOf(flags, place.address),
     exportsEnv: flags.env === true,
     env: { prefix: flags.envPrefix ?? '', allowed: flags.envAllow ?? [] },
     files,

@@ -14,7 +14,7 @@ import { DocumentsTab } from './documents/documents-tab.js';
 import { type Effective, EffectiveTab } from './effective-tab.js';
 import { HistoryTab } from './history/history-tab.js';
 import { Rollout } from './rollout/rollout.js';
-import { Withdrawn } from './rollout/withdrawn.js';
+import { LastRollout } from './rollout/last-rollout.js';
 import { SchemasTab } from './schemas-tab.js';
 import { apiOf, nameOf, type Scope } from './scope.js';
 import { SubscribersTab } from './subscribers-tab.js';
@@ -50,7 +50,7 @@ export function ApplicationPage({ scope }: { readonly scope: Scope }): React.JSX
       {status === undefined && problem === undefined && <Loader aria-label="Loading" />}
       <PendingApprovals {...scope} />
       {status?.rollout !== undefined && <Rollout scope={scope} rollout={status.rollout} />}
-      {status !== undefined && <Withdrawn status={status} />}
+      {status !== undefined && <LastRollout status={status} />}
       {status !== undefined && <Acknowledgement scope={scope} status={status} />}
       <Tabs value={tab} onChange={(next) => setTab(next ?? 'documents')} keepMounted={false}>
         <Tabs.List mb="md">

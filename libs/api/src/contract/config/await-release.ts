@@ -56,6 +56,8 @@ export interface ReleaseWaitOptions {
 export interface WaitOutcome {
   /** Why the release is not in force, or not known to be. */
   readonly error?: string | undefined;
+  /** What the canaries have shown, if the release has completed a rollout. */
+  readonly evidence?: readonly string[] | undefined;
   /** The last acknowledgement report. It is absent if the wait ended during the rollout. */
   readonly acknowledgement?: AcknowledgementReport | undefined;
 }
@@ -92,6 +94,7 @@ class ReleaseWait {
   readonly #clock: HostClock;
   readonly #limitMs: number | undefined;
   #endsAtMs: number;
+  #evidence: WaitOutcome['evidence'];
 
   constructor(store: Reads, { application, namespace, release }: ReleaseRef, options: ReleaseWaitOptions) {
     this.#store = store;
@@ -106,7 +109,8 @@ class ReleaseWait {
   async toEnd(): Promise<WaitOutcome> {
     try {
       const error = await this.#followRollout();
-      return error === undefined ? await this.#followSubscribers() : { error: await this.#addStuckCanaries(error) };
+      if (error !== undefined) return { error: await this.#addStuckCanaries(error) };
+      return { ...(await this.#followSubscribers()), ...(this.#evidence && { evidence: this.#evidence }) };
     } catch (error) {
       if (!(error instanceof WaitOverError)) throw error;
       return { error: this.#prefixWithRelease(error.message) };
@@ -140,6 +144,7 @@ class ReleaseWait {
       signal: this.#options.signal,
     })) {
       const line = this.#prefixWithRelease(progressInWords(this.#scope, progress));
+      this.#evidence = progress.evidence;
       if (progress.stages === 0) return progress.status === 'completed' ? undefined : line;
       this.#options.onProgress?.(line, step !== `${progress.stage} ${progress.status}`);
       step = `${progress.stage} ${progress.status}`;

@@ -32,6 +32,9 @@ export class PlanDto {
   @FlagField({ description: 'Ignore the applications that scopes does not name', optional: true })
   readonly partial?: boolean;
 
+  @FlagField({ description: 'Do not hold back changes that were rolled back or aborted', optional: true })
+  readonly reapply?: boolean;
+
   @NameField({
     description: 'The hash of a plan that is being applied; its own releases do not change the hash',
     optional: true,

@@ -22,6 +22,15 @@ import { RELEASE_MAX } from './scope.js';
 
 const PATH_LENGTH_MAX = 1024;
 const ROLLOUT = { description: 'Staged rollout. By default, all instances get the release at once', optional: true };
+const STRATEGY = {
+  description: "Staged rollout by a strategy: canary, or one of the namespace's policy",
+  optional: true,
+  example: 'canary',
+};
+const ALLOW_REFUSALS = {
+  description: 'The release is meant to refuse more requests, so the gates compare only failures',
+  optional: true,
+};
 const SCHEMAS = {
   description:
     'JSON Schemas that the same release binds, by document or * for the merged tree; null removes one. Requires the admin role',
@@ -154,12 +163,11 @@ export class PublishDto extends ReleaseNoteDto {
   @ObjectField(SCHEMAS)
   readonly schemas?: Readonly<Record<string, unknown>>;
 
-  @NameField({
-    description: "Staged rollout by a strategy of the namespace's policy",
-    optional: true,
-    example: 'canary',
-  })
+  @NameField(STRATEGY)
   readonly strategy?: string;
+
+  @FlagField(ALLOW_REFUSALS)
+  readonly allowRefusals?: boolean;
 
   @PartField(() => SourceDto, { description: 'Marks a release that was applied from a folder', optional: true })
   readonly source?: SourceDto;
@@ -178,6 +186,40 @@ export class PublishDto extends ReleaseNoteDto {
 
   @PartField(() => RolloutDto, ROLLOUT)
   readonly rollout?: RolloutDto;
+}
+
+export class PlannedRollbackDto {
+  @IntegerField({ description: 'Default: the previous release', optional: true, min: 0, max: RELEASE_MAX })
+  readonly release?: number;
+
+  @FlagField({ description: 'Also restore the schemas of that release', optional: true })
+  readonly withSchemas?: boolean;
+}
+
+/** A request for the plan of a release or a rollback. */
+export class PlanReleaseDto {
+  @PartsField(() => ChangeDto, { description: 'What would change', optional: true, max: limits.changesMax })
+  readonly changes?: readonly ChangeDto[];
+
+  @ObjectField(SCHEMAS)
+  readonly schemas?: Readonly<Record<string, unknown>>;
+
+  @PartField(() => PlannedRollbackDto, { description: 'Plans a rollback instead of changes', optional: true })
+  readonly rollback?: PlannedRollbackDto;
+
+  @NameField(STRATEGY)
+  readonly strategy?: string;
+
+  @PartField(() => RolloutDto, ROLLOUT)
+  readonly rollout?: RolloutDto;
+
+  @TextField({
+    description: 'Plans an emergency release with this reason',
+    optional: true,
+    min: 1,
+    max: limits.commentLengthMax,
+  })
+  readonly emergency?: string;
 }
 
 export class PreflightDto extends CheckReleaseDto {
@@ -204,12 +246,11 @@ export class RollbackDto extends ReleaseNoteDto {
   })
   readonly withSchemas?: boolean;
 
-  @NameField({
-    description: "Staged rollout by a strategy of the namespace's policy",
-    optional: true,
-    example: 'canary',
-  })
+  @NameField(STRATEGY)
   readonly strategy?: string;
+
+  @FlagField(ALLOW_REFUSALS)
+  readonly allowRefusals?: boolean;
 
   @PartField(() => WaitDto, { description: 'Waits until subscribers have applied it', optional: true })
   readonly wait?: WaitDto;

@@ -2,6 +2,7 @@ import type {
   AcknowledgementReport,
   PreflightReport,
   ReleaseInfo,
+  ReleasePlan,
   ReleaseResult,
   ScopeStatus,
 } from '@corral/live-config';
@@ -13,6 +14,7 @@ import {
   DiffQuery,
   EmergencyRollbackDto,
   HistoryQuery,
+  PlanReleaseDto,
   PreflightDto,
   PublishDto,
   RemovalQuery,
@@ -26,6 +28,8 @@ export interface ReleaseOperations {
   readonly publish: Operation<Scope & PublishDto, ReleaseResult>;
   /** Returns the release that `publish` would create, and writes nothing. */
   readonly check: Operation<Scope & CheckReleaseDto, ReleaseInfo>;
+  /** Returns what `publish` or `rollback` would do now, and writes nothing. */
+  readonly planRelease: Operation<Scope & PlanReleaseDto, ReleasePlan>;
   readonly preflight: Operation<Scope & PreflightDto, PreflightReport>;
   readonly history: Operation<Scope & HistoryQuery, ReleaseList>;
   readonly release: Operation<ReleaseRef, ReleaseInfo>;
@@ -44,7 +48,7 @@ const RELEASING = {
   waitMs: ({ wait }: Pick<PublishDto, 'wait'>): number | undefined => wait && checkWait(wait).timeoutMs,
 } as const;
 
-const publisher = ({ schemas = {} }: CheckReleaseDto): 'admin' | 'writer' =>
+const publisher = ({ schemas = {} }: Pick<CheckReleaseDto, 'schemas'>): 'admin' | 'writer' =>
   Object.keys(schemas).length === 0 ? 'writer' : 'admin';
 
 export const RELEASE_OPERATIONS: Feature<ReleaseOperations>['operations'] = {
@@ -63,6 +67,16 @@ export const RELEASE_OPERATIONS: Feature<ReleaseOperations>['operations'] = {
     http: `POST ${SCOPE_PATH}/check`,
     grpc: 'Check',
     input: CheckReleaseDto,
+    role: publisher,
+    on: theNamespace,
+    effect: 'reads',
+    workMs: RELEASE_WORK_MS,
+  },
+  planRelease: {
+    id: 'planRelease',
+    summary: 'Show what a release or a rollback would do: its changed values, stages and canaries',
+    http: `POST ${SCOPE_PATH}/release-plan`,
+    input: PlanReleaseDto,
     role: publisher,
     on: theNamespace,
     effect: 'reads',

@@ -37,6 +37,8 @@ export interface SoakQuestion {
   readonly soaks: readonly Soak[];
   /** The request counts that the gate `requests` asks this subscriber for. The field is absent while the gate asks for none. */
   readonly counts?: readonly CountQuestion[] | undefined;
+  /** Whether an acknowledgement may have `abilities`, and `refused` in its counts. Platforms up to 0.3.0 reject both. */
+  readonly takesAbilities?: boolean | undefined;
 }
 
 /** A configuration that a subscriber is asked to validate, and not to apply. */

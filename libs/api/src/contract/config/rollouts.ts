@@ -53,7 +53,7 @@ export class StageDto {
   readonly soakMs!: number;
 
   @NameField({
-    description: 'A gate that must pass: `applied`, `confirmed`, `requests`, or one that the platform names',
+    description: 'A gate that must pass: `auto`, `applied`, `confirmed`, `requests`, or one that the platform names',
     optional: true,
   })
   readonly gate?: string;

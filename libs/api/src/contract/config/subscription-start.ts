@@ -15,7 +15,7 @@ import type { ConfigSubscribeOptions } from './subscription.js';
 export function startSubscription<Releases>(
   host: ReturnType<typeof hostOf>,
   scope: Scope | string,
-  { localCopy, onStale: _onStale, stableOnly, validate, ...options }: ConfigSubscribeOptions,
+  { isValidationPartial, localCopy, onStale: _onStale, stableOnly, validate, ...options }: ConfigSubscribeOptions,
   createSource: (subscriber: Subscriber, settings: SubscriptionSettings) => ReleaseSource<Releases>,
 ): SubscriptionMachine<Releases> {
   try {
@@ -27,7 +27,7 @@ export function startSubscription<Releases>(
       validators: validate === undefined ? [] : [async (config) => void (await validate(config))],
     });
     const copy = localCopy && { store: copyIn(localCopy.directory, checked.scope), afterMs: localCopy.afterMs };
-    const settings = { ...checked, callbackMsMax: Infinity, localCopy: copy };
+    const settings = { ...checked, callbackMsMax: Infinity, localCopy: copy, validates: isValidationPartial !== true };
     return new ApiSubscription(settings, (subscriber) => createSource(subscriber, settings)).start();
   } catch (error) {
     return rethrow(error);

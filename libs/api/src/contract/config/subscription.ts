@@ -1,4 +1,11 @@
-import type { ApplyOutcome, CloseOptions, ConfigSnapshot, KeyRing, SubscriptionFailure } from '@corral/live-config';
+import type {
+  ApplyOutcome,
+  CloseOptions,
+  ConfigSnapshot,
+  KeyRing,
+  RequestOutcome,
+  SubscriptionFailure,
+} from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 
 /** The complete configuration of one release. Its `source` is `ensemble` even when it came through a platform. */
@@ -19,6 +26,8 @@ export interface ConfigSubscribeOptions {
   readonly stableOnly?: boolean | undefined;
   /** Checks a release, and rejects it by throwing. The function must have no side effects. Like `apply`, it has no time limit. */
   readonly validate?: ((config: SubscribedConfig) => void | Promise<void>) | undefined;
+  /** Set this if `validate` cannot tell whether the program would accept the values. A preflight then lists the subscriber as unknown. */
+  readonly isValidationPartial?: boolean | undefined;
   /**
    * Puts a release into effect. Calls never overlap, and have no time limit. To reject the release, the function must undo its work and
    * throw. `superseded` aborts when another release is wanted; throwing the reason of that signal gives up without rejecting the release.
@@ -60,10 +69,12 @@ export interface ConfigSubscriptionHandle extends AsyncDisposable {
    */
   setHealthy(isHealthy: boolean): void;
   /**
-   * Counts a request that the process has served, for the gate `requests`. It only increments two counters, so it can be called for every
-   * request.
+   * Counts a request that the process has answered, for the gates of rollouts. `true` means `failed`, and `false` `served`. It only
+   * increments counters, so it can be called for every request. A `count` of 0 tells plans that an idle process can count.
    */
-  countRequest(isFailure: boolean): void;
+  countRequest(outcome: RequestOutcome | boolean, count?: number): void;
+  /** Whether a gate is reading the counts now. A process that has to fetch its counts should then do so every second. */
+  readonly isAskedForCounts?: boolean;
   /** Validates the newest release again, if `validate` has rejected it. Call it when the cause may have passed. */
   retry(): void;
   /** The newest release, if it was rejected. */

@@ -6,6 +6,8 @@
 export interface RequestCounts {
   readonly total: number;
   readonly failed: number;
+  /** The requests that were answered with a status of 4xx or its like. The field is absent if there are none. */
+  readonly refused?: number | undefined;
 }
 
 /** The evidence of all periods so far. */
@@ -32,7 +34,7 @@ const WORSE_ODDS = [2, 4, 16];
  * The gate fails at this likelihood ratio. The chance that a canary with tolerated odds ever reaches it is at most its reciprocal, however
  * often the gate is evaluated.
  */
-const RATIO_MIN = 2000;
+export const RATIO_MIN = 2000;
 /**
  * The periods of two processes never end at quite the same moment, so the first failures of an outage may fall into the period of
  * only one. A period therefore adds at most this to a logarithm, and it takes three to fail a release.
@@ -50,7 +52,18 @@ export const NO_EVIDENCE: Evidence = { logRatios: WORSE_ODDS.map(() => 0), expec
 export const NO_REQUESTS: RequestCounts = { total: 0, failed: 0 };
 
 export const sumOf = (counts: readonly RequestCounts[]): RequestCounts =>
-  counts.reduce((a, b) => ({ total: a.total + b.total, failed: a.failed + b.failed }), NO_REQUESTS);
+  counts.reduce(
+    (a, b) => ({
+      total: a.total + b.total,
+      failed: a.failed + b.failed,
+      refused: (a.refused ?? 0) + (b.refused ?? 0) || undefined,
+    }),
+    NO_REQUESTS,
+  );
+
+/** Scales large counts down, because the work of a comparison grows with the failures, and subscribers can report any count. */
+const scaled = ({ failed, total }: RequestCounts, totalMax = 100_000): RequestCounts =>
+  total <= totalMax ? { total, failed } : { total: totalMax, failed: Math.round((failed * totalMax) / total) };
 
 /**
  * Adds one period to the evidence. If `others` had no requests, the canaries are compared with a failure rate of zero, which can pass them
@@ -58,10 +71,11 @@ export const sumOf = (counts: readonly RequestCounts[]): RequestCounts =>
  */
 export function withPeriod(
   evidence: Evidence,
-  canaries: RequestCounts,
-  others: RequestCounts,
+  ofCanaries: RequestCounts,
+  ofOthers: RequestCounts,
   logRatioMax = PERIOD_LOG_RATIO_MAX,
 ): Evidence {
+  const [canaries, others] = [scaled(ofCanaries), scaled(ofOthers)];
   if (canaries.total === 0) return evidence;
   const isCompared = others.total > 0;
   const share = (canaries.failed + others.failed) / (canaries.total + others.total);
@@ -84,8 +98,15 @@ export function withPeriod(
   };
 }
 
+const ratioOf = (logRatios: readonly number[]): number =>
+  logRatios.reduce((sum, each) => sum + Math.exp(each), 0) / logRatios.length;
+
+/** Returns how much better a bad release explains these sums than a harmless one. It is 1 if they say nothing. */
+export const suspicionOf = (canaries: RequestCounts, others: RequestCounts): number =>
+  ratioOf(withPeriod(NO_EVIDENCE, canaries, others, Infinity).logRatios);
+
 export function resultOf({ expected, logRatios, succeeded, variance }: Evidence): 'fail' | 'pass' | 'unknown' {
-  if (logRatios.reduce((sum, each) => sum + Math.exp(each), 0) >= RATIO_MIN * logRatios.length) return 'fail';
+  if (ratioOf(logRatios) >= RATIO_MIN) return 'fail';
   const lostMax = expected - succeeded + STANDARD_ERRORS * Math.sqrt(variance);
   return succeeded >= REQUESTS_MIN && lostMax < LOSS_MAX * expected ? 'pass' : 'unknown';
 }

@@ -23,6 +23,12 @@ export interface RequestComparison {
   readonly before?: RequestCounts | undefined;
   /** The outcome of the comparison. `idle` means that the canaries report counts, but the group has had no request. */
   readonly result: 'fail' | 'idle' | 'pass' | 'unknown';
+  /** Set if the canaries cannot count their requests. */
+  readonly isUncounted?: boolean | undefined;
+  /** For how long the canaries have been asked while they ran the release. @hidden */
+  readonly observedMs?: number | undefined;
+  /** The likelihood ratio for canaries that refuse more requests than their peers. @hidden */
+  readonly refusing?: number | undefined;
   /** @hidden */
   readonly evidence: Evidence;
 }

@@ -1,6 +1,7 @@
 import type { HostClock } from '@corral/client/internal';
 import { WARM_UP_MS } from '../gate-watch.js';
-import { NO_REQUESTS, type RequestCounts } from './comparison.js';
+import type { RequestOutcome } from '../../subscription/request-outcome.js';
+import type { RequestCounts } from './comparison.js';
 import type { CountAnswer, CountQuestion } from './records.js';
 
 interface Mark extends RequestCounts {
@@ -11,8 +12,7 @@ interface Mark extends RequestCounts {
 /** Counts the requests of one process. All processes that are asked end a period at the same moment, so their counts are comparable. */
 export class RequestCounter {
   readonly #clock: HostClock;
-  #total = 0;
-  #failed = 0;
+  #counts = { total: 0, failed: 0, refused: 0 };
   #before: RequestCounts | undefined;
   #releaseSinceMs = Infinity;
   #marks = new Map<string, Mark>();
@@ -26,14 +26,18 @@ export class RequestCounter {
     return this.#answers.length === 0 ? undefined : this.#answers;
   }
 
-  count(isFailure: boolean): void {
-    this.#total += 1;
-    if (isFailure) this.#failed += 1;
+  get isAsked(): boolean {
+    return this.#marks.size > 0;
+  }
+
+  count(outcome: RequestOutcome, count: number): void {
+    this.#counts.total += count;
+    if (outcome !== 'served') this.#counts[outcome] += count;
   }
 
   releaseChanged(): void {
-    if (this.#total > 0) this.#before = { total: this.#total, failed: this.#failed };
-    ({ total: this.#total, failed: this.#failed } = NO_REQUESTS);
+    if (this.#counts.total > 0) this.#before = this.#counts;
+    this.#counts = { total: 0, failed: 0, refused: 0 };
     this.#releaseSinceMs = this.#clock.nowMs();
     this.#answers = [];
   }
@@ -47,11 +51,12 @@ export class RequestCounter {
     this.#marks = new Map();
     this.#answers = questions.flatMap(({ key, round }): CountAnswer[] => {
       const last = marks.get(key);
-      const now = { round, total: this.#total, failed: this.#failed, atMs: this.#clock.nowMs() };
+      const now = { round, ...this.#counts, atMs: this.#clock.nowMs() };
       this.#marks.set(key, last?.round === round ? last : now);
       if (last?.round === round) return before.filter((each) => each.key === key);
       if (last?.round !== round - 1 || last.atMs < this.#releaseSinceMs + WARM_UP_MS) return [];
-      return [{ key, round, total: now.total - last.total, failed: now.failed - last.failed, before: this.#before }];
+      const [total, failed, refused] = [now.total - last.total, now.failed - last.failed, now.refused - last.refused!];
+      return [{ key, round, total, failed, refused, before: this.#before }];
     });
     return this.#answers.some((each) => !before.includes(each));
   }

@@ -1,35 +1,40 @@
 import type { GateAnswer } from '../gate-watch.js';
 import type { RolloutState } from '../state.js';
-import type { RequestCounts } from './comparison.js';
+import { AUTO } from '../spec.js';
+import { type RequestCounts, suspicionOf } from './comparison.js';
 import type { RequestComparison } from './records.js';
-import { surveyOf } from './survey.js';
+import { OBSERVED_MS_MIN, surveyOf } from './survey.js';
 
-export const REQUESTS = 'requests';
+/** The gate `auto` watches suspicious canaries for this long. It then decides once, so a smaller likelihood ratio is enough to fail. */
+const OBSERVED_MS_MAX = 300_000;
+const LAST_RATIO_MIN = 50;
 
-/** Passes when the canaries of each group with traffic have served enough requests, and fail no more often than their peers. */
-export function requestsGate({ state }: { readonly state: RolloutState }): Promise<GateAnswer> {
+/** Both gates fail if canaries answer worse than their peers. `requests` passes only on enough requests, and `auto` on those that there are. */
+export function judgeRequests(state: RolloutState, gate: string): GateAnswer {
   const survey = surveyOf(state);
   const groups = survey?.groups ?? [];
-  const worse = groups.find(({ result }) => result === 'fail');
-  if (worse !== undefined) return Promise.resolve({ failure: `gate ${REQUESTS} failed (${comparisonInWords(worse)})` });
-  const open = groups.find(({ result }) => result === 'unknown');
-  const isComplete = open === undefined && survey?.namedCount === (state.canaries?.length ?? 0);
-  if (isComplete && groups.some(({ result }) => result === 'pass')) return Promise.resolve('pass');
+  const having = (wanted: string): RequestComparison | undefined =>
+    groups.find((each) => (gate === AUTO ? bestGuessOf(each) : each.result) === wanted);
+  const [worse, open] = [having('fail'), having('unknown')];
+  if (worse !== undefined) return { failure: `gate ${gate} failed (${comparisonInWords(worse)})` };
+  if (open === undefined && having('pass') && survey?.namedCount === (state.canaries?.length ?? 0)) return 'pass';
   const named = open ?? groups[0];
-  return Promise.resolve({
-    result: 'unknown',
-    seen: named === undefined ? 'no canary runs the release' : comparisonInWords(named),
-  });
+  return { result: 'unknown', seen: named === undefined ? 'no canary runs the release' : comparisonInWords(named) };
+}
+
+function bestGuessOf({ before, canaries, observedMs = 0, others, refusing = 0, result }: RequestComparison): string {
+  if (result === 'fail' || result === 'pass') return result;
+  // With nothing to compare, it takes far more failures than any working service has.
+  const assumed = { total: 100, failed: 20 };
+  const ratio = Math.max(refusing, suspicionOf(canaries, before ?? (others.total > 0 ? others : assumed)));
+  if (observedMs < (ratio > 1 ? OBSERVED_MS_MAX : OBSERVED_MS_MIN)) return 'unknown';
+  return ratio >= LAST_RATIO_MIN ? 'fail' : 'pass';
 }
 
 /** Describes both sides of a comparison, or says why there is none. */
-export function comparisonInWords({
-  before,
-  canaries,
-  group,
-  others,
-  result,
-}: Omit<RequestComparison, 'evidence'>): string {
+export function comparisonInWords(comparison: Omit<RequestComparison, 'evidence'>): string {
+  const { before, canaries, group, isUncounted, others, result } = comparison;
+  if (isUncounted === true && canaries.total === 0) return `${group} does not count its requests`;
   if (result === 'idle') return `${group} has no traffic`;
   if (canaries.total === 0) return `the canaries of ${group} have reported no requests`;
   const peers =
@@ -38,5 +43,7 @@ export function comparisonInWords({
   return `the canaries of ${group} failed ${shareInWords(canaries)}, ${compared}`;
 }
 
-const shareInWords = ({ failed, total }: RequestCounts): string =>
-  `${((100 * failed) / total).toFixed(1)} % of ${total} requests`;
+function shareInWords({ failed, refused = 0, total }: RequestCounts): string {
+  const share = (count: number): string => `${((100 * count) / total).toFixed(1)} %`;
+  return `${share(failed)}${refused === 0 ? '' : ` and refused ${share(refused)}`} of ${total} requests`;
+}

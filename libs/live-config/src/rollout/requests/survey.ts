@@ -1,6 +1,6 @@
 /** Collects the counts of the gate `requests`, round by round, in the state of the rollout. */
 import type { Ack } from '../../layout/ack.js';
-import { selectedOf } from '../canaries.js';
+import { selectedOf } from '../seats.js';
 import type { Group } from '../groups.js';
 import { bucketOf } from '../select.js';
 import { isRunning } from '../soak-evidence.js';
@@ -9,10 +9,12 @@ import { releaseAt, type Trial, trialKey } from '../trials.js';
 import {
   NO_EVIDENCE,
   NO_REQUESTS,
+  RATIO_MIN,
   type RequestCounts,
   REQUESTS_MIN,
   resultOf,
   sumOf,
+  suspicionOf,
   withPeriod,
 } from './comparison.js';
 import type { CountAnswer, RequestComparison, RequestSurvey } from './records.js';
@@ -25,10 +27,10 @@ const PERIOD_MS_PER_SUBSCRIBER = 10;
 const PERIOD_MS_MIN = 2000;
 const PERIOD_MS_MAX = 15_000;
 const PERIODS_PER_SOAK = 12;
-/**
- * Larger counts are scaled down to this, because the work of a comparison grows with the failures, and subscribers can report any count.
- */
-const PERIOD_REQUESTS_MAX = 100_000;
+/** Canaries may refuse this much more of their requests, because one caller with a bad token may keep its connection to one replica. */
+const REFUSED_SHARE_MARGIN = 0.05;
+/** Refusals fail a release only after this time, in which the peers would have met a cause that they share with the canaries. */
+export const OBSERVED_MS_MIN = 30_000;
 
 /**
  * Returns the survey of the current stage. One of an earlier stage is ignored, because it stays in the state until the next one replaces
@@ -65,24 +67,20 @@ export function nextSurvey(trial: Trial, all: readonly Group[]): RequestSurvey {
     const sides = [sample((one) => isRunning(trial, one)), sample((one) => releaseAt(trial.level, one) === state.base)];
     asked.push(...sides.flat().map(({ instanceId }) => instanceId));
     const [canaries, others] = sides.map((side) => side.flatMap((one) => answerOf(trial, one, last?.round)));
-    return withAnswers(
-      last?.groups.find((each) => each.group === group.key) ?? emptyComparison(group.key),
-      canaries!,
-      others!,
-    );
+    const known = last?.groups.find((each) => each.group === group.key) ?? emptyComparison(group.key);
+    const running = selectedOf(state, group).filter((one) => isRunning(trial, one));
+    if (running.length === 0) return known;
+    const observedMs = (known.observedMs ?? 0) + Math.round(periodMsOf(state, all));
+    const isUncounted = running.every(({ details }) => !details || details.abilities?.countsRequests === false);
+    return withAnswers({ ...known, observedMs, isUncounted }, canaries!, others!, state);
   });
   // A group without a canary keeps its comparison, because the canary may only be restarting.
   const absent = last?.groups.filter(
     ({ group }) => all.some(({ key }) => key === group) && !groups.some(({ key }) => key === group),
   );
   const round = (state.requests?.round ?? 0) + (last === undefined ? 2 : 1);
-  return {
-    stage: state.stage,
-    groups: [...comparisons, ...(absent ?? [])],
-    round,
-    asked,
-    namedCount: state.canaries?.length ?? 0,
-  };
+  const namedCount = state.canaries?.length ?? 0;
+  return { stage: state.stage, groups: [...comparisons, ...(absent ?? [])], round, asked, namedCount };
 }
 
 const emptyComparison = (group: string): RequestComparison => ({
@@ -94,46 +92,48 @@ const emptyComparison = (group: string): RequestComparison => ({
 });
 
 const isCounts = (counts: RequestCounts | undefined): counts is RequestCounts =>
-  Number.isSafeInteger(counts?.total) &&
-  Number.isSafeInteger(counts!.failed) &&
-  counts!.failed >= 0 &&
-  counts!.failed <= counts!.total;
+  [counts?.total, counts?.failed, counts?.refused ?? 0].every((each) => Number.isSafeInteger(each) && each! >= 0) &&
+  counts!.failed + (counts!.refused ?? 0) <= counts!.total;
 
 function answerOf(trial: Trial, { details }: Ack, round: number | undefined): CountAnswer[] {
   const answers: readonly CountAnswer[] = Array.isArray(details?.counts) ? details.counts : [];
   return answers.filter((each) => isCounts(each) && each.key === trialKey(trial) && each.round === round).slice(0, 1);
 }
 
-/** Scales the counts down to `totalMax`, and keeps the share of failures. */
-function scaledTo(totalMax: number, counts: RequestCounts): RequestCounts {
-  return counts.total <= totalMax
-    ? counts
-    : { total: totalMax, failed: Math.round((counts.failed * totalMax) / counts.total) };
+/** Compares the refusals of the canaries with those of `baseline`, as `suspicionOf` compares failures. */
+function refusalSuspicionOf({ refused = 0, total }: RequestCounts, baseline: RequestCounts): number {
+  const tolerated = Math.min(
+    baseline.total,
+    (baseline.refused ?? 0) + Math.round(REFUSED_SHARE_MARGIN * baseline.total),
+  );
+  return suspicionOf({ total, failed: refused }, { total: baseline.total, failed: tolerated });
 }
 
 function withAnswers(
   known: RequestComparison,
   ofCanaries: readonly CountAnswer[],
   ofOthers: readonly CountAnswer[],
+  { allowRefusals }: RolloutState,
 ): RequestComparison {
   if (ofCanaries.length === 0) return known;
   const [canaries, others] = [sumOf(ofCanaries), sumOf(ofOthers)];
   const sums = { canaries: sumOf([known.canaries, canaries]), others: sumOf([known.others, others]) };
   const earlier = sumOf(ofCanaries.map(({ before }) => before).filter(isCounts));
-  const before = sums.others.total === 0 && earlier.total >= REQUESTS_MIN ? earlier : undefined;
+  const before = sums.others.total === 0 && earlier.total > 0 ? earlier : undefined;
   // The first counts of peers replace the weaker comparison that was made without them.
   let evidence = known.others.total === 0 ? NO_EVIDENCE : known.evidence;
-  if (others.total > 0)
-    evidence = withPeriod(evidence, scaledTo(PERIOD_REQUESTS_MAX, canaries), scaledTo(PERIOD_REQUESTS_MAX, others));
-  // Without peers, all requests of the canaries form one period, because their counts from before the release must not be used again in
-  // each period.
+  if (others.total > 0) evidence = withPeriod(evidence, canaries, others);
+  // Without peers, all requests form one period, because the counts from before the release must not be used again in each.
   else if (sums.others.total === 0)
-    evidence = withPeriod(
-      evidence,
-      scaledTo(PERIOD_REQUESTS_MAX, sums.canaries),
-      scaledTo(PERIOD_REQUESTS_MAX, before ?? NO_REQUESTS),
-      Infinity,
-    );
-  const result = sums.canaries.total + sums.others.total === 0 ? 'idle' : resultOf(evidence);
-  return { group: known.group, ...sums, ...(before && { before }), result, evidence };
+    evidence = withPeriod(evidence, sums.canaries, earlier.total >= REQUESTS_MIN ? earlier : NO_REQUESTS, Infinity);
+  // A canary that refused as much before the release has other callers than its peers.
+  const baselines = [before ?? sums.others, ...(earlier.total >= REQUESTS_MIN ? [earlier] : [])];
+  const refusing =
+    allowRefusals === true
+      ? 0
+      : Math.min(RATIO_MIN, ...baselines.map((each) => refusalSuspicionOf(sums.canaries, each)));
+  let result: RequestComparison['result'] = sums.canaries.total + sums.others.total === 0 ? 'idle' : resultOf(evidence);
+  if (refusing > 1 && result !== 'fail')
+    result = refusing === RATIO_MIN && known.observedMs! >= OBSERVED_MS_MIN ? 'fail' : 'unknown';
+  return { ...known, ...sums, before, result, evidence, refusing };
 }

@@ -75,16 +75,12 @@ export class JointPublisher {
     const budget = budgetOf(scope);
     const prepared = await prepareChanges(changes, scope, this.#keys, budget);
     const secrets = { scope, keys: this.#keys, reader: this.#reader, signal };
-    const notStaged = (): Promise<never> => Promise.reject(new Error('a joint release has no stages'));
     return {
       scope,
       author: checkText('author', note.author),
       comment: checkText('comment', note.comment),
       expectedRelease,
       fence: undefined,
-      rollout: undefined,
-      subscribers: notStaged,
-      audience: notStaged,
       make: async (base) =>
         applyChanges(base, await keepSecrets(prepared, base, await readInherited(secrets), secrets)),
       touches: prepared.map(({ id }) => id),

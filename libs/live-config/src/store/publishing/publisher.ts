@@ -16,6 +16,9 @@ import type { CheckCall, ReleaseCheck } from './release-check.js';
 import { checkRelease } from '../reading/release-history.js';
 import { checkWait, type Subscribers } from '../subscribers/subscribers.js';
 import type { ReleaseResult, ReleaseSource, RollbackOptions } from '../types.js';
+import { AT_ONCE, planStaging, type Staging } from '../../plan/staging.js';
+import { type Group, groupsOf } from '../../rollout/groups.js';
+import { previousRelease } from '../reading/withdrawals.js';
 
 /** The publisher runs the collector once in this many releases, so that a scope stays bounded even where no controller runs. */
 const COLLECT_EVERY = 20;
@@ -33,6 +36,14 @@ export interface PublisherInputs extends ReadAheadSources, AudienceSources {
   readonly logger: Logger;
 }
 
+/** A valid release that has not been written yet. */
+export interface PlannedRelease {
+  readonly base: ReleaseRecord;
+  readonly draft: Draft;
+  readonly policy: NamespacePolicy;
+  readonly staging: Staging;
+}
+
 /** How a draft becomes a release. */
 export interface ReleaseOptions extends RollbackOptions {
   readonly comment: string;
@@ -46,6 +57,8 @@ export interface ReleaseOptions extends RollbackOptions {
   readonly isRehearsal?: boolean;
   /** Skips validation in the rehearsal of one half of a change. A real release is always validated. */
   readonly skipsValidation?: boolean | undefined;
+  /** A rehearsal passes its plan to this function. */
+  readonly onPlanned?: ((planned: PlannedRelease) => void) | undefined;
   readonly source?: ReleaseSource | undefined;
   /** Exempts the release from the policy of the namespace. */
   readonly isEmergency?: boolean;
@@ -53,7 +66,7 @@ export interface ReleaseOptions extends RollbackOptions {
   readonly approval?: { readonly by: string; readonly writes: (release: number) => readonly MultiOperation[] };
 }
 
-type Made = { readonly record: ReleaseRecord } & Pick<ReleaseResult, 'strategySkipped'>;
+type Made = { readonly record: ReleaseRecord; readonly staging: Staging };
 
 /** Runs the steps that every release goes through: it checks the options, commits the release, and waits for the subscribers. */
 export class Publisher {
@@ -78,8 +91,10 @@ export class Publisher {
     const checkedWait = wait === undefined ? undefined : checkWait(wait);
     const call: CheckCall = { signal, budget, warnings: new Set() };
     const commit = this.#commitOf(scope, make, touches, options, call);
-    const { record, ...notes } = await this.#release(commit, options, call);
-    const warnings = [...call.warnings];
+    const { record, staging } = await this.#release(commit, options, call);
+    const { groups, strategySkipped } = staging;
+    const notes = { ...(strategySkipped && { strategySkipped }), ...(groups && { groups }) };
+    const warnings = [...call.warnings, ...staging.warnings];
     const result = { release: describeRecord(record), ...notes, ...(warnings.length > 0 && { warnings }) };
     if (options.isRehearsal === true) return result;
     if (record.release % COLLECT_EVERY === 0) await this.#collect(scope, signal);
@@ -100,16 +115,13 @@ export class Publisher {
   ): Commit {
     const { approval, author, comment, expectedRelease, fence, repeats, signal, source } = options;
     const { isEmergency = false, isRehearsal = false } = options;
-    const { check, subscribers } = this.#in;
+    const { check } = this.#in;
     return {
       scope,
       author: checkText('author', author ?? this.#in.author),
       comment: checkText('comment', comment),
       expectedRelease,
       fence,
-      rollout: undefined,
-      subscribers: () => subscribers.fleet(scope, signal),
-      audience: (fleet, { changes }) => readAudience(this.#in, { scope, fleet, changes }, signal),
       make,
       repeats,
       touches,
@@ -146,7 +158,7 @@ export class Publisher {
       const validate: LocalValidation = (record, draft) =>
         check.checkAgainst(view.defaults, { scope, record, draft }, { ...call, budget: { ...call.budget } });
       const record = await publisher.commitFrom(view, commit, validate, attempts);
-      if (record !== undefined) return { record };
+      if (record !== undefined) return { record, staging: AT_ONCE };
     }
     await ahead.synced;
     return this.#releaseUnder(await policies.readLocal(scope.namespace, signal), commit, options, attempts);
@@ -159,15 +171,45 @@ export class Publisher {
     attempts: Attempts,
   ): Promise<Made> {
     const rollout = rolloutUnder(policy, options);
-    const strategySkipped =
-      options.rollout === undefined && rollout !== undefined ? await whySkipped(unstaged) : undefined;
-    const commit = {
-      ...unstaged,
-      rollout: rollout && !strategySkipped ? checkRolloutSpec(rollout, this.#in.gates) : undefined,
+    if (options.rollout !== undefined) checkRolloutSpec(options.rollout, this.#in.gates);
+    let staging = AT_ONCE;
+    const stage: Commit['stage'] = async (record, draft, base) => {
+      if (rollout !== undefined) staging = await this.#plan(policy, unstaged, options, record);
+      options.onPlanned?.({ base, draft, policy, staging });
+      return staging.state;
     };
+    const commit = { ...unstaged, stage };
     const needsApproval = policy.requireApproval && options.approval === undefined && commit.isRehearsal !== true;
     if (needsApproval) return this.#propose(commit, options);
-    return { record: await this.#in.publisher.commit(commit, attempts), ...(strategySkipped && { strategySkipped }) };
+    const record = await this.#in.publisher.commit(commit, attempts);
+    return { record, staging };
+  }
+
+  /** Reads the present subscribers, in the groups that a release with these changes has. */
+  async readGroups(scope: Scope, { changes }: ReleaseRecord, signal: AbortSignal | undefined): Promise<Group[]> {
+    const fleet = await this.#in.subscribers.fleet(scope, signal);
+    return groupsOf(fleet, await readAudience(this.#in, { scope, fleet, changes }, signal));
+  }
+
+  /** Reads what `planStaging` must know about a release. */
+  async #plan(
+    policy: NamespacePolicy,
+    { repeats, scope, signal, touches }: Commit,
+    options: ReleaseOptions,
+    record: ReleaseRecord,
+  ): Promise<Staging> {
+    const { parent: base, release, rollbackOf, source } = record;
+    const { gates, reader } = this.#in;
+    const kind = {
+      changesDocuments: touches.length > 0 || repeats !== undefined,
+      goesBack: rollbackOf !== undefined && rollbackOf === (await previousRelease(reader, scope, signal)),
+      isFromFolder: source !== undefined,
+    };
+    const groups = await this.readGroups(scope, record, signal);
+    const rollout = options.rollout && checkRolloutSpec(options.rollout);
+    const staging = planStaging({ ...options, ...kind, rollout, scope, release, base }, policy, groups);
+    if (staging.stages !== undefined) checkRolloutSpec({ stages: staging.stages }, gates);
+    return staging;
   }
 
   /**
@@ -204,8 +246,8 @@ export class Publisher {
       ...(rollbackOf && { rollbackOf }),
       ...(sources && { sources }),
     };
-    const { rollout, source, strategy } = options;
-    return this.#in.proposals.propose(summary, { draft: proposed, rollout, source, strategy }, options);
+    const { allowRefusals, rollout, source, strategy } = options;
+    return this.#in.proposals.propose(summary, { draft: proposed, rollout, source, strategy, allowRefusals }, options);
   }
 
   /** Runs the collector. An error is only logged, because the release has already been made. */
@@ -217,16 +259,6 @@ export class Publisher {
       this.#in.logger('warn', 'failed to collect old releases', fields);
     }
   }
-}
-
-/**
- * Returns why a strategy is skipped, if it is. A stage without subscribers never passes, and a schema alone changes nothing that
- * subscribers see.
- */
-async function whySkipped({ repeats, scope, subscribers, touches }: Commit): Promise<string | undefined> {
-  if (touches.length === 0 && repeats === undefined) return 'the release changes no document';
-  if ((await subscribers()).size > 0) return undefined;
-  return `no process of ${scope.application === undefined ? scope.namespace : describeScope(scope)} is present`;
 }
 
 /**

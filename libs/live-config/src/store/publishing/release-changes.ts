@@ -9,11 +9,12 @@ import type { ReleaseRecord } from '../../layout/record.js';
 import { limits } from '../../limits.js';
 import { checkScope, checkText, documentId } from '../../names.js';
 import { checkRolloutSpec } from '../../rollout/spec.js';
-import { applyChanges, type Draft, type DraftBuilder, prepareChanges } from './draft.js';
+import { applyChanges, type DraftBuilder, prepareChanges } from './draft.js';
 import { keepSecrets } from './keep-secrets.js';
 import { changeSchema, checkSchemaName } from './release-builders.js';
 import { readInherited } from './secret-holders.js';
-import type { Publisher } from './publisher.js';
+import { nullWarnings } from './null-warnings.js';
+import type { Publisher, ReleaseOptions } from './publisher.js';
 import { checkRequest } from '../store-options.js';
 import type { PublishOptions, ReleaseRequest, ReleaseResult } from '../types.js';
 
@@ -26,15 +27,14 @@ export interface ReleaseMaker {
   readonly isRehearsal: boolean;
   /** If true, a rehearsal checks neither schemas nor validators. */
   readonly skipsValidation?: boolean;
-  /** Gets each draft that is built. */
-  readonly onDraft?: (draft: Draft) => void;
+  readonly onPlanned?: ReleaseOptions['onPlanned'];
 }
 
 /** Makes a release of the changes of a request. @throws as `ConfigStore.publish` */
 export async function releaseChanges(
   request: ReleaseRequest,
   options: PublishOptions,
-  { isRehearsal, keys, onDraft, publisher, reader, skipsValidation }: ReleaseMaker,
+  { isRehearsal, keys, onPlanned, publisher, reader, skipsValidation }: ReleaseMaker,
 ): Promise<ReleaseResult> {
   checkRequest(request, options);
   const { signal, wait } = options;
@@ -60,6 +60,7 @@ export async function releaseChanges(
     budget,
     isRehearsal,
     skipsValidation,
+    onPlanned,
     signal,
     wait,
     comment: request.comment ?? '',
@@ -68,15 +69,17 @@ export async function releaseChanges(
   let warnings: string[] = [];
   const build: DraftBuilder = async (base, atHand) => {
     const secrets = { scope, keys, reader, signal, inline: atHand?.inline };
-    const kept = await keepSecrets(changes, base, await readInherited(secrets, atHand?.defaults), secrets);
+    const inherited = await readInherited(secrets, atHand?.defaults);
+    const kept = await keepSecrets(changes, base, inherited, secrets);
     warnings = kept.flatMap((change) => (change.entry === undefined ? [] : change.warnings));
     warnings.push(...emptiedDocuments(request.changes, base));
+    for (const change of kept)
+      if (change.entry !== undefined) warnings.push(...(await nullWarnings(change.stored, base, inherited, secrets)));
     let draft = applyChanges(base, kept);
     for (const change of schemas) {
       const { contents, ...next } = await change({ ...base, ...draft });
       draft = { ...next, contents: [...draft.contents, ...contents] };
     }
-    onDraft?.(draft);
     return draft;
   };
   const result = await publisher.make(scope, build, touches, { ...note, contentHashes });

@@ -47,7 +47,7 @@ interface OtherRelease {
   readonly precondition: Precondition;
 }
 
-const inlineOf = ({ contents }: Draft): CurrentRelease['inline'] =>
+export const inlineOf = ({ contents }: Draft): CurrentRelease['inline'] =>
   Object.fromEntries(contents.map(({ ref, bytes }) => [ref.hash, bytes.toString('base64')]));
 
 /**

@@ -20,10 +20,7 @@ import {
 import { lastReleaseIn } from '../../layout/release-counter.js';
 import { limits } from '../../limits.js';
 import { describeScope, type Scope } from '../../names.js';
-import { withCanaries } from '../../rollout/canaries.js';
-import { type Audience, type Fleet, groupsOf } from '../../rollout/groups.js';
-import type { RolloutSpec } from '../../rollout/spec.js';
-import { abortRollout, startRollout } from '../../rollout/state.js';
+import { abortRollout, type RolloutState } from '../../rollout/state.js';
 import { changesBetween, type Draft, type DraftBuilder } from './draft.js';
 import { operationOf, type Precondition, withinJointSize } from './precondition.js';
 import type { LocalView } from './read-ahead.js';
@@ -43,10 +40,8 @@ export interface Commit {
   readonly comment: string;
   readonly expectedRelease: number | undefined;
   readonly fence: Fence | undefined;
-  readonly rollout: RolloutSpec | undefined;
-  /** The present subscribers. The first stage of a rollout must select one of each affected group. */
-  readonly subscribers: () => Promise<Fleet>;
-  readonly audience: (fleet: Fleet, record: ReleaseRecord) => Promise<Audience>;
+  /** Plans the stages of each attempt, and returns the first state of the rollout. Without one, all subscribers get the release at once. */
+  readonly stage?: (record: ReleaseRecord, draft: Draft, base: ReleaseRecord) => Promise<RolloutState | undefined>;
   readonly make: DraftBuilder;
   readonly origin?: ReleaseOrigin;
   /** Writes that happen together with the release, or not at all. */
@@ -85,6 +80,7 @@ interface CheckedRelease {
   readonly draft: Draft;
   readonly record: ReleaseRecord;
   readonly from: CurrentZnode;
+  readonly rollout?: RolloutState | undefined;
   readonly preconditions: readonly Precondition[];
   /** The release shares its multi with others, so it leaves them the room that its contents would take. */
   readonly isJoint?: true;
@@ -258,7 +254,9 @@ export class ReleaseWriter {
     const draft = await commit.make(base);
     const release = await this.#nextRelease(commit.scope, current, attempt, commit.signal);
     const record = recordOf(commit, draft, { base, current }, release, attempts);
-    return { draft, record, from, preconditions: await commit.validate(record, draft) };
+    const preconditions = await commit.validate(record, draft);
+    const rollout = await commit.stage?.(record, draft, base);
+    return { draft, record: rollout ? { ...record, isGradual: true } : record, from, preconditions, rollout };
   }
 
   /**
@@ -348,7 +346,7 @@ export class ReleaseWriter {
    */
   async #operations(
     commit: Commit,
-    { draft, from, isJoint, preconditions, record }: CheckedRelease,
+    { draft, from, isJoint, preconditions, record, rollout }: CheckedRelease,
     view?: LocalView,
   ): Promise<MultiOperation[] | undefined> {
     const { scope, signal } = commit;
@@ -356,7 +354,7 @@ export class ReleaseWriter {
     const encoded = encodeRecord(record);
     if (encoded.ref.parts > 1)
       throw new TooLargeError('record of the release', encoded.bytes.length, limits.znodeBytesMax);
-    const next = await nextCurrentRelease(commit, from.current, record, draft, encoded);
+    const next = nextCurrentRelease(rollout, from.current, record, draft, encoded);
     const writes = currentReleaseWrites(paths, isJoint ? { ...next, inline: {} } : next, from.version);
     const sizeBytes = checkedSize(writes, encoded);
     if (view === undefined) await ensureScope(this.#client, paths, signal);
@@ -381,7 +379,7 @@ export class ReleaseWriter {
       ops.create(releasePath(paths, record.release), encodeRecordZnode(encoded)),
       ...writes,
       ...(commit.alsoWrite?.(record.release) ?? []),
-      ...(commit.rollout === undefined ? [] : await this.#rollouts.adding(scope, signal)),
+      ...(rollout === undefined ? [] : await this.#rollouts.adding(scope, signal)),
       ...(from.current.rollout === undefined ? [] : await this.#rollouts.removing(scope, signal)),
       ...(from.current.removal === undefined ? [] : await this.#removed.removing(scope, signal)),
     ];
@@ -437,15 +435,14 @@ function checkBase(
 }
 
 function recordOf(
-  { author, comment, origin, rollout }: Commit,
+  { author, comment, origin }: Commit,
   { documents, schemas, rollbackOf }: Draft,
   { base, current }: { readonly base: ReleaseRecord; readonly current: CurrentRelease },
   release: number,
   { id, createdAtMs }: Attempts,
 ): ReleaseRecord {
   const changes = changesBetween(base.documents, documents);
-  const gradual = rollout === undefined ? {} : ({ isGradual: true } as const);
-  const record = { release, parent: base.release, id, author, comment, createdAtMs, ...origin, ...gradual, changes };
+  const record = { release, parent: base.release, id, author, comment, createdAtMs, ...origin, changes };
   const removed = current.removal && { removedRelease: current.removal.release };
   const last = lastRolloutAfter(current, { ...record, ...(rollbackOf === undefined ? {} : { rollbackOf }) });
   const unfinished = last?.release === current.lastRelease &&
@@ -472,20 +469,18 @@ function lastRolloutAfter(
   return rollout ? abortRollout(rollout.state, reason, createdAtMs).outcome : lastRollout;
 }
 
-async function nextCurrentRelease(
-  { audience, rollout, subscribers }: Commit,
+function nextCurrentRelease(
+  rollout: RolloutState | undefined,
   current: CurrentRelease,
   record: ReleaseRecord,
   draft: Draft,
   encoded: EncodedContent,
-): Promise<CurrentRelease> {
+): CurrentRelease {
   const ref: ReleaseRef = { release: record.release, record: encoded.ref };
   const inline = inlineContents([encoded, ...draft.contents]);
   const { stable } = current;
   const shared = { lastRelease: record.release, lastRollout: lastRolloutAfter(current, record), inline };
   if (rollout === undefined) return { ...shared, stable: ref, rollout: undefined };
-  const state = startRollout(record.release, record.parent, rollout.stages, record.createdAtMs);
-  const fleet = await subscribers();
-  const groups = groupsOf(fleet, await audience(fleet, record));
-  return { ...shared, stable, rollout: { candidate: ref, state: withCanaries(state, groups) } };
+  const state = { ...rollout, startedAtMs: record.createdAtMs, stageStartedAtMs: record.createdAtMs };
+  return { ...shared, stable, rollout: { candidate: ref, state } };
 }

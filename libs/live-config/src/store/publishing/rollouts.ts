@@ -13,6 +13,8 @@ import { abortRollout, promoteRollout, type RolloutState, type RolloutStep } fro
 import { isRace } from './release-writer.js';
 import { ScopeIndex } from '../maintenance/scope-index.js';
 import type { PromoteOptions } from '../types.js';
+import type { Group } from '../../rollout/groups.js';
+import { beginStage } from '../../rollout/seats.js';
 
 /** How often a step is decided again after a concurrent change of the current release. */
 const ATTEMPTS_MAX = 8;
@@ -51,15 +53,23 @@ export class Rollouts {
    * Goes to the next stage whatever the gate says. If a strategy is required, only a stage that awaits promotion can be left.
    * @throws NotFoundError | ConflictError when the expected release or stage is not the current one
    */
-  promote(scope: Scope, { signal, ...meant }: PromoteOptions, requiredStrategy?: string): Promise<CurrentRelease> {
-    const decide = (state: RolloutState): RolloutStep => {
+  promote(
+    scope: Scope,
+    { signal, ...meant }: PromoteOptions,
+    requiredStrategy: string | undefined,
+    readGroups: (release: number) => Promise<readonly Group[]>,
+  ): Promise<CurrentRelease> {
+    const decide = async (state: RolloutState): Promise<RolloutStep> => {
       checkIsOn(state, meant);
       if (requiredStrategy !== undefined && state.status !== 'awaiting-promotion') {
         throw new ForbiddenError(
           `the namespace requires the strategy ${requiredStrategy}, so its stages cannot be skipped`,
         );
       }
-      return promoteRollout(state, this.#clock.wallClockMs());
+      const step = promoteRollout(state, this.#clock.wallClockMs());
+      return step.kind === 'change'
+        ? { ...step, state: beginStage(step.state, await readGroups(state.release)) }
+        : step;
     };
     return this.#change(scope, decide, signal);
   }
@@ -72,14 +82,14 @@ export class Rollouts {
   /** Decides on a step and carries it out. If the current release has changed meanwhile, it decides again. */
   async #change(
     scope: Scope,
-    decide: (state: RolloutState) => RolloutStep,
+    decide: (state: RolloutState) => RolloutStep | Promise<RolloutStep>,
     signal?: AbortSignal,
   ): Promise<CurrentRelease> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
       await this.#reader.sync(scope, signal);
       const from = await this.#reader.current(scope, signal);
       if (from.current.rollout === undefined) throw new NotFoundError(`rollout in ${describeScope(scope)}`);
-      const changed = await this.carryOut(scope, from, decide(from.current.rollout.state), signal);
+      const changed = await this.carryOut(scope, from, await decide(from.current.rollout.state), signal);
       if (changed !== undefined) return changed;
     }
     throw new ConflictError(0, [], '; the rollout kept changing');

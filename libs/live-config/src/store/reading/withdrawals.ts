@@ -56,3 +56,39 @@ export async function withdrawalsSince(
     current,
   );
 }
+
+/** Yields the retained releases, newest first, each with the reason if it was withdrawn. One that is being rolled out is left out. */
+export async function* releasesBackwards(
+  reader: ScopeReader,
+  scope: Scope,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<{ readonly record: ReleaseRecord; readonly withdrawn: string | undefined }> {
+  const { current } = await reader.current(scope, signal);
+  const newer: ReleaseRecord[] = [];
+  for (const release of await reader.retainedReleases(scope, signal)) {
+    const record = release > current.lastRelease ? undefined : await reader.intactRecord(scope, release, signal);
+    if (record === undefined) continue;
+    newer.push(record);
+    if (release !== current.rollout?.candidate.release)
+      yield { record, withdrawn: withdrawalsOf(newer, current).get(release) };
+  }
+}
+
+/**
+ * Returns the last release that was in force before the present documents, and has not been withdrawn. After a rollback, that is the release
+ * that it has restored, so two people who roll back in one incident do not go back twice.
+ */
+export async function previousRelease(
+  reader: ScopeReader,
+  scope: Scope,
+  signal: AbortSignal | undefined,
+): Promise<number | undefined> {
+  const { stable } = (await reader.current(scope, signal)).current;
+  let present = stable?.release;
+  for await (const { record, withdrawn } of releasesBackwards(reader, scope, signal)) {
+    if (withdrawn !== undefined) continue;
+    if (record.release !== present) return record.release;
+    if (record.changes.length === 0 && record.rollbackOf === undefined) present = record.parent;
+  }
+  return undefined;
+}

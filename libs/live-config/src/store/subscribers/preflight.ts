@@ -168,6 +168,11 @@ function reportOf(acks: ReadonlyMap<string, Ack>, id: string, wasAsked: (path: s
       unknown.push({ ...instance, reason: 'its client does not answer preflights' });
     } else if (answer?.id !== id) {
       unknown.push({ ...instance, reason: wasAsked(path) ? 'did not answer' : 'another preflight was running' });
+    } else if (answer.error === undefined && details.abilities?.validates === false) {
+      unknown.push({
+        ...instance,
+        reason: 'its program sees a value only when it runs it; give "corral run" --validate',
+      });
     } else if (answer.error === undefined) accepted.push(instance);
     else rejected.push({ ...instance, error: answer.error });
   }

@@ -100,7 +100,7 @@ function hasSoakedSince(truth: Truth, release: Release, victim: Process, sinceMs
   return truth.processes.some(({ replica, runs }) => replica === victim.replica && runs.some(hasSoaked));
 }
 
-/** Only an emergency, or a scope without a present process, skips the strategy. Neither restores a withdrawn release unasked. */
+/** Only an emergency, a return to the previous release, or a scope without a present process skips the strategy. None restores a withdrawn release unasked. */
 export function checkRelease(truth: Truth, release: Release): void {
   const { createdAtMs, isEmergency, isStaged, requestedAtMs, rollbackOf, scope } = release;
   if (isEmergency && rollbackOf === undefined) return;
@@ -112,11 +112,20 @@ export function checkRelease(truth: Truth, release: Release): void {
       `an emergency rollback has restored ${describeRelease(restored)}, which was withdrawn`,
     );
   }
+  if (goesBack(truth, release)) return;
   const call = { fromMs: requestedAtMs, toMs: createdAtMs };
   const present = truth.subscribersOf(scope).find((process) => mustBePresentThroughout(truth, process, call));
   if (isStaged || present === undefined || truth.stages.length === 0) return;
   const what = `${describeRelease(release)} skipped the strategy, although ${describeProcess(present)} is present`;
   throw new Violation('RequiredStrategy', what);
+}
+
+/** Whether the release restores the one that was in force before the present one, leaving out those that were withdrawn. */
+function goesBack(truth: Truth, { number, rollbackOf, scope }: Release): boolean {
+  const standing = truth.releases.filter(
+    (each) => each.scope === scope && each.number < number && each.withdrawnAtMs === Infinity,
+  );
+  return rollbackOf !== undefined && rollbackOf === standing.at(-2)?.number;
 }
 
 /** Counts the replicas that each content has harmed. A staged release may harm its first canaries, and none after its rollout. */

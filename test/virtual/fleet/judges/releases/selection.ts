@@ -6,9 +6,6 @@ import { contentFor, holds, type Release } from '../../world/release.js';
 import type { Truth } from '../../world/truth.js';
 import { mustBePresentThroughout } from './presence.js';
 
-/** The manual calls a percentage approximate. A stage may exceed its share by chance, but not by a chance as small as this. */
-const CHANCE_MIN = 1e-6;
-
 const hasLabelsOf = ({ select }: Stage, { labels }: Process): boolean =>
   Object.entries(select.labels ?? {}).every(([key, value]) => labels[key] === value);
 
@@ -54,26 +51,15 @@ export function sizeOf(truth: Truth, stage: number, processes: readonly Process[
     const labelled = processes.filter((process) => hasLabelsOf(each, process));
     const count = new Set(labelled.map(({ name }) => name)).size;
     const share = (each.select.percent ?? 100) / 100;
-    const selectedCount = forgives('approximate-percent') ? mostByChance(count, share) : Math.ceil(count * share);
+    const selectedCount = Math.ceil(count * share);
     const groupCount = forgives('canary-per-profile') ? groupCountOf(labelled) : 1;
     const drainedCount = forgives('drained-canary') ? labelled.filter(({ drains }) => drains.length > 0).length : 0;
-    return Math.min(count, Math.max(groupCount, selectedCount) + drainedCount);
+    return Math.min(count, selectedCount + Math.max(0, groupCount - 1) + drainedCount);
   });
   return Math.max(
     1,
     sizes.reduce((sum, size) => sum + size),
   );
-}
-
-/** The most successes that `count` independent trials plausibly have. */
-export function mostByChance(count: number, probability: number): number {
-  let tail = 0;
-  for (let successes = count, ways = 1; successes > 0; successes -= 1) {
-    tail += ways * probability ** successes * (1 - probability) ** (count - successes);
-    if (tail >= CHANCE_MIN) return successes;
-    ways = (ways * successes) / (count - successes + 1);
-  }
-  return 0;
 }
 
 /** Whether the release gives the process another content than the release that was stable before it. */

@@ -1,16 +1,16 @@
 import { type ConfigApi, isProblem } from '@corral/api';
 import type { NamespacePlan, PlanRequest, ReleaseRequest, ScopePlan } from '@corral/live-config';
-import { checkScope, describeScope, hasChanges, isReached, rolloutUnder } from '@corral/live-config/internal';
+import { checkScope, describeScope, hasChanges, isReached } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../../command.js';
 import { awaitRelease, type Say, type Waiting } from '../await-release.js';
-import { skippedInWords } from '../document-options.js';
 import { isRejection } from '../with-store.js';
 import { type Release, releasesOf } from './checked-plan.js';
+import { skippedInWords } from './plan-lines.js';
 
 /** What has become of one scope. */
 export interface Applied {
   readonly scope: string;
-  readonly outcome: 'awaiting-approval' | 'failed' | 'released' | 'rolling-out' | 'skipped';
+  readonly outcome: 'awaiting-approval' | 'failed' | 'held' | 'released' | 'rolling-out' | 'skipped';
   readonly release?: number;
   readonly strategySkipped?: string | undefined;
   readonly approval?: string;
@@ -18,7 +18,7 @@ export interface Applied {
 }
 
 export interface ApplyOptions extends Waiting {
-  readonly note: Pick<ReleaseRequest, 'comment' | 'emergency' | 'rollout' | 'source' | 'strategy'>;
+  readonly note: Pick<ReleaseRequest, 'allowRefusals' | 'comment' | 'emergency' | 'rollout' | 'source' | 'strategy'>;
 }
 
 /**
@@ -32,7 +32,6 @@ export async function applyPlan(
   options: ApplyOptions,
 ): Promise<Applied[]> {
   const { note, say, wait } = options;
-  rolloutUnder(await store.policy({ namespace: request.namespace }), note);
   const releaseOf = releasesOf(request);
   const open = plan.scopes.filter((scope) => hasChanges(scope) || scope.rollingOut !== undefined);
   const rolling = open.find(({ rollingOut }) => rollingOut !== undefined);
@@ -46,7 +45,6 @@ export async function applyPlan(
   const results = new Map(
     open.map((one): [ScopePlan, Applied] => [one, { scope: describeScope(one.scope), outcome: 'skipped' }]),
   );
-  const hasFailed = (): boolean => [...results.values()].some(({ outcome }) => outcome === 'failed');
   const steps = [...new Set(open.map(({ step }) => step))];
   for (const step of steps) {
     const scopes = open.filter((scope) => scope.step === step);
@@ -66,8 +64,8 @@ export async function applyPlan(
         ...(error === undefined ? { outcome: 'released' } : { outcome: 'failed', error }),
       });
     }
-    // Approvals come in any order, so the next step is proposed only when this one is in force.
-    if (hasFailed() || scopes.some((scope) => results.get(scope)!.outcome === 'awaiting-approval')) {
+    // The next step was validated against this one, so it must wait until this one is in force.
+    if (scopes.some((scope) => ['awaiting-approval', 'failed', 'held'].includes(results.get(scope)!.outcome))) {
       return [...results.values()];
     }
   }
@@ -119,6 +117,7 @@ async function awaitUnchanged(store: ConfigApi, scopes: readonly string[], optio
 
 async function publish(store: ConfigApi, plan: ScopePlan, request: Release, say: Say): Promise<Applied> {
   const scope = describeScope(plan.scope);
+  if (plan.held !== undefined) return { scope, outcome: 'held', error: plan.held };
   if (plan.rollingOut !== undefined) return { scope, outcome: 'rolling-out', release: plan.rollingOut };
   try {
     const { release: made, strategySkipped } = await store.publish(request);

@@ -20,7 +20,7 @@ export function releasesOf({ scopes }: PlanRequest): (plan: ScopePlan) => Releas
 
 /** A plan; with `preflight`, an instance that would reject its release is an error of it. */
 export async function checkedPlan(store: ConfigApi, request: PlanRequest, preflight: boolean): Promise<CheckedPlan> {
-  const plan = withDoubts(await store.plan(request), request);
+  const plan = withDoubts(withoutHolds(await store.plan(request)), request);
   if (!preflight) return plan;
   const releaseOf = releasesOf(request);
   const ofDefaults = plan.scopes.find(
@@ -33,12 +33,18 @@ export async function checkedPlan(store: ConfigApi, request: PlanRequest, prefli
     .map(({ scope }) => scope.application);
   const scopes: CheckedPlan['scopes'][number][] = [];
   for (const scope of plan.scopes) {
-    if (scope.errors.length > 0 || scope.instances.length === 0) scopes.push(scope);
+    if (scope.errors.length > 0 || scope.held !== undefined || scope.instances.length === 0) scopes.push(scope);
     else if (scope === ofDefaults) scopes.push(await asked(store, scope, releaseOf(scope), { ignored: earlier }));
     else scopes.push(await asked(store, scope, releaseOf(scope), { defaults }));
   }
   return { ...plan, scopes };
 }
+
+/** A hold is among the errors only for earlier clients, which would not know it otherwise. */
+const withoutHolds = (plan: CheckedPlan): CheckedPlan => ({
+  ...plan,
+  scopes: plan.scopes.map((scope) => ({ ...scope, errors: scope.errors.filter((error) => error !== scope.held) })),
+});
 
 /** Warns of the YAML documents that change. */
 function withDoubts(plan: CheckedPlan, request: PlanRequest): CheckedPlan {

@@ -7,7 +7,7 @@ import { notes } from '../../../command-line/help-text.js';
 import { ask } from '../../../output/ask.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
 import { waitingOf } from '../await-release.js';
-import { keyFileOption, releasing, rolloutOf } from '../document-options.js';
+import { keyFileOption, releasing, rolloutOf, stagesOf } from '../document-options.js';
 import { withWritableStore } from '../with-store.js';
 import { applyPlan } from './apply-plan.js';
 import { APPLY_EXIT_CODES, reviewPlan, showResults } from './plan-and-apply.js';
@@ -36,7 +36,7 @@ export function defineCopy(parent: Command): void {
           documents: await documentsOf(store, checkScope(from), release),
           schemas: await schemasOf(store, checkScope(to)),
         };
-        const request: PlanRequest = { namespace, scopes: [desired], prune, partial: true };
+        const request: PlanRequest = { namespace, scopes: [desired], prune, partial: true, ...stagesOf(options) };
         const plan = await store.plan(request);
         await reviewPlan(options, plan);
         if (dryRun === true) return showResults(options, plan, []);

@@ -1,4 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
+import type { ConfigApi } from '@corral/api';
 import type { PlanRequest } from '@corral/live-config';
 import { hasChanges } from '@corral/live-config/internal';
 import { CommandFailedError, Exit, ExitCode } from '../../../command.js';
@@ -6,7 +7,7 @@ import { notes } from '../../../command-line/help-text.js';
 import { type OutputOptions, outputOption, show } from '../../../output/output-option.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
 import { waitingOf } from '../await-release.js';
-import { emergencyOption, keyFileOption, releasing, rolloutOf } from '../document-options.js';
+import { canaryOption, emergencyOption, keyFileOption, releasing, rolloutOf, stagesOf } from '../document-options.js';
 import { withStore, withWritableStore } from '../with-store.js';
 import { type Applied, applyPlan } from './apply-plan.js';
 import { checkedPlan } from './checked-plan.js';
@@ -22,6 +23,7 @@ const ofFolder = (parent: Command, name: string, summary: string) =>
     .argument('<folder>', 'with APPLICATION/main.yaml, as "corral config export" writes it')
     .requiredOption('--namespace <name>', 'target namespace')
     .option('--prune', 'delete documents and schemas that the folder lacks')
+    .option('--reapply', 'also release changes that were rolled back or aborted')
     .option('--preflight', 'ask running instances to validate the changes')
     .addOption(keyFileOption());
 
@@ -30,6 +32,7 @@ export function definePlanAndApply(parent: Command): void {
     .description(
       'Validate a folder, and show the changed values, the affected instances and edits made elsewhere. Nothing is written.',
     )
+    .addOption(canaryOption())
     .option('--rollout <strategy>', 'check the stages of a strategy or a YAML file against the running instances')
     .addOption(outputOption())
     .addHelpText(
@@ -40,7 +43,13 @@ export function definePlanAndApply(parent: Command): void {
       }),
     )
     .action(async (folder, { namespace, preflight = false, prune, ...options }) => {
-      const request: PlanRequest = { namespace, scopes: readFolder(folder), prune, ...rolloutOf(options) };
+      const request: PlanRequest = {
+        namespace,
+        scopes: readFolder(folder),
+        prune,
+        reapply: options.reapply,
+        ...stagesOf(options),
+      };
       const plan = await withStore(options, (store) => checkedPlan(store, request, preflight));
       await show(options, plan, () => planLines(plan));
       if (hasErrors(plan)) throw new Exit();
@@ -59,10 +68,17 @@ export function definePlanAndApply(parent: Command): void {
     )
     .action(
       async (folder, { comment, commit, namespace, plan: expected, preflight = false, prune, wait, ...options }) => {
-        const request: PlanRequest = { namespace, scopes: readFolder(folder), prune, resumes: expected };
+        const request: PlanRequest = {
+          namespace,
+          scopes: readFolder(folder),
+          prune,
+          resumes: expected,
+          reapply: options.reapply,
+          ...stagesOf(options),
+        };
         const note = { comment, emergency: options.emergency, ...rolloutOf(options) };
         await withWritableStore(options, namespace, async (store) => {
-          const plan = await checkedPlan(store, request, preflight);
+          const plan = await (options.emergency === undefined ? checkedPlan : emergencyPlan)(store, request, preflight);
           await reviewPlan(options, plan);
           if ((expected ?? plan.hash) !== plan.hash) {
             throw new CommandFailedError(
@@ -78,6 +94,14 @@ export function definePlanAndApply(parent: Command): void {
         });
       },
     );
+}
+
+/** An emergency has no stages, and insists on its changes. `reapply` is sent only if it matters, because platforms up to 0.3.0 reject it. */
+async function emergencyPlan(store: ConfigApi, request: PlanRequest, preflight: boolean): Promise<CheckedPlan> {
+  let plan = await checkedPlan(store, request, preflight);
+  if (plan.scopes.some(({ held }) => held !== undefined))
+    plan = await checkedPlan(store, { ...request, reapply: true }, preflight);
+  return { ...plan, scopes: plan.scopes.map((scope) => ({ ...scope, stages: undefined, groups: undefined })) };
 }
 
 const hasErrors = ({ scopes }: CheckedPlan): boolean => scopes.some(({ errors }) => errors.length > 0);
@@ -101,5 +125,7 @@ export async function showResults(
     skipped.length === 0 ? [] : [`left for the next run: ${skipped.join(', ')}`],
   );
   if (having('failed').length > 0) throw new CommandFailedError(`failed to apply ${having('failed').join(', ')}`);
+  if (having('held').length > 0)
+    throw new CommandFailedError(`held back ${having('held').join(', ')}; the plan says why`);
   if (having('awaiting-approval').length > 0) throw new Exit(ExitCode.awaitsApproval);
 }

@@ -1,4 +1,4 @@
-import type { NamespacePlan, PreflightReport, ScopePlan } from '@corral/live-config';
+import type { NamespacePlan, PreflightReport, ReleasePlan, ScopePlan } from '@corral/live-config';
 import { describeScope, type DocumentDiff, documentId, hasChanges } from '@corral/live-config/internal';
 
 const SIGNS = { added: '+', changed: '~', removed: '-' };
@@ -20,16 +20,11 @@ export function planLines({ hash, scopes, unchanged }: CheckedPlan): string[] {
 }
 
 function scopeLines(plan: CheckedPlan['scopes'][number]): string[] {
-  const { documents, errors, instances, outsideEdits, preflight, release, rollingOut, schemas, scope, unmanaged } =
-    plan;
-  const more = instances.length > INSTANCES_MAX ? ` and ${instances.length - INSTANCES_MAX} more` : '';
+  const { documents, errors, held, outsideEdits, preflight, release, rollingOut, schemas, scope, unmanaged } = plan;
   const details = [
     ...diffLines(documents),
     ...schemas.map(({ kind, name }) => `${SIGNS[kind]} schema ${name}`),
-    ...(documents.length === 0
-      ? []
-      : [`affects ${instances.slice(0, INSTANCES_MAX).join(', ') || 'no running instance'}${more}`]),
-    ...(plan.groups ?? []).map(groupLine),
+    ...reachLines(plan),
     ...(unmanaged.length === 0 ? [] : [`kept, unless --prune is given: ${unmanaged.join(', ')}`]),
     ...outsideEdits.map(
       (edit) =>
@@ -38,6 +33,7 @@ function scopeLines(plan: CheckedPlan['scopes'][number]): string[] {
     ...(rollingOut === undefined ? [] : [`release ${rollingOut} is being rolled out`]),
     ...(preflight === undefined ? [] : [`preflight: ${preflight.summary}`]),
     ...(plan.warnings ?? []).map((warning) => `warning: ${warning}`),
+    ...(held === undefined ? [] : [`held back: ${held}`]),
     ...errors.map((error) => `error: ${error}`),
   ];
   return [
@@ -46,9 +42,47 @@ function scopeLines(plan: CheckedPlan['scopes'][number]): string[] {
   ];
 }
 
-function groupLine({
+export function releasePlanLines(scope: string, plan: ReleasePlan): string[] {
+  const { base, documents, requiresApproval, rollbackOf, rollingOut, stages, warnings } = plan;
+  const details = [
+    ...(rollbackOf === undefined ? [] : [`back to release ${rollbackOf}`]),
+    ...diffLines(documents),
+    ...reachLines(plan),
+    ...(stages === undefined ? ['all subscribers get it at once'] : []),
+    ...(requiresApproval ? ['another writer must approve it'] : []),
+    ...(rollingOut === undefined ? [] : [`release ${rollingOut} is being rolled out`]),
+    ...warnings.map((warning) => `warning: ${warning}`),
+  ];
+  return [`${scope} (${base === 0 ? 'new' : `release ${base}`})`, ...details.map((line) => `  ${line}`)].map(printable);
+}
+
+export const skippedInWords = (reason: string): string => `the strategy was skipped: ${reason}`;
+
+/** Says whom a change reaches, and in which order. */
+function reachLines({
+  documents,
+  groups = [],
+  instances,
+  stages = [],
+  strategySkipped,
+}: ReleasePlan | ScopePlan): string[] {
+  if (documents.length === 0) return [];
+  const more = instances.length > INSTANCES_MAX ? ` and ${instances.length - INSTANCES_MAX} more` : '';
+  return [
+    `affects ${instances.slice(0, INSTANCES_MAX).join(', ') || 'no running instance'}${more}`,
+    ...stages.map(
+      ({ gate, soakMs }, i) =>
+        `stage ${i + 1}: soaks for ${soakMs / 1000} s${gate === undefined ? '' : `, gate ${gate}`}`,
+    ),
+    ...groups.map(groupLine),
+    ...(strategySkipped === undefined ? [] : [`no stages: ${strategySkipped}`]),
+  ];
+}
+
+export function groupLine({
   application,
   canaries,
+  evidence,
   profiles,
   stage,
   subscribers,
@@ -59,7 +93,7 @@ function groupLine({
     stage === undefined
       ? 'no canary'
       : `canary ${canaries.slice(0, INSTANCES_MAX).join(', ')}${more} in stage ${stage + 1}`;
-  return `group ${group} (${subscribers} running): ${first}`;
+  return `group ${group} (${subscribers} running): ${first}${evidence === undefined ? '' : `; reports its ${evidence}`}`;
 }
 
 /** Each document with its changed values, or its changed lines if it has no values. */

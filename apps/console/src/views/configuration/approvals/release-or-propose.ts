@@ -18,7 +18,7 @@ export async function releaseOrPropose(to: string, options: RequestOptions): Pro
 export function describeOutcome(outcome: Outcome): string {
   if (outcome === 'proposed') return 'Proposed. Another person must approve it';
   const { release, strategySkipped, warnings = [] } = outcome;
-  const published = `Published release ${release?.release}`;
+  const published = `${release?.staged === true ? 'Rolling out' : 'Published'} release ${release?.release}`;
   const how = strategySkipped === undefined ? published : `${published} without its strategy: ${strategySkipped}`;
   return [how, ...warnings].join('. Warning: ');
 }

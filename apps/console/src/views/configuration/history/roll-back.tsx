@@ -1,8 +1,9 @@
-import { Text, TextInput } from '@mantine/core';
+import { Checkbox, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useAction } from '../../../common/api/use-action.js';
 import { Form, openForm } from '../../../common/ui/form.js';
 import { describeOutcome, releaseOrPropose } from '../approvals/release-or-propose.js';
+import { PlanSummary } from '../publish/release-plan.js';
 import { apiOf, type Scope } from '../scope.js';
 import { ReleaseDiff } from './release-diff.js';
 
@@ -27,15 +28,18 @@ function RollBackForm({
   readonly onDone: () => void;
 }): React.JSX.Element {
   const [comment, setComment] = useState(`back to release ${release}`);
+  const [isEmergency, setEmergency] = useState(false);
   const { isRunning, problem, run } = useAction(
     () =>
-      releaseOrPropose(`${apiOf(scope)}/releases/${release}/rollback`, {
+      releaseOrPropose(`${apiOf(scope)}/releases/${release}/${isEmergency ? 'emergency-rollback' : 'rollback'}`, {
         method: 'POST',
-        body: { comment, ...(current > 0 && { expectedRelease: current }) },
+        body: isEmergency ? { reason: comment } : { comment, ...(current > 0 && { expectedRelease: current }) },
       }),
     {
       done: (outcome) =>
-        outcome === 'proposed' ? describeOutcome(outcome) : `All documents are as in release ${release}`,
+        outcome === 'proposed' || outcome.release?.staged === true
+          ? describeOutcome(outcome)
+          : `All documents are as in release ${release}`,
       onDone,
       showsProblem: true,
     },
@@ -43,8 +47,7 @@ function RollBackForm({
   return (
     <Form submit="Roll back" onSubmit={() => run(undefined)} isRunning={isRunning} problem={problem}>
       <Text size="sm">
-        This makes a new release with the documents of release {release}. All instances get it at once, and the current
-        release stays in the history.
+        This makes a new release with the documents of release {release}. The current release stays in the history.
       </Text>
       <ReleaseDiff scope={scope} from={current} to={release} />
       <TextInput
@@ -52,6 +55,12 @@ function RollBackForm({
         value={comment}
         onChange={(event) => setComment(event.currentTarget.value)}
         data-autofocus
+      />
+      {!isEmergency && problem === undefined && <PlanSummary scope={scope} change={{ rollback: { release } }} />}
+      <Checkbox
+        label="Emergency: skip approval and stages, and abort a running rollout"
+        checked={isEmergency}
+        onChange={(event) => setEmergency(event.currentTarget.checked)}
       />
     </Form>
   );

@@ -3,7 +3,7 @@ import { stagesOf } from './stages.js';
 
 /** How fast a release reaches instances. */
 export interface Pace {
-  readonly isGradual: boolean;
+  readonly kind: 'all' | 'canary' | 'gradual';
   /** Of each stage: `10, 50`. */
   readonly percents: string;
   /** Of each stage. */
@@ -20,20 +20,21 @@ export function PaceInput({
   readonly pace: Pace;
   readonly onChange: (pace: Pace) => void;
 }): React.JSX.Element {
-  const { isGradual, isManual, minutes, percents } = pace;
+  const { isManual, kind, minutes, percents } = pace;
   const isValid = stagesOf(percents, minutes, isManual) !== undefined;
   return (
     <Stack gap="sm">
       <SegmentedControl
         aria-label="Release strategy"
         data={[
+          { value: 'canary', label: 'Canary first' },
           { value: 'all', label: 'All instances at once' },
           { value: 'gradual', label: 'Staged rollout' },
         ]}
-        value={isGradual ? 'gradual' : 'all'}
-        onChange={(next) => onChange({ ...pace, isGradual: next === 'gradual' })}
+        value={kind}
+        onChange={(next) => onChange({ ...pace, kind: next })}
       />
-      {isGradual && (
+      {kind === 'gradual' && (
         <Group align="flex-start" grow preventGrowOverflow={false}>
           <TextInput
             label="Percent of the instances"

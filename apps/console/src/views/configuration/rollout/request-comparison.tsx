@@ -26,7 +26,7 @@ export function RequestComparison({ rollout }: { readonly rollout: RolloutState 
           </Table.Tr>
         </Table.Thead>
         <Table.Tbody>
-          {requests.groups.map(({ before, canaries, group, others, result }) => (
+          {requests.groups.map(({ before, canaries, group, isUncounted, others, result }) => (
             <Table.Tr key={group}>
               <Table.Td>{group}</Table.Td>
               <Table.Td>
@@ -37,7 +37,7 @@ export function RequestComparison({ rollout }: { readonly rollout: RolloutState 
               </Table.Td>
               <Table.Td>
                 <Badge color={VERDICTS[result].color} variant="light" tt="none">
-                  {VERDICTS[result].text}
+                  {isUncounted === true ? 'not counted' : VERDICTS[result].text}
                 </Badge>
               </Table.Td>
             </Table.Tr>
@@ -49,7 +49,7 @@ export function RequestComparison({ rollout }: { readonly rollout: RolloutState 
 }
 
 function Failures({
-  counts: { failed, total },
+  counts: { failed, refused = 0, total },
   note,
 }: {
   readonly counts: Comparison['canaries'];
@@ -61,6 +61,7 @@ function Failures({
       <Text component="span" size="sm" c="dimmed">
         {total === 0 ? 'no requests' : `of ${total.toLocaleString('en')} requests`}
         {note}
+        {refused > 0 && `, ${refused.toLocaleString('en')} refused`}
       </Text>
     </>
   );

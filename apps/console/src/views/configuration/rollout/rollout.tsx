@@ -14,7 +14,7 @@ export function Rollout({
   readonly rollout: RolloutState;
 }): React.JSX.Element {
   const nowMs = useNowMs();
-  const { base, release, stage, stages, startedAtMs } = rollout;
+  const { base, release, seats = [], stage, stages, startedAtMs } = rollout;
   return (
     <Paper withBorder p="md" component="section" aria-label="Rollout">
       <Stack gap="sm">
@@ -38,6 +38,11 @@ export function Rollout({
         <Text size="sm" c="dimmed">
           {describeStage(rollout, nowMs)} All other instances have release {base}.
         </Text>
+        {seats.length > 0 && (
+          <Text size="sm" lineClamp={3}>
+            Canaries: {seats.map(({ name, state }) => `${name} (${state})`).join(', ')}
+          </Text>
+        )}
         <RequestComparison rollout={rollout} />
       </Stack>
     </Paper>

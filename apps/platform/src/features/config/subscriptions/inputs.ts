@@ -144,6 +144,24 @@ export class RequestCountsDto {
 
   @IntegerField({ description: 'Those of them that failed', min: 0, max: Number.MAX_SAFE_INTEGER, example: 2 })
   readonly failed!: number;
+
+  @IntegerField({
+    description: 'Those of the others that it refused, as with a status of 4xx',
+    optional: true,
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+  })
+  readonly refused?: number;
+}
+
+/** What a subscriber can tell about a release. */
+@FastPath()
+export class AbilitiesDto {
+  @FlagField({ description: 'It counts its requests for the gates' })
+  readonly countsRequests!: boolean;
+
+  @FlagField({ description: 'false: it finds a bad value only by running it, so preflights list it as unknown' })
+  readonly validates!: boolean;
 }
 
 /** The requests that a subscriber has served between two rounds of the gate `requests`. */
@@ -231,6 +249,9 @@ export class AcknowledgementDto {
     max: 2,
   })
   readonly counts?: CountAnswerDto[];
+
+  @PartField(() => AbilitiesDto, { description: 'What it can tell about a release', optional: true })
+  readonly abilities?: AbilitiesDto;
 
   @PartField(() => PreflightAnswerDto, { description: 'Its answer to the last preflight event', optional: true })
   readonly preflight?: PreflightAnswerDto;

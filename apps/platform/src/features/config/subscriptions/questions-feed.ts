@@ -54,7 +54,11 @@ export class QuestionsFeed implements Feed {
   }
 
   #ask({ counts, preflight, soaks }: Questions): void {
-    const text = JSON.stringify({ soaks, ...(counts.length > 0 && { counts }) } satisfies SoakQuestion);
+    const text = JSON.stringify({
+      soaks,
+      ...(counts.length > 0 && { counts }),
+      takesAbilities: true,
+    } satisfies SoakQuestion);
     if (text !== this.#soaks) this.#send('soak', (this.#soaks = text));
     if (preflight === undefined || preflight.id === this.#preflightId) return;
     const id = (this.#preflightId = preflight.id);

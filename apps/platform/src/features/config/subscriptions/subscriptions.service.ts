@@ -165,6 +165,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
       preflight,
       soaked,
       counts: input.counts,
+      abilities: input.abilities,
       unconfirmed,
       isHarmed: harmful,
       running: running === undefined ? undefined : numbersOf(running),

@@ -1,0 +1,93 @@
+import type { Command } from '@commander-js/extra-typings';
+import type { ConfigApi } from '@corral/api';
+import type { ReleasePlan, ReleaseResult, ScopeStatus } from '@corral/live-config';
+import { checkScope } from '@corral/live-config/internal';
+import { Exit, UsageError } from '../../command.js';
+import { notes } from '../../command-line/help-text.js';
+import { wholeNumber } from '../../command-line/parsers.js';
+import { show } from '../../output/output-option.js';
+import { awaitRelease, waitingOf } from './await-release.js';
+import {
+  keyFileOption,
+  ofScope,
+  printRelease,
+  type ReleaseOptions,
+  releasing,
+  rolloutOf,
+  stagesOf,
+} from './document-options.js';
+import { dryRunOption } from './dry-run.js';
+import { type StoreOptions, withWritableStore } from './with-store.js';
+
+interface RollbackFlags extends ReleaseOptions, StoreOptions {
+  readonly dryRun?: boolean | undefined;
+  readonly emergency?: string | undefined;
+  readonly withSchemas?: boolean | undefined;
+}
+
+export function defineRollback(parent: Command): void {
+  releasing(ofScope(parent, 'rollback', 'roll back to an earlier release'))
+    .description('Without a number, go back to the previous release at once, or abort the rollout that is running.')
+    .argument('[release]', 'its number; 0 removes all documents', wholeNumber)
+    .option('--with-schemas', 'also restore its schemas')
+    .option('--emergency <reason>', 'skip approval and strategy, and abort a running rollout')
+    .addOption(dryRunOption().conflicts('emergency'))
+    .addOption(keyFileOption())
+    .addHelpText('after', notes({ examples: ['corral config rollback shop/web 1'] }))
+    .action(async (scope, release, options) => {
+      const { canary, comment, emergency, rollout, withSchemas } = options;
+      if (emergency !== undefined && (comment ?? withSchemas ?? rollout ?? canary) !== undefined)
+        throw new UsageError(
+          '--emergency cannot be combined with --comment, --with-schemas or --rollout, or with --canary',
+        );
+      const result = await withWritableStore(options, scope, async (store) => {
+        const status = release === undefined ? await store.status(checkScope(scope)) : undefined;
+        return status?.rollout === undefined
+          ? rollBack(store, scope, release, options)
+          : abort(store, scope, status, options);
+      });
+      if (result !== undefined) await printRelease(options, scope, result);
+    });
+}
+
+async function rollBack(
+  store: ConfigApi,
+  name: string,
+  given: number | undefined,
+  flags: RollbackFlags,
+): Promise<ReleasePlan | ReleaseResult> {
+  const { comment, dryRun = false, emergency, withSchemas } = flags;
+  const scope = checkScope(name);
+  const rollback = { release: given, withSchemas };
+  const plan =
+    dryRun || given === undefined ? await store.planRelease({ ...scope, rollback, ...stagesOf(flags) }) : undefined;
+  if (dryRun) return plan!;
+  const release = given ?? plan!.rollbackOf!;
+  if (plan?.documents.length === 0)
+    console.error(`corral: ${name} has been rolled back already; to go further back, name a release`);
+  else if (plan !== undefined) console.error(`corral: going back to release ${release}`);
+  if (emergency !== undefined) return store.emergencyRollback({ ...scope, release, reason: emergency });
+  if (release === 0) await warnOfEmptying(store, name);
+  return store.rollback({ ...scope, release, comment, withSchemas, expectedRelease: plan?.base, ...rolloutOf(flags) });
+}
+
+async function abort(store: ConfigApi, name: string, status: ScopeStatus, flags: RollbackFlags): Promise<undefined> {
+  const { comment, dryRun = false, emergency, wait } = flags;
+  const after = dryRun
+    ? status
+    : await store.abort({ ...checkScope(name), reason: emergency ?? comment ?? 'rolled back by hand' });
+  await show(flags, after, () => [
+    `${dryRun ? 'would abort' : 'aborted'} the rollout of ${name} ${status.rollout!.release}; release ${after.release} is in force`,
+  ]);
+  if (dryRun || wait === undefined || after.release === 0) return;
+  if ((await awaitRelease(store, name, after.release, waitingOf(flags, wait))).error !== undefined) throw new Exit();
+}
+
+/** Warns that release 0 empties the scope, because 0 is easily mistaken for the previous release. */
+async function warnOfEmptying(store: ConfigApi, scope: string): Promise<void> {
+  const { release } = await store.status(checkScope(scope));
+  if (release === 0) return;
+  console.error(
+    `corral: release 0 has no documents, so this empties ${scope}; "corral config rollback ${scope} ${release}" restores them`,
+  );
+}

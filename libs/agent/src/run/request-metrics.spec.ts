@@ -1,0 +1,34 @@
+import { expect, it } from '@jest/globals';
+import { countsIn } from './request-metrics.js';
+
+const spec = { ignoredPaths: ['/ping'] };
+
+it.each([
+  ['http_server_requests_seconds_count{outcome="X",status="STATUS",uri="/orders/{id}",}', '200 401 503'],
+  ['http_server_request_duration_seconds_count{http_response_status_code="STATUS"}', '302 404 500'],
+  ['http_requests_total{handler="/a \\"b\\"",status="STATUS"}', '2xx 4xx 5xx'],
+  ['grpc_server_handled_total{grpc_code="STATUS"}', 'OK PermissionDenied Unavailable'],
+  ['rpc_server_duration_milliseconds_count{rpc_grpc_status_code="STATUS"}', '0 16 13'],
+])('reads %s', (series, statuses) => {
+  const page = statuses.split(' ').map((status, i) => `${series.replace('STATUS', status)} ${i + 1}.0e1`);
+  expect(countsIn(page.join('\n'), spec)).toEqual({ served: 10, refused: 20, failed: 30 });
+});
+
+it('counts each request once, and no health checks', () => {
+  const page = ['/a', '/ping', '/actuator/health'].flatMap((path) =>
+    ['http_requests_total', 'http_request_duration_seconds_count'].map(
+      (name) => `${name}{path="${path}",code="200"} 5`,
+    ),
+  );
+  expect(countsIn(page.join('\n'), spec)?.served).toBe(5);
+});
+
+it('tells an idle program from one that does not count by status', () => {
+  const declaration = '# TYPE http_requests_total counter\n';
+  expect(countsIn(declaration, spec)?.served).toBe(0);
+  expect(countsIn(`${declaration}http_requests_total{path="/"} 3`, spec)).toBeUndefined();
+});
+
+it('reads a counter that is named', () => {
+  expect(countsIn('calls_total{result="500"} 2', { ...spec, metric: 'calls', statusLabel: 'result' })?.failed).toBe(2);
+});

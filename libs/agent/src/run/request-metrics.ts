@@ -1,0 +1,100 @@
+/** Reads the request counts of a program from a page in Prometheus's text format. */
+import type { RequestOutcome } from '@corral/live-config';
+import { outcomeOfStatus, statusOfGrpcCode } from '@corral/live-config/internal';
+import type { MetricsSpec } from './options.js';
+
+export type OutcomeCounts = Record<RequestOutcome, number>;
+
+/** The usual counters, for HTTP and for gRPC. A program may export several for the same requests, so the first of each list counts. */
+const USUAL_METRICS = [
+  [
+    'http_server_requests_seconds_count', // Micrometer
+    'http_server_request_duration_seconds_count', // OpenTelemetry
+    'http_server_request_duration_count',
+    'http_server_duration_milliseconds_count',
+    'http_server_duration_count',
+    'http_requests_total', // FastAPI's instrumentator, Go's promhttp
+    'http_request_duration_seconds_count', // express-prom-bundle, fastify-metrics, prometheus-net
+    'http_server_requests_total', // Rack
+    'flask_http_request_total',
+    'django_http_responses_total_by_status_total',
+    'starlette_requests_total',
+    'gin_requests_total',
+    'echo_requests_total',
+  ],
+  ['grpc_server_handled_total', 'grpc_server_call_duration_seconds_count', 'rpc_server_duration_milliseconds_count'],
+];
+const STATUS_LABELS = [
+  'status',
+  'status_code',
+  'code',
+  'http_response_status_code',
+  'http_status_code',
+  'http_status',
+  'grpc_code',
+  'grpc_status',
+  'rpc_grpc_status_code',
+];
+/** Health checks and scrapes are left out, because they would give a canary without users the traffic that it needs to pass. */
+const PROBES = /^(?:\/actuator(?:\/.*)?|\/(?:healthz?|livez|readyz|metrics)\/?|grpc\.health\.v1\.Health.*)$/u;
+const SAMPLE = /^([\w:]+)\s*\{(.*?)\}\s+([\d.eE+]+)(?:\s|$)/u;
+const LABEL = /(\w+)="((?:[^"\\]|\\.)*)"/gu;
+
+/** Returns the totals of the page, or `undefined` if it has no counter of requests by their status. */
+export function countsIn(
+  page: string,
+  { ignoredPaths, metric, statusLabel }: Omit<MetricsSpec, 'url'>,
+): OutcomeCounts | undefined {
+  const lines = page.split('\n');
+  const statusLabels = statusLabel === undefined ? STATUS_LABELS : [statusLabel];
+  const families = metric === undefined ? USUAL_METRICS : [[metric, `${metric}_total`, `${metric}_count`]];
+  const counts = { served: 0, refused: 0, failed: 0 };
+  let isFound = false;
+  for (const names of families) {
+    const samples = names.map((name) => samplesOf(lines, name, statusLabels)).find(({ length }) => length > 0);
+    isFound ||= samples !== undefined || names.some((name) => isUnused(lines, name));
+    for (const { count, labels, status } of samples ?? []) {
+      if (!labels.some((value) => PROBES.test(value) || ignoredPaths.includes(value)))
+        counts[outcomeOfStatus(status)] += count;
+    }
+  }
+  return isFound ? counts : undefined;
+}
+
+/** A counter with labels has no samples before the first request, but most libraries declare it. */
+function isUnused(lines: readonly string[], name: string): boolean {
+  const declarations = [name, name.replace(/_(?:count|total)$/u, '')].map((each) => `# TYPE ${each} `);
+  return (
+    !lines.some((line) => line.startsWith(name)) &&
+    lines.some((line) => declarations.some((each) => line.startsWith(each)) && isTypeOf(name, line))
+  );
+}
+
+const isTypeOf = (name: string, declaration: string): boolean =>
+  name.endsWith('_count') !== declaration.trimEnd().endsWith(' counter');
+
+interface Sample {
+  readonly status: number;
+  readonly count: number;
+  readonly labels: readonly string[];
+}
+
+function samplesOf(lines: readonly string[], name: string, statusLabels: readonly string[]): Sample[] {
+  return lines
+    .filter((line) => line.startsWith(name))
+    .flatMap((line) => {
+      const [, found, text = '', value] = SAMPLE.exec(line) ?? [];
+      const labels = new Map([...text.matchAll(LABEL)].map(([, key, each]) => [key!, each!]));
+      const status = statusLabels.map((key) => statusOf(labels.get(key) ?? '')).find((each) => each !== undefined);
+      const count = Math.round(Number(value));
+      return found === name && status !== undefined && Number.isSafeInteger(count)
+        ? { status, count, labels: [...labels.values()] }
+        : [];
+    });
+}
+
+/** Reads `503`, `5xx`, or a code of gRPC such as `14` or `Unavailable`. */
+function statusOf(text: string): number | undefined {
+  if (/^[1-5](?:\d\d|xx)$/iu.test(text)) return Number(text.replace(/xx/iu, '00'));
+  return statusOfGrpcCode(/^\d+$/u.test(text) ? Number(text) : text);
+}

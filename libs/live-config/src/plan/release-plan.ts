@@ -1,0 +1,67 @@
+import { maskedDiffInBackground } from '../background/offload.js';
+import { Pace } from '../background/pace.js';
+import type { DocumentDiff } from '../diff/documents.js';
+import { InvalidInputError } from '../errors.js';
+import { checkScope, documentId } from '../names.js';
+import type { PlannedRelease } from '../store/publishing/publisher.js';
+import { releaseChanges } from '../store/publishing/release-changes.js';
+import { inlineOf } from '../store/publishing/release-check.js';
+import { type RollbackMaker, rollBackTo } from '../store/publishing/rollbacks.js';
+import { readIntact, type SecretsContext } from '../store/publishing/secret-holders.js';
+import type { ReleaseInfo } from '../store/types.js';
+import type { PlanOptions, ReleasePlan, ReleasePlanRequest } from './types.js';
+
+/** Takes every step of publishing a change except for the write, and describes the result. @throws as `ConfigStore.publish` */
+export async function planRelease(
+  { changes, rollback, ...request }: ReleasePlanRequest,
+  { signal }: PlanOptions,
+  given: RollbackMaker,
+): Promise<ReleasePlan> {
+  const { emergency, rollout, schemas = {}, strategy } = request;
+  const scope = checkScope(request.scope);
+  if (rollback !== undefined && ((changes ?? emergency) !== undefined || Object.keys(schemas).length > 0))
+    throw new InvalidInputError('rollback', 'cannot be combined with changes, schemas or emergency');
+  let planned!: PlannedRelease;
+  const maker = { ...given, isRehearsal: true, onPlanned: (each: PlannedRelease): void => void (planned = each) };
+  const { release, warnings = [] } = await (rollback === undefined
+    ? releaseChanges({ ...request, changes: changes ?? [] }, { signal }, maker)
+    : rollBackTo(scope, rollback.release, { rollout, strategy, signal, withSchemas: rollback.withSchemas }, maker));
+  const { state: _state, ...staging } = planned.staging;
+  const { current } = await maker.reader.current(scope, signal);
+  const isAffected = (profiles: readonly string[]): boolean =>
+    release.changes.some(({ profile }) => profile === undefined || profiles.includes(profile));
+  return {
+    base: release.parent,
+    rollbackOf: release.rollbackOf,
+    documents: await diffOf(planned, release, { ...maker, scope, signal }),
+    instances: (await maker.subscribers.list(scope, signal)).flatMap((one) =>
+      isAffected(one.profiles) ? one.instanceId : [],
+    ),
+    ...staging,
+    requiresApproval: planned.policy.requireApproval,
+    rollingOut: current.rollout?.state.release,
+    warnings,
+  };
+}
+
+async function diffOf(
+  { base, draft }: PlannedRelease,
+  { changes }: ReleaseInfo,
+  context: SecretsContext,
+): Promise<DocumentDiff[]> {
+  const reading = { ...context, inline: inlineOf(draft) };
+  const pace = new Pace();
+  const diffs: DocumentDiff[] = [];
+  for (const id of changes.map(documentId)) {
+    const [before, after] = await Promise.all(
+      [base, draft].map(({ documents }) =>
+        readIntact(
+          documents.filter((each) => documentId(each) === id),
+          reading,
+        ),
+      ),
+    );
+    diffs.push(...(await maskedDiffInBackground([before![0], after![0]], context.scope, context.keys, pace)));
+  }
+  return diffs;
+}

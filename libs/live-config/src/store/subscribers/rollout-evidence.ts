@@ -1,0 +1,36 @@
+/** Says what the subscribers of a rollout can show, and what they have shown, so that neither a plan nor an outcome claims more. */
+import type { Ack } from '../../layout/ack.js';
+import type { Group } from '../../rollout/groups.js';
+import { comparisonInWords } from '../../rollout/requests/requests-gate.js';
+import { surveyOf } from '../../rollout/requests/survey.js';
+import { isRunning } from '../../rollout/soak-evidence.js';
+import type { RolloutOutcome } from '../../rollout/state.js';
+import type { Trial } from '../../rollout/trials.js';
+import { deliveredInWords } from './acknowledgement.js';
+import type { EvidenceKind } from '../../plan/planned-group.js';
+
+/** An outcome is stored with the current release, so it describes only this many groups. */
+const GROUPS_MAX = 50;
+
+export function evidenceKindOf(canaries: readonly Ack[]): EvidenceKind {
+  if (canaries.some(({ details }) => details?.abilities?.countsRequests === true)) return 'requests';
+  return canaries.some(({ details }) => details !== undefined) ? 'health' : 'presence';
+}
+
+/** Adds to the outcome of a completed rollout on which evidence each group has passed. */
+export function withEvidence(outcome: RolloutOutcome, trial: Trial, groups: readonly Group[]): RolloutOutcome {
+  const canariesOf = ({ members }: Group): Ack[] => [...members.keys()].filter((one) => isRunning(trial, one));
+  const tried = groups.filter((group) => canariesOf(group).length > 0);
+  const evidence = tried.slice(0, GROUPS_MAX).map((group) => {
+    if (evidenceKindOf(canariesOf(group)) === 'presence')
+      return `${group.key} is unproven: its canaries stayed connected, but cannot confirm their health`;
+    const comparison = surveyOf(trial.state)?.groups.find((each) => each.group === group.key);
+    return `${group.key} stayed healthy${comparison === undefined ? '' : `; ${comparisonInWords(comparison)}`}`;
+  });
+  const delivered = tried.flatMap(canariesOf).flatMap((one) => (one.unconfirmed === true ? one.instanceId : []));
+  return {
+    ...outcome,
+    evidence,
+    ...(delivered.length > 0 && { reason: `${outcome.reason}; ${deliveredInWords(delivered)}` }),
+  };
+}

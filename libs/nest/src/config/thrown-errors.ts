@@ -1,0 +1,41 @@
+import { noteThrownError } from '@corral/sdk/internal';
+import type { ArgumentsHost } from '@nestjs/common';
+import { ExceptionsHandler } from '@nestjs/core/exceptions/exceptions-handler.js';
+import { ExternalExceptionsHandler } from '@nestjs/core/exceptions/external-exceptions-handler.js';
+
+interface Handler {
+  next: (error: unknown, host: ArgumentsHost) => unknown;
+}
+
+interface RequestHolder {
+  readonly raw?: object;
+  readonly req?: RequestHolder;
+  readonly request?: RequestHolder;
+  readonly reply?: RequestHolder;
+}
+
+let isObserving = false;
+
+/**
+ * Tells the gates of rollouts about errors that do not show in the status, as with GraphQL. Nest has no hook for that: an interceptor would
+ * miss guards and slow every request, and a filter would displace the application's own. So its two handlers of exceptions are wrapped.
+ */
+export function observeThrownErrors(): void {
+  if (isObserving) return;
+  isObserving = true;
+  for (const prototype of [ExceptionsHandler.prototype, ExternalExceptionsHandler.prototype] as Handler[]) {
+    const { next } = prototype;
+    prototype.next = function (this: Handler, error, host): unknown {
+      const request = requestOf(host);
+      if (typeof request === 'object' && request !== null) noteThrownError(request.raw ?? request, error);
+      return next.call(this, error, host);
+    };
+  }
+}
+
+/** The third argument of a resolver is its context, where each driver of GraphQL has the request under another name. */
+function requestOf(host: ArgumentsHost): RequestHolder | undefined {
+  if (host.getType<string>() !== 'graphql') return host.getArgByIndex(0);
+  const context = host.getArgByIndex<RequestHolder | undefined>(2);
+  return context?.req ?? context?.reply?.request ?? context?.request;
+}

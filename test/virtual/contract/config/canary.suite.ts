@@ -1,0 +1,73 @@
+/** The built-in strategy, judged by what the replicas run. */
+import type { RequestOutcome } from '@corral/live-config';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { TwoPlatforms } from '../support/two-platforms.js';
+import { CART, type Replica, Replicas } from './replicas.js';
+
+/** Says how a replica answers the requests of one second. */
+type Traffic = (isOnRelease: boolean, second: number) => Partial<Record<RequestOutcome, number>>;
+
+const changes = [{ name: 'main', format: 'yaml', content: 'limit: 2' }];
+const refusing: Traffic = (isOn) => (isOn ? { refused: 10 } : { served: 10 });
+
+describe('the strategy canary', () => {
+  const two = new TwoPlatforms();
+  const fleet = new Replicas(two, 'remote');
+  let replicas: Replica[];
+
+  beforeEach(async () => {
+    await fleet.publish(1);
+    replicas = [await fleet.start('a'), await fleet.start('b')];
+  });
+
+  async function release(traffic: Traffic, more = {}) {
+    await two.apis[1].send('POST', `${CART}/releases`, { changes, strategy: 'canary', ...more });
+    for (let second = 0; second % 5 > 0 || (await fleet.outcome()) === 'soaking'; second += 1) {
+      await two.stage.sleep(1000);
+      for (const { handle, seen } of replicas)
+        for (const [outcome, count] of Object.entries(traffic(seen.at(-1) === 2, second)))
+          handle.countRequest(outcome as RequestOutcome, count);
+    }
+    await two.stage.sleep(1000);
+    const { lastRollout } = (await two.apis[0].get(`${CART}/status`)).body;
+    return { ...lastRollout, reached: replicas.filter(({ seen }) => seen.includes(2)).length } as object;
+  }
+
+  it.each<[string, Traffic, string, object?]>([
+    ['is busy', () => ({ served: 8, refused: 2 }), 'failed 0.0 % and refused 20.0 % of', {}],
+    ['is idle', () => ({ served: 0 }), 'cart has no traffic', {}],
+    ['cannot count', () => ({}), 'cart does not count its requests', {}],
+    ['has few requests', (_isOn, second) => ({ served: Number(second % 20 === 0) }), 'failed 0.0 % of', {}],
+    ['is meant to refuse', refusing, 'refused 100.0 %', { allowRefusals: true }],
+  ])('completes within 80 s for a service that %s, and names the evidence', async (_what, traffic, words, more) => {
+    const startMs = two.stage.clock.nowMs();
+    expect(await release(traffic, more)).toMatchObject({ reached: 2, evidence: [expect.stringContaining(words)] });
+    expect(two.stage.clock.nowMs() - startMs).toBeLessThan(80_000);
+  });
+
+  it.each<[string, Traffic]>([
+    ['fails requests', (isOn) => (isOn ? { failed: 2, served: 8 } : { served: 10 })],
+    ['refuses requests', refusing],
+    [
+      'fails the few requests that there are',
+      (isOn, second) => (isOn ? { failed: Number(second % 30 === 0) } : { served: Number(second % 30 === 15) }),
+    ],
+  ])('keeps a release that %s on one canary', async (_what, traffic) => {
+    expect(await release(traffic)).toMatchObject({ reached: 1, reason: expect.stringContaining('gate auto failed') });
+  });
+
+  it('is planned with the canary that it then gets, and a plan warns of a gate that would be blind', async () => {
+    const plan = async (choice: object) =>
+      (await two.apis[0].send('POST', `${CART}/release-plan`, { changes, ...choice })).body;
+    const rollout = { stages: [{ select: { percent: 50 }, soakMs: 0, gate: 'requests' }] };
+    expect((await plan({ rollout })).warnings).toEqual([expect.stringContaining('cart is not known to count')]);
+    for (const { handle } of replicas) handle.countRequest('served', 0);
+    await two.stage.sleep(1000);
+    expect((await plan({ rollout })).warnings).toEqual([]);
+    const { documents, groups } = await plan({ strategy: 'canary' });
+    expect([documents, groups]).toMatchObject([[{ values: [{ before: 1, after: 2 }] }], [{ evidence: 'requests' }]]);
+    await two.apis[0].send('POST', `${CART}/releases`, { changes, strategy: 'canary' });
+    await two.stage.sleep(2000);
+    expect(['a', 'b'].filter((_name, i) => replicas[i]!.seen.includes(2))).toEqual(groups[0].canaries);
+  });
+});

@@ -1,0 +1,173 @@
+/** Every safeguard of a release against every way of publishing. Secrets have such a table of their own. */
+import { ConfigStore, type ConfigSubscription, subscribe } from '@corral/live-config';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Body } from '../support/http-api.js';
+import { type InterfaceStage, tokenOf } from './interface-stage.js';
+
+const changesOf = (port: number) => [{ name: 'main', format: 'yaml' as const, content: `server.port: ${port}\n` }];
+
+/** A new namespace for each test, whose application `web` has two replicas on port 1. */
+class Scene {
+  static #count = 0;
+  namespace = '';
+  replicas: ConfigSubscription[] = [];
+
+  constructor(readonly stage: InterfaceStage) {
+    beforeEach(async () => {
+      this.namespace = `guarded-${(Scene.#count += 1)}`;
+      await this.publish(1);
+      this.replicas = await stage.wait(
+        Promise.all(['a', 'b'].map((instanceId) => subscribe(stage.client, this.web, { instanceId }))),
+      );
+      await this.ports();
+    });
+    afterEach(async () => {
+      await this.send('POST', 'applications/web/rollout/abort', { reason: 'the test is over' });
+      await stage.wait(Promise.all(this.replicas.map((each) => each.close())));
+    });
+  }
+
+  get web(): string {
+    return `${this.namespace}/web`;
+  }
+
+  async send(method: string, path: string, body?: object, token = 'root'): Promise<Body> {
+    return (
+      await this.stage
+        .http(this.stage.platform.url, tokenOf(token))
+        .send(method, `/v1/config/namespaces/${this.namespace}/${path}`, body)
+    ).body;
+  }
+
+  publish = (port: number) => this.send('POST', 'applications/web/releases', { changes: changesOf(port) }, 'ada');
+  config = (line: string) => this.stage.corral(['config', ...line.split(' ')], this.stage.as('ada'));
+  apply = (flags = '') =>
+    this.config(`apply ${join(this.stage.home, this.namespace)} --namespace ${this.namespace} ${flags}`.trim());
+  requireCanary = () => this.send('PUT', 'policy', { requiredStrategy: 'canary', requireApproval: false });
+
+  write(port: number, application = 'web'): string {
+    const folder = join(this.stage.home, this.namespace, application);
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, 'main.yaml'), changesOf(port)[0]!.content);
+    return join(folder, 'main.yaml');
+  }
+
+  async ports(): Promise<unknown[]> {
+    await this.stage.sleep(1000);
+    return this.replicas.map((each) => each.get('server.port')).sort();
+  }
+}
+
+const WAYS: Record<string, (scene: Scene, port: number) => Promise<unknown>> = {
+  'the library': ({ stage, web }, port) =>
+    stage.wait(new ConfigStore(stage.client).publish({ scope: web, changes: changesOf(port) })).catch(String),
+  'HTTP, which the console uses': (scene, port) => scene.publish(port),
+  gRPC: async ({ namespace, stage }, port) => {
+    const grpc = stage.grpc(
+      stage.platform.grpcAddress,
+      'corral/config/v1/config.proto',
+      'corral.config.v1.Config',
+      tokenOf('ada'),
+    );
+    return grpc
+      .call('Publish', { namespace, application: 'web', changes: changesOf(port) })
+      .catch(String)
+      .finally(() => grpc.close());
+  },
+  'config set': (scene, port) => scene.config(`set ${scene.web} server.port=${port}`),
+  'config publish': (scene, port) => scene.config(`publish ${scene.web} ${scene.write(port)}`),
+  'config apply': (scene, port) => {
+    scene.write(port);
+    return scene.apply();
+  },
+  'config copy': async (scene, port) => {
+    await scene.config(`publish ${scene.namespace}-source/web ${scene.write(port)}`);
+    return scene.config(`copy ${scene.namespace}-source/web ${scene.web} -o json`);
+  },
+};
+
+export function safeguardsSuite(stage: InterfaceStage): void {
+  describe('the safeguards of a release', () => {
+    const scene = new Scene(stage);
+
+    it.each(Object.entries(WAYS))('hold for %s: schema, strategy, running rollout and approval', async (_name, way) => {
+      const tried = async (port: number) => [JSON.stringify(await way(scene, port)), await scene.ports()];
+      await scene.send('PUT', 'applications/web/schemas/main', {
+        schema: { properties: { server: { properties: { port: { maximum: 9 } } } } },
+      });
+      // The command reads at another member, which must have the release of the schema first.
+      await stage.sleep(1000);
+      expect(await tried(10)).toEqual([expect.stringContaining('must be <= 9'), [1, 1]]);
+      await scene.requireCanary();
+      expect((await tried(2))[1]).toEqual([1, 2]);
+      expect(await tried(3)).toEqual([expect.stringMatching(/rollout|rolled out/), [1, 2]]);
+      await scene.config(`rollback ${scene.web}`);
+      await scene.send('PUT', 'policy', { requireApproval: true });
+      expect(await tried(4)).toEqual([expect.stringContaining('approv'), [1, 1]]);
+    });
+
+    it.each([
+      ['', [2, 2]],
+      [' 2', [2, 2]],
+      [' --canary', [2, 3]],
+      [' 1', [1, 3]],
+      [' --dry-run', [3, 3]],
+    ])('let "rollback%s" skip a required strategy only for the previous release', async (words, ports) => {
+      for (const port of [2, 3]) await scene.publish(port);
+      await scene.requireCanary();
+      expect([(await scene.config(`rollback ${scene.web}${words}`)).code, await scene.ports()]).toEqual([0, ports]);
+    });
+
+    it('go back only once if two people roll back', async () => {
+      for (const port of [2, 3]) await scene.publish(port);
+      for (let i = 0; i < 2; i += 1) await scene.config(`rollback ${scene.web}`);
+      expect(await scene.ports()).toEqual([2, 2]);
+    });
+
+    it.each([
+      ['the file changes', 3, ''],
+      ['the writer insists', 2, '--reapply'],
+    ])('keep apply from undoing a rollback until %s', async (_what, port, flags) => {
+      await WAYS['config apply']!(scene, 2);
+      await scene.config(`rollback ${scene.web}`);
+      scene.write(7, 'worker');
+      expect([await scene.apply(), await scene.ports()]).toMatchObject([
+        { code: 1, stdout: expect.stringMatching(/held back: [^]*released \S+worker 1/) },
+        [1, 1],
+      ]);
+      scene.write(port);
+      expect([(await scene.apply(flags)).code, await scene.ports()]).toEqual([0, [port, port]]);
+    });
+
+    it('let apply add an application that does not run yet, while another has a rollout', async () => {
+      await scene.config(`set ${scene.web} server.port=2 --canary`);
+      scene.write(3);
+      scene.write(7, 'worker');
+      writeFileSync(join(stage.home, 'half.yaml'), 'stages: [{ select: { percent: 50 }, soakMs: 1m }]');
+      await scene.apply(`--rollout ${join(stage.home, 'half.yaml')}`);
+      expect([(await scene.send('GET', 'applications/worker/status')).release, await scene.ports()]).toEqual([
+        1,
+        [1, 2],
+      ]);
+    });
+
+    it('warn of a null over an inherited section, which the mark removes', async () => {
+      await scene.config(`set ${scene.namespace} proxy.host=old proxy.password={encrypt}s3cret`);
+      expect((await scene.config(`set ${scene.web} proxy=null --dry-run`)).stdout).toContain(
+        'keeps the inherited values',
+      );
+      for (const [key, expected] of [
+        ['proxy.password', { host: 'old' }],
+        ['proxy', undefined],
+      ] as const) {
+        await scene.send('POST', 'applications/web/releases', {
+          changes: [{ name: 'main', format: 'yaml', content: `${key}: '{corral:remove}'` }],
+        });
+        await scene.ports();
+        expect((await scene.send('GET', 'applications/web/effective?secrets=masked')).values.proxy).toEqual(expected);
+      }
+    });
+  });
+}
