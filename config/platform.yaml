@@ -174,7 +174,7 @@ platform:
   #   # Write encrypted values in plain text, instead of omitting them.
   #   decrypt: false
 
-  # The gates that rollout stages can name. Define the same gates on every platform; see docs/guide/canaries.md.
+  # The gates that rollout stages can name. Define the same gates on every platform; see docs/reference/rollouts.md.
   # gates:
   #   checks-pass: { kind: registry, service: pricing }
   #   smoke-test: { kind: http, url: "http://10.0.0.5/smoke" }
