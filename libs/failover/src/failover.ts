@@ -49,6 +49,12 @@ export interface EndMaintenanceOptions extends PauseOptions {
   readonly acceptDataLoss?: boolean;
 }
 
+export interface ReseedOptions extends CallOptions {
+  /** Reseeds the standby even if commits must wait until it has its copy, as in a group of two servers. */
+  readonly force?: boolean | undefined;
+}
+
+const RESEED_OPTIONS: OptionNames<ReseedOptions> = { ...CALL_OPTIONS, force: true };
 const SWITCHOVER_OPTIONS: OptionNames<SwitchoverOptions> = { ...CALL_OPTIONS, to: true, askedBy: true };
 const FAILOVER_OPTIONS: OptionNames<FailoverOptions> = { ...SWITCHOVER_OPTIONS, acceptDataLoss: true };
 const PAUSE_OPTIONS: OptionNames<PauseOptions> = { ...CALL_OPTIONS, askedBy: true };
@@ -182,13 +188,11 @@ export class Failover {
    * shows the progress.
    * @throws ReseedRejectedError if it is no standby, or commits depend on it; CallTimeoutError, the signal's reason
    */
-  async reseed(group: string, id: string, call: CallOptions = {}): Promise<Reseed> {
+  async reseed(group: string, id: string, options: ReseedOptions = {}): Promise<Reseed> {
+    const { force = false, ...call } = checkOptionNames(options, RESEED_OPTIONS);
     const layout = layoutOf(group, this.#location);
-    return this.#withView(
-      `reseed in failover group ${group}`,
-      group,
-      checkOptionNames(call, CALL_OPTIONS),
-      (view, signal) => requestReseed({ client: this.#client, group, layout, view, signal }, id),
+    return this.#withView(`reseed in failover group ${group}`, group, call, (view, signal) =>
+      requestReseed({ client: this.#client, group, layout, view, signal }, id, force),
     );
   }
 

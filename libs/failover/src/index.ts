@@ -27,6 +27,7 @@ export {
   Failover,
   type FailoverOptions,
   type PauseOptions,
+  type ReseedOptions,
   type SwitchoverOptions,
 } from './failover.js';
 export { commandFence, type FenceHook, type FenceTarget, httpFence } from './fencing/fences.js';
@@ -42,6 +43,7 @@ export type {
   FailsafeRequest,
   Holdings,
   Inspection,
+  LeaseTerms,
   Lifecycle,
   Observation,
   Peer,

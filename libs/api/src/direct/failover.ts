@@ -103,9 +103,9 @@ function maintenanceOperations(
       if (dryRun !== true) journal.record({ kind: 'failover-group', name: group, text }, actor.name);
       return plan;
     },
-    reseed: async ({ group, id }, { actor, signal }) => {
+    reseed: async ({ force, group, id }, { actor, signal }) => {
       existingGroup(await groups.status(group, { signal }));
-      const begun = await groups.reseed(group, id, { signal, timeoutMs: MAINTENANCE_WAIT_MS });
+      const begun = await groups.reseed(group, id, { force, signal, timeoutMs: MAINTENANCE_WAIT_MS });
       journal.record(
         { kind: 'failover-group', name: group, text: `had ${id} replace its data with a new copy` },
         actor.name,

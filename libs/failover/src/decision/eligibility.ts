@@ -169,9 +169,13 @@ function whyTooFar(candidate: Candidate, group: GroupState, record: GroupRecord)
 
 /** Whether no candidate has data, and no absent member can have data that was promised to survive. */
 function hasNothingToLose({ candidates }: GroupState, record: GroupRecord): boolean {
-  const { members, synchronousCount } = record.replication ?? NO_REPLICATION;
+  const { members, synchronousCount, system } = record.replication ?? NO_REPLICATION;
   if (candidates.some(({ replication }) => hasData(replication) || replication?.isForeign)) return false;
   if (members.length === 0) return true;
+  // Only an asynchronous cache may begin again empty. A durable database that is missing, as on a volume that is not mounted, may return,
+  // and a primary that has continued alone has left its data with a standby that is no member now.
+  if (system !== undefined || candidates.some(({ replication }) => replication?.abilities?.continuesAlone))
+    return false;
   const hasAnswered = (id: string): boolean => candidates.some((each) => each.id === id && answerOf(each, record));
   return synchronousCount === 0 && members.every(({ id }) => hasAnswered(id));
 }

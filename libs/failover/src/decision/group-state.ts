@@ -166,6 +166,8 @@ export interface GroupState {
   readonly request?: SwitchRequest;
   readonly paused?: Pause;
   readonly maintenance?: Maintenance;
+  /** The last report of each candidate whose database was a primary when it was last seen in this maintenance. */
+  readonly sightedPrimaries?: readonly CandidateReport[];
   /** An operator asks this standby for a new copy. */
   readonly reseed?: StandbyRequest;
   /** An operator asks this standby to restart its database. */

@@ -27,3 +27,14 @@ export function primaryInMaintenance(group: GroupState, record: GroupRecord): Ca
   const isContested = former !== undefined && former.replication?.position?.timeline === record.replication?.timeline;
   return isContested || another !== undefined ? undefined : promoted;
 }
+
+/** An agent that stops in maintenance mode leaves its database running, so its last report counts until another primary is seen. */
+export function routeInMaintenance(group: GroupState, record: GroupRecord): CandidateReport | undefined {
+  if (promotedByHand(group, record).length > 0) return primaryInMaintenance(group, record);
+  const isWatched = (id: string): boolean =>
+    group.candidates.some((each) => each.id === id && each.replication?.watched);
+  const unwatched = { ...group, candidates: (group.sightedPrimaries ?? []).filter(({ id }) => !isWatched(id)) };
+  const [promoted, another] = promotedByHand(unwatched, record);
+  const sighted = another === undefined ? (promoted ?? primaryInMaintenance(unwatched, record)) : undefined;
+  return primaryInMaintenance(group, record) ?? sighted;
+}

@@ -1,5 +1,5 @@
 /** Runs the real decision on the reports that the standbys would give if the active were lost now. */
-import type { ReportedPosition } from '../replication/position.js';
+import { furthest, type ReportedPosition } from '../replication/position.js';
 import { NO_REPLICATION, type ReplicaReport } from '../replication/replica-state.js';
 import { decide, type FailoverPolicy } from './decide.js';
 import { activeIn, type CandidateReport, type GroupRecord, type GroupState } from './group-state.js';
@@ -12,6 +12,8 @@ const PERMISSIVE: FailoverPolicy = {
 
 /** Whether a standby's database would detach and report its position. It needs a working disk for that, and for the steps that follow. */
 export function wouldAnswer(report: ReplicaReport | undefined): boolean {
+  if (report?.role === 'detached') return report.position !== undefined;
+  if (report?.received !== undefined) return true;
   return (
     (report?.role === 'standby' || report?.isCutOff === true) && (report.stall ?? report.storageProblem) === undefined
   );
@@ -19,7 +21,8 @@ export function wouldAnswer(report: ReplicaReport | undefined): boolean {
 
 /**
  * Why no standby would be promoted if the active's host died now. Any of the standbys may be the ones with the last acknowledged write, so the
- * decision has to succeed for every choice of them.
+ * decision has to succeed for every choice of them. Once the active has lost its grant, it is probably dead and nothing may delay the
+ * failover on a mere possibility, so the standbys are then taken to be level.
  */
 export function whyFailoverWouldWait(
   group: GroupState,
@@ -30,7 +33,8 @@ export function whyFailoverWouldWait(
   const { members, synchronousCount } = record.replication ?? NO_REPLICATION;
   const voters = members.filter(({ acknowledges, id }) => acknowledges && id !== record.lastActive?.id);
   const voterIds = voters.map(({ id }) => id);
-  for (const ahead of subsetsOf(voterIds, Math.min(synchronousCount, voterIds.length))) {
+  const aheadCount = activeIn(group) === undefined ? 0 : Math.min(synchronousCount, voterIds.length);
+  for (const ahead of subsetsOf(voterIds, aheadCount)) {
     const step = decide(afterLoss(group, record, ahead), policy, nowMs);
     if (step.kind !== 'fence' && step.kind !== 'activate') return step.reason;
   }
@@ -44,33 +48,13 @@ export function countSurvivingStandbys({ candidates }: GroupState, { lastActive,
   return Math.max(0, answering.length - 1);
 }
 
-/** Whether a standby would be promoted safely, and could then commit without the present active. */
-export function standbyCanDoBetter(group: GroupState, policy: FailoverPolicy, nowMs: number): boolean {
-  const { record } = group;
-  if (record === 'damaged' || activeIn(group) === undefined || group.paused !== undefined) return false;
-  const { synchronousCount } = record.replication ?? NO_REPLICATION;
-  const continuesAlone = group.candidates.every(({ replication }) => replication?.abilities?.continuesAlone);
-  const couldCommit = continuesAlone || countSurvivingStandbys(group, record) >= synchronousCount;
-  // An asynchronous failover would also promote a standby that lacks writes, which is worse than a primary whose disk may recover.
-  const candidates = synchronousCount === 0 ? withAllWrites(group, record) : group.candidates;
-  return couldCommit && whyFailoverWouldWait({ ...group, candidates }, record, policy, nowMs) === undefined;
-}
-
-/** Returns the candidates that have everything up to the active's last reported position, or all of them if it reports none. */
-function withAllWrites({ candidates }: GroupState, { lastActive }: GroupRecord): readonly CandidateReport[] {
-  const written = candidates.find(({ id }) => id === lastActive?.id)?.replication?.position;
-  if (written === undefined) return candidates;
-  return candidates.filter(({ replication }) => {
-    const { joined, position, storedOffset = position?.offset ?? '0' } = replication ?? {};
-    return joined === written.timeline && BigInt(storedOffset) >= BigInt(written.offset);
-  });
-}
-
 /** The group after the active has vanished and the standbys have detached. Only those in `ahead` have received its last write. */
-function afterLoss(group: GroupState, record: GroupRecord, ahead: readonly string[]): GroupState {
+export function afterLoss(group: GroupState, record: GroupRecord, ahead: readonly string[] = []): GroupState {
   const { id: activeId, token = 0 } = record.lastActive ?? {};
   const { synchronousCount, timeline } = record.replication ?? NO_REPLICATION;
-  const activePosition = group.candidates.find(({ id }) => id === activeId)?.replication?.position;
+  const activePosition =
+    group.candidates.find(({ id }) => id === activeId)?.replication?.position ??
+    furthest(group.candidates.map(({ replication }) => replication?.position));
   const positionOf = (id: string, { position }: ReplicaReport): ReportedPosition | undefined => {
     if (synchronousCount === 0) return position ?? { timeline, offset: '0' };
     // The reports are from different moments, and show what was replayed, so they do not tell what each standby has received.
@@ -84,7 +68,14 @@ function afterLoss(group: GroupState, record: GroupRecord, ahead: readonly strin
     return {
       ...candidate,
       problem: replication.isCutOff === true ? undefined : problem,
-      replication: { ...replication, role: 'detached', detachedFrom: token, position, activePosition },
+      replication: {
+        ...replication,
+        role: 'detached',
+        detachedFrom: token,
+        position,
+        activePosition,
+        keepsPrimary: undefined,
+      },
     };
   };
   return { record, contenders: [], candidates: group.candidates.filter(({ id }) => id !== activeId).map(detached) };

@@ -56,6 +56,9 @@ export function replicatedSuccessor(
   const target = eligible.find(({ id }) => id === named);
   const hasAll = final !== undefined && comparePositions(target?.replication?.position, final) >= 0;
   if (target !== undefined && (hasAll || mayLoseData(target) || target.replication === undefined)) return target;
+  const kept = awaited.find(({ replication }) => replication?.keepsPrimary !== undefined)?.replication?.keepsPrimary;
+  if (kept !== undefined)
+    return `the agent of ${lastActive?.id ?? 'the last active'} is absent, and the standbys stay with its database: ${kept}`;
   if (awaited.length > 0 && reservationIn(record.replication) !== undefined)
     return `waiting for ${lastActive?.id ?? 'the last active'} to adopt the primary that was left running`;
   if (awaited.length > 0) return `waiting for the position of ${awaited.map(({ id }) => id).join(', ')}`;

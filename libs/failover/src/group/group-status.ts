@@ -11,8 +11,9 @@ import {
   type Pause,
   type Transition,
 } from '../decision/group-state.js';
-import { primaryInMaintenance } from '../decision/maintenance-route.js';
+import { routeInMaintenance } from '../decision/maintenance-route.js';
 import { type Readiness, readinessOf } from '../decision/readiness.js';
+import { afterLoss } from '../decision/rehearsal.js';
 import { NEW_GROUP } from '../decision/transitions.js';
 import { type ReplicationRecord, reservationIn } from '../replication/replica-state.js';
 import { GroupView } from './group-view.js';
@@ -70,12 +71,15 @@ export function statusOf(group: string, { isStale, state }: GroupView): GroupSta
   const { maintenance, paused } = state;
   const record = state.record === 'damaged' ? NEW_GROUP : state.record;
   const active = activeIn(state) ?? activeInMaintenance(state, record);
+  // Standbys that stay with a primary detach when an operator forces a failover, so they are judged by what they would answer then.
+  const isKept = active === undefined && state.candidates.some(({ replication }) => replication?.keepsPrimary);
+  const judged = isKept ? afterLoss(state, record) : state;
   const candidates = state.candidates.map((report): Candidate => {
     const candidate = publicPartOf(report);
     if (candidate.id === active?.id) return candidate;
     const lag = lagOf(report, state, record);
     const whyIneligible = active === undefined && maintenance === undefined ? whyUnsafe : whyNotReady;
-    const ineligible = whyIneligible(report, state, record);
+    const ineligible = whyIneligible(judged.candidates.find(({ id }) => id === report.id) ?? report, judged, record);
     return { ...candidate, ...(lag !== undefined && { lag }), ...(ineligible !== undefined && { ineligible }) };
   });
   const replication = record.replication && {
@@ -100,7 +104,7 @@ export function statusOf(group: string, { isStale, state }: GroupView): GroupSta
 
 function activeInMaintenance(state: GroupState, record: GroupRecord): Active | undefined {
   const { lastActive } = record;
-  const primary = state.maintenance && primaryInMaintenance(state, record);
+  const primary = state.maintenance && routeInMaintenance(state, record);
   if (primary === undefined) return undefined;
   const sinceMs = primary.id === lastActive?.id ? lastActive.sinceMs : primary.changedAtMs;
   return { id: primary.id, address: primary.address, token: lastActive?.token ?? 0, sinceMs };
@@ -118,6 +122,9 @@ function publicPartOf(report: CandidateReport): Candidate {
     abilities: _abilities,
     condition,
     isCutOff: _isCutOff,
+    isSlow: _isSlow,
+    keepsPrimary: _keepsPrimary,
+    keptToken: _keptToken,
     storedOffset: _storedOffset,
     mark: _mark,
     received: _received,

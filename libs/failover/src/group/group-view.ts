@@ -11,6 +11,7 @@ import {
   readPause,
   readRecord,
   readRequest,
+  readSightedPrimary,
   readStandbyRequest,
 } from './znode-data.js';
 import { covers, EVACUATED } from './evacuated.js';
@@ -72,6 +73,10 @@ export class GroupView {
     return this.#tree.get(path);
   }
 
+  children(path: string): readonly string[] {
+    return this.#tree.children(path);
+  }
+
   /**
    * Whether an evacuation excludes the candidate. The last active is exempt until another one has taken over, so that a failed switchover
    * can return to it.
@@ -83,7 +88,7 @@ export class GroupView {
   }
 
   get state(): GroupState {
-    const { candidates, election, maintenance, pause, record, request, reseed, restart } = this.layout;
+    const { candidates, election, maintenance, pause, record, request, reseed, restart, sightings } = this.layout;
     const tree = this.#tree;
     const requestZnode = tree.get(request);
     const pauseZnode = tree.get(pause);
@@ -108,6 +113,11 @@ export class GroupView {
       restart: readStandbyRequest(tree.get(restart)),
       paused: pauseZnode && readPause(pauseZnode),
       maintenance: maintenanceZnode && readMaintenance(maintenanceZnode),
+      sightedPrimaries:
+        maintenanceZnode &&
+        tree
+          .children(sightings)
+          .flatMap((id) => readSightedPrimary(id, tree.get(`${sightings}/${id}`), maintenanceZnode) ?? []),
     };
   }
 

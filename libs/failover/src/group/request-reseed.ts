@@ -17,7 +17,7 @@ export interface StandbyCall {
   readonly signal: AbortSignal | undefined;
 }
 
-function whyNoReseed(group: string, view: GroupView, id: string): string | undefined {
+function whyNoReseed(group: string, view: GroupView, id: string, isForced: boolean): string | undefined {
   const status = statusOf(group, view);
   const target = view.state.candidates.find((candidate) => candidate.id === id);
   if (status.maintenance !== undefined) return 'the group is in maintenance mode; end that first';
@@ -26,13 +26,19 @@ function whyNoReseed(group: string, view: GroupView, id: string): string | undef
   if (target === undefined) return `${id} is not a candidate; start its agent`;
   if (target.replication?.abilities?.canReseed !== true)
     return `the driver or the release of ${id} cannot do that; stop its agent and empty it instead`;
-  if (whyCommitsNeed(status, id) === undefined) return undefined;
-  return `commits would wait until ${id} has its new copy; repair another standby first, or stop its agent and empty it`;
+  // A group that may continue alone has chosen to do without its standby when that is away.
+  if (isForced || target.replication.abilities.continuesAlone || whyCommitsNeed(status, id) === undefined)
+    return undefined;
+  return `commits would wait until ${id} has its new copy; add or repair another standby first, or accept the wait with --force`;
 }
 
 /** Asks a standby to replace its data, and resolves when it has begun. */
-export async function requestReseed({ client, group, layout, signal, view }: StandbyCall, id: string): Promise<Reseed> {
-  const obstacle = whyNoReseed(group, view, id);
+export async function requestReseed(
+  { client, group, layout, signal, view }: StandbyCall,
+  id: string,
+  isForced: boolean,
+): Promise<Reseed> {
+  const obstacle = whyNoReseed(group, view, id, isForced);
   if (obstacle !== undefined) throw new ReseedRejectedError(group, obstacle);
   try {
     await client.create(layout.reseed, id, { mode: 'ephemeral', signal });

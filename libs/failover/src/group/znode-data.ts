@@ -81,6 +81,18 @@ export function readMaintenance(znode: GroupZnode): Maintenance {
   return { ...readPause(znode), ...(isPosition(position) && { position }) };
 }
 
+/** Reads the report that a candidate has stored with its sightings, unless those are from an earlier maintenance. */
+export function readSightedPrimary(
+  id: string,
+  znode: GroupZnode | undefined,
+  maintenance: GroupZnode,
+): CandidateReport | undefined {
+  const json = znode && parse<{ sinceMs?: number; primary?: Partial<CandidateData> }>(znode.data);
+  const { address, replication } = json?.primary ?? {};
+  if (json?.sinceMs !== maintenance.stat.ctimeMs || replication === undefined) return undefined;
+  return { id, address, replication, priority: 0, changedAtMs: json.sinceMs };
+}
+
 export function readRequest({ data }: GroupZnode): SwitchRequest | undefined {
   const json = parse<Partial<SwitchRequest>>(data);
   return typeof json?.token === 'number' ? (json as SwitchRequest) : undefined;

@@ -1,4 +1,5 @@
-import { countSurvivingStandbys, standbyCanDoBetter } from '../decision/rehearsal.js';
+import type { PrimaryTrouble } from '../decision/decide-stop.js';
+import { countSurvivingStandbys } from '../decision/rehearsal.js';
 import type { Condition, Inspection } from './lifecycle.js';
 import { furthest } from './position.js';
 import type { ReplicaContext } from './replica-context.js';
@@ -26,6 +27,8 @@ export class CommitWatch {
   readonly #blocks = new Stalls();
   /** Since when the group has shown enough standbys to commit without this primary. */
   #standbysSeenAtMs: number | undefined;
+  /** When each standby was last seen to hang. */
+  readonly #slowAtMs = new Map<string, number>();
 
   constructor(context: ReplicaContext) {
     this.#context = context;
@@ -42,6 +45,20 @@ export class CommitWatch {
     this.#stalls.note({ ...waiting, standbys }, nowMs);
     this.#blocks.note({ ...waiting, standbys: doCommitsWait ? standbys : undefined }, nowMs);
     this.#standbysSeenAtMs = this.#seesStandbys ? (this.#standbysSeenAtMs ?? nowMs) : undefined;
+  }
+
+  /** Call this method after each change of the group. */
+  noteStandbys(): void {
+    const { inspectTimeoutMs, nowMs, view } = this.#context;
+    for (const { id, replication } of view.state.candidates)
+      if (replication?.isSlow === true) this.#slowAtMs.set(id, nowMs);
+    // Shared storage does not return to all servers at the same moment, so a standby counts as slow for a while longer.
+    for (const [id, atMs] of this.#slowAtMs) if (nowMs - atMs > inspectTimeoutMs) this.#slowAtMs.delete(id);
+  }
+
+  mustStop(trouble: PrimaryTrouble): boolean {
+    this.noteStandbys();
+    return this.#context.decideStop(trouble, [...this.#slowAtMs.keys()]).kind === 'stop';
   }
 
   get #seesStandbys(): boolean {
@@ -70,24 +87,14 @@ export class CommitWatch {
     return this.#stalledFor(this.#stalls, { storage: REPORT_AFTER, standbys: REPORT_AFTER });
   }
 
-  /**
-   * Why the primary has to step down now. A stalled primary stays if the policy forbids a failover or if no standby could commit either,
-   * because it still serves reads.
-   */
-  get reasonToStepDown(): string | undefined {
-    const { inspectTimeoutMs, nowMs, replication, settings, view } = this.#context;
+  /** Why the primary cannot commit, once that has lasted long enough to consider a successor. */
+  get blockage(): string | undefined {
+    const { inspectTimeoutMs, nowMs, replication } = this.#context;
     const continuesAlone = replication.continueAloneAfterMs !== undefined;
     // After an outage of their own, standbys may reach the ensemble before their databases have connected again.
     const mayReconnect = nowMs - (this.#standbysSeenAtMs ?? nowMs) < inspectTimeoutMs;
     const waitsForStandbys = continuesAlone || mayReconnect;
-    const cause = this.#stalledFor(
-      this.#blocks,
-      waitsForStandbys ? { ...REPLACE_AFTER, standbys: Infinity } : REPLACE_AFTER,
-    );
-    if (cause === undefined || view.isStale) return undefined;
-    return standbyCanDoBetter(view.state, settings.policy, settings.wallClockMs())
-      ? `it could not commit: ${cause}`
-      : undefined;
+    return this.#stalledFor(this.#blocks, waitsForStandbys ? { ...REPLACE_AFTER, standbys: Infinity } : REPLACE_AFTER);
   }
 
   #stalledFor(stalls: Stalls, timeouts: typeof REPLACE_AFTER): string | undefined {

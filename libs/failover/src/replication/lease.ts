@@ -33,6 +33,11 @@ export class Lease {
     this.#onRenewal(remainingMs);
   }
 
+  /** Repeats the last renewal, because its terms have changed. */
+  announce(): void {
+    if (this.#untilMs !== undefined && this.isValid) this.#onRenewal(this.#untilMs - this.#timers.nowMs());
+  }
+
   end(): void {
     this.#timers.clearTimeout(this.#timer);
     this.#lapse.abort(new Error('its lease has expired: the ensemble did not confirm the session in time'));

@@ -203,7 +203,20 @@ export interface Lifecycle {
    * Tells the life cycle how long from now the database may remain primary. Use it to feed a watchdog that demotes the database if this
    * process stalls.
    */
-  renewLease?(remainingMs: number): void;
+  renewLease?(remainingMs: number, terms?: LeaseTerms): void;
+  /**
+   * Returns the last `crashNote` of an earlier process on this host, if that process is certainly dead. This process then takes its place
+   * without waiting for its session to expire, and adopts its primary. Requires `adopt`.
+   */
+  readCrashNote?(): string | undefined;
+}
+
+/** What a watchdog needs to keep a primary running after its candidate's process has died. */
+export interface LeaseTerms {
+  /** A text for `readCrashNote` of the next process. Without it, the next process cannot adopt the primary. */
+  readonly crashNote?: string;
+  /** The database may also remain primary for `renewalMs` after any moment at which `count` of its synchronous standbys were attached. */
+  readonly replies?: { readonly count: number; readonly renewalMs: number };
 }
 
 /** A primary asks a standby not to take part in a failover for a while. */

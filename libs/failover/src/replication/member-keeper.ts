@@ -34,6 +34,8 @@ export class MemberKeeper {
    * for standbys that have not joined yet. It never decreases.
    */
   #synchronousCount: number;
+  /** Called when `possible` has grown, before the record does. */
+  onWidened: (() => void) | undefined;
 
   constructor(context: ReplicaContext, primary: Primary, recorded: Membership, isAdopted: boolean) {
     this.#synchronousCount = Math.min(primary.synchronousCount, isAdopted ? recorded.synchronousCount : Infinity);
@@ -59,6 +61,7 @@ export class MemberKeeper {
       return this.#awaitEndOf(recorded.rival, { ...record, replication: recorded }, fence, signal);
     const write = async (membership: Membership): Promise<void> => {
       this.#possible = widened(this.#possible, membership);
+      this.onWidened?.();
       const replication = withKnownMembers(
         { ...recorded, ...membership },
         membership.members.map(({ id }) => id),

@@ -19,7 +19,7 @@ export function ownReservation({ settings, view }: ReplicaContext): Reservation 
  * Why the standbys cannot be relied on to wait for a restart. A synchronous primary would only be replaced, but an asynchronous one would go on
  * acknowledging writes beside its successor, so there even an absent member counts.
  */
-function whyNoReservation(
+export function whyNoReservation(
   { candidates }: GroupState,
   { replication = NO_REPLICATION }: GroupRecord,
 ): string | undefined {

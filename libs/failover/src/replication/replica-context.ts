@@ -1,6 +1,7 @@
 import type { Client } from '@corral/client';
 import { pause, withDeadline } from '@corral/client/internal';
 import type { CandidateZnode } from '../candidate/candidate-znode.js';
+import { decideStop, type PrimaryTrouble, type StopDecision } from '../decision/decide-stop.js';
 import { activeIn } from '../decision/group-state.js';
 import type { GroupView } from '../group/group-view.js';
 import { messageOf } from '../message-of.js';
@@ -9,6 +10,9 @@ import type { Condition, Inspection, Lifecycle, Peer } from './lifecycle.js';
 import { NO_REPLICATION, type ReplicaReport, type ReplicaTraits, type ReplicationRecord } from './replica-state.js';
 
 export type ReplicaProgress = Omit<ReplicaReport, keyof ReplicaTraits>;
+
+/** A step that takes this part of the inspection timeout is reported as slow, well before a primary that hangs too would step down. */
+const SLOW_SHARE = 0.3;
 
 /** Shared by the primary's and the standby's side of a candidate with a life cycle. */
 export class ReplicaContext {
@@ -25,6 +29,7 @@ export class ReplicaContext {
   }
 
   #sessionTimeoutMs = 0;
+  #progress: ReplicaProgress = { role: 'starting' };
 
   /** The session timeout that was granted last. It is remembered, because the client reports 0 between sessions. */
   get sessionTimeoutMs(): number {
@@ -110,7 +115,22 @@ export class ReplicaContext {
     }
   }
 
+  decideStop(trouble: PrimaryTrouble, slowIds?: readonly string[]): StopDecision {
+    const { isStale, state: group } = this.view;
+    const { policy, wallClockMs } = this.settings;
+    return decideStop(trouble, { group, isStale, policy, slowIds, nowMs: wallClockMs() });
+  }
+
+  /** Runs a step of a standby, and tells the group if it hangs. A primary that hangs at the same time then knows that the cause is shared. */
+  reportingSlowness<T>(step: Promise<T>): Promise<T> {
+    const { timers } = this.client.lifetime;
+    const report = (): void => this.report({ ...this.#progress, isSlow: true });
+    const timer = timers.setTimeout(report, SLOW_SHARE * this.inspectTimeoutMs);
+    return step.finally(() => timers.clearTimeout(timer));
+  }
+
   report(progress: ReplicaProgress): void {
+    this.#progress = progress;
     this.znode.update({ replication: { ...progress, ...this.replication.traits } });
   }
 

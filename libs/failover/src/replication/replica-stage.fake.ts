@@ -6,7 +6,7 @@ import { FailoverGroup } from '../candidate/failover-group.js';
 import { Failover } from '../failover.js';
 import type { GroupStatus } from '../group/group-status.js';
 import type { CandidateOptions } from '../options.js';
-import type { Condition, Failsafe, Lifecycle, ReplicationOptions, Standbys, Waiting } from './lifecycle.js';
+import type { Condition, Failsafe, LeaseTerms, Lifecycle, ReplicationOptions, Standbys, Waiting } from './lifecycle.js';
 import type { TimelineMark } from './lineage.js';
 import type { Position } from './position.js';
 
@@ -41,6 +41,11 @@ export class FakeNode {
   upstream: string | undefined;
   standbys: Standbys = { synchronousCount: 0, acknowledging: [] };
   leaseUntilMs = 0;
+  leaseTerms: LeaseTerms | undefined;
+  /** What the watchdog has left after the death of the candidate's process. */
+  crashNote: string | undefined;
+  /** Whether the database answers no inspection. */
+  isFrozen = false;
   /** The end of the last failsafe promise that it has made. */
   promisedUntilMs = 0;
   /** How long its answer to a failsafe request travels. */
@@ -196,13 +201,14 @@ export class ReplicaStage {
 
   /** Kills the candidate's process. Its database keeps running. */
   killProcess(id: string): void {
+    this.node(id).crashNote = this.node(id).leaseTerms?.crashNote;
     this.ensemble.suspend(this.node(id).client);
     this.ensemble.silence(this.node(id).client);
   }
 
   killHost(id: string): void {
     this.killProcess(id);
-    Object.assign(this.node(id), { isUp: false, isPrimary: false, upstream: undefined });
+    Object.assign(this.node(id), { isUp: false, isPrimary: false, upstream: undefined, crashNote: undefined });
   }
 
   /** Promotes a standby as an administrator would, to the next number that it knows. */
@@ -232,12 +238,20 @@ export class ReplicaStage {
     for (let passedMs = 0; passedMs < durationMs; passedMs += TICK_MS) {
       await this.ensemble.pass(TICK_MS);
       for (const node of this.nodes.values()) {
+        this.#renewByWatchdog(node);
         if (this.options.hasWatchdog === true && this.ensemble.timers.nowMs() >= node.leaseUntilMs)
           node.isPrimary = false;
         const isWaiting = node.isDiskHung || (node.isDiskSlow && passedMs % (10 * TICK_MS) !== 0);
         if (node.isPrimary && node.isUp && !isWaiting) this.#write(node);
       }
     }
+  }
+
+  #renewByWatchdog(node: FakeNode): void {
+    const { count = Infinity, renewalMs = 0 } = node.leaseTerms?.replies ?? {};
+    const attached = this.#followersOf(node).filter(({ id }) => node.standbys.acknowledging.includes(id));
+    if (node.crashNote !== undefined && attached.length >= count)
+      node.leaseUntilMs = Math.max(node.leaseUntilMs, this.ensemble.timers.nowMs() + renewalMs);
   }
 
   #followersOf(primary: FakeNode): FakeNode[] {
@@ -270,6 +284,12 @@ export class ReplicaStage {
       if (!node.isUp) throw new Error('the database is down');
       Object.assign(node, change);
     };
+    const renewLease = (remainingMs: number, leaseTerms?: LeaseTerms): void =>
+      void Object.assign(node, {
+        leaseTerms,
+        crashNote: undefined,
+        leaseUntilMs: this.ensemble.timers.nowMs() + remainingMs,
+      });
     const hasLineage = this.options.hasLineage === true;
     const lineage = () =>
       hasLineage
@@ -304,6 +324,7 @@ export class ReplicaStage {
     });
     const outlasting: Partial<Lifecycle> = {
       commitsRequireStandbys: true,
+      readCrashNote: () => node.crashNote,
       reseed: async ({ id }, onProgress, signal) => {
         await step(signal, { log: [], timeline: 0, upstream: undefined });
         onProgress(50);
@@ -314,8 +335,7 @@ export class ReplicaStage {
         await step(signal, {}, 500);
         if (node.startError !== undefined) throw new Error(node.startError);
       },
-      letGo: async ({ demoteAfterMs = Infinity }) =>
-        void (node.leaseUntilMs = this.ensemble.timers.nowMs() + demoteAfterMs),
+      letGo: async ({ demoteAfterMs = Infinity }) => renewLease(demoteAfterMs),
       observe: async () => {
         if (node.timeline === 0) return { state: 'empty' };
         const state = !node.isUp ? 'stopped' : node.isPrimary ? 'primary' : 'standby';
@@ -346,7 +366,8 @@ export class ReplicaStage {
       },
       follow: ({ id, timeline }, signal) => step(signal, { upstream: `${id} ${timeline ?? 0}` }),
       setStandbys: (standbys, signal) => step(signal, { standbys }),
-      inspect: async (role) => {
+      inspect: async (role, signal) => {
+        while (node.isFrozen) await pause(timers, TICK_MS, signal);
         if (!node.isUp || node.isPrimary !== (role === 'primary')) throw new Error(`the database is no ${role}`);
         return {
           position: node.timeline === 0 ? undefined : position(),
@@ -362,7 +383,7 @@ export class ReplicaStage {
           ),
         };
       },
-      renewLease: (remainingMs) => void (node.leaseUntilMs = this.ensemble.timers.nowMs() + remainingMs),
+      renewLease,
     };
   }
 

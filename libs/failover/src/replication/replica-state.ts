@@ -64,6 +64,12 @@ export interface ReplicaReport extends ReplicaState {
   readonly mark?: TimelineMark;
   /** The standby receives nothing from the active, but its own database answers and has room, so it would take part in a failover. */
   readonly isCutOff?: boolean;
+  /** The standby's database or disk has not answered for a while, although not yet for long enough to count as a failure. */
+  readonly isSlow?: boolean;
+  /** Why the standby keeps replicating from a primary that has no grant. */
+  readonly keepsPrimary?: string;
+  /** The token of the last primary that the standby has kept in that way. */
+  readonly keptToken?: number;
   /** The end of what a standby has stored, in decimal. It may lie beyond `position`, which shows only what the standby has replayed. */
   readonly storedOffset?: string;
   /**

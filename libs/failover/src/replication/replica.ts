@@ -1,7 +1,9 @@
+import { ConnectionLossError, SessionExpiredError } from '@corral/client';
 import { onAbort } from '@corral/client/internal';
 import { type Grant, GrantLostError } from '@corral/recipes';
 import type { GroupRecord } from '../decision/group-state.js';
 import { messageOf } from '../message-of.js';
+import { type CrashNote, readCrashNote, takeOverFromCrash } from './crash-takeover.js';
 import type { FailsafeRequest } from './lifecycle.js';
 import { planPromotion } from './plan-promotion.js';
 import { comparePositions, type ReportedPosition } from './position.js';
@@ -16,6 +18,7 @@ const CONFIRMATIONS_PER_TIMEOUT = { primary: 16, standby: 6 };
 /** After a failed promotion, the other candidates have this long to take over. */
 const PROMOTION_RETRY_MS = 5000;
 const NOT_READY_MS = 50;
+const CRASH_POLL_MS = 200;
 
 /** Manages the database of a candidate with a life cycle. The database is a standby, except during a `Tenure`, when it is the primary. */
 export class Replica {
@@ -30,6 +33,8 @@ export class Replica {
   #catchUp: { readonly id: string; readonly position: ReportedPosition | undefined } | undefined;
   /** This field is set once the database is to keep running after this process. A primary must be adopted again by `demoteAtMs`. */
   #leaving: { readonly demoteAtMs?: number } | undefined;
+  /** While this is set, the database is left alone, because it may be a primary for which the group is about to be reserved. */
+  #crashNote: CrashNote | undefined;
   /** The holder of the grant sets this callback to learn that the primary has failed. */
   onFailure: (() => void) | undefined;
 
@@ -42,6 +47,26 @@ export class Replica {
     const intervalMs = (): number =>
       context.sessionTimeoutMs / CONFIRMATIONS_PER_TIMEOUT[this.#tenure === undefined ? 'standby' : 'primary'];
     void context.repeat(intervalMs, signal, () => this.#confirmSession(signal));
+    void this.#succeedCrashedProcess().catch(() => undefined);
+    this.#reconcile();
+  }
+
+  async #succeedCrashedProcess(): Promise<void> {
+    const context = this.#context;
+    const signal = this.#stopping;
+    if (context.lifecycle.readCrashNote === undefined) return;
+    // The note may appear late, so it is looked for as long as another session has this candidate's id.
+    while ((this.#crashNote = readCrashNote(context)) === undefined) {
+      await context.pause(CRASH_POLL_MS, signal);
+      if (context.znode.isOwn) return;
+    }
+    const isFinal = (error: unknown): boolean => {
+      context.log('warn', 'failed to take the place of a process that has crashed', { error: messageOf(error) });
+      return !(error instanceof ConnectionLossError || error instanceof SessionExpiredError);
+    };
+    while (!(await takeOverFromCrash(context, this.#crashNote, signal).catch(isFinal)))
+      await context.pause(CRASH_POLL_MS, signal);
+    this.#crashNote = undefined;
     this.#reconcile();
   }
 
@@ -92,7 +117,7 @@ export class Replica {
     // A primary without a grant is let go here. A primary with a grant is let go when the grant ends.
     if (this.#context.isInMaintenance && this.#tenure?.isServing === true && this.#tenure.isHeldOver)
       void this.#letGo();
-    if (this.#tenure === undefined && !this.#stopping.aborted) this.#standby.reconcile();
+    if ((this.#tenure ?? this.#crashNote) === undefined && !this.#stopping.aborted) this.#standby.reconcile();
   };
 
   async #confirmSession(signal: AbortSignal): Promise<void> {

@@ -52,7 +52,9 @@ export function rivalAtPromotion(
     (each) =>
       answerOf(each, record) !== undefined || each.replication?.received?.token === (record.lastActive?.token ?? 0),
   );
-  const isSupervised = reservationIn(record.replication) === undefined;
+  // Standbys that have kept the primary have also renewed its lease until now, so only their number can end its commits in time.
+  const wasKept = detached.some(({ replication }) => replication?.keptToken === (record.lastActive?.token ?? 0));
+  const isSupervised = reservationIn(record.replication) === undefined && !wasKept;
   return rivalOfSuccessor(record, [successorId, ...detached.map(({ id }) => id)], isSupervised);
 }
 

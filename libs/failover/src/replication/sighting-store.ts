@@ -2,7 +2,7 @@ import { NoNodeError } from '@corral/client';
 import { undefinedIfMissing } from '@corral/client/internal';
 import { decodeRecord, encodeRecord } from '@corral/primitives';
 import { isPosition } from './position.js';
-import type { ReplicaContext } from './replica-context.js';
+import type { ReplicaContext, ReplicaProgress } from './replica-context.js';
 import type { Sightings } from './sightings.js';
 
 /** `sinceMs` identifies the maintenance, because a znode stays behind if an operator ends a maintenance by deleting its marker. */
@@ -43,9 +43,12 @@ export class SightingStore {
   }
 
   /** Writes in the background, so that the database is still watched while the ensemble is unreachable. The next call repeats a failed write. */
-  save(sightings: Sightings, signal: AbortSignal): void {
-    const data = encodeRecord({ ...sightings, sinceMs: this.#sinceMs });
-    if (sightings.highest === undefined || data === this.#stored || this.#isWriting) return;
+  save(sightings: Sightings, report: ReplicaProgress, signal: AbortSignal): void {
+    const { address } = this.#context.settings;
+    // The report of a primary is stored too, so that clients keep their route while its agent is stopped.
+    const primary = report.role === 'primary' ? { address, replication: report } : undefined;
+    const data = encodeRecord({ ...sightings, primary, sinceMs: this.#sinceMs });
+    if (data === this.#stored || this.#isWriting) return;
     this.#isWriting = true;
     this.#write(data, signal)
       .then(() => (this.#stored = data))

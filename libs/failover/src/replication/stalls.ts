@@ -26,3 +26,9 @@ export class Stalls {
     return this.#inspectedAtMs - (this.#waits.get(resource)?.sinceMs ?? this.#inspectedAtMs);
   }
 }
+
+/** Why a standby makes no progress. */
+export function whyStalled(stalls: Stalls, timeoutMs: number): string | undefined {
+  if (stalls.durationMs('storage') >= timeoutMs) return 'its disk does not finish a write';
+  return stalls.durationMs('replay') >= timeoutMs ? 'its replay is stuck; restart its database' : undefined;
+}

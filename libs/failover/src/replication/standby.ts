@@ -13,7 +13,7 @@ import type { ReplicaReport, ReplicaRole } from './replica-state.js';
 import { RequestInbox } from './request-inbox.js';
 import { reseed } from './reseed.js';
 import { restart } from './restart.js';
-import { Stalls } from './stalls.js';
+import { Stalls, whyStalled } from './stalls.js';
 import { watchDatabase } from './watch.js';
 
 const RETRY_MS = 1000;
@@ -57,7 +57,7 @@ export class Standby {
   #isReplicating = false;
   #isSeenAsPrimary = false;
   #reclaims = { token: 0, count: 0 };
-  readonly #delay = new DetachDelay();
+  readonly #delay: DetachDelay;
   #delayTimer: unknown;
   #refresh: { readonly key: string; isDone: boolean } | undefined;
   /** The last known token of the active that this standby follows. */
@@ -67,6 +67,7 @@ export class Standby {
 
   constructor(context: ReplicaContext) {
     this.#context = context;
+    this.#delay = new DetachDelay(context);
     // A new process starts with a promise, because the previous process of this candidate may have made one.
     this.#promisedUntilMs = context.nowMs + context.sessionTimeoutMs;
   }
@@ -91,8 +92,8 @@ export class Standby {
 
   /** Called after each change of the group, also during a tenure. */
   observe(): void {
-    const { client, nowMs, view, znode } = this.#context;
-    this.#delay.note(!view.isStale && znode.isOwn, nowMs);
+    const { client, view } = this.#context;
+    this.#delay.note();
     const active = view.isStale ? undefined : activeIn(view.state);
     if (active !== undefined) this.#lastSeenActive = { token: active.token, zxid: client.lastZxid };
   }
@@ -164,9 +165,8 @@ export class Standby {
    * Whether the standby postpones detaching. The answer also depends on the time and on the database, so the question is repeated shortly.
    */
   #delaysDetachment(record: GroupRecord): boolean {
-    const { nowMs, sessionTimeoutMs, settings, view } = this.#context;
-    const own = { id: settings.id, isReplicating: this.#isReplicating, sessionTimeoutMs };
-    if (this.#delay.untilMs(view.state, record, own, nowMs) <= nowMs) return false;
+    const isPromising = this.#confirming?.untilMs === Infinity && this.#context.nowMs < this.#promisedUntilMs;
+    if (!this.#delay.isDelayed(record, { isPromising, isReplicating: this.#isReplicating })) return false;
     this.#refresh = undefined;
     this.#reconcileSoon(DELAY_POLL_MS);
     return true;
@@ -297,7 +297,8 @@ export class Standby {
     let received: ReplicaReport['received'];
     let isSlow = false;
     const reportReceived = (): void => {
-      if (isSlow && received !== undefined && !signal.aborted) context.report({ role: 'joining', received });
+      if (isSlow && received !== undefined && !signal.aborted)
+        context.report({ role: 'joining', received, keptToken: this.#delay.keptToken });
     };
     const slow = timers.setTimeout(() => {
       isSlow = true;
@@ -349,6 +350,7 @@ export class Standby {
       ...answer,
       role: 'detached',
       detachedFrom: token,
+      keptToken: this.#delay.keptToken,
       received,
       isComplete: holdings === 'complete' || undefined,
       activePosition: this.#activePosition,
@@ -455,7 +457,7 @@ export class Standby {
     let maintainedAtMs = context.nowMs - REPORT_INTERVAL_MS;
     const stalls = new Stalls();
     for (let streamedAtMs = context.nowMs; context.nowMs - streamedAtMs < REJOIN_AFTER_MS;) {
-      const inspection = await context.inspect('standby', signal);
+      const inspection = await context.reportingSlowness(context.inspect('standby', signal));
       const { isStreaming: isConnected = true, position, storageProblem, waiting } = inspection;
       const { nowMs } = context;
       stalls.note({ ...waiting, upstream: this.#offsetWhileBehind(inspection, joined) }, nowMs);
@@ -475,6 +477,7 @@ export class Standby {
           position: position && reported(position),
           condition: this.#condition,
           stall,
+          keepsPrimary: this.#delay.keepsPrimary,
           storageProblem,
           storedOffset: inspection.receivedOffset?.toString(),
           isCutOff: this.#isCutOff || undefined,
@@ -487,16 +490,11 @@ export class Standby {
       }
       if (nowMs - maintainedAtMs >= REPORT_INTERVAL_MS) {
         maintainedAtMs = nowMs;
-        this.#condition = await context.maintain('standby', signal);
+        this.#condition = await context.reportingSlowness(context.maintain('standby', signal));
         signal.throwIfAborted();
         report();
       }
       await context.pause(context.replication.inspectIntervalMs, signal);
     }
   }
-}
-
-function whyStalled(stalls: Stalls, timeoutMs: number): string | undefined {
-  if (stalls.durationMs('storage') >= timeoutMs) return 'its disk does not finish a write';
-  return stalls.durationMs('replay') >= timeoutMs ? 'its replay is stuck; restart its database' : undefined;
 }

@@ -1,10 +1,12 @@
 import type { Fence, SessionId } from '@corral/client';
 import { linkSignals, onAbort, withDeadline } from '@corral/client/internal';
+import type { PrimaryTrouble } from '../decision/decide-stop.js';
 import { messageOf } from '../message-of.js';
 import { CommitWatch } from './commit-watch.js';
+import { type CrashNote, encodeCrashNote } from './crash-takeover.js';
 import { TIMELINES_MAX } from './history.js';
 import { Lease } from './lease.js';
-import type { Condition, Inspection, Promotion } from './lifecycle.js';
+import type { Condition, Inspection, LeaseTerms, Promotion } from './lifecycle.js';
 import { MemberKeeper } from './member-keeper.js';
 import { memberOf, standbysOf, widened } from './membership.js';
 import { reported, type ReportedPosition } from './position.js';
@@ -52,6 +54,7 @@ export class Tenure {
   readonly #duties = new AbortController();
   #grant: { readonly fence: Fence; readonly sessionId: SessionId } | undefined;
   #record: ReplicationRecord | undefined;
+  #announced: Pick<CrashNote, 'token' | 'session' | 'timelineMax'> | undefined;
   #keeper: MemberKeeper | undefined;
   #keeping: Promise<void> | undefined;
   #position: ReportedPosition | undefined;
@@ -65,8 +68,35 @@ export class Tenure {
     this.#plan = plan;
     this.#commits = new CommitWatch(context);
     this.#isInCharge = !plan.isAdoption;
-    this.#lease = new Lease(context.client.lifetime.timers, (ms) => context.lifecycle.renewLease?.(ms));
-    onAbort(this.#lease.lapsed, () => this.#failure.abort(this.#lease.lapsed.reason));
+    this.#lease = new Lease(context.client.lifetime.timers, (ms) =>
+      context.lifecycle.renewLease?.(ms, this.#leaseTerms),
+    );
+    onAbort(this.#lease.lapsed, () => this.#stopFor('lease-ended', this.#lease.lapsed.reason));
+    onAbort(
+      this.#duties.signal,
+      context.view.onChange(() => this.#commits.noteStandbys()),
+    );
+  }
+
+  #stopFor(trouble: PrimaryTrouble, error: unknown): void {
+    if (this.#commits.mustStop(trouble)) this.#failure.abort(error);
+  }
+
+  /** How many standbys must reply to renew the lease. The count is infinite if their replies prove nothing. */
+  get #requiredReplies(): number {
+    if (this.#record?.mayOutlastGrant !== true || this.#keeper === undefined) return Infinity;
+    return countRequiredReplies(this.#keeper.possible, this.#context.replication.continueAloneAfterMs !== undefined);
+  }
+
+  /** Only a primary that was announced, and is not being demoted, may outlive its candidate. */
+  get #leaseTerms(): LeaseTerms {
+    const { sessionTimeoutMs } = this.#context;
+    const [announced, position, count] = [this.#announced, this.#position, this.#requiredReplies];
+    if (announced === undefined || position === undefined) return {};
+    return {
+      crashNote: encodeCrashNote({ ...announced, position, durationMs: sessionTimeoutMs }),
+      replies: count === Infinity ? undefined : { count, renewalMs: REPLY_SHARE * sessionTimeoutMs },
+    };
   }
 
   /** Aborts when the database must not remain primary. */
@@ -124,19 +154,18 @@ export class Tenure {
     this.#lease.extend(untilMs);
   }
 
-  /**
-   * Renews the lease while enough standbys are attached.
-   * @throws if they have left and nothing else excludes a successor, because one may then be running
-   */
+  /** Renews the lease while enough standbys are attached, and ends it early if they have left and nothing else excludes a successor. */
   #renewByReplies({ standbyReplies }: Inspection, askedAtMs: number): void {
-    const { nowMs, replication, sessionTimeoutMs } = this.#context;
+    const { nowMs, sessionTimeoutMs } = this.#context;
     if (this.#record?.mayOutlastGrant !== true || this.#keeper === undefined) return;
     this.#replies.note(standbyReplies, askedAtMs);
-    const required = countRequiredReplies(this.#keeper.possible, replication.continueAloneAfterMs !== undefined);
-    const attachedAtMs = this.#replies.attachedAtMs(required);
+    const attachedAtMs = this.#replies.attachedAtMs(this.#requiredReplies);
     if (attachedAtMs !== undefined) this.#lease.extend(attachedAtMs + REPLY_SHARE * sessionTimeoutMs);
     else if (nowMs >= this.#exclusiveUntilMs)
-      throw new Error('the ensemble has not confirmed its session, and too few standbys replicate from it');
+      this.#stopFor(
+        'lease-ended',
+        new Error('the ensemble has not confirmed its session, and too few standbys replicate from it'),
+      );
   }
 
   async promote(grantSignal: AbortSignal): Promise<void> {
@@ -187,14 +216,25 @@ export class Tenure {
 
   /** Starts monitoring the primary and managing its standbys. This method is called after each announcement. */
   serve(): void {
-    const context = this.#context;
     const record = this.#record;
     if (record === undefined) return;
     this.#report();
-    if (this.#keeper !== undefined) return;
+    const grant = this.#grant;
+    this.#announced = grant && {
+      token: grant.fence.token,
+      session: String(grant.sessionId),
+      timelineMax: record.timelineMax,
+    };
+    if (this.#keeper === undefined) this.#startDuties(record);
+    this.#lease.announce();
+  }
+
+  #startDuties(record: ReplicationRecord): void {
+    const context = this.#context;
     const { inspectIntervalMs, synchronousCount } = context.replication;
     const primary = { id: context.settings.id, timeline: record.timeline, synchronousCount };
     const keeper = (this.#keeper = new MemberKeeper(context, primary, record, this.#plan.isAdoption));
+    keeper.onWidened = () => this.#lease.announce();
     const { signal } = this.#duties;
     void this.#monitor(signal);
     let known: string | undefined;
@@ -248,7 +288,7 @@ export class Tenure {
   async #monitor(signal: AbortSignal): Promise<void> {
     const context = this.#context;
     let reportedAtMs = context.nowMs;
-    while (!signal.aborted) {
+    while (!signal.aborted && !this.failed.aborted) {
       try {
         await context.pause(context.replication.inspectIntervalMs, signal);
         const askedAtMs = context.nowMs;
@@ -256,16 +296,17 @@ export class Tenure {
         this.#renewByReplies(inspection, askedAtMs);
         this.#position = inspection.position && reported(inspection.position);
         this.#commits.note(inspection, this.#condition);
-        const reason = this.#commits.reasonToStepDown;
-        if (reason !== undefined) throw new StalledError(reason);
-        if (context.nowMs - reportedAtMs < REPORT_INTERVAL_MS) continue;
+        const { blockage } = this.#commits;
+        // Without a grant, the standbys decide, because a primary that stepped down could not tell them.
+        if (blockage !== undefined && !this.isHeldOver)
+          this.#stopFor('commits-stalled', new StalledError(`it could not commit: ${blockage}`));
+        if (this.failed.aborted || context.nowMs - reportedAtMs < REPORT_INTERVAL_MS) continue;
         reportedAtMs = context.nowMs;
         this.#report();
       } catch (error) {
-        // While failover is paused no standby would take over, so a slow primary is better than none.
-        if (signal.aborted || (error instanceof UnresponsiveError && context.view.state.paused)) continue;
-        this.#failure.abort(error);
-        return;
+        if (signal.aborted) return;
+        if (error instanceof UnresponsiveError) this.#stopFor('unresponsive', error);
+        else this.#failure.abort(error);
       }
     }
   }
@@ -306,6 +347,8 @@ export class Tenure {
   async end(isGraceful: boolean, mayGiveUp: () => boolean): Promise<ReportedPosition | undefined> {
     const context = this.#context;
     const { lifecycle, settings } = context;
+    this.#announced = undefined;
+    this.#lease.announce();
     this.#duties.abort();
     await this.#keeping;
     try {

@@ -29,7 +29,15 @@ const BY_ADMINISTRATORS = [
   'switchover',
   'repair all',
 ] as const;
-const WITH_RESTARTS = [...KINDS, 'upgrade agent', 'upgrade agent', 'leave for good', 'hang disk'] as const;
+const WITH_RESTARTS = [
+  ...KINDS,
+  'upgrade agent',
+  'upgrade agent',
+  'leave for good',
+  'hang disk',
+  'crash agent',
+  'pause',
+] as const;
 type Kind = (typeof WITH_RESTARTS | typeof BY_ADMINISTRATORS)[number];
 
 /** `at` counts from the primary, so that half of the faults hit it. */
@@ -86,6 +94,11 @@ async function storm(options: StageOptions, ids: string, incidents: readonly Inc
       stage.launch(id);
       dead.delete(id);
     }
+    if (kind === 'crash agent' && !dead.has(id)) {
+      stage.killProcess(id);
+      stage.launch(id);
+    }
+    if (kind === 'pause') stage.failover.pause(GROUP).catch(() => undefined);
     if (kind === 'hang disk') node.isDiskHung = true;
     if ((kind === 'upgrade agent' || kind === 'leave for good') && !dead.has(id)) {
       await stage.leave(id);
@@ -103,6 +116,7 @@ async function storm(options: StageOptions, ids: string, incidents: readonly Inc
   }
   repairAll();
   await stage.pass(3 * SESSION_TIMEOUT_MS);
+  await ensemble.result(stage.failover.resume(GROUP));
   const count = stage.acknowledged.length;
   for (let waitedMs = 0; stage.acknowledged.length === count && waitedMs < 30_000; waitedMs += 500)
     await stage.pass(500);

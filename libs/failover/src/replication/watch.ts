@@ -31,7 +31,6 @@ export async function watchDatabase(
       problem = seen && PROBLEMS[seen.state];
       sightings ??= await context.bounded(context.inspectTimeoutMs, signal, (limit) => store.read(limit));
       if (seen !== undefined) sightings = withObservation(sightings, seen);
-      store.save(sightings, signal);
     } catch (error) {
       problem = `failed to observe its database: ${messageOf(error)}`;
     }
@@ -43,7 +42,9 @@ export async function watchDatabase(
     // A database whose earlier sightings could not be read must not be handed back unchecked.
     const state = seen !== undefined && sightings !== undefined ? seen.state : 'unknown';
     const watched = { state, system: seen?.system, history, hasReusedTimeline, left: sightings?.left } as const;
-    context.report({ role, position: seen?.position && reported(seen.position), watched });
+    const report = { role, position: seen?.position && reported(seen.position), watched };
+    if (seen !== undefined && sightings !== undefined) store.save(sightings, report, signal);
+    context.report(report);
     znode.update({ databaseProblem: problem });
     await context.pause(REPORT_INTERVAL_MS, signal);
   }

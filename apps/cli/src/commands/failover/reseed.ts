@@ -15,10 +15,11 @@ export function defineReseed(group: Command): void {
     )
     .argument('<group>', 'a failover group')
     .argument('<id>', 'the standby whose data is discarded')
+    .option('--force', 'reseed even if commits must wait until the standby has its copy')
     .addHelpText('after', notes({ examples: ['corral failover reseed orders-db db-2'] }))
-    .action((name, id, options) =>
+    .action((name, id, { force, ...options }) =>
       withApi(options, async ({ failover }) => {
-        const { token } = await failover.reseed({ group: name, id });
+        const { token } = await failover.reseed({ group: name, id, force });
         const { writeError } = hostOf(options);
         let shown: string | undefined;
         for await (const status of failover.watch({ group: name })) {

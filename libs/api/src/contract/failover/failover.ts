@@ -62,6 +62,9 @@ export class EndMaintenanceDto {
 export class ReseedDto {
   @NameField({ description: 'The standby whose data is discarded', example: 'db-2' }, ZNODE_NAME)
   readonly id!: string;
+
+  @FlagField({ description: 'Reseed even if commits must wait until the standby has its copy', optional: true })
+  readonly force?: boolean;
 }
 
 /** A request to restart a standby's database. */
