@@ -1,6 +1,10 @@
 export { type Address, parseAddress } from './failover/address.js';
 export { type AgentConfig, type DriverName, readAgentConfig } from './failover/agent-config.js';
 export { type AgentOptions, runFailoverAgent } from './failover/agent.js';
+export type { Capability, DriverWith } from './failover/capabilities.js';
+export { type ContractCase, type ContractOptions, driverContract } from './failover/contract/driver-contract.js';
+export type { ContractServer } from './failover/contract/contract-pair.js';
+export type { GroupSettingsTarget } from './failover/group-settings.js';
 export type { DivergedPolicy, Driver, DriverContext } from './failover/driver.js';
 export type { Finding } from './failover/findings.js';
 export { AgentSetupError } from './failover/setup-error.js';

@@ -11,9 +11,11 @@ import {
 import type { Logger } from '@corral/primitives';
 import { ownHostName } from '@corral/recipes/internal';
 import type { Address } from './address.js';
+import { checkCapabilities } from './capabilities.js';
 import type { Driver } from './driver.js';
 import { createEndpoints } from './endpoints.js';
 import { FailsafeLink } from './failsafe-link.js';
+import { followGroupSettings } from './group-settings.js';
 import { listen } from './listen.js';
 import type { Tool } from './tools/run-tool.js';
 import { ProcessWatchdog, type Watchdog } from './watchdog.js';
@@ -43,11 +45,10 @@ export interface AgentOptions {
 export async function runFailoverAgent(client: Client, options: AgentOptions): Promise<void> {
   const { candidate, driver, group: name, logger, signal } = options;
   const { id, root } = candidate;
+  checkCapabilities(driver);
   const failsafe =
     options.failsafe && new FailsafeLink(options.failsafe.address, { ...options.failsafe, group: name, id });
-  const watchdog =
-    options.startWatchdog?.(driver.emergencyStop) ??
-    new ProcessWatchdog(() => driver.emergencyStop, logger, driver.watchdogFile);
+  const watchdog = options.startWatchdog?.(driver.emergencyStop) ?? new ProcessWatchdog(driver, logger);
   const watching = new AbortController();
   let endpoints: ReturnType<typeof createEndpoints> | undefined;
   try {
@@ -81,6 +82,8 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
       })().catch(() => undefined);
     }
     await driver.check();
+    if (driver.groupSettings !== undefined)
+      await followGroupSettings(client, driver.groupSettings, { id, logger, signal: watching.signal });
     logger('info', 'joining the group', { group: name, id });
     try {
       await group.serve({ signal: AbortSignal.any([signal, whenReadyToRestart(group, watchdog, options)]) });
@@ -168,9 +171,10 @@ function withWatchdog(driver: Driver, watchdog: Watchdog, timers: Timers): Lifec
       watchdog.disarm();
       watchdog.relieve?.();
     },
-    renewLease(remainingMs) {
+    readCrashNote: driver.adopt && watchdog.readCrashNote?.bind(watchdog),
+    renewLease(remainingMs, terms) {
       leaseEndMs = timers.nowMs() + remainingMs;
-      if (!isDemoted) watchdog.arm(remainingMs);
+      if (!isDemoted) watchdog.arm(remainingMs, terms);
     },
   };
 }

@@ -2,11 +2,25 @@ import type { Lifecycle, Upstream } from '@corral/failover';
 import type { Logger } from '@corral/primitives';
 import { readdirSync, statfsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import type { Capability } from './capabilities.js';
 import type { Finding } from './findings.js';
+import type { GroupSettingsTarget } from './group-settings.js';
 import type { Tool } from './tools/run-tool.js';
 
 /** Runs one kind of database for a failover agent. */
-export interface Driver extends Omit<Lifecycle, 'renewLease' | 'letGo'> {
+export interface Driver extends Omit<Lifecycle, 'renewLease' | 'letGo' | 'readCrashNote'> {
+  /**
+   * What the database guarantees. The agent refuses a driver whose members do not match this list. Without the list, the agent uses
+   * whatever members the driver has.
+   */
+  readonly capabilities?: readonly Capability[];
+  /**
+   * Prints a line for each connected standby that counts for a commit, which changes whenever that standby replies. With it, the watchdog
+   * keeps a primary running for as long as its agent would have.
+   */
+  readonly replyProbe?: Tool;
+  /** Receives the settings that all servers of the group share. */
+  readonly groupSettings?: GroupSettingsTarget | undefined;
   /** Stops the database from acknowledging writes. The watchdog runs it when the agent is killed or frozen. */
   readonly emergencyStop: Tool;
   /** Whether the database counts the acknowledgements of every standby, even of one that is never promoted. */

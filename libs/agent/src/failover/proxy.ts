@@ -24,6 +24,7 @@ const KEEP_ALIVE_MS = 30_000;
 interface Route {
   readonly key: string;
   readonly address: Address;
+  readonly timeline: number | undefined;
   /** Aborts its connections, and the attempts to open one. */
   readonly links: Set<() => void>;
 }
@@ -67,11 +68,17 @@ export class FailoverProxy {
   }
 
   /** Routes connections by this status. A stale status changes nothing, because the last known primary may still be serving. */
-  update({ active, candidates, replication, stale }: GroupStatus): void {
+  update({ active, candidates, maintenance, replication, stale }: GroupStatus): void {
     if (stale) return;
     // In failsafe mode the same primary may return under a new grant, so its connections stay until another is announced.
     if (active === undefined && replication?.isFailsafe === true) {
-      this.#isAccepting = false;
+      // A primary that has its standbys still commits. In maintenance mode, no active means that two primaries compete, or that none runs.
+      const attached = candidates.filter((each) => each.replication?.role === 'standby').length;
+      this.#isAccepting =
+        maintenance === undefined &&
+        this.#route?.timeline === replication.timeline &&
+        attached >= Math.max(1, replication.synchronousCount);
+      this.#release();
       return;
     }
     const key = active && `${active.id} ${active.address ?? ''} ${replication?.timeline ?? active.token}`;
@@ -82,7 +89,10 @@ export class FailoverProxy {
       if (active === undefined) logger('info', 'holding new connections: no candidate is active', {});
       else if (address === undefined) this.#warn('the active has no address of the form HOST:PORT', { id: active.id });
       else logger('info', 'routing to the active', { id: active.id, address: formatAddress(address) });
-      this.#route = key === undefined || address === undefined ? undefined : { key, address, links: new Set() };
+      this.#route =
+        key === undefined || address === undefined
+          ? undefined
+          : { key, address, timeline: replication?.timeline, links: new Set() };
     }
     const own = candidates.find(({ id }) => id === active?.id);
     const isLeaving = own?.problem === 'it is stopping' || own?.replication?.role === 'starting';

@@ -1,9 +1,10 @@
 /**
- * The watchdog's process. It reads one order per line, and runs the emergency stop when a deadline passes, or when the agent ends while it is armed. It
- * imports only Node.js modules, so that it starts quickly and stays small.
+ * The watchdog's process. It reads one order per line, and runs the emergency stop when the primary's lease ends. It imports only Node.js
+ * modules, so that it starts quickly and stays small.
  */
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { readFileSync, writeSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import type { Tool } from './tools/run-tool.js';
 
@@ -17,13 +18,30 @@ export interface WatchdogOrder {
    * file.
    */
   readonly whileFile?: { readonly path: string; readonly text: string };
+  /**
+   * The watchdog writes this file when the agent dies, and then treats it as `whileFile`. The file proves that death to the next agent.
+   * Without either file, no agent could adopt the primary, so it is stopped at once.
+   */
+  readonly crashFile?: WatchdogOrder['whileFile'];
+  /** Replaces the program that prints a line for each synchronous standby, which changes with each reply. */
+  readonly replyProbe?: Tool;
+  /** While the agent is silent, fresh replies of this many standbys renew the lease, as they would through the agent. */
+  readonly replies?: { readonly count: number; readonly renewalMs: number };
 }
 
 const STOP_MS_MAX = 60_000;
 const BUSY_RETRY_MS = 100;
 const RELIEF_POLL_MS = 200;
+const PROBE_INTERVAL_MS = 400;
+/** An agent that has sent no order for this part of a renewal is dead or frozen. */
+const SILENT_SHARE = 0.25;
+
+const nowMs = (): number => Number(process.hrtime.bigint() / 1_000_000n);
 
 let tool: Tool | undefined;
+let replyProbe: Tool | undefined;
+let lastOrder: WatchdogOrder = {};
+let probeTimer: NodeJS.Timeout | undefined;
 let whileFile: WatchdogOrder['whileFile'];
 /** The timer exists exactly while the watchdog is armed. */
 let timer: NodeJS.Timeout | undefined;
@@ -50,9 +68,33 @@ function isRelieved(): boolean {
 }
 
 function onAgentEnd(): void {
+  const { crashFile } = lastOrder;
   if (timer === undefined) return;
-  if (whileFile === undefined) stopPrimary();
-  else setInterval(() => isRelieved() && disarm(), RELIEF_POLL_MS).unref();
+  if ((whileFile ?? crashFile) === undefined) return stopPrimary();
+  setInterval(() => isRelieved() && disarm(), RELIEF_POLL_MS).unref();
+  if (whileFile !== undefined || crashFile === undefined) return;
+  // The write is asynchronous, so that a hung disk cannot delay the stop. It is exclusive, because the directory may be another user's.
+  writeFile(crashFile.path, crashFile.text, { flag: 'wx', mode: 0o600 }).then(
+    () => (whileFile = crashFile),
+    () => undefined,
+  );
+}
+
+/** Renews the lease for as long as this order is the last. A line that `known` lacks is a reply that arrived after `known` was asked for. */
+function probeReplies(order: WatchdogOrder, known?: { readonly lines: string[]; readonly askedAtMs: number }): void {
+  const { deadlineMs = 0, replies } = order;
+  if (replyProbe === undefined || replies === undefined) return;
+  const { args, cwd, env, gid, program, uid } = replyProbe;
+  const askedAtMs = nowMs();
+  execFile(program, args, { cwd, env, gid, uid, timeout: Math.ceil(replies.renewalMs) }, (error, output) => {
+    if (order !== lastOrder || timer === undefined) return;
+    const lines = output.split('\n').filter((line) => line !== '');
+    const hasLeft = error === null && lines.length < replies.count;
+    const isFresh = error === null && lines.filter((line) => !known?.lines.includes(line)).length >= replies.count;
+    if (hasLeft) arm(deadlineMs - nowMs());
+    else if (isFresh && known !== undefined) arm(Math.max(deadlineMs, known.askedAtMs + replies.renewalMs) - nowMs());
+    probeTimer = setTimeout(probeReplies, PROBE_INTERVAL_MS, order, isFresh ? { lines, askedAtMs } : known).unref();
+  });
 }
 
 function stopPrimary(): void {
@@ -84,9 +126,14 @@ function obey(line: string): void {
     return;
   }
   tool = order.tool ?? tool;
+  replyProbe = order.replyProbe ?? replyProbe;
   whileFile = order.whileFile;
+  lastOrder = order;
+  clearTimeout(probeTimer);
+  if (order.replies !== undefined)
+    probeTimer = setTimeout(() => probeReplies(order), SILENT_SHARE * order.replies.renewalMs).unref();
   if (order.deadlineMs === undefined) disarm();
-  else arm(order.deadlineMs - Number(process.hrtime.bigint() / 1_000_000n));
+  else arm(order.deadlineMs - nowMs());
 }
 
 // The watchdog ignores these signals, because a service manager sends them to every process of the agent's unit.

@@ -5,6 +5,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, expect, it } from '@jest/globals';
 import type { WatchdogOrder } from './watchdog-process.js';
 
@@ -77,4 +78,27 @@ it.each([
   if (isRelieved) rmSync(whileFile.path);
   expect(await ended).toMatchObject({ stops });
   expect(inMs(0) >= deadlineMs - 1).toBe(!isRelieved);
+});
+
+it('leaves the note of a crashed agent, and ends when the next agent has taken it', async () => {
+  const { endAgent, send, tool } = start();
+  const crashFile = { path: join(home, 'crash'), text: 'note' };
+  send({ deadlineMs: inMs(NEVER_MS), crashFile, tool: tool('x') });
+  const ended = endAgent();
+  while (!existsSync(crashFile.path) || readFileSync(crashFile.path).length === 0) await delay(10);
+  expect(readFileSync(crashFile.path, 'utf8')).toBe('note');
+  rmSync(crashFile.path);
+  expect(await ended).toMatchObject({ stops: '' });
+});
+
+it.each(['echo b 1', 'true', 'echo b $$; exit 1'])('gets no renewal from the replies of "%s"', async (script) => {
+  const { endAgent, send, tool } = start();
+  send({
+    deadlineMs: inMs(800),
+    crashFile: { path: join(mkdtempSync(join(home, 'note-')), 'crash'), text: 'note' },
+    tool: tool('x'),
+    replyProbe: { program: '/bin/sh', args: ['-c', script] },
+    replies: { count: 1, renewalMs: 1000 },
+  });
+  expect(await endAgent()).toMatchObject({ stops: 'x\n' });
 });

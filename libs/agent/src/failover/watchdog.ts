@@ -1,21 +1,23 @@
+import type { LeaseTerms } from '@corral/failover';
 import type { Logger } from '@corral/primitives';
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
 import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
+import type { Driver } from './driver.js';
 import { AgentSetupError } from './setup-error.js';
-import { writeDurably } from './tools/files.js';
+import { readIfExists, writeDurably } from './tools/files.js';
 import { environmentOf, type Tool } from './tools/run-tool.js';
 import type { WatchdogOrder } from './watchdog-process.js';
 
 /** The path leads to built code, even in programs that run from the sources. The bundler recognizes this form, and ships the file. */
 const PROGRAM = fileURLToPath(new URL('../../dist/failover/watchdog-process.js', import.meta.url));
 
-/** Stops the primary when its agent is killed or frozen, so it runs outside the agent's process. */
+/** Stops the primary when its lease ends although its agent is dead or frozen, so it runs outside the agent's process. */
 export interface Watchdog {
-  /** Runs the emergency stop after this time, unless `arm` is called again. */
-  arm(remainingMs: number): void;
+  /** Runs the emergency stop after this time, unless `arm` is called again. A watchdog that ignores the terms only stops more often. */
+  arm(remainingMs: number, terms?: LeaseTerms): void;
   disarm(): void;
   /** Ends the watchdog, which first runs the emergency stop if it is still armed. */
   close(): void;
@@ -26,49 +28,61 @@ export interface Watchdog {
   outlive?(remainingMs: number): void;
   /** Disarms the watchdog that has outlived the previous agent, if there is one. */
   relieve?(): void;
+  /** Returns the last `crashNote` that the previous agent's watchdog was given, if that agent has died. */
+  readCrashNote?(): string | undefined;
 }
 
 /** A watchdog in a process of its own. */
 export class ProcessWatchdog implements Watchdog {
-  readonly #emergencyStop: () => Tool;
+  readonly #driver: Driver;
   readonly #logger: Logger;
   readonly #file: string | undefined;
   #child: ChildProcessByStdio<Writable, null, null> | undefined;
-  /** The emergency stop that `#child` has, as JSON. */
+  /** The tools that `#child` has, as JSON. */
   #sentTool: string | undefined;
+  #lastOrder: WatchdogOrder = {};
 
-  /** `emergencyStop` is asked at each renewal, because its password can change. `outlive` requires the `file`. @throws AgentSetupError */
-  constructor(emergencyStop: () => Tool, logger: Logger, file?: string) {
+  /** The driver is asked for its tools at each renewal, because their password can change. @throws AgentSetupError */
+  constructor(driver: Driver, logger: Logger) {
     if (!existsSync(PROGRAM)) throw new AgentSetupError(`the watchdog ${PROGRAM} is missing; install Corral again`);
-    this.#emergencyStop = emergencyStop;
+    this.#driver = driver;
     this.#logger = logger;
-    this.#file = file;
+    this.#file = driver.watchdogFile;
     this.disarm();
   }
 
-  arm(remainingMs: number): void {
-    this.#arm(remainingMs);
+  arm(remainingMs: number, { crashNote: text, replies }: LeaseTerms = {}): void {
+    const path = this.#driver.adopt && this.#file;
+    this.#arm(remainingMs, {
+      replies,
+      crashFile: path === undefined || text === undefined ? undefined : { path, text },
+    });
+  }
+
+  readCrashNote(): string | undefined {
+    return this.#file && readIfExists(this.#file);
   }
 
   outlive(remainingMs: number): void {
     if (this.#file === undefined) throw new Error('its driver names no file for the watchdog');
     const text = randomUUID();
     writeDurably(this.#file, text);
-    this.#arm(remainingMs, { path: this.#file, text });
+    this.#arm(remainingMs, { replies: this.#lastOrder.replies, whileFile: { path: this.#file, text } });
   }
 
   relieve(): void {
     if (this.#file !== undefined && existsSync(this.#file)) rmSync(this.#file, { force: true });
   }
 
-  #arm(remainingMs: number, whileFile?: WatchdogOrder['whileFile']): void {
+  #arm(remainingMs: number, order: WatchdogOrder): void {
     const deadlineMs = Number(process.hrtime.bigint() / 1_000_000n) + Math.floor(remainingMs);
     this.#child ??= this.#start();
-    const tool = this.#emergencyStop();
-    const text = JSON.stringify(tool);
-    const env = text === this.#sentTool ? undefined : (environmentOf(tool) as Tool['env']);
+    const tools = [this.#driver.emergencyStop, this.#driver.replyProbe];
+    const text = JSON.stringify(tools);
+    const [tool, replyProbe] =
+      text === this.#sentTool ? [] : tools.map((each) => each && { ...each, env: environmentOf(each) as Tool['env'] });
     this.#sentTool = text;
-    this.#send({ deadlineMs, whileFile, tool: env && { ...tool, env } });
+    this.#send({ ...order, deadlineMs, tool, replyProbe });
   }
 
   disarm(): void {
@@ -76,11 +90,14 @@ export class ProcessWatchdog implements Watchdog {
   }
 
   close(): void {
+    // An agent that ends by itself closes its session, so the rest of the lease would no longer exclude a successor.
+    if (this.#child !== undefined && this.#lastOrder.crashFile !== undefined) this.#arm(0, {});
     this.#child?.stdin.end();
     this.#child = undefined;
   }
 
   #send(order: WatchdogOrder): void {
+    this.#lastOrder = order;
     (this.#child ??= this.#start()).stdin.write(`${JSON.stringify(order)}\n`);
   }
 

@@ -1,4 +1,6 @@
+import { unlessAborted } from '@corral/client/internal';
 import { accessSync, constants, statfsSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 
 /**
  * Why a database could not store this much more in one of these directories. The text holds no figure that changes, because each change is written to
@@ -17,4 +19,29 @@ export function whyCannotStore(directories: readonly string[], neededBytes: numb
     }
   }
   return undefined;
+}
+
+/** Finds out whether disks hang. A standby that receives nothing writes nothing, so its database would not notice. */
+export class DiskProbe {
+  /** At most one probe runs, because each one that hangs occupies a thread. */
+  #running: Promise<void> | undefined;
+
+  /** Resolves when the disks of these directories have finished or refused a write. It only updates the directories' times. */
+  untilAnswered(directories: readonly string[], signal: AbortSignal): Promise<void> {
+    const probe = async (): Promise<void> => {
+      for (const directory of directories) await touchDurably(directory).catch(() => undefined);
+    };
+    this.#running ??= probe().finally(() => (this.#running = undefined));
+    return unlessAborted(this.#running, signal);
+  }
+}
+
+async function touchDurably(directory: string): Promise<void> {
+  const handle = await open(directory, constants.O_RDONLY | constants.O_DIRECTORY);
+  try {
+    await handle.utimes(new Date(), new Date());
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
 }

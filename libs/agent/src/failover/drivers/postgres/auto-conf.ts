@@ -49,3 +49,10 @@ export function suspension(
   if (!isSuspended) return { [name]: own, [SUSPENDED + name]: undefined };
   return { [name]: '', [SUSPENDED + name]: own === undefined ? '' : `=${own}` };
 }
+
+/** Sets or removes the operator's value of a setting, and leaves it suspended if it is. */
+export const ownAssignment = (
+  present: ReadonlyMap<string, string>,
+  name: string,
+  value: string | undefined,
+): Assignments => (present.has(SUSPENDED + name) ? suspension(new Map(), name, true, value) : { [name]: value });

@@ -138,9 +138,12 @@ export function pendingRestart({ hasChecksums, pendingRestart: names }: Observat
   return names.filter((name) => !(name in RECOVERY_TARGETS) && !(name === 'wal_log_hints' && hasChecksums));
 }
 
-/** The limits that the agent has raised, because the server would not have started as a standby with its own. */
-export const raisedLimits = ({ onCommandLine }: Observation): string[] =>
-  onCommandLine.filter((name) => name in LIMITS);
+/**
+ * The limits that the agent has raised, because the server would not have started as a standby with its own. Patroni puts every limit on
+ * the command line, so only those above the server's own value count.
+ */
+export const raisedLimits = ({ onCommandLine, ownLimits, settings }: Observation): string[] =>
+  onCommandLine.filter((name) => name in LIMITS && !(Number(settings[name]) <= Number(ownLimits?.[name])));
 
 export function restartWarnings(seen: Observation): string[] {
   const raised = raisedLimits(seen);

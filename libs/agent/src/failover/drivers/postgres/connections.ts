@@ -99,6 +99,26 @@ export class Connections {
     return this.#once(this.#remote, conninfo, statements, signal);
   }
 
+  /**
+   * Works like `askMember`, even if the primary has no free connection. Commits that wait for this very standby may have taken them all.
+   * A replication connection to a database runs SQL too, and counts against `max_wal_senders` instead.
+   */
+  async askPrimary(conninfo: string, statements: readonly string[], signal: AbortSignal): Promise<string> {
+    try {
+      return await this.askMember(conninfo, statements, signal);
+    } catch (error) {
+      if (!isDenied(error)) throw error;
+      return this.askMember(`${conninfo} replication=database`, statements, signal).catch(() =>
+        Promise.reject(error as Error),
+      );
+    }
+  }
+
+  /** A program that prints the rows of a query to the agent's own server. */
+  queryTool(sql: string): Tool {
+    return this.#client(this.#own.accepted, 'psql', ...PSQL, '-d', this.conninfo(this.#data.options.local), '-c', sql);
+  }
+
   /** Runs a statement over a new connection to the agent's own server, with a password, as other members would. */
   async logIn(sql: string, signal: AbortSignal, more: LoginParameters = {}): Promise<string> {
     const tried = this.#own.read();

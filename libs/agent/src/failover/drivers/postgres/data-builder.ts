@@ -159,7 +159,7 @@ export class DataBuilder {
     const isOnTimeline = Number(control.get("Latest checkpoint's TimeLineID")) === timeline;
     const redoLsn = parseLsn(control.get("Latest checkpoint's REDO location"));
     if (!isOnTimeline || forkedAt < source.oldestLsn || redoLsn < source.oldestLsn) return false;
-    await this.#connections.askMember(source.conninfo, ['checkpoint'], signal);
+    await this.#connections.askPrimary(source.conninfo, ['checkpoint'], signal);
     await this.#begin(signal);
     try {
       const args = ['--no-ensure-shutdown', '-D', data.path(), `--source-server=${source.conninfo}`];

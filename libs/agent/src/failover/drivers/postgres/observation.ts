@@ -41,6 +41,8 @@ export interface Observation {
   readonly settings: Readonly<Record<string, string>>;
   readonly pendingRestart: readonly string[];
   readonly onCommandLine: readonly string[];
+  /** The value that each limit on the command line would have without it. */
+  readonly ownLimits?: Readonly<Record<string, string>> | null;
   readonly slots: readonly Slot[];
   readonly senders: readonly Sender[];
 }
@@ -55,7 +57,8 @@ const SETTINGS = [
 ];
 
 const QUERY = `
-  with settings as materialized (select name, setting, source, pending_restart from pg_settings)
+  with settings as materialized (select name, setting, boot_val, source, pending_restart from pg_settings),
+    files as materialized (select name, setting, seqno from pg_file_settings)
   select jsonb_build_object(
     'isStandby', pg_is_in_recovery(),
     'lsn', case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end,
@@ -68,6 +71,9 @@ const QUERY = `
     'settings', (select jsonb_object_agg(name, setting) from settings where name = any ('{${SETTINGS.join(',')}}')),
     'pendingRestart', array(select name from settings where pending_restart),
     'onCommandLine', array(select name from settings where source = 'command line'),
+    'ownLimits', (select jsonb_object_agg(name, coalesce(
+        (select setting from files where lower(files.name) = settings.name order by seqno desc limit 1), boot_val))
+      from settings where source = 'command line' and name = any ('{${Object.keys(LIMITS).join(',')}}')),
     'slots', array(select to_jsonb(slot) from pg_replication_slots slot),
     'senders', array(select jsonb_build_object('pid', pid, 'application_name', application_name, 'state', state,
       'sync_priority', sync_priority, 'flush_lsn', flush_lsn) from pg_stat_replication))`;

@@ -23,6 +23,8 @@ export interface PostgresOptions {
   readonly initdbArguments: readonly string[];
   /** Written to `postgresql.auto.conf`. */
   readonly settings: Readonly<Record<string, string>>;
+  /** The configuration with the settings that all servers share, as `NAMESPACE/APPLICATION`. */
+  readonly groupSettings?: string;
   /** What `onDiverged: keep` saves: the `database` with its diverged WAL if there is room, or only that `wal`. Default: `database`. */
   readonly divergedCopy?: 'database' | 'wal';
   /** The most WAL that one of the agent's slots may keep. */

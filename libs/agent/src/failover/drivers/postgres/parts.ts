@@ -6,12 +6,14 @@ import { DataDirectory } from './data-directory.js';
 import type { PostgresOptions } from './options.js';
 import { Regression } from './regression.js';
 import { PostgresServer } from './server.js';
+import { SettingsKeeper } from './settings-keeper.js';
 
 /** What the steps of one driver share. */
 export interface Parts {
   readonly context: DriverContext;
   readonly data: DataDirectory;
   readonly server: PostgresServer;
+  readonly settings: SettingsKeeper;
   readonly connections: Connections;
   readonly builder: DataBuilder;
   readonly archive: ArchiveKeeper;
@@ -21,9 +23,10 @@ export interface Parts {
 /** @throws AgentSetupError */
 export function partsOf(options: PostgresOptions, context: DriverContext): Parts {
   const data = new DataDirectory(options);
-  const server = new PostgresServer(data);
+  const settings = new SettingsKeeper(data, context);
+  const server = new PostgresServer(data, settings);
   const connections = new Connections(data);
   const builder = new DataBuilder(data, server, connections, context);
   const archive = new ArchiveKeeper(data, context.logger);
-  return { context, data, server, connections, builder, archive, regression: new Regression(data) };
+  return { context, data, server, settings, connections, builder, archive, regression: new Regression(data) };
 }

@@ -12,12 +12,14 @@ import type {
 } from '@corral/failover';
 import { chownSync, existsSync, mkdirSync } from 'node:fs';
 import { addressOf } from '../../address.js';
-import { divergedCopiesOf, type Driver, type DriverContext } from '../../driver.js';
+import type { DriverWith } from '../../capabilities.js';
+import { divergedCopiesOf, type DriverContext } from '../../driver.js';
 import { enforce, type Finding } from '../../findings.js';
+import type { GroupSettingsTarget } from '../../group-settings.js';
 import { memoryInFile } from '../../timeline-memory.js';
 import { waitFor } from '../../tools/processes.js';
 import type { Tool } from '../../tools/run-tool.js';
-import { whyCannotStore } from '../../tools/storage.js';
+import { DiskProbe, whyCannotStore } from '../../tools/storage.js';
 import { configurationErrors, FREE_SEGMENTS_MIN } from './condition.js';
 import { Configurator } from './configurator.js';
 import { exhaustArchive, needsHigherLimits, replayedPosition, restartStandby, shutdownPosition } from './detachment.js';
@@ -27,7 +29,7 @@ import { Liveness } from './liveness.js';
 import { readConfiguration } from './observation.js';
 import type { PostgresOptions } from './options.js';
 import { type Parts, partsOf } from './parts.js';
-import { type Progress, PROGRESS_QUERY, WaitObserver } from './progress.js';
+import { type Progress, PROGRESS_QUERY, REPLIES_QUERY, WaitObserver } from './progress.js';
 import { adoptPrimary, promoteStandby, resumePrimary } from './promotion.js';
 import { whyRecoveryIsPending } from './recovery-target.js';
 import { type Joining, Rejoiner } from './rejoin.js';
@@ -39,10 +41,14 @@ import { observeServer } from './watching.js';
 
 const STOP_MS_MAX = 60_000;
 
+const CAPABILITIES = ['replication', 'confirmation', 'quorumCommit', 'adoption', 'repair', 'restart'] as const;
+
 type Holding = Position & Lineage;
 
 /** Runs PostgreSQL 13 or later with streaming replication and quorum commit. */
-export class PostgresDriver implements Driver {
+export class PostgresDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
+  readonly capabilities = CAPABILITIES;
+  readonly groupSettings: GroupSettingsTarget | undefined;
   readonly emergencyStop: Tool;
   readonly memory: TimelineMemory;
   readonly watchdogFile: string;
@@ -50,6 +56,7 @@ export class PostgresDriver implements Driver {
   #parts!: Parts & { readonly configurator: Configurator };
   #liveness!: Liveness;
   #rejoiner!: Rejoiner;
+  readonly #disk = new DiskProbe();
   readonly #waits = new WaitObserver();
   #supervisor: Supervisor | undefined;
   #joining: Joining | undefined;
@@ -75,6 +82,18 @@ export class PostgresDriver implements Driver {
     this.watchdogFile = data.sibling('watchdog');
     this.emergencyStop = data.tool('pg_ctl', 'stop', '-m', 'immediate', '-D', data.path());
     this.memory = memoryInFile(data.sibling('timeline'), data.owner);
+    this.groupSettings =
+      options.groupSettings === undefined
+        ? undefined
+        : {
+            scope: options.groupSettings,
+            validate: (values) => this.#parts.settings.validate(values),
+            accept: (values) => this.#parts.settings.accept(values),
+          };
+  }
+
+  get replyProbe(): Tool {
+    return this.#parts.connections.queryTool(REPLIES_QUERY);
   }
 
   #assemble(options: PostgresOptions, context: DriverContext): void {
@@ -304,7 +323,7 @@ export class PostgresDriver implements Driver {
   }
 
   async restart(signal: AbortSignal): Promise<void> {
-    const { archive, connections, server } = this.#parts;
+    const { archive, connections, server, settings } = this.#parts;
     // A server that is not running reads its settings when it follows the active.
     if (!server.isReady) return;
     const [error] = configurationErrors(await readConfiguration(connections, signal));
@@ -312,6 +331,7 @@ export class PostgresDriver implements Driver {
     this.#supervisor = this.#detached = undefined;
     archive.stop();
     await restartStandby(this.#parts, signal);
+    if (settings.problem !== undefined) throw new Error(settings.problem);
   }
 
   /** Remembers the slot that the standby used before its adoption. This must run before the agent first replaces `primary_slot_name`. */
@@ -411,11 +431,14 @@ export class PostgresDriver implements Driver {
   }
 
   async maintain(duty: Duty, signal: AbortSignal): Promise<Condition> {
-    const { configurator, context, server } = this.#parts;
+    const { configurator, context, data, server, settings } = this.#parts;
+    // The round writes files synchronously, so on a hung disk it would freeze the agent and cost it its session.
+    await this.#disk.untilAnswered([data.path('pg_wal'), data.path()], signal);
     const [supervisor, intent] = [this.#supervisor, configurator.intent];
     if (supervisor === undefined || intent === undefined) throw new Error('PostgreSQL has no role yet');
     const { condition, intent: change, seen } = await supervisor.round(duty, intent, signal);
     configurator.repair(seen.settings);
+    if (settings.write()) server.reload();
     configurator.apply({ ...intent, ...change });
     if (seen.isStandby && seen.settings['primary_conninfo'] !== intent.upstream?.conninfo) server.reload();
     if (seen.isPaused && (await needsHigherLimits(this.#parts, signal))) {

@@ -7,6 +7,7 @@ import { PostgresDriver } from './postgres-driver.js';
 import { MANAGED_SETTINGS } from './settings.js';
 
 const USER = textRule(/^\w[\w.-]*$/, 'a user name of letters, digits, dots, dashes and underscores');
+const SCOPE = textRule(/^\w[\w.-]*\/\w[\w.-]*$/, 'the name of a configuration, such as databases/orders-db');
 const MANAGED_PARAMETERS = [
   'host',
   'hostaddr',
@@ -35,6 +36,7 @@ class PostgresSettings {
   @Obeys(choiceRule(['database', 'wal'])) divergedCopy?: 'database' | 'wal';
   @IsPositive slotSizeMaxMb = 10_240;
   @IsPositive slotRetentionMs = 1_800_000;
+  @Obeys(SCOPE) groupSettings?: string;
   settings: unknown;
   connectionParameters: unknown;
 }

@@ -48,6 +48,9 @@ export const PROGRESS_QUERY = `
     'senders', array(select jsonb_build_object('name', application_name, 'flushLsn', flush_lsn, 'replyTime', reply_time)
       from pg_stat_replication where sync_priority > 0 and flush_lsn is not null))`;
 
+export const REPLIES_QUERY = `
+  select application_name, max(reply_time) from pg_stat_replication where sync_priority > 0 and flush_lsn is not null group by 1`;
+
 /** Turns successive inspections of one server into the `Waiting` by which the group judges its progress. */
 export class WaitObserver {
   readonly #activityOf: (pid: number) => string | undefined;

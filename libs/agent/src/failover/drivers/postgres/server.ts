@@ -4,6 +4,7 @@ import { isRunning, killWithChildren, waitFor } from '../../tools/processes.js';
 import { runTool, signalProcess } from '../../tools/run-tool.js';
 import type { DataDirectory } from './data-directory.js';
 import { createRuntimeDirectories } from './runtime-directories.js';
+import type { SettingsKeeper } from './settings-keeper.js';
 import { LIMITS, listensOn, RECOVERY_TARGETS } from './settings.js';
 import { freeSocket } from './socket.js';
 import { dropReservations } from './timelines.js';
@@ -32,12 +33,14 @@ const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 /** The processes of one PostgreSQL server on this machine. */
 export class PostgresServer {
   readonly #data: DataDirectory;
+  readonly #settings: SettingsKeeper;
   /**
    * The last postmaster that was seen. It is remembered, because it outlives its pid file if the data directory is deleted or unmounted.
    */
   #known: { readonly pid: number; readonly start: string | undefined } | undefined;
 
-  constructor(data: DataDirectory) {
+  constructor(data: DataDirectory, settings: SettingsKeeper) {
+    this.#settings = settings;
     this.#data = data;
   }
 
@@ -95,6 +98,10 @@ export class PostgresServer {
     data.write('standby.signal', '');
     for (const name of ['promote', 'recovery.signal']) rmSync(data.path(name), { force: true });
     dropReservations(data);
+    await this.#settings.start(() => this.#startWithLimits(signal), signal);
+  }
+
+  async #startWithLimits(signal: AbortSignal): Promise<void> {
     for (let limits: Record<string, string> = {}; ;) {
       try {
         return await this.#start({ ...RECOVERY_TARGETS, ...limits }, signal);
@@ -111,7 +118,7 @@ export class PostgresServer {
   /** Continues the timeline of a primary that has stopped cleanly. */
   async startPrimary(signal: AbortSignal): Promise<void> {
     for (const name of ['standby.signal', 'recovery.signal']) rmSync(this.#data.path(name), { force: true });
-    await this.#start({}, signal);
+    await this.#settings.start(() => this.#start({}, signal), signal);
   }
 
   /** Whether the running standby has replayed a limit above its own, as far as its files tell. */

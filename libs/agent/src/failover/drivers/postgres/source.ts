@@ -67,7 +67,7 @@ export async function contactSource(
     `select pg_create_physical_replication_slot(${literal(slot)}, true) where ${isRelated} and not pg_is_in_recovery() and not exists (select ${own})`,
     describing(slot),
   ];
-  const { lsn, oldest, ...row } = JSON.parse(await connections.askMember(conninfo, statements, signal)) as Row;
+  const { lsn, oldest, ...row } = JSON.parse(await connections.askPrimary(conninfo, statements, signal)) as Row;
   const timeline = Number.parseInt(row.timeline, 16);
   if (timeline !== (active.timeline ?? timeline))
     throw new Error(`${active.id} is on timeline ${timeline}, not on the announced one`);

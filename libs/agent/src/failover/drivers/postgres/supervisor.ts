@@ -95,6 +95,7 @@ export class Supervisor {
     const warnings = [
       ...(round.condition.warnings ?? []),
       ...judge.restartWarnings(seen),
+      ...[this.#parts.settings.problem ?? []].flat(),
       ...archive.warnings,
       ...connections.warnings,
     ];

@@ -1,10 +1,11 @@
 import type { Condition, Duty } from '@corral/failover';
 import type { DriverContext } from '../../driver.js';
 import type { Finding } from '../../findings.js';
+import { DiskProbe } from '../../tools/storage.js';
 import type { Follower } from './follower.js';
 import { DENIED, Probe } from './probe.js';
 import { SETTINGS, type Settings } from './profile.js';
-import { acknowledgementsOf, ownFindings } from './readiness.js';
+import { acknowledgementsOf, ownFindings, refusalFindings } from './readiness.js';
 import { isDenied } from './redis-cli.js';
 import type { RedisServer } from './server.js';
 import type { StandbyUsers } from './standby-users.js';
@@ -22,6 +23,7 @@ export interface MaintainerDependencies {
 export class Maintainer {
   readonly #dependencies: MaintainerDependencies;
   readonly #probe: Probe;
+  readonly #disk = new DiskProbe();
 
   constructor(dependencies: MaintainerDependencies) {
     this.#dependencies = dependencies;
@@ -54,6 +56,7 @@ export class Maintainer {
     }
     const probed = this.#probe.poll(duty);
     if (!info.isPrimary) {
+      if (info.isAofOn) await this.#disk.untilAnswered([(await server.cli.settings(['dir'], signal)).dir], signal);
       if (await follower.repair(settings, signal)) repaired('masteruser and masterauth');
       // One of the serving peers is the primary that would fail.
       const survivorCount = Math.max(0, duty.peers.filter(({ isServing }) => isServing).length - 1);
@@ -63,7 +66,7 @@ export class Maintainer {
     const clients = await server.cli.lines(['CLIENT', 'LIST', 'TYPE', 'replica'], signal);
     const { acknowledgingCount, notSynchronous } = acknowledgementsOf(info, clients);
     return {
-      ...conditionOf([...ownFindings({ info, settings }), ...probed]),
+      ...conditionOf([...refusalFindings({ info, settings }), ...ownFindings({ info, settings }), ...probed]),
       acknowledgingCount,
       notSynchronous: context.synchronousCount > 0 ? notSynchronous : undefined,
     };

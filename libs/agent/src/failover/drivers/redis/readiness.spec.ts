@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { parseInfo, type RedisInfo } from './info.js';
 import { type Profile, SETTINGS, type Settings } from './profile.js';
-import { acknowledgementsOf, compare, ownFindings, tlsFindings } from './readiness.js';
+import { acknowledgementsOf, compare, ownFindings, refusalFindings, tlsFindings } from './readiness.js';
 import { areAdmitted, parseUsers, rulesFor } from './standby-users.js';
 
 const INFO =
@@ -96,4 +96,13 @@ it.each([
   ['TLS for replication too', { port: '0', 'tls-port': '6380', 'tls-replication': 'yes' }, 0],
 ])('tells whether a server with %s could replicate', (_name, settings, count) => {
   expect(tlsFindings(settings, 6380)).toHaveLength(count);
+});
+
+it.each([
+  ['1', 10, 0],
+  ['1', 11, 1],
+  ['0', 11, 0],
+])('with min-replicas-to-write %s and a lag of %d s, warns %d times of refused writes', (count, lagS, warnings) => {
+  const settings = { 'min-replicas-to-write': count, 'min-replicas-max-lag': '10' };
+  expect(refusalFindings(profile(settings, [], { replicas: [{ offset: 0n, lagS }] }))).toHaveLength(warnings);
 });

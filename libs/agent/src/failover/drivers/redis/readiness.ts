@@ -41,6 +41,18 @@ export function ownFindings({ info, settings }: Omit<Profile, 'users'>, survivor
   return texts.map((text) => ({ kind: 'unready', text }));
 }
 
+/**
+ * Reports a primary that refuses writes for lack of replicas. It went on answering writes for `min-replicas-max-lag` after they had
+ * stopped receiving, so a failover would lose those, and only an operator may choose that.
+ */
+export function refusalFindings({ info, settings }: Omit<Profile, 'users'>): Finding[] {
+  const good = info.replicas.filter(({ lagS }) => lagS <= Number(settings['min-replicas-max-lag']));
+  if (good.length >= requiredReplicasOf(settings)) return [];
+  const text =
+    'it refuses every write, because it has fewer replicas than min-replicas-to-write; repair their links, lower that setting, or stop its agent to fail over without the writes that the replicas lack';
+  return [{ kind: 'warning', text }];
+}
+
 /** Redis uses `tls-replication` only as a replica, so a primary may never have needed it. `port` is where the agent reaches the server. */
 export function tlsFindings(
   settings: Pick<Settings, 'port' | 'tls-port' | 'tls-replication'>,

@@ -11,7 +11,8 @@ import type {
   TimelineMemory,
   Upstream,
 } from '@corral/failover';
-import { divergedCopiesOf, type Driver, type DriverContext } from '../../driver.js';
+import type { DriverWith } from '../../capabilities.js';
+import { divergedCopiesOf, type DriverContext } from '../../driver.js';
 import { enforce, type Finding } from '../../findings.js';
 import { AgentSetupError } from '../../setup-error.js';
 import { memoryInFile } from '../../timeline-memory.js';
@@ -32,8 +33,12 @@ import { StandbyUsers } from './standby-users.js';
 
 const DRAIN_MS_MAX = 1500;
 
+/** Redis answers writes without its replicas, and forgets its position in a restart. */
+const CAPABILITIES = ['replication', 'confirmation', 'adoption', 'repair'] as const;
+
 /** Runs Redis 7 or Valkey. */
-export class RedisDriver implements Driver {
+export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
+  readonly capabilities = CAPABILITIES;
   readonly countsEveryStandby = true;
   readonly memory: TimelineMemory;
   readonly watchdogFile: string;

@@ -4,6 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import type { Finding } from '../../findings.js';
 import { type Account, accountOf, asUser } from '../../tools/account.js';
 import { findProgram, runTool } from '../../tools/run-tool.js';
+import { isLostInReboot } from '../../tools/runtime-directory.js';
 import type { ConfigFile } from './config-file.js';
 import type { RedisOptions } from './options.js';
 
@@ -74,6 +75,7 @@ function accessesOf({ server }: RedisOptions, config: ConfigFile): (readonly [st
   return [
     ['-x', findProgram(server) ?? server],
     ...read.filter((path) => existsSync(path)).map((path) => ['-r', path] as const),
-    ...written.map((path) => ['-w', path] as const),
+    // The agent creates the missing directories below /run before the start.
+    ...written.filter((path) => !isLostInReboot(path)).map((path) => ['-w', path] as const),
   ];
 }

@@ -5,6 +5,7 @@ import { formatAddress } from '../../address.js';
 import { asUser } from '../../tools/account.js';
 import { waitFor } from '../../tools/processes.js';
 import { environmentOf } from '../../tools/run-tool.js';
+import { createRuntimeDirectory, isLostInReboot } from '../../tools/runtime-directory.js';
 import { ConfigFile } from './config-file.js';
 import { NOWHERE } from './info.js';
 import type { RedisOptions } from './options.js';
@@ -23,8 +24,13 @@ export async function startServer(
   signal: AbortSignal,
 ): Promise<void> {
   const { local, server, stateFile } = options;
-  const { account, finding } = await serverUserOf(options, new ConfigFile(configFile));
+  const config = new ConfigFile(configFile);
+  const { account, finding } = await serverUserOf(options, config);
   if (finding?.kind === 'error') throw new Error(finding.text);
+  const directories = ['unixsocket', 'pidfile', 'logfile'].map((name) => dirname(config.get(name) ?? ''));
+  // A directory that cannot be created is left to the server, whose own error names it.
+  for (const directory of directories.filter(isLostInReboot))
+    await createRuntimeDirectory(account, directory).catch(() => undefined);
   const words = [configFile, '--daemonize', 'no', '--replicaof', ...NOWHERE.split(' ')];
   const tool = asUser(account, { program: server, args: words });
   const logPath = `${stateFile}.log`;
