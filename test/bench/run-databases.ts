@@ -65,7 +65,7 @@ export async function measureDatabases(options: Options, progress: Progress): Pr
 async function measureSituations(program: string, options: Options, progress: Progress): Promise<Figure[]> {
   const { directory: parentDirectory, outageMinutes, pgbenchMinutes: loadMinutes } = options;
   const comparisons = await compareSituations({ program, outageMinutes, loadMinutes, parentDirectory }, progress);
-  return comparisons.map(({ bound, corral, patroni, title, unit }) => ({
+  return comparisons.map(({ bound, corral, peer: patroni, title, unit }) => ({
     title: `${title}, against Patroni`,
     unit,
     corral,

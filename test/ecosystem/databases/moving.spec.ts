@@ -97,6 +97,7 @@ describeWith('a group of Patroni', [production15.whyMissing, needsPatroni], () =
     const failover = await adopt(patroni, primary, patroni.servers);
     const warnings = async (): Promise<string> => (await failover.status(GROUP)).readiness?.warnings.join() ?? '';
     expect(await warnings()).toContain(`${standby.id}: nothing uses the slot former_member`);
+    expect(await warnings()).not.toMatch(/it runs with|after a restart/);
     for (const host of hosts.filter((each) => each !== primary)) {
       await sql(
         host,

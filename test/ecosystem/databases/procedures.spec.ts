@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describeWith } from '../../harness/requirements.js';
 import { until } from '../../harness/until.js';
-import { blockOf } from '../discovery/kubernetes/fixtures.js';
 import { dataOf, pgCtl, query, runOn } from './harness/by-hand.js';
 import { Cluster, CORRAL } from './harness/cluster.js';
 import { type Database, postgres, POSTGRES_BIN, production18 } from './harness/databases.js';
@@ -18,6 +17,12 @@ const SESSION_TIMEOUT_MS = 6000;
 
 const BIN_18 = production18.installation!.bin;
 const needsVersion18 = (): string | undefined => (existsSync(BIN_18) ? undefined : `${BIN_18} is missing`);
+
+/** The manual of 0.3.0 recommended a sidecar with this template, and such setups must keep working. */
+const SIDECAR_TEMPLATE = `{% for setting in config %}{% assign first = setting[1] | json | slice: 0 %}{% if first == '{' %}{% for part in setting[1] %}
+{{ setting[0] }}.{{ part[0] }} = '{{ part[1] | replace: "'", "''" }}'{% endfor %}{% else %}
+{{ setting[0] }} = '{{ setting[1] | replace: "'", "''" }}'{% endif %}{% endfor %}
+`;
 
 const archiving: Database = {
   ...postgres,
@@ -240,10 +245,10 @@ describeWith('an administrator of PostgreSQL', [postgres.whyMissing], () => {
     expect(await cluster.writer.missingAt((await cluster.writer.progress()).port)).toEqual([]);
   });
 
-  it('releases a setting to every server, rolls it back, and is told of one that differs', async () => {
+  it('releases a setting through sidecars, rolls it back, and is told of one that differs', async () => {
     const corral = (...args: string[]): Promise<string> => run([...CORRAL, ...args, '--server', cluster.servers]);
     const template = join(cluster.home, 'settings.tpl');
-    writeFileSync(template, blockOf('operations/database-runbook.md', '{% for setting in config %}'));
+    writeFileSync(template, SIDECAR_TEMPLATE);
     await corral('config', 'set', 'databases/orders-db', 'work_mem=8MB');
     for (const host of cluster.hosts) {
       const file = join(host.directory, 'group.conf');

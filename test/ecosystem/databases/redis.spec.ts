@@ -397,3 +397,16 @@ describeWith('a Redis group with agents', [redis.whyMissing], () => {
     }
   });
 });
+
+describeWith('Redis after a reboot', [redis.whyMissing, needsRoot], () => {
+  it('starts as its own user although the directory of its socket below /run is gone', async () => {
+    const runtime = `/run/corral-test-${process.pid}`;
+    const server = await Server.create([`unixsocket ${runtime}/redis.sock`]);
+    try {
+      await server.driver.check();
+      expect(statSync(join(runtime, 'redis.sock')).uid).toBe(statSync(server.directory).uid);
+    } finally {
+      rmSync(runtime, { recursive: true, force: true });
+    }
+  });
+});

@@ -1,5 +1,5 @@
 /**
- * Corral beside Patroni with a hung disk, a cut link, an upgrade, an outage of the ensemble and heavy load, for `npm run soak`:
+ * Corral beside Patroni and Sentinel in the situations that README.md lists, for `npm run soak`:
  * `node test/dist/ecosystem/databases/situations.js [--outage MINUTES] [--pgbench MINUTES] [--only PATTERN] [--gentle]`. Fails if Corral misses a goal.
  */
 import { rmSync } from 'node:fs';
@@ -7,6 +7,7 @@ import { parseArgs } from 'node:util';
 import { makeHome } from './harness/host.js';
 import { findPatroni } from './harness/patroni.js';
 import { cleanUpOnSignals, run } from './harness/processes.js';
+import { compareWithSentinel } from './harness/redis-situations.js';
 import { compareSituations } from './harness/situations.js';
 
 const { values } = parseArgs({
@@ -35,13 +36,14 @@ const comparisons = await compareSituations(
   },
   console.log,
 );
+comparisons.push(...(await compareWithSentinel(new RegExp(values.only), console.log)));
 if (comparisons.length === 0) {
   console.error(`no situation matches "${values.only}"`);
   process.exit(2);
 }
 console.log(
-  `\n| Figure | Goal | Corral | ${(await run([program, '--version'])).trim()} |\n| --- | ---: | ---: | ---: |`,
+  `\n| Figure | Goal | Corral | ${(await run([program, '--version'])).trim()} or Sentinel |\n| --- | ---: | ---: | ---: |`,
 );
-for (const { bound, corral, patroni, title, unit } of comparisons)
-  console.log(`| ${title}${unit && `, ${unit}`} | ${bound ?? ''} | ${corral} | ${patroni ?? 'failed'} |`);
+for (const { bound, corral, peer, title, unit } of comparisons)
+  console.log(`| ${title}${unit && `, ${unit}`} | ${bound ?? ''} | ${corral} | ${peer ?? 'failed'} |`);
 process.exit(comparisons.every(({ bound = Infinity, corral }) => corral <= bound) ? 0 : 1);

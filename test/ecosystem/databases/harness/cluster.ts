@@ -11,11 +11,15 @@ import { Daemon, run } from './processes.js';
 export const CORRAL = [process.execPath, join(repositoryRoot(), 'apps/cli/bin/corral.js')];
 /** The shortest session timeout that an agent accepts. */
 export const FASTEST_SESSION_TIMEOUT_MS = 5000;
+export const DEFAULT_SESSION_TIMEOUT_MS = 10_000;
+export const GROUP_SETTINGS = `databases/${GROUP}`;
 
 export interface ClusterOptions extends GroupOptions {
   readonly sessionTimeoutMs: number;
   /** More settings for the agents. */
   readonly settings?: object;
+  /** More settings for the section of their driver. */
+  readonly driverSettings?: object;
   /** The `corral` command of the agents; by default that of this build. */
   readonly corral?: readonly string[];
 }
@@ -59,7 +63,7 @@ export class Cluster extends Group<ClusterOptions> {
       // Faults follow each other faster than the quarantine allows.
       failoversMax: 1_000_000,
       failsafe: { secretFile: 'secret', address: `127.0.0.1:${outerHealthPort}` },
-      [database.name]: database.prepare(directory, port),
+      [database.name]: { ...database.prepare(directory, port), ...this.options.driverSettings },
       ...settings,
     };
     const file = join(directory, 'agent.yaml');
@@ -77,6 +81,11 @@ export class Cluster extends Group<ClusterOptions> {
   /** Runs `corral failover WORDS GROUP FLAGS`, and resolves with its output. @throws unless it exits with 0 */
   command(words: string, ...flags: string[]): Promise<string> {
     return run([...CORRAL, 'failover', ...words.split(' '), GROUP, ...flags, '--server', this.servers]);
+  }
+
+  /** Runs `corral config VERB` on the configuration with the group's settings, and waits for the agents. */
+  configure(verb: string, ...args: string[]): Promise<string> {
+    return run([...CORRAL, 'config', verb, GROUP_SETTINGS, ...args, '--wait', '--server', this.servers]);
   }
 
   status(): Promise<GroupStatus> {

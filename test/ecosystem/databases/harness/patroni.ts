@@ -11,12 +11,14 @@ import { LISTEN_ADDRESSES, LOGICAL_SLOT } from './production.js';
 
 /** The shortest times that Patroni accepts. */
 const TIMING = { ttl: 20, loop_wait: 1, retry_timeout: 3 };
+const DEFAULT_TIMING = { ttl: 30, loop_wait: 10, retry_timeout: 10 };
 
 export interface PatroniOptions extends GroupOptions {
   /** The `patroni` program. */
   readonly program: string;
   /** `quorum` requires Patroni 4. */
   readonly synchronousMode: 'quorum' | true;
+  readonly hasDefaultTimeouts?: boolean | undefined;
 }
 
 /** The program that `CORRAL_PATRONI` names, or else the latest from PyPI, installed in `directory`. */
@@ -33,7 +35,8 @@ export function findPatroni(directory: string): string {
 
 /** A production database that Patroni manages on a Corral ensemble, with every option that helps it to recover without an operator. */
 export class Patroni extends Group<PatroniOptions> {
-  readonly sessionTimeoutMs = TIMING.ttl * 1000;
+  readonly #timing = this.options.hasDefaultTimeouts === true ? DEFAULT_TIMING : TIMING;
+  readonly sessionTimeoutMs = this.#timing.ttl * 1000;
   /** Patroni's watchdog is a device that resets the machine, so the tests run without it. */
   readonly hasWatchdog = false;
   /** After any other signal Patroni stops its database, unless the cluster is paused. */
@@ -67,7 +70,7 @@ export class Patroni extends Group<PatroniOptions> {
       zookeeper: { hosts: layout.servers.split(',') },
       bootstrap: {
         dcs: {
-          ...TIMING,
+          ...this.#timing,
           synchronous_mode: this.options.synchronousMode,
           synchronous_mode_strict: true,
           failsafe_mode: true,
@@ -139,6 +142,18 @@ export class Patroni extends Group<PatroniOptions> {
       return hasBegun ? undefined : delay(1000, text);
     };
     await until('Patroni accepts the switchover', ask, (refusal) => refusal === undefined, this.waitMsMax);
+  }
+
+  /** Calls the REST API of one member, and ignores the answer. */
+  async call(host: Host, method: string, path: string, body: object): Promise<void> {
+    const request = { method, body: JSON.stringify(body), signal: AbortSignal.timeout(this.waitMsMax) };
+    await (await fetch(`http://127.0.0.1:${this.healthPorts.get(host)}${path}`, request)).text();
+  }
+
+  /** Changes the group's configuration, and waits until every member's loop has run. */
+  async configure(host: Host, change: object): Promise<void> {
+    await this.call(host, 'PATCH', '/config', change);
+    await delay((this.#timing.loop_wait + 2) * 1000);
   }
 
   usePassword(password: string): void {

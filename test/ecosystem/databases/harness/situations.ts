@@ -2,18 +2,18 @@
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Cluster, FASTEST_SESSION_TIMEOUT_MS } from './cluster.js';
+import { Cluster, DEFAULT_SESSION_TIMEOUT_MS, FASTEST_SESSION_TIMEOUT_MS } from './cluster.js';
 import { PASSWORD, production15 } from './databases.js';
 import { sql } from './debian-server.js';
 import { awaitReadiness, type FaultName, HUNG_DISK, inject } from './faults.js';
 import { whyNoFreezableDisk } from './freezable-disk.js';
-import type { Group, GroupOptions } from './group.js';
+import type { Group } from './group.js';
 import { startHeavyLoad } from './heavy-load.js';
 import type { Host } from './host.js';
+import { NEEDLESS_OUTAGES } from './needless-outages.js';
 import { Patroni } from './patroni.js';
 import { run } from './processes.js';
-
-type Progress = (line: string) => void;
+import { compare, type Comparison, mustBeZero, type Progress, type Reading, type Situation } from './situation.js';
 
 export interface SituationOptions {
   /** The `patroni` program. */
@@ -28,32 +28,9 @@ export interface SituationOptions {
   readonly parentDirectory?: string | undefined;
 }
 
-/** One figure of one group. A figure without a bound only describes the run. */
-interface Reading {
-  readonly title: string;
-  readonly unit: '' | 'ms';
-  readonly value: number;
-  readonly bound?: number;
-}
-
-export interface Comparison extends Omit<Reading, 'value'> {
-  readonly corral: number;
-  readonly patroni: number | undefined;
-}
-
-interface Situation {
-  readonly title: string;
-  readonly groupOptions?: Partial<GroupOptions>;
-  /** Starts what both groups share, and returns the function that ends it. */
-  readonly surround?: (directory: string) => () => Promise<unknown>;
-  readonly measure: (group: Group, progress: Progress) => Promise<Reading[]>;
-}
-
 const GENTLE_TRANSACTIONS_PER_SECOND = 50;
 /** Patroni gets this long to resume writes. A gap of this length means that it did not do so before the repair. */
 const WAIT_MS_MAX = 120_000;
-
-const mustBeZero = (title: string, value: number): Reading => ({ title, unit: '', value, bound: 0 });
 
 async function replacePrimary(group: Group, name: FaultName): Promise<Reading[]> {
   const { isReadinessWrong, lost, outageMs, problems } = await inject(group, name, () => 0);
@@ -169,6 +146,7 @@ function situationsOf(options: SituationOptions, progress: Progress): Situation[
       measure: (group) => replacePrimary(group, 'cut the replication links'),
     },
     { title: 'an upgrade of all agents', measure: (group) => countFailedCommits(group, () => restartManagers(group)) },
+    ...NEEDLESS_OUTAGES.filter(({ groupOptions }) => noHungDisk === undefined || groupOptions?.canFreezeDisks !== true),
     outageMinutes > 0 && {
       title: `${outageMinutes} minutes without Corral`,
       measure: (group) => countFailedCommits(group, () => stopEnsemble(group, outageMinutes)),
@@ -199,22 +177,21 @@ async function compareIn(situation: Situation, options: SituationOptions, progre
   let endSurroundings: (() => Promise<unknown>) | undefined;
   try {
     // Corral has its default, which is no failsafe mode. Patroni has that mode on.
-    const settings = { failsafe: undefined };
-    groups.push(await Cluster.start({ ...common, sessionTimeoutMs: FASTEST_SESSION_TIMEOUT_MS, settings }));
-    groups.push(await Patroni.start({ ...common, program, synchronousMode: 'quorum' }));
+    const { agentOptions, hasDefaultTimeouts } = situation;
+    const settings = { failsafe: undefined, ...agentOptions?.settings };
+    const sessionTimeoutMs = hasDefaultTimeouts === true ? DEFAULT_SESSION_TIMEOUT_MS : FASTEST_SESSION_TIMEOUT_MS;
+    groups.push(await Cluster.start({ ...common, ...agentOptions, sessionTimeoutMs, settings }));
+    groups.push(await Patroni.start({ ...common, program, hasDefaultTimeouts, synchronousMode: 'quorum' }));
     const [corral, patroni] = groups as [Group, Group];
     endSurroundings = situation.surround?.(corral.home);
     const [ours, theirs] = await Promise.all([
       situation.measure(corral, logOf('Corral')),
       situation.measure(patroni, logOf('Patroni')).catch((error: unknown) => void logOf('Patroni')(String(error))),
     ]);
-    if (ours.some(({ bound = Infinity, value }) => value > bound)) progress(corral.logs());
-    return ours.map(({ title, value, ...reading }, at) => ({
-      ...reading,
-      title: `PostgreSQL, ${situation.title}: ${title}`,
-      corral: Math.round(value),
-      patroni: theirs && Math.round(theirs[at]!.value),
-    }));
+    const comparisons = compare(`PostgreSQL, ${situation.title}`, ours, theirs);
+    if (comparisons.some((each) => each.corral > (each.bound ?? Infinity))) progress(corral.logs());
+    for (const each of comparisons) progress(`${each.title}: ${each.corral}, Patroni ${each.peer ?? 'failed'}`);
+    return comparisons;
   } finally {
     await endSurroundings?.();
     for (const group of groups) await group.stop();
