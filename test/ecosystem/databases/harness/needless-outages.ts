@@ -12,6 +12,7 @@ import { type Deployment, GROUP, type Group } from './group.js';
 import type { Host } from './host.js';
 import type { Patroni } from './patroni.js';
 import { Daemon } from './processes.js';
+import { LOGICAL_SLOT } from './production.js';
 import { mustBeZero, type Reading, type Situation } from './situation.js';
 
 /** This exceeds the default session timeout of both managers. */
@@ -134,6 +135,8 @@ const rollBackSetting: Disturbance = async (group, primary, [standby]) => {
 };
 
 const fillConnections: Disturbance = async (group, primary, standbys) => {
+  // Without standbys, Patroni lets any replication connection acknowledge commits, so with the subscriber they would not wait.
+  await group.production!.subscriber.psql(`alter subscription ${LOGICAL_SLOT} disable`);
   const absence = delay(15_000);
   await Promise.all(standbys.map((host) => host.kill()));
   let isFilling = true;
