@@ -527,7 +527,7 @@ export interface components {
       readonly timeoutMs?: number;
       readonly acceptDataLoss?: boolean;
     };
-    readonly ReseedDto: { readonly id: string };
+    readonly ReseedDto: { readonly id: string; readonly force?: boolean };
     readonly RestartStandbyDto: { readonly id: string; readonly timeoutMs?: number };
     readonly EndMaintenanceDto: { readonly dryRun?: boolean; readonly acceptDataLoss?: boolean };
     readonly CandidateDto: { readonly id: string; readonly ttlMs: number; readonly data: string };
