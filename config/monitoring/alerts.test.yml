@@ -354,6 +354,21 @@ tests:
         eval_time: 13m
         exp_samples: []
 
+  - name: a job fails, and later finishes
+    interval: 1m
+    input_series:
+      - { series: 'corral_platform_jobs_failed{instance="p1"}', values: '0x5 4x2 0x10' }
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="CorralJobFailed", alertstate="firing"})'
+        eval_time: 4m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="CorralJobFailed", alertstate="firing"})'
+        eval_time: 6m
+        exp_samples: [{ labels: '{}', value: 1 }]
+      - expr: 'count(ALERTS{alertname="CorralJobFailed", alertstate="firing"})'
+        eval_time: 12m
+        exp_samples: []
+
   - name: self-preservation keeps instances
     interval: 1m
     input_series:

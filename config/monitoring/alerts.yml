@@ -151,6 +151,12 @@ groups:
         annotations:
           summary: '{{ $value }} shards have no owner, or a handler that fails'
           action: 'The log of the platforms names the groups, and "corral shard status GROUP" shows why. "corral shard reassign GROUP" moves the shards of lost workers. Delete a group that is no longer used.'
+      - alert: CorralJobFailed
+        expr: 'max(corral_platform_jobs_failed) > 0'
+        labels: { severity: warning }
+        annotations:
+          summary: 'The last run of {{ $value }} scheduled jobs failed or was abandoned'
+          action: '"corral jobs" names each job with its error. The alert ends when the job next finishes, or after a day.'
       - alert: CorralSelfPreservation
         expr: 'max(corral_platform_instances_preserved) > 0'
         labels: { severity: warning }

@@ -30,6 +30,7 @@ const COORDINATION: readonly Row[] = [
     'run a command while holding a permit',
     async () => (await import('./commands/grants/semaphore.js')).semaphore,
   ],
+  ['jobs', 'list scheduled jobs and their last runs', async () => (await import('./commands/grants/jobs.js')).jobs],
   ['queue', 'put messages into queues and take them', async () => (await import('./commands/queue/queue.js')).queue],
 ];
 

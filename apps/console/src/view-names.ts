@@ -6,6 +6,7 @@ export const VIEW_NAMES = [
   'hosts',
   'configuration',
   'failover',
+  'jobs',
   'sharding',
   'mesh',
   'data',

@@ -73,6 +73,7 @@ declare module './transport/http/openapi/response.decorators.js' {
     MeshProxy: ProxyStatus;
     MeshServicePolicy: ServicePolicy;
     MeshStatus: MeshStatus;
+    JobList: api.JobList;
     NameList: api.NameList;
     NamespaceList: api.NamespaceList;
     NamespacePlan: config.NamespacePlan;

@@ -35,6 +35,7 @@ import { type ActiveClientOptions, activeClientProvider } from './failover/activ
 import { CorralHealthIndicator } from './health/corral.health.js';
 import { CorralReadinessIndicator } from './health/corral.readiness.js';
 import { ServiceHttp } from './http/service-http.js';
+import { InterruptedJobs } from './jobs/interrupted-jobs.js';
 import { FirstToStopModule, GracefulShutdown } from './lifecycle/graceful-shutdown.js';
 import { ProcessHealth } from './lifecycle/process-health.js';
 import { NameCollisions } from './names/name-collisions.js';
@@ -58,6 +59,7 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     CorralReadinessIndicator,
     GracefulShutdown,
     NameCollisions,
+    InterruptedJobs,
     ServiceHttp,
     ShardWorkers,
   ],

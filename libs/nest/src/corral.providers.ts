@@ -65,8 +65,9 @@ export const providers: Provider[] = [
   { provide: ServerActivity, inject: [Connection], useFactory: ({ clock }: Connection) => new ServerActivity(clock) },
   {
     provide: ExclusiveJobs,
-    inject: [Coordination, OPTIONS_IN_FORCE],
-    useFactory: (coordination: Coordination, uses: CorralOptions) => new ExclusiveJobs(coordination, uses, log),
+    inject: [Coordination, OPTIONS_IN_FORCE, Connection, CorralProcess],
+    useFactory: (coordination: Coordination, uses: CorralOptions, { clock }: Connection, { name }: CorralProcess) =>
+      new ExclusiveJobs({ coordination, uses, clock, processName: name, log }),
   },
   { provide: ADJUST_OPTIONS, useValue: (options: CorralOptions) => options },
   {

@@ -11,6 +11,7 @@ export {
   type CorralOptions,
   CorralProcess,
   type CorralUses,
+  type ExclusiveOptions,
   type HttpOptions,
   type JobOptions,
   type Listening,

@@ -30,7 +30,7 @@ export class MethodMarks<Mark> {
     if (typeof prototype === 'function') {
       throw new ConfigUsageError(`${this.#decorator} is on the static method ${prototype.name}.${String(method)}`);
     }
-    const marks = [...this.#of(prototype.constructor), { method: String(method), mark }];
+    const marks = [...this.of(prototype.constructor), { method: String(method), mark }];
     Reflect.defineMetadata(this.#key, marks, prototype.constructor);
   }
 
@@ -46,7 +46,7 @@ export class MethodMarks<Mark> {
       if (typeof instance !== 'object' || instance === null || seen.has(instance)) return [];
       seen.add(instance);
       const type = Reflect.getPrototypeOf(instance)?.constructor;
-      const marks = type === undefined ? [] : this.#of(type);
+      const marks = type === undefined ? [] : this.of(type);
       if (type === undefined || marks.length === 0) return [];
       if (wrapper.isTransient || !wrapper.isDependencyTreeStatic()) {
         throw new ConfigUsageError(
@@ -74,7 +74,7 @@ export class MethodMarks<Mark> {
     return [...discovery.getProviders(), ...discovery.getControllers()].flatMap(({ instance }) => {
       const type =
         typeof instance === 'object' && instance !== null && Reflect.getPrototypeOf(instance as object)?.constructor;
-      return typeof type === 'function' ? this.#of(type).map(({ mark }) => mark) : [];
+      return typeof type === 'function' ? this.of(type).map(({ mark }) => mark) : [];
     });
   }
 
@@ -92,7 +92,7 @@ export class MethodMarks<Mark> {
   }
 
   /** The marks of a class and of those it extends. */
-  #of(type: object): readonly MethodMark<Mark>[] {
+  of(type: object): readonly MethodMark<Mark>[] {
     return (Reflect.getMetadata(this.#key, type) as readonly MethodMark<Mark>[] | undefined) ?? [];
   }
 }

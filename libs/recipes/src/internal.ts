@@ -38,6 +38,7 @@ export { STORM_EVENTS_MIN } from './events/select-events.js';
 export { leadEachTerm } from './election/lead-each-term.js';
 export { DerivedGrant } from './grant/derived-grant.js';
 export { thenRelease } from './grant/then-release.js';
+export * from './jobs/job-runs.js';
 export * from './jobs/job-turn.js';
 export * from './names/name-collisions.js';
 export * from './names/name-users.js';

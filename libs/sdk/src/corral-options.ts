@@ -53,6 +53,8 @@ export interface CorralUses {
   readonly registry?: RegistryOptions;
   /** The services that `HttpService` and `ServiceHttp.fetch` call by name. */
   readonly http?: HttpOptions;
+  /** The scope of each `@Exclusive` and `@Leader` that names none. Give `service` unless several services share a job. */
+  readonly jobScope?: 'cluster' | 'service' | undefined;
   /** How long a shutdown waits for requests and `@Exclusive` jobs in progress, after the deregistration. Default: 20 s. */
   readonly shutdownTimeoutMs?: number;
   /** How long streams of gRPC, microservices and server-sent events may hold up the shutdown hooks, from the start of a shutdown. Default: 5 s. */
@@ -103,6 +105,7 @@ const OPTIONS: OptionNames<ClientOptions & PlatformOptions & SharedClient & Shar
   config: true,
   registry: true,
   http: true,
+  jobScope: true,
   shutdownTimeoutMs: true,
   shutdownStreamTimeoutMs: true,
   ...CLIENT_OPTIONS,
@@ -154,6 +157,8 @@ export function checkCorralOptions(options: CorralOptions): CorralOptions {
     const rule = 'must be 1 to 128 characters of A-Z a-z 0-9 . _ -, beginning with a letter or digit';
     throw new InvalidOptionError('processName', `${rule}, not ${shownValue(options.processName)}`);
   }
+  if (![undefined, 'cluster', 'service'].includes(options.jobScope))
+    throw new InvalidOptionError('jobScope', `must be 'service' or 'cluster', not ${shownValue(options.jobScope)}`);
   const { shutdownTimeoutMs: timeoutMs = 0 } = options;
   checkWhole('shutdownTimeoutMs', timeoutMs, 0, TIMER_MS_MAX);
   checkWhole('shutdownStreamTimeoutMs', options.shutdownStreamTimeoutMs ?? 0, 0, TIMER_MS_MAX);

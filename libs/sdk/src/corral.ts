@@ -24,6 +24,7 @@ import { type AxiosLike, routeAxios } from './http/route-axios.js';
 import { routeFetch } from './http/route-fetch.js';
 import { ServiceRoutes } from './http/service-routes.js';
 import { ExclusiveJobs } from './jobs/exclusive-jobs.js';
+import { checkExclusive, type ExclusiveOptions } from './jobs/job-limits.js';
 import { BackgroundWork } from './lifecycle/background-work.js';
 import type { CorralProcess } from './lifecycle/corral-process.js';
 import { finishWork } from './lifecycle/finish-work.js';
@@ -82,7 +83,7 @@ export class Corral {
     this.#uses = { processName, shutdownStreamTimeoutMs, shutdownTimeoutMs };
     this.#activity = new ServerActivity(ports.connection.clock);
     this.#routes = new ServiceRoutes(ports.discovery, { services: [], ...http }, { routesPlainNames: true });
-    this.#jobs = new ExclusiveJobs(ports.coordination, this.#uses, log);
+    this.#jobs = new ExclusiveJobs({ ...this.#context, clock: ports.connection.clock });
     this.#work = new BackgroundWork(log);
     this.#state.started();
   }
@@ -173,11 +174,18 @@ export class Corral {
 
   /**
    * Returns a function for your scheduler to call on every replica. One of them runs the action, and on the others the function resolves
-   * with `undefined`. The default scope is `service`.
+   * with `undefined`. A run that is interrupted begins again on another replica, even one that starts later.
+   * The default scope is `service`.
    */
-  job<T>(name: string, action: (grant: Grant) => T, options: JobOptions = {}): () => Promise<Awaited<T> | undefined> {
-    const fullName = this.#useName('job', name, options);
-    return () => this.#jobs.run(fullName, Date.now(), action) as Promise<Awaited<T> | undefined>;
+  job<T>(
+    name: string,
+    action: (grant: Grant) => T,
+    options: ExclusiveOptions = {},
+  ): () => Promise<Awaited<T> | undefined> {
+    const job = checkExclusive('job', name, options);
+    const fullName = this.#useName('job', name, { scope: job.scope });
+    void this.#jobs.resume(fullName, action, job);
+    return () => this.#jobs.run(fullName, Date.now(), action, job) as Promise<Awaited<T> | undefined>;
   }
 
   /**

@@ -43,3 +43,4 @@ export * from './registration/registrar-parts.js';
 export * from './registration/service-options.js';
 export * from './registration/readiness.js';
 export * from './config/schema-values.js';
+export * from './jobs/job-limits.js';

@@ -121,6 +121,7 @@ export class TestCorral {
       config: config && { ...config, localCopy: undefined, ackSpreadMs: 0, debounceMs: 0 },
       registerService: registerService && { ...registerService, drainGraceMs: 0 },
       http,
+      jobScope: uses.jobScope,
       processName,
       registry: registry && { ...registry, localCopy: undefined },
       shutdownTimeoutMs,

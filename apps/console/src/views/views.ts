@@ -1,5 +1,6 @@
 import {
   mdiAccountMultipleOutline,
+  mdiCalendarClock,
   mdiFileCog,
   mdiFileTree,
   mdiGraphOutline,
@@ -45,6 +46,7 @@ export const VIEWS: { readonly [Name in ViewName | '']?: View } = {
     isAbout: ['failover', 'locks'],
     pages: lazy(() => import('./failover/pages.js')),
   },
+  jobs: { title: 'Jobs', icon: mdiCalendarClock, isAbout: ['locks'], pages: lazy(() => import('./jobs/pages.js')) },
   sharding: {
     title: 'Sharding',
     icon: mdiViewColumnOutline,

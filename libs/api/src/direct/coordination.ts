@@ -2,7 +2,7 @@
 import { CallTimeoutError, type Client, isConnected } from '@corral/client';
 import { Election, ForeignZnodeError, type Grant, GrantLostError, Mutex, Semaphore } from '@corral/recipes';
 import { TooManyLeasesError } from '@corral/presence/internal';
-import { CONFIRMATIONS_PER_INTERVAL, isRevokedPath, readContenders } from '@corral/recipes/internal';
+import { CONFIRMATIONS_PER_INTERVAL, isRevokedPath, listJobs, readContenders } from '@corral/recipes/internal';
 import {
   type AcquireRequest,
   COORDINATION,
@@ -40,6 +40,8 @@ export function directCoordination(client: Client, actor: Actor, handles: OpenHa
         );
         return divideContenders(holdable.kind, lists);
       }),
+    jobs: (_request, options) =>
+      calls.run('jobs', options, async (signal) => ({ jobs: await listJobs(client, { signal }) })),
     acquire: (request, options) =>
       calls.run('acquire', options, async (signal) => {
         termsOf(request);

@@ -9,6 +9,7 @@ import {
   termsOf,
 } from '../contract/coordination/coordination.js';
 import { type HoldingOperations, HOLDINGS } from '../contract/coordination/holdings.js';
+import { JOBS } from '../contract/coordination/jobs.js';
 import { WAIT_MS_MAX } from '../contract/operation.js';
 import { isProblem } from '../contract/problem.js';
 import { acquireHold } from './acquire-hold.js';
@@ -28,6 +29,7 @@ export function remoteCoordination(connection: Connection): CoordinationApi {
       );
       return { holders, waiting, ...(revoked && { revoked }) };
     },
+    jobs: (_request, options) => routesOf(connection, JOBS).list({}, options),
     acquire: async (wanted, call = {}) => {
       const { id = `${hostname()}:${process.pid}`, ...terms } = termsOf(wanted);
       const { kind, waitMs: patienceMs } = wanted;

@@ -1,7 +1,7 @@
 import { isCurrent } from '@corral/client/internal';
 import type { SubscriptionFailure } from '@corral/live-config';
 import type { InstanceHealth } from '@corral/registry';
-import { Connection, type ConnectionStatus } from '@corral/sdk/internal';
+import { Connection, type ConnectionStatus, ExclusiveJobs } from '@corral/sdk/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { LiveConfigService } from '../config/live-config.service.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
@@ -16,6 +16,8 @@ export interface CorralHealth {
   readonly registration?: string;
   /** The result of this instance's health checks. It is absent until there is a result. */
   readonly check?: { readonly health: InstanceHealth; readonly reason?: string };
+  /** The jobs that the credentials of this process may not run, each with the reason. */
+  readonly refusedJobs?: Readonly<Record<string, string>>;
   /** The state of the configuration. It is absent if the application uses no configuration. */
   readonly config?: {
     readonly release: number;
@@ -62,6 +64,9 @@ export type CorralHealthResult<Key extends string> = Record<
  */
 @Injectable()
 export class CorralHealthIndicator {
+  /** The jobs are absent if Nest did not create this indicator. */
+  @Inject(ExclusiveJobs) private readonly jobs?: ExclusiveJobs;
+
   constructor(
     @Inject(Connection) private readonly connection: ConnectionStatus,
     private readonly config: LiveConfigService,
@@ -78,7 +83,7 @@ export class CorralHealthIndicator {
       !isCurrent(this.connection.state) ||
       (health.registration !== undefined && health.registration !== 'registered') ||
       health.config?.isStale === true;
-    const isDegraded = isDetached || health.check?.health === 'failing';
+    const isDegraded = isDetached || health.check?.health === 'failing' || health.refusedJobs !== undefined;
     const isDown = (isDetached && strict) || health.refusal !== undefined;
     const result = { status: isDown ? 'down' : 'up', isDegraded, ...health };
     return { [key]: result } as CorralHealthResult<Key>;
@@ -93,6 +98,7 @@ export class CorralHealthIndicator {
       ...(this.connection.refusal !== undefined && { refusal: this.connection.refusal }),
       ...(registration === 'none' ? {} : { registration }),
       ...(health === 'unknown' ? {} : { check: { health, ...(reason !== undefined && { reason }) } }),
+      ...(this.jobs?.refusals.size ? { refusedJobs: Object.fromEntries(this.jobs.refusals) } : {}),
       ...(this.config.isUsed ? { config: this.#config() } : {}),
     };
   }

@@ -1,5 +1,5 @@
 import type { Grant } from '@corral/recipes';
-import { checkJobName, checkJobOptions, ExclusiveJobs, type JobName, type JobOptions } from '@corral/sdk/internal';
+import { checkExclusive, ExclusiveJobs, type ExclusiveOptions, type JobName } from '@corral/sdk/internal';
 import { Inject, Optional } from '@nestjs/common';
 import { MethodMarks } from '../method-marks.js';
 import { log } from '../nest-logging.js';
@@ -7,18 +7,22 @@ import { jobArguments } from './job-arguments.js';
 
 /** NestJS injects `ExclusiveJobs` into this hidden property of an instance. */
 const JOBS = Symbol('corral:exclusive-jobs');
-/** The metadata of `@Interval` in @nestjs/schedule. */
-const INTERVAL = 'SCHEDULE_INTERVAL_OPTIONS';
+
+interface ExclusiveMark extends JobName {
+  /** Lets the instance finish an interrupted run, if the method has a schedule. */
+  readonly resume: (jobs: ExclusiveJobs, instance: object) => void;
+}
 
 /** The methods with `@Exclusive`. */
-export const exclusiveMethods = new MethodMarks<JobName>('@Exclusive');
+export const exclusiveMethods = new MethodMarks<ExclusiveMark>('@Exclusive');
 
 /**
  * All instances call this method, and one of them runs it: once for each firing of `@Cron`, or once in each period of `@Interval`, in any order
  * of the decorators.
  *
  * The clocks of the instances may differ by up to a minute. If the instance dies or loses its session while it runs the method, another
- * instance runs it. A run that throws still counts as a run. On the instances that do not run the method, the call returns `undefined`.
+ * instance runs it, even one that starts later. A run that throws has failed, and is not repeated.
+ * On the instances that do not run the method, the call returns `undefined`.
  * Without `CorralModule`, as in a unit test, every call runs the method.
  *
  * The method gets the arguments of its caller. If there are none, as with a schedule, it gets a `Grant` instead, with `signal` and `fence`.
@@ -38,8 +42,8 @@ export const exclusiveMethods = new MethodMarks<JobName>('@Exclusive');
  * }
  * ```
  */
-export function Exclusive(name: string, options: JobOptions = {}): MethodDecorator {
-  const job = checkJobOptions('@Exclusive', checkJobName('@Exclusive', name), options);
+export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodDecorator {
+  const job = checkExclusive('@Exclusive', name, options);
   return (prototype, property, descriptor: PropertyDescriptor) => {
     const method = descriptor.value as (this: unknown, ...args: unknown[]) => unknown;
     let hasWarned = false;
@@ -50,8 +54,9 @@ export function Exclusive(name: string, options: JobOptions = {}): MethodDecorat
       const run = (grant: Grant): unknown => method.apply(this, jobArguments(prototype, property, args, grant));
       const jobs = this[JOBS];
       if (jobs instanceof ExclusiveJobs) {
-        const interval = Reflect.getMetadata(INTERVAL, this[property] ?? exclusive) as { timeout: number } | undefined;
-        return jobs.run(jobs.nameOf(job), Date.now(), run, interval?.timeout);
+        const { intervalMs } = scheduleOf(this[property] ?? exclusive);
+        const hasArguments = args.some((each) => each !== undefined);
+        return jobs.run(jobs.nameOf(job), Date.now(), run, { ...job, intervalMs, hasArguments });
       }
       if (!hasWarned) log('warn', 'running job without a lock: its class has no CorralModule', { job: name });
       hasWarned = true;
@@ -63,11 +68,26 @@ export function Exclusive(name: string, options: JobOptions = {}): MethodDecorat
     for (const key of Reflect.getMetadataKeys(method)) {
       Reflect.defineMetadata(key, Reflect.getMetadata(key, method), exclusive);
     }
+    const resume: ExclusiveMark['resume'] = (jobs, instance) => {
+      const { intervalMs, isScheduled } = scheduleOf(Reflect.get(instance, property) as object);
+      const run = (grant: Grant): unknown => method.apply(instance, jobArguments(prototype, property, [], grant));
+      if (isScheduled) void jobs.resume(jobs.nameOf(job), run, { ...job, intervalMs });
+    };
     // A static method has no instance that NestJS could give a lock to.
-    if (typeof prototype !== 'function') exclusiveMethods.add(prototype, property, job);
+    if (typeof prototype !== 'function') exclusiveMethods.add(prototype, property, { ...job, resume });
     Inject(ExclusiveJobs)(prototype, JOBS);
     Optional()(prototype, JOBS);
     descriptor.value = exclusive;
+  };
+}
+
+/** Reads the metadata of `@Cron` and `@Interval` in @nestjs/schedule. */
+function scheduleOf(method: object): { readonly isScheduled: boolean; readonly intervalMs: number | undefined } {
+  const interval = Reflect.getMetadata('SCHEDULE_INTERVAL_OPTIONS', method) as { timeout: number } | undefined;
+  const cron = Reflect.getMetadata('SCHEDULE_CRON_OPTIONS', method) as { disabled?: boolean } | undefined;
+  return {
+    intervalMs: interval?.timeout,
+    isScheduled: interval !== undefined || (cron !== undefined && cron.disabled !== true),
   };
 }
 

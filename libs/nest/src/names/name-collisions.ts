@@ -51,7 +51,11 @@ export class NameCollisions implements OnApplicationBootstrap, OnModuleDestroy {
   #usedNames(): OwnName[] {
     const { discovery, options } = this;
     const jobs = (kind: UsedName['kind'], marks: readonly JobName[]): OwnName[] =>
-      marks.map((job) => ({ kind, name: fullNameOf(job, options), isShared: job.scope === 'cluster' }));
+      marks.map((job) => ({
+        kind,
+        name: fullNameOf(job, options),
+        isShared: (job.scope ?? options.jobScope) === 'cluster',
+      }));
     // A group always counts as shared, because groups are made for processes of several kinds, and their status lists the members.
     const groups = (kind: UsedName['kind'], marks: readonly { readonly group: string }[]): OwnName[] =>
       marks.map(({ group }) => ({ kind, name: group, isShared: true }));

@@ -64,6 +64,7 @@ function matches(event: TimelineEvent, { host, kinds, mayRead, service, sinceMs 
 
 function isAbout({ subject: { kind, name } }: TimelineEvent, service: string): boolean {
   if (kind === 'application') return name.endsWith(`/${service}`) || name.endsWith('/_defaults');
+  if (kind === 'job') return name.startsWith(`${service}.`);
   return name === service && (kind === 'service' || kind === 'failover-group' || kind === 'shard-group');
 }
 

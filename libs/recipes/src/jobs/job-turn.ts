@@ -13,8 +13,6 @@ export const jobLockPathOf = (job: string): string => `${jobPathOf(job)}/lock`;
 /** The turn of this process at a scheduled job. It lasts while the process holds the job's lock. */
 export interface JobTurn {
   readonly grant: Grant;
-  /** Reads when the last run was due. It is 0 if the job has never run. */
-  lastRunMs(): Promise<number>;
   /** Reads a time during this turn or the wait for it, by the clock of Corral's servers. */
   serverTimeMs(): Promise<number>;
   /** Records a run, unless the lock has been lost. */
@@ -37,7 +35,6 @@ export async function inJobTurn<T>(
   await prepareJob(client, job, signal);
   const turnOf = (grant: Grant): JobTurn => ({
     grant,
-    lastRunMs: async () => Number((await client.get(path)).data.toString()),
     serverTimeMs: async () => (await client.get(grant.fence.path)).stat.ctimeMs,
     recordRun: (dueAtMs) => recordRun(client, path, dueAtMs, grant),
   });

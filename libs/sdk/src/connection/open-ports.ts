@@ -51,6 +51,7 @@ export function clientOf(options: DirectOptions, log: Logger): Client {
     config: _config,
     registry: _registry,
     http: _http,
+    jobScope: _scope,
     shutdownTimeoutMs: _timeoutMs,
     shutdownStreamTimeoutMs: _streamTimeoutMs,
     ...connection

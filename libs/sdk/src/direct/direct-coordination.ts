@@ -1,7 +1,17 @@
 import type { Client } from '@corral/client';
 import { type CandidateOptions, Failover, FailoverGroup } from '@corral/failover';
 import { Election, type Grant } from '@corral/recipes';
-import { inJobTurn, type JobTurn, type NameUser, type UsedName, useName } from '@corral/recipes/internal';
+import {
+  inJobTurn,
+  type JobHistory,
+  type JobRun,
+  type JobTurn,
+  type NameUser,
+  readJob,
+  storeRun,
+  type UsedName,
+  useName,
+} from '@corral/recipes/internal';
 import {
   type DeclarationResult,
   type GroupOptions,
@@ -37,6 +47,14 @@ export class DirectCoordination extends Coordination {
 
   inTurn<T>(job: string, action: (turn: JobTurn) => Promise<T>, { signal }: Call): Promise<T> {
     return inJobTurn(this.#client, job, action, signal);
+  }
+
+  readJob(job: string, call: Call): Promise<JobHistory> {
+    return readJob(this.#client, job, call);
+  }
+
+  storeRun(job: string, run: JobRun, call: Call): Promise<void> {
+    return storeRun(this.#client, job, run, call);
   }
 
   candidate(group: string, options: CandidateOptions): FailoverGroup {

@@ -1,74 +1,101 @@
-import type { Logger } from '@corral/primitives';
+import { isProblem } from '@corral/api';
+import { NoAuthError } from '@corral/client';
+import { type HostClock, unlessAborted } from '@corral/client/internal';
 import type { Grant } from '@corral/recipes';
-import type { JobTurn } from '@corral/recipes/internal';
-import type { CorralUses } from '../corral-options.js';
+import { type JobHistory, type JobRun, type JobTurn, RUN_ERROR_LENGTH_MAX } from '@corral/recipes/internal';
+import type { DutyContext } from '../duties/duty-context.js';
+import { endsWithin } from '../lifecycle/background-work.js';
 import { InProgress } from '../lifecycle/in-progress.js';
+import { messageOf } from '../message-of.js';
 import { fullNameOf, type JobName } from '../names/job-scope.js';
-import type { Coordination } from '../ports/coordination.js';
+import { jobGrantOf } from './job-grant.js';
+import { type Firing, lastEndedMs, openRunOf, planRun } from './plan-run.js';
 
-/**
- * Two firings that are closer together than this count as one. Each instance takes the time from the clock by which it fires, so the clocks
- * may differ by more. @nestjs/schedule skips a firing whose timer is more than 250 ms late.
- */
-const SAME_FIRING_MS = 500;
 /** A last run that lies further than this in the future was recorded by a wrong clock. */
 const CLOCK_SKEW_MS_MAX = 60_000;
+/** A process looks for interrupted runs this long after its start. A script that only borrows the application has ended by then. */
+const RESUME_AFTER_MS = 5000;
+/** After an outage, a process that has finished a run meanwhile says so within this time. */
+const LATE_REPORT_MS = 2500;
+const LAST_WRITE_MS = 1000;
 
-/** Runs the methods with `@Exclusive`: all instances wait in line, the first one runs the job, the others find that it was done. */
+export interface JobParts extends Pick<DutyContext, 'coordination' | 'log' | 'processName' | 'uses'> {
+  readonly clock: HostClock;
+}
+
+type Job = (grant: Grant) => unknown;
+
+/** Runs each firing of a job once: all instances wait in line, the first one runs the job, and the others find that it was done. */
 export class ExclusiveJobs {
-  readonly #active = new Set<string>();
+  /** The jobs that the credentials of this process may not run, each with the reason. */
+  readonly refusals = new Map<string, string>();
+  readonly #parts: JobParts;
+  /** The firings in progress, each with its run once that has begun. */
+  readonly #active = new Map<string, { readonly run: JobRun; readonly lock: Grant } | undefined>();
   readonly #runs = new InProgress();
   readonly #stopping = new AbortController();
+  readonly #interrupted = new AbortController();
 
-  constructor(
-    private readonly coordination: Coordination,
-    private readonly uses: CorralUses,
-    private readonly log: Logger,
-  ) {}
+  constructor(parts: JobParts) {
+    this.#parts = parts;
+  }
 
   /** Returns the full name of a job, which `run` expects. @throws ConfigUsageError */
   nameOf(job: JobName): string {
-    return fullNameOf(job, this.uses);
+    return fullNameOf(job, this.#parts.uses);
   }
 
   /** The names of the jobs in progress. */
   get running(): string[] {
-    return [...this.#active];
+    return [...this.#active.keys()];
   }
 
   /**
    * Runs the job unless an instance has done so for a firing at the same time, or within the interval.
    * @throws what the job throws; GrantLostError
    */
-  async run(name: string, firedAtMs: number, job: (grant: Grant) => unknown, intervalMs?: number): Promise<unknown> {
+  async run(name: string, firedAtMs: number, job: Job, options: Omit<Firing, 'firedAtMs'> = {}): Promise<unknown> {
+    const { coordination, log } = this.#parts;
     if (this.#active.has(name)) {
-      this.log('warn', 'skipped job: its previous run has not ended', { job: name });
+      log('warn', 'skipped job: its previous run has not ended', { job: name });
       return undefined;
     }
     const { signal } = this.#stopping;
     const end = this.#runs.begin();
-    this.#active.add(name);
+    this.#active.set(name, undefined);
     let hasBegun = false;
     try {
       signal.throwIfAborted();
       const runIfDue = async (turn: JobTurn): Promise<unknown> => {
-        if (!(await this.#isDue(name, firedAtMs, gapMsOf(intervalMs), turn))) return undefined;
-        hasBegun = true;
-        try {
-          return await job(turn.grant);
-        } finally {
-          // An instance that lost the lock leaves the job to the next in line.
-          await turn.recordRun(firedAtMs);
-        }
+        this.refusals.delete(name);
+        const run = await this.#begin(name, { ...options, firedAtMs }, turn);
+        hasBegun = run !== undefined;
+        return run && this.#attempt(name, run, job, turn);
       };
-      return await this.coordination.inTurn(name, runIfDue, { signal });
+      return await coordination.inTurn(name, runIfDue, { signal, silenceMs: options.silenceMsMax });
     } catch (error) {
+      if (!hasBegun) this.#noteRefusal(name, error);
       if (hasBegun || !signal.aborted) throw error;
-      this.log('info', 'left job to other instances: the application shuts down', { job: name });
+      log('info', 'left job to other instances: the application shuts down', { job: name });
       return undefined;
     } finally {
       this.#active.delete(name);
       end();
+    }
+  }
+
+  /** Takes part in a run that was due before this process started, so that a rolling update cannot lose it. Never rejects. */
+  async resume(name: string, job: Job, options: Omit<Firing, 'firedAtMs'>): Promise<void> {
+    const { clock, coordination, log } = this.#parts;
+    const { signal } = this.#stopping;
+    try {
+      await clock.background.sleep(RESUME_AFTER_MS, signal);
+      const open = openRunOf(await coordination.readJob(name, { signal }));
+      if (open !== undefined && open.hasArguments !== true && !this.#active.has(name))
+        await this.run(name, open.dueAtMs, job, options);
+    } catch (error) {
+      if (!signal.aborted && !this.#noteRefusal(name, error))
+        log('error', 'failed to finish an interrupted job', { job: name, error: messageOf(error) });
     }
   }
 
@@ -78,24 +105,104 @@ export class ExclusiveJobs {
     return this.#runs.ended();
   }
 
-  async #isDue(name: string, firedAtMs: number, gapMs: number, turn: JobTurn): Promise<boolean> {
-    const lastMs = await turn.lastRunMs();
-    if (!(firedAtMs < lastMs + gapMs)) return true;
-    if (lastMs <= Date.now() + CLOCK_SKEW_MS_MAX) return false;
+  /** Tells the running jobs to stop. Their errors from now on are no failures, because the shutdown closes what they need. */
+  async interrupt(): Promise<void> {
+    const late = new AbortController();
+    const writes = [...this.#active].map(async ([name, active]) => {
+      if (active?.lock.isHeld === true) await this.#store(name, { ...active.run, state: 'interrupted' }, late.signal);
+    });
+    await endsWithin(LAST_WRITE_MS, Promise.all(writes));
+    late.abort();
+    this.#interrupted.abort(new Error('the application shuts down'));
+  }
+
+  async #begin(name: string, firing: Firing, turn: JobTurn): Promise<JobRun | undefined> {
+    const { log, processName } = this.#parts;
+    const { signal } = turn.grant;
+    const { abandoned, next } = planRun(await this.#read(name, turn), firing, Date.now());
+    if (abandoned !== undefined) {
+      log('error', 'abandoned a run of a job', { job: name, reason: abandoned.error });
+      await this.#store(name, abandoned, signal);
+    }
+    if (next === undefined) return undefined;
+    const run: JobRun = {
+      ...next,
+      state: 'running',
+      process: processName,
+      beganAtMs: Date.now(),
+      hasArguments: firing.hasArguments || undefined,
+    };
+    await this.#store(name, run, signal);
+    turn.grant.throwIfLost();
+    return run;
+  }
+
+  async #read(name: string, turn: JobTurn): Promise<JobHistory> {
+    const { clock, coordination, log } = this.#parts;
+    const { signal } = turn.grant;
+    let history = await coordination.readJob(name, { signal });
+    if (openRunOf(history)?.state === 'running') {
+      await clock.sleep(LATE_REPORT_MS, signal);
+      history = await coordination.readJob(name, { signal });
+    }
+    const lastMs = lastEndedMs(history);
     // Either clock may be the wrong one. The clock of the servers decides.
-    if (lastMs <= (await turn.serverTimeMs()) + CLOCK_SKEW_MS_MAX) return false;
-    this.log('warn', 'ignored a last run in the future; check the clocks of the instances', {
+    if (lastMs <= Date.now() + CLOCK_SKEW_MS_MAX || lastMs <= (await turn.serverTimeMs()) + CLOCK_SKEW_MS_MAX)
+      return history;
+    log('warn', 'ignored a last run in the future; check the clocks of the instances', {
       job: name,
-      aheadMs: lastMs - firedAtMs,
+      aheadMs: lastMs - Date.now(),
+    });
+    return { name, lastRunMs: 0, runs: [] };
+  }
+
+  /** An attempt that stores no outcome leaves the run to the next in line. */
+  async #attempt(name: string, run: JobRun, job: Job, turn: JobTurn): Promise<unknown> {
+    const { signal: interrupted } = this.#interrupted;
+    const lent = jobGrantOf(turn.grant, interrupted);
+    let outcome: Pick<JobRun, 'error' | 'state'> | undefined;
+    this.#active.set(name, { run, lock: turn.grant });
+    try {
+      const result = await job(lent.grant);
+      if (!lent.mayHaveStopped()) outcome = { state: 'finished' };
+      return result;
+    } catch (error) {
+      const text = messageOf(error).replaceAll('\0', ' ').slice(0, RUN_ERROR_LENGTH_MAX);
+      if (turn.grant.isHeld && !interrupted.aborted) outcome = { state: 'failed', error: text };
+      throw error;
+    } finally {
+      lent.close();
+      this.#active.set(name, undefined);
+      if (outcome !== undefined) await this.#end(name, { ...run, ...outcome, endedAtMs: Date.now() }, turn);
+    }
+  }
+
+  /** During an outage, the outcome is stored in the background, so that the caller does not wait for longer than the lock lasts. */
+  async #end(name: string, run: JobRun, turn: JobTurn): Promise<void> {
+    const { signal } = this.#interrupted;
+    const stored = this.#store(name, run, signal.aborted ? turn.grant.signal : signal);
+    await Promise.all([turn.recordRun(run.dueAtMs), unlessAborted(stored, turn.grant.signal).catch(() => undefined)]);
+  }
+
+  /** Never rejects, because a history that cannot be written must not keep the job from running. */
+  async #store(name: string, run: JobRun, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#parts.coordination.storeRun(name, run, { signal });
+    } catch (error) {
+      if (!signal.aborted)
+        this.#parts.log('warn', 'failed to store a run of a job', { job: name, error: messageOf(error) });
+    }
+  }
+
+  #noteRefusal(name: string, error: unknown): boolean {
+    if (!isProblem(error, 'forbidden') && !(error instanceof NoAuthError)) return false;
+    const remedy = `grant writer on the lock ${name}, or give the job the scope "service" and grant the prefix "SERVICE."`;
+    this.refusals.set(name, error.message);
+    this.#parts.log('error', 'this job cannot run, because Corral refuses it', {
+      job: name,
+      error: error.message,
+      remedy,
     });
     return true;
   }
-}
-
-/**
- * Returns the minimum time between two runs. Each instance starts its interval at its own start, so their firings never coincide. The
- * margin allows for timer jitter.
- */
-function gapMsOf(intervalMs: number | undefined): number {
-  return intervalMs === undefined ? SAME_FIRING_MS : intervalMs - Math.min(SAME_FIRING_MS, intervalMs / 10);
 }

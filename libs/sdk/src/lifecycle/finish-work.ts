@@ -42,4 +42,5 @@ export async function finishWork(
       waitedMs: shutdownTimeoutMs,
     });
   }
+  await jobs.interrupt();
 }

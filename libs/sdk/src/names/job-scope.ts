@@ -33,7 +33,7 @@ export function serviceOf({ config, registerService }: CorralUses): string | und
 
 /** The name under which a job is stored. @throws ConfigUsageError if it belongs to a service that has no name */
 export function fullNameOf({ name, scope }: JobName, uses: CorralUses): string {
-  if (scope !== 'service') return name;
+  if ((scope ?? uses.jobScope) !== 'service') return name;
   const service = serviceOf(uses);
   if (service !== undefined) return `${service}.${name}`;
   throw new ConfigUsageError(

@@ -101,6 +101,8 @@ function coordinationOf(roles: Roles): Coordination {
     actives: roles.actives,
     lead: (election, id, action, call) => roles.lead(election, id, action, call),
     inTurn: (job, action, call) => roles.inTurn(job, action, call),
+    readJob: (job, call) => roles.readJob(job, call),
+    storeRun: (job, run, call) => roles.storeRun(job, run, call),
     candidate: (group, options) => roles.candidate(group, options),
     // `ShardWorkers.of` was released with the type of the class, and the leased worker has all of its public members.
     shardWorker: (group, options) =>

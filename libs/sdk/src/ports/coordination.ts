@@ -1,6 +1,6 @@
 import type { CandidateOptions, Failover, FailoverGroup } from '@corral/failover';
 import type { Grant } from '@corral/recipes';
-import type { JobTurn, NameUser, UsedName } from '@corral/recipes/internal';
+import type { JobHistory, JobRun, JobTurn, NameUser, UsedName } from '@corral/recipes/internal';
 import type { DeclarationResult, GroupOptions, ShardMap, ShardWorker, ShardWorkerOptions } from '@corral/sharding';
 
 interface Call {
@@ -22,7 +22,14 @@ export abstract class Coordination {
   /** Runs the action whenever this process leads, until the signal aborts. */
   abstract lead(election: string, id: string, action: (grant: Grant) => Promise<void>, call: Call): Promise<void>;
   /** Waits in line for the lock of a job, and holds it until the action has ended. */
-  abstract inTurn<T>(job: string, action: (turn: JobTurn) => Promise<T>, call: Call): Promise<T>;
+  abstract inTurn<T>(
+    job: string,
+    action: (turn: JobTurn) => Promise<T>,
+    call: Call & { readonly silenceMs?: number | undefined },
+  ): Promise<T>;
+  abstract readJob(job: string, call: Call): Promise<JobHistory>;
+  /** Waits while Corral is unreachable. */
+  abstract storeRun(job: string, run: JobRun, call: Call): Promise<void>;
   /** The candidate does nothing before `run`. @throws InvalidOptionError */
   abstract candidate(group: string, options: CandidateOptions): Pick<FailoverGroup, 'run'>;
   /** The worker does nothing before `serve`. @throws InvalidOptionError */

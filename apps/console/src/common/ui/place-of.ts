@@ -14,6 +14,8 @@ export function placeOf({ kind, name }: EventSubject): string {
       return path`/failover/${name}`;
     case 'shard-group':
       return path`/sharding/${name}`;
+    case 'job':
+      return path`/jobs/${name}`;
     case 'host':
       return path`/hosts/${name}`;
     case 'server':

@@ -1,9 +1,23 @@
-import { type HoldRef, type JobLeaseRef, type JobOperations, JOBS } from '@corral/api/internal';
-import { jobLockPathOf, jobPathOf, prepareJob } from '@corral/recipes/internal';
+import { type HoldRef, type JobLeaseRef, type JobOperations, JOBS, theLock } from '@corral/api/internal';
+import {
+  hasFailed,
+  isUnfinished,
+  jobLockPathOf,
+  jobPathOf,
+  listJobs,
+  prepareJob,
+  readJob,
+  storeRun,
+} from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
+import { readable } from '../../core/security/access.js';
 import { HoldingsService } from './holdings.service.js';
+
+const SCRAPE_MS_MAX = 1000;
+const DAY_MS = 86_400_000;
 
 const holdOf = ({ leaseId, name }: JobLeaseRef): HoldRef => ({ kind: 'lock', name: jobLockPathOf(name), leaseId });
 
@@ -13,16 +27,16 @@ const holdOf = ({ leaseId, name }: JobLeaseRef): HoldRef => ({ kind: 'lock', nam
  */
 @Injectable()
 export class JobsService extends ApiService<JobOperations> {
+  #failedCount = 0;
   protected readonly operations: Served<JobOperations> = {
+    list: async (_request, { call, signal }) => ({
+      jobs: readable(call.caller, await listJobs(this.ensemble.client, { signal }), theLock),
+    }),
     get: async ({ name }, { signal }) => {
-      const { client, clock } = this.ensemble;
-      const path = jobPathOf(name);
-      // The `sync` is needed because the lease may have been granted at another platform, whose member is ahead of this platform's.
-      const [, znode] = await Promise.all([client.sync(path, { signal }), client.getOrUndefined(path, { signal })]);
-      const recordedMs = Math.round(Number(znode?.data.toString()));
-      const lastRunMs = Number.isSafeInteger(recordedMs) && recordedMs > 0 ? recordedMs : 0;
-      return { lastRunMs, serverTimeMs: Math.round(clock.wallClockMs()) };
+      const { lastRunMs, runs } = await readJob(this.ensemble.client, name, { signal });
+      return { lastRunMs, runs, serverTimeMs: Math.round(this.ensemble.clock.wallClockMs()) };
     },
+    storeRun: ({ name, ...run }, { signal }) => storeRun(this.ensemble.client, name, run, { signal }),
     acquire: async ({ name, ...terms }, { call, signal }) => {
       await prepareJob(this.ensemble.client, name, signal);
       return this.holdings.acquire({ ...terms, kind: 'lock', name: jobLockPathOf(name) }, call);
@@ -38,7 +52,20 @@ export class JobsService extends ApiService<JobOperations> {
   constructor(
     ensemble: Ensemble,
     private readonly holdings: HoldingsService,
+    metrics: PlatformMetrics,
   ) {
     super(JOBS, ensemble);
+    metrics.gauge('jobs_failed', 'Scheduled jobs whose last run failed or was abandoned, within a day.', () =>
+      this.#countFailed(),
+    );
+  }
+
+  /** The age is limited, so that a job which no longer exists does not alert for ever. A scrape must not wait for the ensemble. */
+  async #countFailed(): Promise<number> {
+    const { client, clock, isConnected } = this.ensemble;
+    const jobs = isConnected ? await listJobs(client, { timeoutMs: SCRAPE_MS_MAX }).catch(() => undefined) : undefined;
+    const lastRuns = jobs?.flatMap(({ runs }) => runs.find((run) => !isUnfinished(run)) ?? []);
+    const failed = lastRuns?.filter((run) => hasFailed(run) && clock.wallClockMs() - (run.endedAtMs ?? 0) < DAY_MS);
+    return (this.#failedCount = failed?.length ?? this.#failedCount);
   }
 }

@@ -7,6 +7,7 @@ export function accessSubjectOf({ kind, name }: EventSubject): Subject {
   if (kind === 'application') return { kind: 'namespace', namespace: name.split('/')[0]! };
   if (kind === 'service') return { kind, service: name };
   if (kind === 'failover-group' || kind === 'shard-group') return { kind, group: name };
+  if (kind === 'job') return { kind: 'lock', lock: name };
   // Every token may see the members and the evacuated hosts. An unknown kind, from a later release, requires access to everything.
   return { kind: kind === 'server' || kind === 'host' || kind === 'timeline' ? 'anything' : 'everything' };
 }

@@ -1,10 +1,17 @@
 import type { Fence } from '@corral/client';
 import { IntegerField, TextField } from '../input/fields.js';
 import { checkName, type NameRule, ZNODE_NAME } from '../input/names.js';
-import { type CallOptions, checkRequest, type Feature, type Operation, WAIT_MS_MAX } from '../operation.js';
+import {
+  type CallOptions,
+  checkRequest,
+  type Feature,
+  type Nothing,
+  type Operation,
+  WAIT_MS_MAX,
+} from '../operation.js';
 import { invalidField, ProblemError } from '../problem.js';
 import { theLock } from '../subject.js';
-import type { ContenderInfo, NameList } from './responses.js';
+import type { ContenderInfo, JobList, NameList } from './responses.js';
 
 export const HOLDING_KINDS = ['lock', 'semaphore', 'election'] as const;
 export type HoldingKind = (typeof HOLDING_KINDS)[number];
@@ -106,6 +113,8 @@ export interface CoordinationOperations {
 export interface CoordinationApi extends CoordinationOperations {
   readonly list: Operation<Pick<Holdable, 'kind'>, NameList>;
   readonly holders: Operation<Holdable, Holders>;
+  /** Lists the scheduled jobs with their last runs. */
+  readonly jobs: Operation<Nothing, JobList>;
   /** @throws ProblemError `held` when `waitMs` is over */
   acquire(request: AcquireRequest, options?: Pick<CallOptions, 'signal'>): Promise<Hold>;
 }

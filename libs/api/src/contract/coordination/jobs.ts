@@ -1,9 +1,10 @@
-import { IntegerField } from '../input/fields.js';
+import { type JobRun, RUN_ERROR_LENGTH_MAX, RUN_STATES } from '@corral/recipes/internal';
+import { ChoiceField, FlagField, IntegerField, TextField } from '../input/fields.js';
 import { NAME, type NameRule, ZNODE_NAME } from '../input/names.js';
-import type { Feature, Operation } from '../operation.js';
+import type { Feature, Nothing, Operation } from '../operation.js';
 import { theLock } from '../subject.js';
 import { AcquireDto } from './coordination.js';
-import type { HeldLease, JobState } from './responses.js';
+import type { HeldLease, JobList, JobState } from './responses.js';
 
 /** Corral keeps its own znodes among the jobs, under names that begin with an underscore. */
 const JOB_NAME: NameRule = {
@@ -23,6 +24,35 @@ export class JobRunDto {
   readonly dueAtMs!: number;
 }
 
+const TIME = { min: 0, max: Number.MAX_SAFE_INTEGER, example: 1_800_000_000_000 };
+
+/** The state of a run, for the history of its job. */
+export class StoredRunDto extends JobRunDto implements JobRun {
+  @ChoiceField({ description: 'How far the run has come', choices: RUN_STATES })
+  readonly state!: JobRun['state'];
+
+  @IntegerField({ description: 'The number of the attempt', min: 1, max: 1_000_000, example: 1 })
+  readonly attempt!: number;
+
+  @TextField({ description: 'The name of the process that runs it', min: 1, max: 255, example: 'web-1' })
+  readonly process!: string;
+
+  @IntegerField({ description: 'When the attempt began, in Unix milliseconds', ...TIME })
+  readonly beganAtMs!: number;
+
+  @IntegerField({ description: 'When the run ended, in Unix milliseconds', optional: true, ...TIME })
+  readonly endedAtMs?: number;
+
+  @TextField({ description: 'Why the run failed or was abandoned', optional: true, max: RUN_ERROR_LENGTH_MAX })
+  readonly error?: string;
+
+  @FlagField({
+    description: 'Whether its caller passed arguments, so that no later replica resumes it',
+    optional: true,
+  })
+  readonly hasArguments?: boolean;
+}
+
 export interface JobRef {
   readonly name: string;
 }
@@ -36,6 +66,8 @@ export interface JobLeaseRef extends JobRef {
  * was for the same firing.
  */
 export interface JobOperations {
+  readonly list: Operation<Nothing, JobList>;
+  readonly storeRun: Operation<JobRef & StoredRunDto, void>;
   readonly get: Operation<JobRef, JobState>;
   readonly acquire: Operation<JobRef & AcquireDto, HeldLease>;
   readonly renew: Operation<JobLeaseRef, HeldLease>;
@@ -51,6 +83,21 @@ export const JOBS: Feature<JobOperations> = {
   tag: 'locks',
   names: { name: JOB_NAME, leaseId: NAME },
   operations: {
+    list: {
+      id: 'listJobs',
+      summary: 'List the scheduled jobs with their last runs',
+      http: 'GET /v1/jobs',
+      role: 'reader',
+      on: () => ({ kind: 'anything' }),
+    },
+    storeRun: {
+      id: 'storeJobRun',
+      summary: 'Add or replace a run in the history of a job; a finished run stays finished',
+      http: 'PUT /v1/jobs/{name}/runs',
+      status: 204,
+      input: StoredRunDto,
+      ...OF_HOLDER,
+    },
     get: {
       id: 'getJob',
       summary: 'Get when the last run of a scheduled job was due',

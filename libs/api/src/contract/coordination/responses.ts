@@ -1,3 +1,4 @@
+import type { JobHistory, JobRun } from '@corral/recipes/internal';
 import type { Fence } from '@corral/client';
 
 /** A process that holds or waits for a lock, a permit or a leadership. */
@@ -45,4 +46,11 @@ export interface JobState {
   readonly lastRunMs: number;
   /** The time of the platform in Unix milliseconds, by which a replica can tell whose clock is wrong. */
   readonly serverTimeMs: number;
+  /** The last runs, the newest first. Platforms before 0.4.0 omit the field. */
+  readonly runs?: readonly JobRun[];
+}
+
+/** The scheduled jobs that the caller may read. */
+export interface JobList {
+  readonly jobs: readonly JobHistory[];
 }

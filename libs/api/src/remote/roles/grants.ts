@@ -39,24 +39,21 @@ export function lead(
 /** Waits for the lock of a job, and holds it until the action has ended. @throws GrantLostError if it was lost meanwhile */
 export async function inTurn<T>(
   context: RoleContext,
-  { id, name }: Pick<Contender, 'id' | 'name'>,
+  { id, name, silenceMs = 0 }: Pick<Contender, 'id' | 'name'> & { readonly silenceMs?: number | undefined },
   action: (turn: JobTurn) => Promise<T>,
   signal: AbortSignal,
 ): Promise<T> {
   const { connection } = context;
   const routes = routesOf(connection, JOBS);
+  // A holder gives up a twentieth of its lease early.
+  const ttlMs = TTL_MS + Math.ceil(silenceMs * 1.06);
   // The process polls instead of waiting in line, because a place in line belongs to a platform's session. After a crash of that platform,
   // the place would block the job for longer than a firing may last.
-  const { grant, leaseId } = await acquire(
-    context,
-    { kind: 'lock', name, id, ttlMs: TTL_MS, waitMs: 0, routes },
-    signal,
-  );
+  const { grant, leaseId } = await acquire(context, { kind: 'lock', name, id, ttlMs, waitMs: 0, routes }, signal);
   const limit = { signal: grant.signal, timeoutMs: TTL_MS / 2 };
   const read = (): Promise<JobState> => untilAnswered(connection, grant.signal, () => routes.get({ name }, limit));
   const turn: JobTurn = {
     grant,
-    lastRunMs: async () => (await read()).lastRunMs,
     serverTimeMs: async () => (await read()).serverTimeMs,
     recordRun: async (dueAtMs) => {
       try {

@@ -3,11 +3,12 @@ import type { CandidateOptions } from '@corral/failover';
 import type { Scope, SubscribeOptions } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 import type { Grant } from '@corral/recipes';
-import type { JobTurn, NameUser, UsedName } from '@corral/recipes/internal';
+import type { JobHistory, JobRun, JobTurn, NameUser, UsedName } from '@corral/recipes/internal';
 import type { InstancePool, InstanceSpec, PoolOptions, Registration, RegistryOptions } from '@corral/registry';
 import { checkRegistryOptionNames, REGISTRY_OPTIONS } from '@corral/registry/internal';
 import type { DeclarationResult, GroupOptions, ShardWorkerOptions } from '@corral/sharding';
 import { HOLDINGS } from '../../contract/coordination/holdings.js';
+import { JOBS } from '../../contract/coordination/jobs.js';
 import { NAMES } from '../../contract/names/names.js';
 import { isProblem } from '../../contract/problem.js';
 import { OpenHandles } from '../../open-handles.js';
@@ -16,12 +17,12 @@ import type { Reachability } from '../reachability.js';
 import { routesOf } from '../routes.js';
 import { RemoteActives } from './actives.js';
 import { declareShards } from './declare-shards.js';
-import { inTurn, lead } from './grants.js';
+import { inTurn, lead, TTL_MS } from './grants.js';
 import { LeasedCandidate } from './leased-candidate.js';
 import { LeasedWorker } from './leased-worker.js';
 import { RemotePools } from './pools.js';
 import { RemoteRegistration } from './registration.js';
-import { follow, type RoleContext } from './retries.js';
+import { follow, type RoleContext, untilAnswered } from './retries.js';
 import { type StartedSubscription, subscribeAsLibrary } from './subscribe.js';
 import { WatchedOwners } from './watched-owners.js';
 
@@ -101,8 +102,32 @@ export class RemoteRoles {
     return lead(this.#context, { name, id }, action, signal);
   }
 
-  inTurn<T>(name: string, action: (turn: JobTurn) => Promise<T>, { signal }: Call): Promise<T> {
-    return inTurn(this.#context, { name, id: this.#options.processName }, action, signal);
+  inTurn<T>(
+    name: string,
+    action: (turn: JobTurn) => Promise<T>,
+    { signal, silenceMs }: Call & { readonly silenceMs?: number | undefined },
+  ): Promise<T> {
+    return inTurn(this.#context, { name, id: this.#options.processName, silenceMs }, action, signal);
+  }
+
+  async readJob(name: string, { signal }: Call): Promise<JobHistory> {
+    const { connection } = this.#context;
+    const { lastRunMs, runs = [] } = await untilAnswered(connection, signal, () =>
+      routesOf(connection, JOBS).get({ name }, { signal, timeoutMs: TTL_MS / 2 }),
+    );
+    return { name, lastRunMs, runs };
+  }
+
+  async storeRun(name: string, run: JobRun, { signal }: Call): Promise<void> {
+    const { connection } = this.#context;
+    try {
+      await untilAnswered(connection, signal, () =>
+        routesOf(connection, JOBS).storeRun({ ...run, name }, { signal, timeoutMs: TTL_MS / 2 }),
+      );
+    } catch (error) {
+      // Platforms before 0.4.0 keep no history.
+      if (!isProblem(error, 'not-found')) throw error;
+    }
   }
 
   candidate(group: string, options: CandidateOptions): LeasedCandidate {

@@ -1,11 +1,12 @@
 import type { Client } from '@corral/client';
 import type { Logger } from '@corral/primitives';
-import { EVENT_PATHS } from '@corral/recipes/internal';
+import { EVENT_PATHS, JOBS_PATH } from '@corral/recipes/internal';
 import type { Registry } from '@corral/registry';
 import { rejectionSource, releaseSource } from '../sources/config-sources.js';
 import { Departures } from '../sources/departures.js';
 import { GROUP_ROOTS, GROUP_SOURCES, transitionSource } from '../sources/group-sources.js';
 import { instanceFactOf } from '../sources/instance-facts.js';
+import { jobSource } from '../sources/job-source.js';
 import { inboxSource, journalSource } from '../sources/journal-sources.js';
 import { RegistrySources } from '../sources/registry-sources.js';
 import { platformSource } from '../sources/server-sources.js';
@@ -31,7 +32,7 @@ export function createRecorder(client: Client, registry: Registry, options: Reco
   const releases = releaseSource(client, configRoot);
   const sources = [
     ...[...all, releases, rejectionSource(configRoot), ...GROUP_SOURCES],
-    ...[journalSource, inboxSource, platformSource],
+    ...[journalSource, inboxSource, platformSource, jobSource],
   ];
   const reader = new FactReader(client, sources, departures, logger);
   registry.onInstanceRead = (instance, znode) => {
@@ -41,7 +42,7 @@ export function createRecorder(client: Client, registry: Registry, options: Reco
   };
   const roots = [
     ...[layout.root, `${layout.stateRoot}/records`, layout.availabilities],
-    ...[configRoot, ...GROUP_ROOTS, EVENT_PATHS.journal],
+    ...[configRoot, ...GROUP_ROOTS, JOBS_PATH, EVENT_PATHS.journal],
   ];
   const histories = new SourcePaths([releases, transitionSource]);
   const approvals = `${configRoot}/_approvals/`;

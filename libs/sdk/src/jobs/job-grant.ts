@@ -1,0 +1,35 @@
+import { onAbort } from '@corral/client/internal';
+import type { Grant } from '@corral/recipes';
+import { clockedSignal, DerivedGrant } from '@corral/recipes/internal';
+
+/** The grant that a job gets. It also ends when a shutdown cannot wait any longer. */
+export interface JobGrant {
+  readonly grant: Grant;
+  /** Whether the job can have seen the grant end. If so, its return does not show that its work is done. */
+  mayHaveStopped(): boolean;
+  close(): void;
+}
+
+export function jobGrantOf(lock: Grant, interrupted: AbortSignal): JobGrant {
+  const ended = new AbortController();
+  let [isUsed, hasEnded] = [false, false];
+  const stops = [lock.signal, interrupted].map((signal) =>
+    onAbort(signal, () => {
+      hasEnded = true;
+      ended.abort(signal.reason);
+    }),
+  );
+  const derived = new DerivedGrant(
+    clockedSignal(ended, () => lock.signal.aborted),
+    lock.fence,
+    () => lock.release(),
+  );
+  const grant = new Proxy(derived, {
+    get: (target, name): unknown => {
+      isUsed = true;
+      const value: unknown = Reflect.get(target, name);
+      return typeof value === 'function' ? value.bind(target) : value;
+    },
+  });
+  return { grant, mayHaveStopped: () => isUsed && hasEnded, close: () => stops.forEach((stop) => stop()) };
+}

@@ -1,0 +1,32 @@
+import { checkWhole } from '@corral/client/internal';
+import { checkJobName, checkJobOptions, type JobName, type JobOptions } from '../names/job-scope.js';
+
+/** How often and how late an interrupted run is tried again. */
+export interface JobLimits {
+  /** How many attempts may end in a crash or a lost lock before the run is abandoned. A shutdown does not count. Default: 3. */
+  readonly attemptsMax?: number | undefined;
+  /** How long after it was due a run is still tried again. Default: 24 hours. */
+  readonly ageMsMax?: number | undefined;
+  /**
+   * How long the job may block its thread without losing its lock. After a crash, the next attempt begins that much later. Without it,
+   * a job may block for about 6 s. On a direct connection, `sessionTimeoutMs` decides instead.
+   */
+  readonly silenceMsMax?: number | undefined;
+}
+
+/** The options of a job that runs once for each firing. */
+export interface ExclusiveOptions extends JobLimits, JobOptions {}
+
+const LIMITS_MAX = { attemptsMax: 1000, ageMsMax: Number.MAX_SAFE_INTEGER, silenceMsMax: 12 * 3_600_000 };
+
+/** @throws TypeError, InvalidOptionError */
+export function checkExclusive(caller: string, name: string, options: ExclusiveOptions): JobLimits & JobName {
+  const { ageMsMax, attemptsMax, silenceMsMax, ...others } = Object(options) as ExclusiveOptions;
+  const limits = { ageMsMax, attemptsMax, silenceMsMax };
+  for (const option of ['ageMsMax', 'attemptsMax', 'silenceMsMax'] as const)
+    checkWhole(option, limits[option] ?? 1, 1, LIMITS_MAX[option]);
+  return {
+    ...checkJobOptions(caller, checkJobName(caller, name), typeof options === 'object' ? others : options),
+    ...limits,
+  };
+}
