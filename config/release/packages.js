@@ -27,8 +27,8 @@ export function publishOrder() {
 
 const reachedFrom = (name) => [name, ...layers[name].mayImport.flatMap(reachedFrom)];
 
-/** `@corral/nest` and what it imports: no server, and no native code. */
-export const clientPackages = () => [...new Set(reachedFrom('nest'))];
+/** `@corral/nest` or `@corral/sdk`, and what it imports: no server, and no native code. */
+export const clientPackages = (outer = 'nest') => [...new Set(reachedFrom(outer))];
 
 /** The packages that services install: the libraries and the command. Programs that embed a server or a platform need the others. */
 export const packagesForServices = () => new Set(['cli', ...clientPackages(), ...reachedFrom('agent')]);

@@ -2,7 +2,7 @@
  * Publishes all packages and tags the commit: `npm run release`.
  * `--dry-run` checks and packs only. `--pack DIR` writes the tarballs of the present build and prints their paths: to DIR what services install, and
  * to DIR/servers what only programs with a server or a platform inside need. `--pack-client DIR` writes only the client libraries.
- * `--pack-nest DIR` writes them as the one package `@corral/nest`.
+ * `--pack-nest DIR` writes them as the one package `@corral/nest`, and `--pack-sdk DIR` those of `@corral/sdk`.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -12,7 +12,7 @@ import { basename, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { releaseFaults } from './checks.js';
 import { packAll, packClient } from './pack.js';
-import { packNest } from './pack-nest.js';
+import { packOne } from './pack-one.js';
 import { packagesForServices, publishOrder, readJson, removeBuild, ROOT } from './packages.js';
 
 const print = (line) => process.stdout.write(`${line}\n`);
@@ -58,10 +58,12 @@ const { values } = parseArgs({
     'dry-run': { type: 'boolean' },
     pack: { type: 'string' },
     'pack-client': { type: 'string' },
+    'pack-sdk': { type: 'string' },
     'pack-nest': { type: 'string' },
   },
 });
-if (values['pack-nest'] !== undefined) (await packNest(values['pack-nest'])).forEach(print);
+if (values['pack-nest'] !== undefined) (await packOne('nest', values['pack-nest'])).forEach(print);
+else if (values['pack-sdk'] !== undefined) (await packOne('sdk', values['pack-sdk'])).forEach(print);
 else if (values['pack-client'] !== undefined) (await packClient(values['pack-client'])).forEach(print);
 else if (values.pack === undefined) await release(values['dry-run'] === true);
 else await packInto(values.pack);

@@ -239,6 +239,8 @@ export const XDS_GOALS = {
 export const NEST_ROW_NAME = 'nest';
 export const NEST_GOALS = {
   cpuPercent: { kind: 'value-at-most', bound: 105 },
+  importPercent: { kind: 'value-at-most', bound: 33 },
+  ownCodePercent: { kind: 'value-at-most', bound: 50 },
   memoryMb: { kind: 'value-at-most', bound: 15 },
 } as const satisfies Record<string, Goal>;
 

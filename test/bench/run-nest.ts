@@ -8,6 +8,7 @@ import { type SecuredPlatform, startSecuredPlatform } from '../system/e2e/nest/s
 import type { BenchOptions } from './options.js';
 import { threadTimeUs } from './process-stats.js';
 import { NEST_GOALS } from './rows.js';
+import { measureNestCosts } from './run-nest-costs.js';
 import { median } from './statistics.js';
 import type { Figure } from './table.js';
 
@@ -105,13 +106,14 @@ export async function measureNest(options: BenchOptions, progress: (line: string
   };
   try {
     platform = await startSecuredPlatform(members, folder);
+    const costs = await measureNestCosts(folder, platform.variables, options.rounds);
     const variants = [
       await start('bare Nest', 'bare'),
       await start('bare Nest again', 'bare'),
       await start('Nest with connect', 'pricing', { CORRAL_SERVER: members }),
       await start('Nest with url', 'pricing', platform.variables),
     ];
-    return await compare(variants, options.rounds, progress);
+    return [...costs, ...(await compare(variants, options.rounds, progress))];
   } finally {
     for (const program of [...programs, platform?.program]) await program?.kill();
     await server.stop();

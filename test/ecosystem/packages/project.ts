@@ -12,7 +12,10 @@ const TSC = join(repositoryRoot(), 'node_modules/typescript/bin/tsc');
 const environment = inheritedEnvironment();
 
 /** Packs the built repository into a folder, as a release does, and returns the tarballs. */
-export function packRepository(into: string, option: '--pack' | '--pack-client' | '--pack-nest' = '--pack'): string[] {
+export function packRepository(
+  into: string,
+  option: '--pack' | '--pack-client' | '--pack-nest' | '--pack-sdk' = '--pack',
+): string[] {
   const release = join(repositoryRoot(), 'config/release/release.js');
   return execFileSync(process.execPath, [release, option, into], { env: environment, encoding: 'utf8' })
     .trim()

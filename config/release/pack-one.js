@@ -1,5 +1,5 @@
 /**
- * Packs `@corral/nest` as one tarball that contains the libraries that it imports. Corral is in no registry, so a package manager could not
+ * Packs `@corral/nest` or `@corral/sdk` as one tarball that contains the libraries that it imports. Corral is in no registry, so a package manager could not
  * fetch them.
  *
  * A project may import one of those libraries too, as it does to inject `Registry`. A second copy would have other classes, which are other
@@ -8,35 +8,37 @@
 
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { mergeModules } from './merge-modules.js';
 import { finish, packFolders, stageWithoutSources } from './pack.js';
 import { clientPackages } from './packages.js';
 
 const readManifest = (folder) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
 
 /** Writes the tarball into the folder `into`, and those of the libraries into `into/libraries`. Returns their paths. */
-export async function packNest(into) {
-  const [nest, ...libraries] = await packFolders(join(into, 'libraries'), stageAll);
-  const file = join(dirname(dirname(nest)), basename(nest));
-  renameSync(nest, file);
+export async function packOne(outerName, into) {
+  const [home, ...libraries] = await packFolders(join(into, 'libraries'), (staging) => stageAll(outerName, staging));
+  const file = join(dirname(dirname(home)), basename(home));
+  renameSync(home, file);
   return [file, ...libraries];
 }
 
-function stageAll(staging) {
-  const nest = stageWithoutSources('nest', staging);
-  const manifest = readManifest(nest);
-  Object.assign(manifest, { dependencies: {}, bundleDependencies: [], files: [...manifest.files, 'bundled'] });
-  const forwarders = clientPackages()
-    .filter((name) => name !== 'nest')
+async function stageAll(outerName, staging) {
+  const home = stageWithoutSources(outerName, staging);
+  const manifest = readManifest(home);
+  Object.assign(manifest, { bundleDependencies: [], files: [...manifest.files, 'bundled'] });
+  const forwarders = clientPackages(outerName)
+    .filter((name) => name !== outerName)
     .map((name) => {
-      const library = moveInto(nest, manifest, stageWithoutSources(name, staging));
-      return stageForwarder(library, nest, manifest, join(staging, name));
+      const library = moveInto(home, manifest, stageWithoutSources(name, staging));
+      return stageForwarder(library, home, manifest, join(staging, name));
     });
-  finish(nest, manifest);
-  return [nest, ...forwarders];
+  finish(home, manifest);
+  await mergeModules(home, manifest);
+  return [home, ...forwarders];
 }
 
-/** Bundles a staged library into the folder of `@corral/nest`, and returns the library's manifest. */
-function moveInto(nest, outer, folder) {
+/** Bundles a staged library into the folder of the outer package, and returns the library's manifest. */
+function moveInto(home, outer, folder) {
   const { dependencies, ...library } = readManifest(folder);
   // The library's only peers are other Corral libraries, which are bundled beside it.
   delete library.peerDependencies;
@@ -46,22 +48,22 @@ function moveInto(nest, outer, folder) {
   outer.bundleDependencies.push(library.name);
   delete outer.peerDependencies[library.name];
   finish(folder, library);
-  mkdirSync(join(nest, 'node_modules/@corral'), { recursive: true });
-  renameSync(folder, join(nest, 'node_modules', library.name));
+  mkdirSync(join(home, 'node_modules/@corral'), { recursive: true });
+  renameSync(folder, join(home, 'node_modules', library.name));
   return library;
 }
 
-/** Stages the package that stands for a bundled library. Its entry points lead through `@corral/nest/bundled/`, where the library resolves. */
-function stageForwarder({ engines, exports: entries, license, name, version }, nest, outer, folder) {
+/** Stages the package that stands for a bundled library. Its entry points lead through `bundled/` of the outer one, where the library resolves. */
+function stageForwarder({ engines, exports: entries, license, name, version }, home, outer, folder) {
   const exports = {};
   for (const path of Object.keys(entries)) {
     const entry = path === '.' ? 'index' : path.slice('./'.length);
     const bundled = `bundled/${name.slice('@corral/'.length)}-${entry}`;
-    outer.exports[`./${bundled}`] = writeReexport(nest, bundled, name + path.slice(1));
-    exports[path] = writeReexport(folder, entry, `@corral/nest/${bundled}`);
+    outer.exports[`./${bundled}`] = writeReexport(home, bundled, name + path.slice(1));
+    exports[path] = writeReexport(folder, entry, `${outer.name}/${bundled}`);
   }
-  const description = `Exports the ${name} that is inside @corral/nest.`;
-  const peerDependencies = { '@corral/nest': version };
+  const description = `Exports the ${name} that is inside ${outer.name}.`;
+  const peerDependencies = { [outer.name]: version };
   const main = { main: './index.js', types: './index.d.ts' };
   finish(folder, { name, version, description, license, type: 'module', ...main, exports, engines, peerDependencies });
   return folder;
