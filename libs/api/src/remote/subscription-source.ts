@@ -52,6 +52,8 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   /** The configuration of the instances outside of a rollout, if it has been read since `wanted` last changed. */
   #stable: EffectiveState | undefined;
   #isPlatformStale = false;
+  /** An older release than `wanted`, from a platform without the ensemble. It counts only if that platform becomes current. */
+  #outdated: EffectiveState | undefined;
   /** A subscriber that follows only the stable release sends no reports. */
   readonly #reports: SubscriptionReports | undefined;
 
@@ -190,9 +192,14 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     const { instance, labels } = this.#identity;
     const onStale = (isStale: boolean): void => {
       this.#isPlatformStale = isStale;
+      if (!isStale && this.#outdated !== undefined) this.#received(this.#outdated);
       this.#parts.onStale?.(isStale);
     };
-    const options = { signal, onOpen, onStale };
+    const opened = (): void => {
+      this.#outdated = undefined;
+      onOpen();
+    };
+    const options = { signal, onOpen: opened, onStale };
     const query = { profiles: this.#profiles, labels };
     const events =
       protocol !== 'watch'
@@ -217,7 +224,11 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   }
 
   #received(state: EffectiveState): void {
+    const { defaultsRelease = 0, release = 0 } = this.wanted ?? {};
+    const isOlder = state.release < release || state.defaultsRelease < defaultsRelease;
     this.outage = undefined;
+    this.#outdated = this.#isPlatformStale && isOlder ? state : undefined;
+    if (this.#outdated !== undefined) return;
     // A platform repeats a release that the subscriber's record does not show as applied. The record may have been lost, so the status is
     // reported again.
     if (this.isSame(this.wanted, state)) return this.report();

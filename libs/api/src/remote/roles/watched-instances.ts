@@ -30,6 +30,9 @@ export class WatchedInstances implements InstanceSource {
   /** These instances get no new calls. Only the end of a call to one of them can change the report. */
   #notUp: ReadonlySet<string> = new Set();
   #revision: string | undefined;
+  #hasBeenCurrent = false;
+  /** A platform that has lost the ensemble may know less than the previous one did, so its list counts only once it is current. */
+  #isDoubtful = false;
 
   constructor(
     context: RoleContext,
@@ -82,6 +85,9 @@ export class WatchedInstances implements InstanceSource {
     else for (const id of update.removed) this.#byId.delete(id);
     for (const instance of update.kind === 'full' ? update.instances : [...update.added, ...update.updated])
       this.#byId.set(instance.id, instance);
+    this.#hasBeenCurrent ||= !update.stale;
+    this.#isDoubtful = update.stale && this.#hasBeenCurrent && (this.#isDoubtful || update.kind === 'full');
+    if (this.#isDoubtful) return this.#show(this.instances, true);
     const instances = [...this.#byId.values()];
     this.#revision = update.revision;
     this.#notUp = new Set(instances.filter(({ status }) => status !== 'UP').map(({ id }) => id));
