@@ -103,7 +103,8 @@ export async function bundleCommand(into, programs = {}) {
   const build = await rolldown({
     input: { corral: join(ROOT, 'apps/cli/dist/main.js'), index: join(ROOT, 'apps/cli/dist/index.js'), ...programs },
     platform: 'node',
-    external: NATIVE_PACKAGES,
+    // The command never starts the SDK's local mode, whose test kit is built after this bundle. Only the manual's examples use Express.
+    external: [...NATIVE_PACKAGES, '@corral/sdk/testing', '@nestjs/platform-express'],
     treeshake: { moduleSideEffects: [{ test: WITHOUT_SIDE_EFFECTS, sideEffects: false }] },
     plugins: [showHiddenImports, reflectMetadataFirst, onlyUsedValidators, filesBeside(copied)],
     // Nest imports optional packages that few of its users install, so unresolved imports are expected.

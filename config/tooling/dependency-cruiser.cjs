@@ -17,7 +17,7 @@ const pureHomes = anyOf(homesWhere((layer) => layer.floor === 'pure'));
 const bytesHomes = anyOf(homesWhere((layer) => layer.floor === 'bytes'));
 // Test code is a spec, a fake beside it (x.fake.ts), a testing entry point, or anything under test/.
 const testCode = '(\\.(spec|fake)\\.ts$|^(libs|apps)/[^/]+/testing/|^test/)';
-const ENTRY_POINT = '^(libs|apps)/[^/]+/(src/(index|internal)|testing/index)\\.ts$';
+const ENTRY_POINT = '^(libs|apps)/[^/]+/(src/(index|internal|env|restart)|testing/index)\\.ts$';
 const NEST_USERS = [
   '^(apps/|libs/api/src/contract/input/|libs/nest/|libs/server-kit/|test/system/e2e/nest/|test/virtual/quick/|test/bench/peers/)',
   // These tests run Nest applications that take part in rollouts and evacuations.

@@ -13,6 +13,7 @@
  * @property {string[]} [optionalNpm] Those of them that users install only for what needs them: optional peer dependencies.
  * @property {string[]} [bundled] Packages from npm that the build puts into static files for browsers. Users do not install them.
  * @property {boolean} [testing]  Whether there is an entry point `testing/index.ts` (`@corral/x/testing`) for fixtures and contract suites.
+ * @property {string[]} [preloads] Further entry points, `src/NAME.ts`, that a program imports for their effect.
  * @property {boolean} [private]  Whether the package stays out of the registry of npm.
  * @property {boolean} [internal] Whether there is an entry point `src/internal.ts` (`@corral/x/internal`) for Corral's own packages.
  */
@@ -127,6 +128,7 @@ const layers = {
       'api',
     ],
     npm: ['@standard-schema/spec'],
+    preloads: ['env', 'restart'],
     testing: true,
     internal: true,
   },
@@ -175,6 +177,7 @@ const layers = {
       'rxjs',
     ],
     optionalNpm: ['@nestjs/microservices'],
+    preloads: ['env', 'restart'],
     testing: true,
     internal: true,
   },
@@ -335,6 +338,7 @@ const entryPoints = Object.fromEntries(
   Object.entries(layers).flatMap(([name, layer]) => [
     [`@corral/${name}`, `${layer.home}/src/index.ts`],
     ...(layer.internal ? [[`@corral/${name}/internal`, `${layer.home}/src/internal.ts`]] : []),
+    ...(layer.preloads ?? []).map((entry) => [`@corral/${name}/${entry}`, `${layer.home}/src/${entry}.ts`]),
     ...(layer.testing ? [[`@corral/${name}/testing`, `${layer.home}/testing/index.ts`]] : []),
   ]),
 );

@@ -5,6 +5,7 @@ export type {
   ContenderInfo,
   Evacuation,
   EvacuationList,
+  JobList,
   EventPage,
   EventSubject,
   HoldersState,

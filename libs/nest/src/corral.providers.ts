@@ -2,7 +2,9 @@
 import { FileCopy } from '@corral/live-config';
 import {
   checkCorralOptions,
+  configOfEnvironment,
   Configuration,
+  ConfigUsageError,
   Connection,
   Coordination,
   type CorralOptions,
@@ -10,26 +12,27 @@ import {
   Discovery,
   ExclusiveJobs,
   HeldCopy,
+  holdsVariables,
+  loadedVariables,
+  LOCAL_URL,
   processOf,
   registrarParts,
-  resolveConnection,
+  resolveOptions,
   ServerActivity,
   type ServiceOptions,
   StartReads,
   subscribe,
+  withLoadedConfig,
 } from '@corral/sdk/internal';
 import type { Provider } from '@nestjs/common';
 import { DiscoveryService, HttpAdapterHost, ModulesContainer } from '@nestjs/core';
-import {
-  declaredConfigs,
-  declaredValues,
-  fillInjectedNamespaces,
-  liveValueValidators,
-} from './config/config-explorer.js';
+import { declaredConfigs, declaredValues } from './config/config-explorer.js';
+import { schemaOf } from './config/from-schema.js';
 import { LiveConfigService } from './config/live-config.service.js';
 import { loadValidators } from './config/load-validators.js';
 import { TypedConfigs } from './config/typed-configs.js';
 import { ADJUST_OPTIONS, MODULE_OPTIONS_TOKEN, OPTIONS_IN_FORCE } from './corral-options.js';
+import { fillInjectedNamespaces, liveValueChecks } from './legacy/live-value-hooks.js';
 import { ProcessHealth } from './lifecycle/process-health.js';
 import { StartGuard } from './lifecycle/start-guard.js';
 import { onTransportServer } from './microservices/transport-servers.js';
@@ -74,7 +77,7 @@ export const providers: Provider[] = [
     provide: OPTIONS_IN_FORCE,
     inject: [MODULE_OPTIONS_TOKEN, ADJUST_OPTIONS],
     useFactory: (given: CorralOptions, adjust: (options: CorralOptions) => CorralOptions) =>
-      resolveConnection(adjust(checkCorralOptions(given)), process.env),
+      resolveOptions(adjust(withVariables(checkCorralOptions(given))), log, loadedVariables() && LOCAL_URL),
   },
   { provide: CorralProcess, inject: [OPTIONS_IN_FORCE], useFactory: processOf },
   {
@@ -92,10 +95,11 @@ export const providers: Provider[] = [
       ...[configuration, connection, { config, registerService }, discovery, modules, health, guard]: ConfigDependencies
     ) => {
       const declared = declaredConfigs(discovery);
-      for (const one of declared) (await loadValidators()).checkDecorators(one, log);
+      for (const one of declared.filter(({ type }) => schemaOf(type) === undefined))
+        (await loadValidators()).checkDecorators(one, log);
       const typed = new TypedConfigs(declared, declaredValues(discovery));
       const startReads = new StartReads(config?.ignoreStartReads);
-      const checks = { typed, validators: [...liveValueValidators(discovery), startReads.validate] };
+      const checks = { typed, startReads, ...liveValueChecks(discovery) };
       const registeredAs = registerService && (registerService.id ?? health.identity.name);
       const copy = config?.localCopy === undefined ? undefined : new HeldCopy(new FileCopy(config.localCopy), log);
       if (copy !== undefined) health.onStartComplete(() => copy.release());
@@ -142,6 +146,17 @@ export const providers: Provider[] = [
     },
   },
 ];
+
+/** An application that has loaded variables follows their configuration, because otherwise a change of them would go unreported. */
+function withVariables(options: CorralOptions): CorralOptions {
+  const loaded = loadedVariables();
+  if (loaded === undefined) return options;
+  const config = withLoadedConfig(options.config ?? configOfEnvironment());
+  if (loaded.values === undefined || holdsVariables(config)) return { ...options, config };
+  throw new ConfigUsageError(
+    `the option config names ${config.namespace}/${config.application}, and CORRAL_CONFIG another application; remove the option`,
+  );
+}
 
 function withId(options: ServiceOptions | undefined, name: string): ServiceOptions | undefined {
   return options && { ...options, id: options.id ?? name };

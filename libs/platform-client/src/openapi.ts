@@ -155,6 +155,8 @@ export interface paths {
   readonly '/v1/elections/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['renewElectionLease'] };
   readonly '/v1/elections/{name}/leases/{leaseId}': { readonly delete: operations['releaseElectionLease'] };
   readonly '/v1/semaphores/{name}/permits': { readonly put: operations['resizeSemaphore'] };
+  readonly '/v1/jobs': { readonly get: operations['listJobs'] };
+  readonly '/v1/jobs/{name}/runs': { readonly put: operations['storeJobRun'] };
   readonly '/v1/jobs/{name}': { readonly get: operations['getJob'] };
   readonly '/v1/jobs/{name}/leases': { readonly post: operations['acquireJobLease'] };
   readonly '/v1/jobs/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['renewJobLease'] };
@@ -520,6 +522,16 @@ export interface components {
       readonly permits: number;
     };
     readonly PermitsDto: { readonly permits: number };
+    readonly StoredRunDto: {
+      readonly dueAtMs: number;
+      readonly state: 'running' | 'interrupted' | 'finished' | 'failed' | 'abandoned';
+      readonly attempt: number;
+      readonly process: string;
+      readonly beganAtMs: number;
+      readonly endedAtMs?: number;
+      readonly error?: string;
+      readonly hasArguments?: boolean;
+    };
     readonly JobRunDto: { readonly dueAtMs: number };
     readonly SwitchoverDto: {
       readonly to?: string;
@@ -1226,6 +1238,22 @@ export interface components {
       readonly policies: readonly components['schemas']['MeshServicePolicy'][];
       readonly proxies: readonly components['schemas']['MeshProxy'][];
     };
+    readonly JobList: {
+      readonly jobs: readonly {
+        readonly name: string;
+        readonly lastRunMs: number;
+        readonly runs: readonly {
+          readonly dueAtMs: number;
+          readonly state: 'running' | 'interrupted' | 'finished' | 'failed' | 'abandoned';
+          readonly attempt: number;
+          readonly process: string;
+          readonly beganAtMs: number;
+          readonly endedAtMs?: number;
+          readonly error?: string;
+          readonly hasArguments?: boolean;
+        }[];
+      }[];
+    };
     readonly NameList: { readonly names: readonly string[] };
     readonly NamespaceList: { readonly namespaces: readonly string[] };
     readonly NamespacePlan: {
@@ -1742,6 +1770,8 @@ export interface components {
         | 'failover.candidate_joined'
         | 'failover.candidate_gone'
         | 'shards.moved'
+        | 'job.failed'
+        | 'job.abandoned'
         | 'leader.changed'
         | 'server.started'
         | 'server.stopped'
@@ -1758,6 +1788,7 @@ export interface components {
           | 'application'
           | 'failover-group'
           | 'shard-group'
+          | 'job'
           | 'host'
           | 'server'
           | 'znode'
@@ -2656,11 +2687,36 @@ export interface operations {
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PermitsDto'] } };
     readonly responses: { readonly 204: { content?: never } };
   };
+  readonly listJobs: {
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['JobList'] } };
+    };
+  };
+  readonly storeJobRun: {
+    readonly parameters: { readonly path: { readonly name: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['StoredRunDto'] } };
+    readonly responses: { readonly 204: { content?: never } };
+  };
   readonly getJob: {
     readonly parameters: { readonly path: { readonly name: string } };
     readonly responses: {
       readonly 200: {
-        content: { readonly 'application/json': { readonly lastRunMs: number; readonly serverTimeMs: number } };
+        content: {
+          readonly 'application/json': {
+            readonly lastRunMs: number;
+            readonly serverTimeMs: number;
+            readonly runs?: readonly {
+              readonly dueAtMs: number;
+              readonly state: 'running' | 'interrupted' | 'finished' | 'failed' | 'abandoned';
+              readonly attempt: number;
+              readonly process: string;
+              readonly beganAtMs: number;
+              readonly endedAtMs?: number;
+              readonly error?: string;
+              readonly hasArguments?: boolean;
+            }[];
+          };
+        };
       };
     };
   };

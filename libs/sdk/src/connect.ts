@@ -2,7 +2,8 @@ import { checkOptionNames, logWarnings } from '@corral/client/internal';
 import type { OptionNames } from '@corral/primitives';
 import type { ConnectOptions } from './connect-options.js';
 import { openPorts } from './connection/open-ports.js';
-import { LOCAL_URL, resolveConnection } from './connection/resolve-connection.js';
+import { LOCAL_URL } from './connection/resolve-connection.js';
+import { resolveOptions } from './connection/resolve-options.js';
 import { checkCorralOptions, type CorralOptions, PLATFORM_OPTIONS } from './corral-options.js';
 import { Corral } from './corral.js';
 import { processOf } from './lifecycle/corral-process.js';
@@ -35,17 +36,19 @@ const OPTIONS: OptionNames<ConnectOptions> = {
  * ```
  */
 export async function connect(options: ConnectOptions = {}): Promise<Corral> {
-  const { http: _http, localCopy: directory, ...connection } = checkOptionNames(options, OPTIONS);
+  const { http: _http, localCopy, ...connection } = checkOptionNames(options, OPTIONS);
+  // The values of the local mode must not be taken for those of a server later.
+  const directory = process.env['CORRAL_LOCAL'] ? undefined : localCopy;
   const given: CorralOptions = {
     ...connection,
     ...(directory !== undefined && { registry: { localCopy: { directory } } }),
   };
-  const resolved = resolveConnection(checkCorralOptions(given), process.env, LOCAL_URL);
-  const identity = processOf(resolved);
   const log = options.logger ?? logWarnings;
+  const resolved = await resolveOptions(checkCorralOptions(given), log, LOCAL_URL);
+  const identity = processOf(resolved);
   const ports = await openPorts(resolved, identity, log);
   try {
-    return new Corral(ports, identity, options, log);
+    return new Corral(ports, identity, { ...options, localCopy: directory }, log);
   } catch (error) {
     await ports.connection.close();
     throw error;

@@ -9,7 +9,6 @@ import type { InstancePool, PoolOptions } from '@corral/registry';
 import type { GroupOptions, ShardHandler, ShardWorker } from '@corral/sharding';
 import type { Server as HttpServer } from 'node:http';
 import { Server } from 'node:net';
-import { join } from 'node:path';
 import { ConfigUsageError } from './config/config-errors.js';
 import { HeldCopy } from './config/held-copy.js';
 import { type FollowOptions, type LiveConfig, TypedReleases } from './config/live-config.js';
@@ -39,6 +38,8 @@ import { registerServer } from './registration/register-server.js';
 import { registrarParts } from './registration/registrar-parts.js';
 import { Registrar } from './registration/registrar.js';
 import type { ServiceOptions } from './registration/service-options.js';
+import { supervisorLink } from './restarts/supervisor-link.js';
+import { copyFileOf, withLoadedConfig } from './variables/config-of-environment.js';
 
 /** The instance has the name of the process as its id. */
 export type RegisterOptions = Omit<ServiceOptions, 'id' | 'name' | 'uriSpec'>;
@@ -86,6 +87,11 @@ export class Corral {
     this.#jobs = new ExclusiveJobs({ ...this.#context, clock: ports.connection.clock });
     this.#work = new BackgroundWork(log);
     this.#state.started();
+    supervisorLink()?.attach(
+      this.#state,
+      () => this.#registrar,
+      () => this.close(),
+    );
   }
 
   /**
@@ -93,12 +99,12 @@ export class Corral {
    * @throws ConfigNotReadyError if there is none, or Corral is unreachable and there is no local copy
    */
   async config<T = ConfigTree>(scope: string, { schema, ...options }: FollowOptions<T> = {}): Promise<LiveConfig<T>> {
-    const { application, namespace, profiles } = checkProfiledScope(scope, options.profiles);
+    const { application, namespace } = checkProfiledScope(scope, options.profiles);
     if (schema !== undefined && !('~standard' in Object(schema)))
       throw new ConfigUsageError('schema must be a Standard Schema, such as z.object({ … }) of zod 3.24 or later');
-    const [config, log] = [{ ...options, namespace, application }, this.#log];
+    const [config, log] = [withLoadedConfig({ ...options, namespace, application }), this.#log];
     this.#uses.config ??= config;
-    const file = this.#localCopy && join(this.#localCopy, `${[namespace, application, ...profiles].join('+')}.config`);
+    const file = config.localCopy ?? (this.#localCopy && copyFileOf(this.#localCopy, config));
     const copy = file ? new HeldCopy(new FileCopy(file), log) : undefined;
     if (copy !== undefined) this.#state.onStartComplete(() => copy.release());
     const typed = new TypedReleases(schema);

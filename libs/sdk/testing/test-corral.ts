@@ -111,10 +111,10 @@ export class TestCorral {
   }
 
   /**
-   * Points the options at this member. It removes the delays that protect a real ensemble, and the local copy, which belongs to the real
+   * @internal Points the options at this member. It removes the delays that protect a real ensemble, and the local copy, which belongs to the real
    * ensemble.
    */
-  protected adjust(uses: CorralUses): CorralUses & SharedClient {
+  adjust(uses: CorralUses): CorralUses & SharedClient {
     const { config, http, processName, registerService, registry, shutdownStreamTimeoutMs, shutdownTimeoutMs } = uses;
     return {
       client: this.#server.connect(),

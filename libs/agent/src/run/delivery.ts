@@ -1,6 +1,7 @@
 import { pauseUnlessAborted } from '@corral/client/internal';
 import type { ApplyOutcome } from '@corral/live-config';
 import { Backoff } from '@corral/primitives';
+import { type Stagger, withLimit } from '@corral/sdk/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from './errors.js';
 import type { RunOptions } from './options.js';
@@ -10,10 +11,8 @@ import type { Output, Outputs } from './output/outputs.js';
 import { withoutSecrets } from './output/secrets.js';
 import type { ErrorSources, Program, Variables } from './program.js';
 import type { RejectionRetry } from './rejection-retry.js';
-import type { Release, ReleaseTarget } from './release.js';
+import { numbersOf, type Release, type ReleaseTarget } from './release.js';
 import { Reloader } from './reload/reloader.js';
-import type { Stagger } from './stagger.js';
-import { withLimit } from './waiting.js';
 
 const SIDECAR_POLL_MS = 250;
 /**
@@ -258,7 +257,7 @@ export class Delivery implements ReleaseTarget {
       // A program that has exited serves nothing, so it need not wait for its turn to restart.
       await program.changing(() => this.#restart(output));
     } else if (hasNewVariables || (options.reload.kind === 'restart' && outputs.differ(output))) {
-      const restart = { from: this.#current!.release, to: release };
+      const restart = { from: numbersOf(this.#current!.release), to: numbersOf(release) };
       const signals = [signal, ...(superseded ? [superseded] : [])];
       const endTurn = await withLimit(options.host.clock, Infinity, signals, (over) => stagger.takeTurn(restart, over));
       try {

@@ -1,10 +1,10 @@
 import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
+import { withLimit } from '@corral/sdk/internal';
 import { withOutput } from '../process/output-tail.js';
 import type { StartedProcess } from '../process/processes.js';
 import type { ProcessExit } from '../process/supervised-process.js';
 import type { RunOptions } from './options.js';
 import { failureOf, type Presence } from './presence.js';
-import { withLimit } from './waiting.js';
 
 const POLL_MS = 200;
 const RELOAD_MS_MAX = 30_000;

@@ -1,9 +1,9 @@
 import type { ConfigSubscriptionHandle } from '@corral/api';
 import { pauseUnlessAborted } from '@corral/client/internal';
+import { withLimit } from '@corral/sdk/internal';
 import { messageOf } from './errors.js';
 import type { MetricsSpec, RunOptions } from './options.js';
 import { countsIn, type OutcomeCounts } from './request-metrics.js';
-import { withLimit } from './waiting.js';
 
 const TICK_MS = 1000;
 /** Outside a rollout, the counts are needed only to compare a single replica with its own past. */

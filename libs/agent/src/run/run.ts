@@ -2,6 +2,7 @@ import type { ConfigSubscriptionHandle } from '@corral/api';
 import { type HostClock, pauseUnlessAborted, uuidFrom } from '@corral/client/internal';
 import type { Probe } from '@corral/probes';
 import { newIncarnation } from '@corral/recipes/internal';
+import { Stagger, within } from '@corral/sdk/internal';
 import { constants } from 'node:os';
 import type { StartedProcess } from '../process/processes.js';
 import { isKeyboardSignal } from '../process/signals.js';
@@ -19,9 +20,7 @@ import { Registrar } from './registrar.js';
 import { RejectionRetry } from './rejection-retry.js';
 import { deliverTo, type Release } from './release.js';
 import { scrapeRequests } from './request-scraper.js';
-import { Stagger } from './stagger.js';
 import { StalenessLog } from './staleness-log.js';
-import { within } from './waiting.js';
 
 const NO_RELEASE: Release = { revision: '0.0', values: {}, documents: {} };
 const CLOSE_MS_MAX = 3000;

@@ -4,6 +4,7 @@ import type { Removal } from '../store/types.js';
 import type { ConfigValue } from '../values/tree.js';
 import { EnsembleSource } from './ensemble-source.js';
 import type { Releases } from './release-loader.js';
+import type { Reservations } from './needs-restart.js';
 import { SubscriptionMachine } from './subscription-machine.js';
 import { hostOf, subscriptionSettings } from './subscription-settings.js';
 import type {
@@ -184,6 +185,16 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
    */
   countRequest(outcome: RequestOutcome | boolean, count?: number): void {
     this.#machine.countRequest(outcome, count);
+  }
+
+  /** @internal */
+  setReservations(reservationsOf: (snapshot: ConfigSnapshot) => Reservations): void {
+    this.#machine.setReservations(reservationsOf);
+  }
+
+  /** @internal */
+  applyAgain(): void {
+    this.#machine.applyAgain();
   }
 
   /** Validates the newest release again, if the validators have rejected it. Call it when the cause may have passed. */

@@ -8,3 +8,13 @@ export const restartReason = (paths: readonly string[]): string => `${NEEDS_REST
 
 /** Such a rejection does not count against the release. A new process still starts on the release, and a rollout waits for that. */
 export const needsRestart = (error: string): boolean => error.startsWith(NEEDS_RESTART);
+
+/** What a process that has taken a release cannot vouch for. */
+export interface Reservations {
+  /** The reason, if this release has itself changed a value that waits for a restart. The release is then reported as not applied. */
+  readonly restartReason?: string | undefined;
+  /** Whether any value waits for a restart, also one of an earlier release. Nothing shows yet that the process can start on it. */
+  readonly isRestartPending?: boolean | undefined;
+  /** Whether the program may not use some value. */
+  readonly isUnconfirmed?: boolean | undefined;
+}

@@ -7,6 +7,7 @@ import { Applier } from './applier.js';
 import { effectiveSnapshot } from './effective-snapshot.js';
 import { errorText, SubscriberCallbacks } from './subscriber-callbacks.js';
 import { decodeCopy, encodeCopy, type LocalCopy as SavedCopy, type SavedState } from './local-copy.js';
+import type { Reservations } from './needs-restart.js';
 import { startRejected } from './not-ready.js';
 import type { Choice, ReleaseSource, Subscriber, SubscriberStatus } from './release-source.js';
 import { ReloadSchedule } from './reload-schedule.js';
@@ -72,6 +73,9 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   #isUnconfirmed = false;
   /** The program has said that it cannot vouch for any release. */
   #isAlwaysUnconfirmed = false;
+  #reservationsOf: ((snapshot: ConfigSnapshot) => Reservations) | undefined;
+  /** The snapshot of `#applied`. */
+  #shown: ConfigSnapshot | undefined;
   #current: ConfigSnapshot | undefined;
   #failure: SubscriptionFailure | undefined;
   /** What the validators have rejected. Trying that again has no effect on the process, unless they accept it. */
@@ -127,7 +131,12 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   }
 
   get lastFailure(): SubscriptionFailure | undefined {
-    return this.#failure;
+    const { restartReason: error } = this.#reservations;
+    return this.#failure ?? (error === undefined ? undefined : { ...this.#applied!, error });
+  }
+
+  get #reservations(): Reservations {
+    return (this.#shown && this.#reservationsOf?.(this.#shown)) ?? {};
   }
 
   get isStale(): boolean {
@@ -139,13 +148,15 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   }
 
   get status(): SubscriberStatus {
-    const running = this.#applied;
+    const { isRestartPending = false, isUnconfirmed = false, restartReason } = this.#reservations;
+    const running =
+      restartReason === undefined ? this.#applied : (this.#replaced ?? { release: 0, defaultsRelease: 0 });
     const retracted = running && this.#isRefused(running) ? this.#refused : undefined;
     const rejected = retracted ?? this.#failure;
     return {
       running,
-      isUnconfirmed: this.#isUnconfirmed || this.#isAlwaysUnconfirmed,
-      failure: this.#failure,
+      isUnconfirmed: this.#isUnconfirmed || this.#isAlwaysUnconfirmed || isRestartPending || isUnconfirmed,
+      failure: this.lastFailure,
       retracted,
       replaced: this.#replaced,
       isHarmed: rejected !== undefined && this.#harmfulRelease !== undefined && isSame(rejected, this.#harmfulRelease),
@@ -206,6 +217,17 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#hasStarted = true;
     if (this.#judged !== undefined) this.source.report();
     if (this.#unsaved !== undefined) void this.#save();
+  }
+
+  /** Sets the function that tells what a process which applies only a part of a release leaves out. */
+  setReservations(reservationsOf: (snapshot: ConfigSnapshot) => Reservations): void {
+    this.#reservationsOf = reservationsOf;
+  }
+
+  /** Offers the wanted release to the option `apply` again, after that could apply only a part of it. */
+  applyAgain(): void {
+    this.#judged = this.#served = undefined;
+    this.#schedule.want();
   }
 
   markUnconfirmed(): void {
@@ -342,7 +364,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
 
   /** A staged release may yet be withdrawn, and a start during an outage would bring it back. */
   async #saveIfStable(): Promise<void> {
-    if (!this.#hasStarted) return;
+    if (!this.#hasStarted || this.#reservations.isRestartPending === true) return;
     const unsaved = this.#unsaved!;
     const { isFallback, numbers, state } = unsaved;
     const stable = await this.source.stable();
@@ -484,7 +506,8 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   #show(snapshot: ConfigSnapshot, rejected: SubscriptionFailure | undefined): void {
     const wasHarmful =
       this.#applied !== undefined && this.#harmfulRelease !== undefined && isSame(this.#applied, this.#harmfulRelease);
-    if (!wasHarmful) this.#replaced = this.#applied;
+    if (!wasHarmful && this.#reservations.restartReason === undefined) this.#replaced = this.#applied;
+    this.#shown = snapshot;
     this.#applied = { release: snapshot.release, defaultsRelease: snapshot.defaultsRelease };
     this.#isUnconfirmed = this.#applier?.isUnconfirmed(snapshot) === true;
     this.#hasConfirmed ||= !this.#isUnconfirmed;

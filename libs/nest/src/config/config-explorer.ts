@@ -1,13 +1,11 @@
-import type { SnapshotValidator } from '@corral/live-config';
+import type { ConfigSnapshot } from '@corral/live-config';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleInit, Optional } from '@nestjs/common';
 import { DiscoveryService, ModulesContainer } from '@nestjs/core';
+import { fillInjectedNamespaces, pathReader } from '../legacy/live-value-hooks.js';
 import { StartGuard } from '../lifecycle/start-guard.js';
 import { declaredValuesOf } from './config-value.decorator.js';
 import { asDeclared, typeFault } from './declared-type.js';
 import { LiveConfigService } from './live-config.service.js';
-import { injectedNamespaces } from './injected-namespaces.js';
-import { LiveValues } from './live-values.js';
-import { Namespaces } from './namespaces.js';
 import { changeMethods } from './on-config-change.decorator.js';
 import { declarationOf, TypedConfig } from './typed-config.js';
 import type { DeclaredValue } from './typed-configs.js';
@@ -41,8 +39,10 @@ export class ConfigExplorer implements OnApplicationBootstrap, OnModuleInit {
     for (const { name, mark, call } of changeMethods.in(this.discovery)) {
       const { what, type } = mark;
       this.config.startReads.follow(typeof what === 'string' ? what : declarationOf(what).path);
-      const read = (snapshot = this.config.snapshot): unknown =>
-        typeof what === 'string' ? snapshot.get(what) : this.config.typed(what, snapshot);
+      const read =
+        typeof what === 'string'
+          ? pathReader(this.discovery, what)
+          : (snapshot: ConfigSnapshot): unknown => this.config.typed(what, snapshot);
       const typed = (value: unknown): unknown => (typeof what === 'string' ? asDeclared(value, type, what) : value);
       // A previous value that cannot be converted must not make every later release fail.
       const typedIfPossible = (value: unknown): unknown =>
@@ -69,27 +69,4 @@ export function declaredValues(discovery: DiscoveryService): DeclaredValue[] {
   return [...discovery.getProviders(), ...discovery.getControllers()].flatMap(({ metatype }) =>
     declaredValuesOf((metatype?.prototype ?? {}) as object),
   );
-}
-
-/** Returns the validators that `withLiveValues` applies to each release. */
-export function liveValueValidators(discovery: DiscoveryService): SnapshotValidator[] {
-  const providers = discovery.getProviders();
-  const namespaces = new Namespaces(providers);
-  return providers.flatMap(({ instance }): SnapshotValidator[] =>
-    instance instanceof LiveValues ? [(snapshot) => instance.validate(snapshot, namespaces)] : [],
-  );
-}
-
-/**
- * Writes the release into the injected objects of `registerAs`. Call this function as soon as there is a release, and again when all
- * providers and middleware exist.
- */
-export function fillInjectedNamespaces(
-  discovery: DiscoveryService,
-  modules: ModulesContainer,
-  config: LiveConfigService,
-): void {
-  if (!config.isUsed) return;
-  for (const { instance } of discovery.getProviders())
-    if (instance instanceof LiveValues) instance.fill(injectedNamespaces(modules), config);
 }

@@ -1,4 +1,4 @@
-import type { ConfigValue as Value } from '@corral/live-config';
+import type { ConfigSnapshot, ConfigValue as Value } from '@corral/live-config';
 import { ConfigUsageError } from '@corral/sdk/internal';
 import { Inject, Optional } from '@nestjs/common';
 import { Reflector } from '@nestjs/core';
@@ -81,8 +81,14 @@ function bindProperties(this: Decorated, service: LiveConfigService): void {
         path,
       );
     const { startReads } = service;
-    const get = (): Value | undefined =>
-      startReads.isStarting && isReadByFrameworkScan(get) ? startReads.unnoted(read) : read();
+    let readIn: ConfigSnapshot | undefined;
+    let value: Value | undefined;
+    const get = (): Value | undefined => {
+      if (startReads.isStarting) return isReadByFrameworkScan(get) ? startReads.unnoted(read) : read();
+      // The path is parsed and the value converted once for each release, because a property is read in every request.
+      if (readIn !== service.snapshot) [value, readIn] = [read(), service.snapshot];
+      return value;
+    };
     Object.defineProperty(this, property, { get, enumerable: true, configurable: true });
   }
 }

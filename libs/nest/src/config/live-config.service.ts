@@ -46,7 +46,6 @@ export class LiveConfigService {
   /** Without a source, every read throws a `ConfigUsageError`. */
   constructor(source: ConfigSource | undefined, typed: TypedConfigs, startReads = new StartReads()) {
     this.startReads = startReads;
-    if (source !== undefined) startReads.begin(() => source.current);
     this.#given = source;
     this.#typed = typed;
     this.#stopWatchingSource = source?.onChange(async (snapshot, previous) => {

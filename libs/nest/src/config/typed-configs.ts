@@ -2,6 +2,7 @@ import type { ConfigSnapshot } from '@corral/live-config';
 import type { Type } from '@nestjs/common';
 import { type ConfigIssue, ConfigUsageError } from '@corral/sdk/internal';
 import { type ScalarType, typeFault } from './declared-type.js';
+import { schemaOf, validateBySchema } from './from-schema.js';
 import { loadValidators } from './load-validators.js';
 import { declarationOf, type TypedConfig } from './typed-config.js';
 
@@ -35,8 +36,10 @@ export class TypedConfigs {
     const made: ConfigInstance[] = [];
     const issues: ConfigIssue[] = [];
     for (const declared of this.#declared) {
-      const { validateTyped } = await loadValidators();
-      const verdict = await validateTyped(declared, snapshot.get(declared.path));
+      const verdict =
+        schemaOf(declared.type) === undefined
+          ? await (await loadValidators()).validateTyped(declared, snapshot.get(declared.path))
+          : await validateBySchema(declared, snapshot);
       if ('issues' in verdict) issues.push(...verdict.issues);
       else made.push({ declared, instance: verdict.instance });
     }

@@ -1,4 +1,4 @@
-import { type CorralOptions, ExclusiveJobs, finishWork, ServerActivity } from '@corral/sdk/internal';
+import { type CorralOptions, ExclusiveJobs, finishWork, ServerActivity, supervisorLink } from '@corral/sdk/internal';
 import {
   type BeforeApplicationShutdown,
   Inject,
@@ -54,7 +54,7 @@ export class GracefulShutdown {
   constructor(
     @Inject(ModulesContainer) private readonly modules: ModulesContainer,
     @Inject(OPTIONS_IN_FORCE) private readonly options: CorralOptions,
-    @Inject(ServiceRegistrar) registrar: ServiceRegistrar,
+    @Inject(ServiceRegistrar) private readonly registrar: ServiceRegistrar,
     @Inject(ShardWorkers) methods: ShardWorkers,
     @Inject(ServerActivity) private readonly activity: ServerActivity,
   ) {
@@ -65,6 +65,11 @@ export class GracefulShutdown {
   }
 
   onModuleInit(): void {
+    supervisorLink()?.attach(
+      this.health,
+      () => this.registrar,
+      () => this.drain(),
+    );
     for (const { instance } of this.modules.values()) {
       if (!(instance instanceof FirstToStopModule)) continue;
       instance.starts.push(() => this.health.started());

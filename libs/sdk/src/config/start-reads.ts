@@ -1,14 +1,12 @@
 import type { ConfigSnapshot } from '@corral/live-config';
-import { restartReason } from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
-import type { ConfigIssue } from './config-errors.js';
 
 /** Paths may be built in a loop, so there is a limit to how many are remembered. */
 const READS_MAX = 10_000;
 
 type Read = (snapshot: ConfigSnapshot) => unknown;
 
-const covers = (outer: string, path: string): boolean => outer === '' || `${path}.`.startsWith(`${outer}.`);
+export const covers = (outer: string, path: string): boolean => outer === '' || `${path}.`.startsWith(`${outer}.`);
 
 /**
  * Knows which values the application has read while it was being created. A provider that has read one has probably kept it, so a release that
@@ -18,7 +16,6 @@ export class StartReads {
   readonly #reads = new Map<string, Read>();
   /** The application handles changes of these paths, and of all paths below them, so they need no restart. */
   readonly #followed: Set<string>;
-  #running: (() => ConfigSnapshot) | undefined;
   #isOver = false;
 
   constructor(ignored: boolean | readonly string[] = false) {
@@ -27,11 +24,6 @@ export class StartReads {
 
   get isStarting(): boolean {
     return !this.#isOver;
-  }
-
-  /** `running` returns the snapshot that is in force. */
-  begin(running: () => ConfigSnapshot): void {
-    this.#running = running;
   }
 
   /** `read` returns what the reader of the path would have got from a snapshot. */
@@ -62,16 +54,10 @@ export class StartReads {
     this.#isOver = true;
   }
 
-  /**
-   * Rejects a release that needs a restart. This validator must run last, because a restart does not help if another validator rejects the
-   * release.
-   */
-  readonly validate = (snapshot: ConfigSnapshot): ConfigIssue[] => {
-    const running = this.#running?.();
-    const changed = [...this.#reads]
-      .filter(([path]) => !this.isFollowed(path))
-      .filter(([, read]) => running !== undefined && !isDeepStrictEqual(read(snapshot), read(running)))
+  /** Returns the paths that were read during the start, and that have another value in `snapshot` than in `running`. */
+  changedPaths(snapshot: ConfigSnapshot, running: ConfigSnapshot): string[] {
+    return [...this.#reads]
+      .filter(([path, read]) => !this.isFollowed(path) && !isDeepStrictEqual(read(snapshot), read(running)))
       .map(([path]) => path);
-    return changed.length === 0 ? [] : [{ path: '', message: restartReason(changed.sort()) }];
-  };
+  }
 }

@@ -9,7 +9,11 @@ import { defaultProcessName, type ProcessIdentity } from '@corral/recipes/intern
 import { type ConfigOptions, isSubscriberName } from '../corral-options.js';
 import type { Configuration, Subscription } from '../ports/configuration.js';
 import type { ConnectionStatus } from '../ports/connection.js';
+import { supervisorLink } from '../restarts/supervisor-link.js';
+import { holdsVariables } from '../variables/config-of-environment.js';
+import { loadedVariables } from '../variables/loaded-variables.js';
 import { ConfigInvalidError, type ConfigIssue } from './config-errors.js';
+import { PendingRestart, type PendingRestartParts } from './pending-restart.js';
 
 export interface SubscribeDependencies {
   readonly configuration: Configuration;
@@ -19,7 +23,7 @@ export interface SubscribeDependencies {
   readonly copy: LocalCopyStore | undefined;
 }
 
-export interface ReleaseChecks {
+export interface ReleaseChecks extends Pick<PendingRestartParts, 'isUnconfirmed' | 'startReads'> {
   /** The declared types. Their issues are those of a `ConfigInvalidError`. */
   readonly typed: { validate(snapshot: ConfigSnapshot): Promise<readonly ConfigIssue[]> };
   readonly validators: readonly SnapshotValidator[];
@@ -42,7 +46,7 @@ export async function subscribe(
     ...options
   }: ConfigOptions,
   { host, incarnation, name }: ProcessIdentity,
-  { typed, validators }: ReleaseChecks,
+  { typed, validators, ...parts }: ReleaseChecks,
   signal: AbortSignal,
 ): Promise<Subscription> {
   let firstIssues: readonly ConfigIssue[] | undefined;
@@ -51,7 +55,10 @@ export async function subscribe(
     if (issues.length > 0) firstIssues ??= issues;
     return issues;
   };
-  const subscription = await configuration
+  const hasVariables = holdsVariables({ namespace, application });
+  const variables = hasVariables ? loadedVariables()?.values : undefined;
+  const pending = new PendingRestart({ ...parts, validators: [validate, ...validators], variables, log });
+  const subscription = await ((hasVariables && supervisorLink()) || configuration)
     .subscribe(
       { namespace, application },
       {
@@ -64,7 +71,7 @@ export async function subscribe(
         isHealthy: false,
         signal,
         timeoutMs: readyTimeoutMs,
-        validators: [validate, ...validators],
+        validators: [pending.validate],
         ...(copy !== undefined && { localCopy: { store: copy, afterMs: localCopyAfterMs } }),
       },
     )
@@ -80,5 +87,5 @@ export async function subscribe(
       release,
       connection: connection.state,
     });
-  return subscription;
+  return pending.follow(subscription);
 }

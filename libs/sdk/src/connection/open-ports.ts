@@ -37,7 +37,12 @@ export function directPorts({ client, failover, registry }: Session, options: Di
       register: (spec, call) => registry.register(spec, call),
       pool: (service, pooling) => registry.pool(service, pooling),
     },
-    configuration: { subscribe: (scope, subscribing) => subscribe(client, scope, subscribing) },
+    configuration: {
+      subscribe: async (scope, subscribing) => {
+        await options.local?.prepare(scope);
+        return subscribe(client, scope, subscribing);
+      },
+    },
     coordination: new DirectCoordination(client, failover),
   };
 }

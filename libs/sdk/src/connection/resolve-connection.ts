@@ -1,6 +1,7 @@
 /** Decides how an application connects. The file reads neither files nor the environment of the process. */
 import { type ClientOptions, connectOptionsFromEnvironment, InvalidOptionError } from '@corral/client';
 import { CLIENT_OPTIONS } from '@corral/client/internal';
+import type { Scope } from '@corral/live-config';
 import {
   type CorralOptions,
   type CorralUses,
@@ -17,7 +18,14 @@ export interface Platforms extends Credentials, Pick<ClientOptions, 'logger'> {
   readonly url: readonly string[];
 }
 
-export type DirectOptions = (ClientOptions | SharedClient) & CorralUses;
+/** The server of the local mode. */
+export interface LocalServer {
+  /** Releases the local file as the configuration of this application. */
+  prepare(scope: Scope): Promise<void>;
+  close(): Promise<void>;
+}
+
+export type DirectOptions = (ClientOptions | SharedClient) & CorralUses & { readonly local?: LocalServer };
 export type ThroughPlatforms = (Platforms | SharedApi) & CorralUses;
 
 /** These options name exactly one way of connecting. */

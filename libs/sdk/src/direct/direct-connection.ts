@@ -57,5 +57,6 @@ export class DirectConnection implements Connection {
     await this.#registry.close();
     // Closing ends the session, and with it all ephemeral znodes of this process.
     if (!('client' in this.#options)) await this.#client.close();
+    await this.#options.local?.close();
   }
 }

@@ -24,7 +24,10 @@ export interface ConfigSource {
 }
 
 /** A subscription that has its first release. */
-export type Subscription = ConfigSource & Pick<ConfigSubscription, 'countRequest' | 'setHealthy'>;
+export type Subscription = ConfigSource & Pick<ConfigSubscription, 'countRequest' | 'setHealthy' | 'setReservations'>;
+
+/** A supervisor needs these methods too, because it restarts the program that uses the values. */
+export type FullSubscription = Subscription & Pick<ConfigSubscription, 'applyAgain' | 'rejectCandidate'>;
 
 /** Subscribes to the configuration of an application. */
 export abstract class Configuration {
@@ -32,5 +35,5 @@ export abstract class Configuration {
   abstract subscribe(
     scope: { readonly namespace: string; readonly application: string },
     options: SubscribeOptions,
-  ): Promise<Subscription>;
+  ): Promise<FullSubscription>;
 }

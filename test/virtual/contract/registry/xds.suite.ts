@@ -75,6 +75,16 @@ describe('the discovery service', () => {
     }
   }
 
+  it('ends a stream once it has lost the ensemble, so that the proxy can find a current platform', async () => {
+    const stream = say({ node: node('seeker'), typeUrl: LISTENER, resourceNames: ['shop-none'] });
+    await stream.next();
+    await stage.killEnsemble();
+    await stage.sleep(12_000);
+    await stage.restartEnsemble();
+    await stage.sleep(15_000);
+    await expect(stream.next()).rejects.toThrow('connect to another platform');
+  });
+
   it('answers at once for a service that does not exist, and tells when it registers', async () => {
     const names = ['shop-late'];
     const stream = say({ node: node('early'), typeUrl: LISTENER, resourceNames: names });

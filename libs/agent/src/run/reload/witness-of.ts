@@ -1,8 +1,8 @@
+import { withLimit } from '@corral/sdk/internal';
 import { readFileSync } from 'node:fs';
 import type { ProcessState } from '../../process/inspect-process.js';
 import { RELOAD_SIGNALS } from '../known-programs.js';
 import type { Confirm, RunHost } from '../options.js';
-import { withLimit } from '../waiting.js';
 import { newWorkers } from './new-workers.js';
 import { postgresWitness } from './postgres.js';
 import { prometheusWitness } from './prometheus.js';

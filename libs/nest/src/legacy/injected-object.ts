@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ConfigSnapshot } from '@corral/live-config';
 import { log } from '../nest-logging.js';
 import type { InjectedNamespace } from './injected-namespaces.js';
-import type { LiveConfigService } from './live-config.service.js';
+import type { LiveConfigService } from '../config/live-config.service.js';
 
 const EARLY_INJECTION_WARNING =
   'a namespace was injected by its key before its release arrived, so a constructor may have its old values';

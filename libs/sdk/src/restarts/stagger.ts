@@ -1,7 +1,7 @@
-import { type Hold, isProblem, isTransient } from '@corral/api';
-import { pauseUnlessAborted } from '@corral/client/internal';
-import type { RunOptions } from './options.js';
-import { numbersOf, type Release } from './release.js';
+import { type Api, type Hold, isProblem, isTransient } from '@corral/api';
+import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
+import { isSame, type ReleaseNumbers } from '@corral/live-config/internal';
+import type { Logger } from '@corral/primitives';
 import { within } from './waiting.js';
 
 const RETRY_MS = 1000;
@@ -13,11 +13,20 @@ export type EndTurn = () => Promise<unknown>;
 
 /** The releases before and after a restart. They are the same for a change of instances. */
 export interface Restart {
-  readonly from: Release;
-  readonly to: Release;
+  readonly from: ReleaseNumbers;
+  readonly to: ReleaseNumbers;
 }
 
-type StaggerOptions = Pick<RunOptions, 'api' | 'config' | 'host' | 'instance' | 'logger' | 'maxUnavailable' | 'timing'>;
+export interface StaggerOptions {
+  readonly api: Api;
+  readonly config?:
+    { readonly namespace: string; readonly application: string; readonly instanceId: string } | undefined;
+  readonly host: { readonly clock: HostClock; readonly random: () => number };
+  readonly instance?: { readonly service: string; readonly id: string } | undefined;
+  readonly logger: Logger;
+  readonly maxUnavailable: { readonly count: number } | { readonly percent: number };
+  readonly timing: Readonly<Record<'drainMs' | 'minHealthyMs' | 'startTimeoutMs' | 'stopTimeoutMs', number>>;
+}
 
 /**
  * Limits how many replicas restart at once. Replicas are the instances of the service, or else the subscribers of the application.
@@ -124,10 +133,10 @@ export class Stagger {
   /** The sorted ids of the subscribers that still have to apply the release. */
   async #lagging({ from, to }: Restart, signal: AbortSignal): Promise<string[]> {
     const { api, config } = this.#options;
-    if (config === undefined || from.revision === to.revision) return [];
-    const { defaultsRelease, release } = numbersOf(to);
+    if (config === undefined || isSame(from, to)) return [];
+    const { defaultsRelease, release } = to;
     const changed =
-      release === numbersOf(from).release
+      release === from.release
         ? { namespace: config.namespace, release: defaultsRelease }
         : { namespace: config.namespace, application: config.application, release };
     return (await api.config.acknowledgement(changed, { signal })).lagging.toSorted();

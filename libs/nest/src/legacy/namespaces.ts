@@ -2,7 +2,7 @@ import type { ConfigTree } from '@corral/live-config';
 
 /** `registerAs` of @nestjs/config puts the name of the namespace into this property of the factory. */
 export const NAME = 'PARTIAL_CONFIGURATION_KEY';
-const VARIABLE = /^[A-Z][A-Z\d_]*$/u;
+export const VARIABLE = /^[A-Z][A-Z\d_]*$/u;
 
 type Factory = (() => unknown) & { readonly [NAME]?: string };
 type Variables = Readonly<Record<string, string | undefined>>;
@@ -34,6 +34,13 @@ export class Namespaces {
         : [],
     );
     this.#factories = [...new Set(factories)];
+  }
+
+  /** Returns the top-level names that the factories which read this variable have produced. */
+  derivedFrom(variable: string): string[] {
+    return [...this.#lastRuns].flatMap(([factory, { inputs, result }]) =>
+      variable in inputs ? (factory[NAME] ?? Object.keys(result ?? {})) : [],
+    );
   }
 
   /** Returns the results of the factories that read a variable which the release sets. @throws what a factory throws */

@@ -1,7 +1,7 @@
 import type { ModulesContainer } from '@nestjs/core';
 import { MODULE_OPTIONS_TOKEN } from '../corral-options.js';
 import { consumerOf, dependenciesOf } from './injected-namespaces.js';
-import type { LiveConfigService } from './live-config.service.js';
+import type { LiveConfigService } from '../config/live-config.service.js';
 import type { LiveValues } from './live-values.js';
 import type { NamespaceGate } from './waiting-namespaces.js';
 

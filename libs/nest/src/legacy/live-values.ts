@@ -2,11 +2,11 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ConfigSnapshot, ConfigTree } from '@corral/live-config';
 import { valueAt } from '@corral/live-config/internal';
 import type { ConfigIssue } from '@corral/sdk/internal';
-import { convert, typeFault, typeOfValue } from './declared-type.js';
+import { convert, typeFault, typeOfValue } from '../config/declared-type.js';
 import type { InjectedNamespace } from './injected-namespaces.js';
 import { keepInjectedObject } from './injected-object.js';
-import type { LiveConfigService } from './live-config.service.js';
-import type { Namespaces } from './namespaces.js';
+import type { LiveConfigService } from '../config/live-config.service.js';
+import { type Namespaces, VARIABLE } from './namespaces.js';
 
 /** The part of `ConfigService` through which all its reads go. Corral does not depend on @nestjs/config. */
 export interface Readable {
@@ -25,6 +25,9 @@ export class LiveValues {
   readonly #derived = new WeakMap<ConfigTree, ConfigTree>();
   readonly #overlaid = new WeakSet<Readable>();
   readonly #injected = new WeakSet<object>();
+  /** The top-level names that the application has read, follows or has injected. */
+  readonly #used = new Set<string>();
+  #ownValueAt: ((path: string) => unknown) | undefined;
   #config: LiveConfigService | undefined;
 
   /** `validation` is the application's own validation. It converts the values of a release, or throws. */
@@ -35,9 +38,11 @@ export class LiveValues {
     this.#overlaid.add(service);
     const get = service.get.bind(service);
     this.#config = config;
+    this.#ownValueAt = get;
     service.get = (path, ...rest) => {
       const own = get(path, ...rest);
       if (typeof path !== 'string') return own;
+      this.#noteUse(path);
       if (own !== undefined && this.#reads.size < READS_MAX) this.#reads.set(path, own);
       if (config.startReads.isStarting) config.startReads.note(path, (snapshot) => this.#answer(snapshot, path, own));
       return this.#answer(config.snapshot, path, own);
@@ -60,9 +65,33 @@ export class LiveValues {
     for (const namespace of injected.filter(({ object }) => !this.#injected.has(object))) {
       const original = { ...namespace.object };
       const read = (snapshot: ConfigSnapshot): unknown => this.#answer(snapshot, namespace.name, original);
+      this.#noteUse(namespace.name);
       this.#injected.add(namespace.object);
       keepInjectedObject(namespace, read, config);
     }
+  }
+
+  readerOf(path: string): (snapshot: ConfigSnapshot) => unknown {
+    this.#noteUse(path);
+    let wasDerived = false;
+    return (snapshot) => {
+      wasDerived ||= valueAt(this.#derived.get(snapshot.values), path) !== undefined;
+      return wasDerived ? this.#answer(snapshot, path, this.#ownValueAt?.(path)) : snapshot.get(path);
+    };
+  }
+
+  /** Whether a variable of the release has reached no reader. Code that reads `process.env` itself may then use another value. */
+  hasUnreadVariable({ values }: ConfigSnapshot, namespaces: Namespaces): boolean {
+    const isRead = (name: string): boolean =>
+      [name, ...namespaces.derivedFrom(name)].some((key) => this.#used.has(key.split('.', 1)[0]!));
+    return Object.entries(values).some(
+      ([name, value]) =>
+        VARIABLE.test(name) && typeof value !== 'object' && process.env[name] !== String(value) && !isRead(name),
+    );
+  }
+
+  #noteUse(path: string): void {
+    if (this.#used.size < READS_MAX) this.#used.add(path.split('.', 1)[0]!);
   }
 
   #answer(snapshot: ConfigSnapshot, path: string, own: unknown): unknown {

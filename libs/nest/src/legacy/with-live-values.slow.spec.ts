@@ -12,9 +12,10 @@ import {
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { TestCorral } from '../../testing/index.js';
+import { ConfigValue } from '../config/config-value.decorator.js';
+import { LiveConfigService } from '../config/live-config.service.js';
+import { OnConfigChange } from '../config/on-config-change.decorator.js';
 import { CorralModule } from '../corral.module.js';
-import { ConfigValue } from './config-value.decorator.js';
-import { LiveConfigService } from './live-config.service.js';
 import { withLiveValues } from './with-live-values.js';
 
 type Env = Record<string, unknown>;
@@ -80,11 +81,13 @@ describe('a value that a provider has read in its constructor', () => {
 
   beforeEach(() => corral.publish('shop/web', { auth: { secret: 'first' }, limit: 1 }));
 
-  it('holds back the whole release that changes it, until a restart', async () => {
+  it('keeps its content until a restart, while the other values change', async () => {
     app = await startReader();
     expect(await rejectionOf({ auth: { secret: 'first' }, limit: 2 })).toBeUndefined();
     expect(await rejectionOf({ auth: { secret: 'second' }, limit: 3 })).toBe('needs a restart to apply auth.secret');
-    expect(['auth.secret', 'limit'].map((path) => app.get(ConfigService).get(path))).toEqual(['first', 2]);
+    expect(['auth.secret', 'limit'].map((path) => app.get(ConfigService).get(path))).toEqual(['first', 3]);
+    expect(await rejectionOf({ auth: { secret: 'second' }, limit: 4 })).toBeUndefined();
+    expect(['auth.secret', 'limit'].map((path) => app.get(ConfigService).get(path))).toEqual(['first', 4]);
     const restarted = await startReader();
     expect(restarted.get('kept')).toBe('second');
     await restarted.close();
@@ -290,5 +293,43 @@ describe("the application's own validation", () => {
   it('decides which release a start takes', async () => {
     for (const PORT of [81, 70_000]) await corral.publish('shop/web', { PORT });
     expect((await start(withLiveValues(ConfigModule, { validate }))).get('PORT')).toBe(81);
+  });
+});
+
+describe('a variable of a release', () => {
+  it('is only delivered while nothing has read it through ConfigService', async () => {
+    const config = await start(withLiveValues(ConfigModule));
+    expect((await corral.publish('shop/web', { DB_NAME: 'new' })).acknowledgement).toMatchObject({ delivered: 1 });
+    config.get('DB_NAME');
+    expect((await corral.publish('shop/web', { DB_NAME: 'newer' })).acknowledgement?.delivered ?? 0).toBe(0);
+  });
+
+  it('reaches the handler of a path that a factory derives from it, and waits if a constructor has read that path', async () => {
+    const seen: unknown[] = [];
+    @Injectable()
+    class Pool {
+      constructor(config: ConfigService) {
+        config.get('db.host');
+      }
+      @OnConfigChange('db.pass')
+      reconnect(password: unknown) {
+        seen.push(password);
+      }
+    }
+    const load = {
+      provide: 'CONFIGURATION(db)',
+      useFactory: () => ({ db: { host: process.env['DB_HOST'], pass: process.env['DB_PASS'] } }),
+    };
+    const imports = [
+      withLiveValues(ConfigModule),
+      corral.module({ config: { namespace: 'shop', application: 'web' } }),
+    ];
+    await corral.publish('shop/web', { DB_HOST: 'a', DB_PASS: 'old' });
+    app = await NestFactory.createApplicationContext(
+      { module: class Root {}, imports, providers: [load, Pool] },
+      { logger: false },
+    );
+    expect(await rejectionOf({ DB_HOST: 'b', DB_PASS: 'new' })).toBe('needs a restart to apply db.host');
+    expect([seen, app.get(ConfigService).get('db.host')]).toEqual([['new'], 'a']);
   });
 });

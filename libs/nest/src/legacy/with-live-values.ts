@@ -4,7 +4,7 @@ import { ModulesContainer } from '@nestjs/core';
 import { MODULE_OPTIONS_TOKEN } from '../corral-options.js';
 import { type Overlay, OVERLAY, overlayInHost } from './config-host.js';
 import { type ConfigModuleClass, environmentOf, type EnvValidationOptions, validatedValues } from './env-validation.js';
-import { LiveConfigService } from './live-config.service.js';
+import { LiveConfigService } from '../config/live-config.service.js';
 import { LiveValues, type Readable } from './live-values.js';
 import { FirstRelease, namespaceGate } from './namespace-gate.js';
 import { makeNamespacesWait, NAMESPACE_GATE } from './waiting-namespaces.js';
@@ -30,13 +30,16 @@ import { makeNamespacesWait, NAMESPACE_GATE } from './waiting-namespaces.js';
  * - Providers that inject `ConfigService` wait for the first release, however they have imported `ConfigModule`.
  * - `CorralModule.forRootAsync` therefore cannot inject `ConfigService`. Read `process.env` in its factory.
  *
+ * - A release with a variable that nothing has read through `ConfigService` is reported as delivered instead of applied.
+ *
+ * @deprecated Import `@corral/nest/env`, which sets the variables before the application reads them.
  * @throws ConfigUsageError for another module
  */
 export function withLiveValues<Options extends object>(
   configModule: ConfigModuleClass<Options, DynamicModule>,
   options?: Options,
 ): Promise<DynamicModule>;
-/** Takes the result of `ConfigModule.forRoot`, which does not reveal its validation, so only the types of live values are checked. */
+/** @deprecated Import `@corral/nest/env`. This form takes the result of `ConfigModule.forRoot`, which does not reveal its validation, so only the types of live values are checked. */
 export function withLiveValues(configModule: DynamicModule | Promise<DynamicModule>): Promise<DynamicModule>;
 export async function withLiveValues(
   configModule: ConfigModuleClass<EnvValidationOptions, DynamicModule> | DynamicModule | Promise<DynamicModule>,

@@ -1,0 +1,1 @@
+import '@corral/sdk/env';

@@ -1,0 +1,17 @@
+import type { Logger } from '@corral/primitives';
+import type { CorralOptions } from '../corral-options.js';
+import { supervisedName } from '../restarts/supervisor-link.js';
+import { resolveConnection, type ResolvedOptions } from './resolve-connection.js';
+
+/** Completes the options from the environment of this process. With `CORRAL_LOCAL`, it starts the server of the local mode. */
+export async function resolveOptions(given: CorralOptions, log: Logger, localUrl?: string): Promise<ResolvedOptions> {
+  const { CORRAL_LOCAL: file, CORRAL_LOCAL_SERVICES: services = '' } = process.env;
+  const processName = supervisedName(given);
+  const options = processName === undefined ? given : { ...given, processName };
+  if (!file || 'client' in given || 'api' in given) return resolveConnection(options, process.env, localUrl);
+  log(
+    'warn',
+    'running without a Corral server, because CORRAL_LOCAL is set; every job and leader runs in this process',
+  );
+  return (await import('./local-mode.js')).startLocalMode(options, file, services);
+}

@@ -1,0 +1,123 @@
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type RequestListener, type Server, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { TestCorral } from '../testing/index.js';
+import { connect } from './connect.js';
+import type { Corral } from './corral.js';
+import { setLoadedVariables } from './variables/loaded-variables.js';
+
+const logger = () => undefined;
+const servers: Server[] = [];
+let kit: TestCorral;
+let corral: Corral;
+
+function listen(listener: RequestListener) {
+  servers.push(createServer(listener).listen(0, '127.0.0.1'));
+  return servers.at(-1)!;
+}
+const rejectionOf = async (values: Parameters<TestCorral['publish']>[1]) =>
+  (await kit.publish('shop/web', values)).acknowledgement?.failed[0]?.error;
+
+beforeEach(async () => {
+  kit = new TestCorral();
+  corral = await kit.connect({ logger });
+});
+afterEach(async () => {
+  await corral.close();
+  await kit.close();
+  for (const server of servers.splice(0)) server.close().closeAllConnections();
+  setLoadedVariables(undefined);
+  jest.restoreAllMocks();
+});
+
+it('types a release by its schema, and keeps the values when the schema or a handler rejects one', async () => {
+  const config = await corral.config('shop/web', {
+    schema: z.object({ pool: z.object({ size: z.coerce.number().max(9) }).optional() }),
+  });
+  const seen: unknown[] = [];
+  config.onChange(({ pool }) => {
+    seen.push(pool?.size);
+    if (pool?.size === 7) throw new Error('no room');
+  });
+  await kit.publish('shop/web', 'pool.size=3', { format: 'properties' });
+  expect(await rejectionOf({ pool: { size: 10 } })).toMatch(/^pool.size: /);
+  expect(await rejectionOf({ pool: { size: 7 } })).toMatch(/no room/);
+  expect([config.current, seen]).toEqual([{ pool: { size: 3 } }, [3, 7, 3]]);
+});
+
+it('keeps a changed variable for a restart, lets other values through, and forgets a change that is taken back', async () => {
+  jest.replaceProperty(process, 'env', { ...process.env, CORRAL_CONFIG: 'shop/web' });
+  setLoadedVariables({ values: { DB_PORT: '1' } });
+  await kit.publish('shop/web', { DB_PORT: 1, limit: 1 });
+  const config = await corral.config('shop/web');
+  expect(await rejectionOf({ DB_PORT: 2, DB_NAME: 'new', limit: 2 })).toBe('needs a restart to apply DB_NAME, DB_PORT');
+  const later = await kit.publish('shop/web', { DB_PORT: 2, DB_NAME: 'new', limit: 3 });
+  expect([config.current, later.acknowledgement]).toEqual([
+    { DB_PORT: 1, limit: 3 },
+    expect.objectContaining({ reached: true, delivered: 1 }),
+  ]);
+  expect(await rejectionOf({ DB_PORT: 1, NODE_OPTIONS: '--require x' })).toMatch(/protected variable/);
+  const { acknowledgement } = await kit.publish('shop/web', { DB_PORT: 1, limit: 4 });
+  expect([acknowledgement?.reached, acknowledgement?.delivered ?? 0]).toEqual([true, 0]);
+});
+
+it('calls a registered server by name, and finishes its request before it closes', async () => {
+  const caller = await kit.connect({ logger });
+  const server = listen(() => undefined);
+  expect(corral.readiness().status).toBe(503);
+  await once(server, 'listening');
+  await corral.register('pricing', server, { drainGraceMs: 0 });
+  expect(corral.readiness().status).toBe(200);
+  const answer = caller.fetch('http://pricing/price');
+  const [, response] = (await once(server, 'request')) as [unknown, ServerResponse];
+  let isClosed = false;
+  const closing = corral.close().then(() => (isClosed = true));
+  while ((await caller.api.registry.instances({ service: 'pricing' })).length > 0) await kit.settle();
+  await kit.settle();
+  expect([isClosed, corral.readiness().status]).toEqual([false, 503]);
+  response.end('5');
+  expect(await (await answer).text()).toBe('5');
+  await Promise.all([closing, caller.close()]);
+});
+
+it('leads, locks, is active and serves shards, and gives all of it up when it closes', async () => {
+  await corral.config('shop/web');
+  const grants = await Promise.all([
+    new Promise<{ signal: AbortSignal }>((resolve) => corral.lead('billing', resolve)),
+    new Promise<{ signal: AbortSignal }>((resolve) => corral.runWhileActive('orders', resolve)),
+    new Promise<{ signal: AbortSignal }>((resolve) => void corral.serveShards('index', resolve, { shards: 1 })),
+  ]);
+  expect(await corral.api.coordination.list({ kind: 'election' })).toEqual({ names: ['web.billing'] });
+  await expect(corral.lock('till', () => corral.lock('till', () => 1, { waitMs: 0 }))).rejects.toMatchObject({
+    kind: 'held',
+  });
+  expect(await corral.lock('till', () => 2)).toBe(2);
+  await corral.close();
+  expect(grants.map(({ signal }) => signal.aborted)).toEqual([true, true, true]);
+});
+
+it('runs without a server in the local mode, whatever CORRAL_URL says', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'corral-local-'));
+  const catalog = listen((_request, response) => response.end('tea'));
+  await once(catalog, 'listening');
+  writeFileSync(join(folder, 'local.yaml'), '\uFEFFlimit: 3\r\n', 'utf16le');
+  jest.replaceProperty(process, 'env', {
+    CORRAL_URL: 'http://127.0.0.1:1',
+    CORRAL_LOCAL: join(folder, 'local.yaml'),
+    CORRAL_LOCAL_SERVICES: `catalog=127.0.0.1:${(catalog.address() as AddressInfo).port}`,
+  });
+  const local = await connect({ logger });
+  rmSync(folder, { recursive: true });
+  expect((await local.config('shop/web')).current).toEqual({ limit: 3 });
+  expect([await local.job('report', () => 'ran')(), await (await local.fetch('http://catalog/')).text()]).toEqual([
+    'ran',
+    'tea',
+  ]);
+  await local.close();
+  await expect(connect({ logger })).rejects.toThrow(/CORRAL_LOCAL.*ENOENT/);
+});

@@ -1,0 +1,44 @@
+import type { PoolCallOptions } from '@corral/registry';
+import { expect, it } from '@jest/globals';
+import type { Discovery } from '../ports/discovery.js';
+import { ServiceRoutes } from './service-routes.js';
+
+const pool = {
+  ready: async () => undefined,
+  call: async (_send: unknown, { timeoutMs }: PoolCallOptions) => timeoutMs,
+};
+const routesWith = (timeoutMs?: number) =>
+  new ServiceRoutes(
+    { pool: () => pool } as unknown as Discovery,
+    { services: [], timeoutMs },
+    { routesPlainNames: true },
+  );
+
+it.each([
+  [undefined, undefined, 30_000],
+  [60_000, undefined, 61_000],
+  [Infinity, undefined, 2 ** 31 - 1],
+  [60_000, 5000, 5000],
+])('a call with the timeout %s and the option %s may take %s ms', async (timeoutMs, option, expected) => {
+  expect(
+    await routesWith(option).call('http://pricing/', {
+      signal: undefined,
+      body: undefined,
+      timeoutMs,
+      send: async () => 0,
+    }),
+  ).toBe(expected);
+});
+
+it('takes only a plain host for a service', () => {
+  const urls = [
+    'http://pricing/a',
+    'http://localhost/',
+    'http://pricing:3000/',
+    'https://pricing/',
+    'http://example.com/',
+    'http://[::1]/',
+    '/a',
+  ];
+  expect(urls.filter((url) => routesWith().has(url))).toEqual(['http://pricing/a']);
+});

@@ -1,0 +1,45 @@
+/** The messages between a supervisor and its application. */
+import type { ConfigSnapshot } from '@corral/live-config';
+import type { Reservations } from '@corral/live-config/internal';
+import type { Subscription } from '../ports/configuration.js';
+
+/** The supervisor describes itself to its application in this variable, as JSON. */
+export const SUPERVISOR = 'CORRAL_SUPERVISOR';
+
+export interface SupervisorInfo {
+  readonly pid: number;
+  readonly processName: string;
+  /** The names of the variables that have come from the release. */
+  readonly variables: readonly string[];
+}
+
+export type SentSnapshot = Omit<ConfigSnapshot, 'get' | 'masked'>;
+export type RequestOutcome = Parameters<Subscription['countRequest']>[0];
+
+export interface Verdict extends Reservations {
+  readonly error?: string | undefined;
+}
+
+export interface ApplicationStatus {
+  /** Whether the application has started, and gets calls if it is a service. */
+  readonly isReady: boolean;
+  readonly isHealthy: boolean;
+  readonly service: string | undefined;
+  /** The requests since the last status. */
+  readonly requests: ReadonlyMap<RequestOutcome, number>;
+}
+
+/** What the supervisor asks. An application answers nothing before it has subscribed. */
+export interface Questions {
+  check(snapshot: SentSnapshot): Promise<Verdict>;
+  apply(snapshot: SentSnapshot): Promise<Verdict>;
+  status(source: Pick<Subscription, 'isStale' | 'lastFailure'>): Promise<ApplicationStatus>;
+  drain(nothing: undefined): Promise<void>;
+}
+
+/** The field `corral` tells these messages from those that the application sends for a process manager. */
+export interface Message {
+  readonly corral: keyof Questions | 'answer' | 'subscribed';
+  readonly id?: number | undefined;
+  readonly body?: unknown;
+}

@@ -1,0 +1,145 @@
+/** The application's side of a supervisor. That is the subscriber, so that a canary keeps its seat while it restarts. */
+import { HostClock } from '@corral/client/internal';
+import {
+  ConfigNotReadyError,
+  type ConfigSnapshot,
+  type SnapshotHandler,
+  type SubscribeOptions,
+  type SubscriptionFailure,
+} from '@corral/live-config';
+import { type Reservations, SubscriberCallbacks, valueAt } from '@corral/live-config/internal';
+import { isMainThread } from 'node:worker_threads';
+import { ConfigUsageError } from '../config/config-errors.js';
+import type { CorralUses } from '../corral-options.js';
+import { chosenName } from '../lifecycle/corral-process.js';
+import type { ProcessState } from '../lifecycle/process-state.js';
+import type { Subscription } from '../ports/configuration.js';
+import type { Registrar } from '../registration/registrar.js';
+import {
+  type Message,
+  type Questions,
+  type RequestOutcome,
+  type SentSnapshot,
+  SUPERVISOR,
+  type SupervisorInfo,
+  type Verdict,
+} from './messages.js';
+
+let link: SupervisorLink | undefined;
+
+/** The processes and threads that the application starts inherit the variable, but are not supervised. */
+function supervisorInfo(): SupervisorInfo | undefined {
+  const info = JSON.parse(process.env[SUPERVISOR] ?? 'null') as SupervisorInfo | null;
+  return info?.pid === process.ppid && isMainThread ? info : undefined;
+}
+
+export const supervisorLink = (): SupervisorLink | undefined => supervisorInfo() && (link ??= new SupervisorLink());
+
+/** Returns the name that the supervisor has chosen, because a rollout finds an instance by that. @throws ConfigUsageError */
+export function supervisedName(uses: CorralUses): string | undefined {
+  const [name, own] = [supervisorInfo()?.processName, chosenName(uses)];
+  if (name === undefined || own === undefined || own === name) return name;
+  throw new ConfigUsageError(
+    `a process that restarts itself takes its name from the environment; set CORRAL_PROCESS_NAME=${own}`,
+  );
+}
+
+const send = (message: Message): void => void process.send?.(message, undefined, undefined, () => undefined);
+const snapshotOf = (sent: SentSnapshot): ConfigSnapshot => ({
+  ...sent,
+  get: ((path: string) => valueAt(sent.values, path)) as ConfigSnapshot['get'],
+});
+
+export class SupervisorLink implements Subscription {
+  current!: ConfigSnapshot;
+  isStale = false;
+  lastFailure: SubscriptionFailure | undefined;
+  #callbacks: SubscriberCallbacks | undefined;
+  #onFirst: ((error: string | undefined) => void) | undefined;
+  #reservationsOf: ((snapshot: ConfigSnapshot) => Reservations) | undefined;
+  #application: { readonly registrar: () => Registrar | undefined; readonly drain: () => Promise<void> } | undefined;
+  #requests = new Map<RequestOutcome, number>();
+  #hasStarted = false;
+  #isHealthy = false;
+  #isUnconfirmed = false;
+
+  readonly #answers: Questions = {
+    check: async (sent) => ({ error: await this.#callbacks!.refusal(snapshotOf(sent)) }),
+    apply: (sent) => this.#apply(snapshotOf(sent)),
+    drain: async () => this.#application?.drain(),
+    status: async (source) => {
+      Object.assign(this, source);
+      const [registrar, requests] = [this.#application?.registrar(), this.#requests];
+      // The outcomes stay, because a count of 0 says that an idle application can count.
+      this.#requests = new Map([...requests.keys()].map((outcome) => [outcome, 0]));
+      const isReady = this.#hasStarted && this.#isHealthy && registrar?.notServingReason === undefined;
+      return { isReady, isHealthy: this.#isHealthy, service: registrar?.registration?.instance.service, requests };
+    },
+  };
+
+  readonly #answer = (message: unknown): void => {
+    const { body, corral: question, id } = Object(message) as Message;
+    if (!Object.hasOwn(this.#answers, question)) return;
+    const reply = (result: unknown): void => send({ corral: 'answer', id, body: result });
+    this.#answers[question as keyof Questions](body as never).then(reply, () => reply(undefined));
+  };
+
+  attach(state: ProcessState, registrar: () => Registrar | undefined, drain: () => Promise<void>): void {
+    this.#application = { registrar, drain };
+    state.onStartComplete(() => (this.#hasStarted = true));
+  }
+
+  /** Resolves with the release on which the supervisor has started this process. @throws ConfigNotReadyError */
+  async subscribe(_scope: unknown, { validators = [] }: SubscribeOptions): Promise<Subscription> {
+    if (this.#callbacks !== undefined)
+      throw new ConfigUsageError('a process that restarts itself can follow CORRAL_CONFIG only once at a time');
+    this.#callbacks = new SubscriberCallbacks(validators, HostClock.system);
+    process.on('message', this.#answer).channel?.ref();
+    send({ corral: 'subscribed' });
+    const error = await new Promise<string | undefined>((resolve) => (this.#onFirst = resolve));
+    this.#onFirst = undefined;
+    if (error === undefined) return this;
+    await this.close();
+    throw new ConfigNotReadyError(`invalid configuration: ${error}`);
+  }
+
+  onChange(handler: SnapshotHandler): () => void {
+    return this.#callbacks!.addHandler(handler);
+  }
+
+  countRequest(outcome: RequestOutcome, count = 1): void {
+    this.#requests.set(outcome, (this.#requests.get(outcome) ?? 0) + count);
+  }
+
+  setHealthy(isHealthy: boolean): void {
+    this.#isHealthy = isHealthy;
+  }
+
+  setReservations(reservationsOf: (snapshot: ConfigSnapshot) => Reservations): void {
+    this.#reservationsOf = reservationsOf;
+  }
+
+  markUnconfirmed(): void {
+    this.#isUnconfirmed = true;
+  }
+
+  async close(): Promise<void> {
+    this.#callbacks = undefined;
+    this.#hasStarted = false;
+    process.off('message', this.#answer).channel?.unref();
+  }
+
+  async #apply(next: ConfigSnapshot): Promise<Verdict> {
+    const [callbacks, previous] = [this.#callbacks!, this.current];
+    const refusal = await callbacks.refusal(next);
+    if (refusal === undefined) this.current = next;
+    const onFirst = this.#onFirst;
+    onFirst?.(refusal);
+    if (refusal !== undefined || onFirst !== undefined) return { error: refusal };
+    const error = await callbacks.tell(next, previous);
+    if (error === undefined)
+      return { ...this.#reservationsOf?.(next), ...(this.#isUnconfirmed && { isUnconfirmed: true }) };
+    await callbacks.tell((this.current = previous), next);
+    return { error: `a handler failed: ${error}` };
+  }
+}

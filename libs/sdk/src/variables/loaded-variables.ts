@@ -1,0 +1,17 @@
+/** What `@corral/sdk/env` or a supervisor has loaded. The file imports no code, because it runs before the application. */
+import type { Variables } from './variables.js';
+
+/** The state is global, because a bundler may give a program several copies of this module. */
+const LOADED = Symbol.for('corral:loaded-variables');
+
+export interface LoadedVariables {
+  /** The values are absent in the local mode, in which they never change. */
+  readonly values?: Variables | undefined;
+}
+
+export const loadedVariables = (): LoadedVariables | undefined =>
+  Reflect.get(globalThis, LOADED) as LoadedVariables | undefined;
+
+export function setLoadedVariables(loaded: LoadedVariables | undefined): void {
+  Reflect.set(globalThis, LOADED, loaded);
+}

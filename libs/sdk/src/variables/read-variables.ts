@@ -1,0 +1,32 @@
+import type { ConfigSnapshot } from '@corral/live-config';
+import type { ConfigOptions } from '../corral-options.js';
+import { messageOf } from '../message-of.js';
+import { openOwnConnection } from './own-connection.js';
+import { type Variables, variablesOf } from './variables.js';
+
+export type ReadResult = { readonly values: Variables } | { readonly error: string };
+
+/** Reads the stable release without becoming a subscriber, because a migration command must not be chosen as a canary. */
+export async function readVariables(): Promise<ReadResult> {
+  try {
+    const own = await openOwnConnection();
+    const { current } = await own.subscribe({
+      acknowledge: false,
+      validators: [({ values }) => void variablesOf(values)],
+    });
+    await own.connection.close();
+    checkIsReleased(current, own.config);
+    return { values: variablesOf(current.values) };
+  } catch (error) {
+    return { error: messageOf(error) };
+  }
+}
+
+/** With a mistyped name, the application would start on its defaults, such as another database. @throws Error */
+export function checkIsReleased(
+  { defaultsRelease, release }: ConfigSnapshot,
+  { application, namespace }: ConfigOptions,
+): void {
+  if (release + defaultsRelease > 0 || process.env['CORRAL_LOCAL']) return;
+  throw new Error(`${namespace}/${application} has no release; correct CORRAL_CONFIG, or publish its variables`);
+}

@@ -1,0 +1,22 @@
+import type { ConfigTree } from '@corral/live-config';
+import { PROTECTED_VARIABLES } from './protected-variables.js';
+
+export type Variables = Readonly<Record<string, string>>;
+
+const VARIABLE = /^[A-Z_][A-Z\d_]*$/;
+
+/**
+ * Returns the variables of a release: its top-level values whose names are in capitals.
+ * @throws Error for one that would let a writer of configuration run code in the process
+ */
+export function variablesOf(values: ConfigTree): Variables {
+  const allowed = process.env['CORRAL_ENV_ALLOW']?.split(',').map((name) => name.trim()) ?? [];
+  const entries = Object.entries(values).flatMap(([name, value]): [string, string][] => {
+    if (!VARIABLE.test(name) || typeof value === 'object') return [];
+    if (PROTECTED_VARIABLES.test(name) && !allowed.includes(name))
+      throw new Error(`${name} is a protected variable; remove it, or list it in CORRAL_ENV_ALLOW`);
+    if (String(value).includes('\0')) throw new Error(`${name} contains a NUL character, which a variable cannot hold`);
+    return [[name, String(value)]];
+  });
+  return Object.fromEntries(entries);
+}

@@ -1,0 +1,101 @@
+import type { ExclusiveOptions } from '@corral/sdk';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { start, two } from './replicas.js';
+
+const runs = async () => (await two.apis[1].get('/v1/jobs/shop-bill')).body.runs as unknown[];
+const events = async () =>
+  ((await two.apis[1].get('/v1/events?kinds=job')).body.events as { kind: string; text: string }[]).filter(
+    ({ kind }) => kind !== 'timeline.gap',
+  );
+
+/** Starts a replica whose job takes three minutes, and ends with its process. */
+async function replica(way: 'session' | 'urls', name: string, log: string[], options: ExclusiveOptions = {}) {
+  const started = await start(way, name);
+  const exit = new AbortController();
+  const bill = async () => {
+    log.push(`${name} began`);
+    await started.host.clock.sleep(180_000, exit.signal);
+    log.push(`${name} finished`);
+  };
+  const job = started.corral.job('shop-bill', bill, { scope: 'cluster', ...options });
+  const stop = async () => {
+    const closed = started.corral.close();
+    // A shutdown measures its limit in real time.
+    await new Promise((resolve) => setTimeout(resolve, 20));
+    await two.stage.wait(closed);
+    exit.abort(new Error('the database was closed'));
+  };
+  return { ...started, stop, fire: () => void job().catch(() => undefined) };
+}
+
+describe('jobs', () => {
+  beforeEach(() => void jest.spyOn(Date, 'now').mockImplementation(() => Math.round(two.stage.clock.wallClockMs())));
+  afterEach(() => void jest.restoreAllMocks());
+
+  it.each(['session', 'urls'] as const)('finish once through more shutdowns than attempts, with %s', async (way) => {
+    const log: string[] = [];
+    let current = await replica(way, 'a', log, { attemptsMax: 1 });
+    current.fire();
+    for (const name of ['b', 'c']) {
+      await two.stage.sleep(20_000);
+      await current.stop();
+      current = await replica(way, name, log, { attemptsMax: 1 });
+    }
+    await two.stage.sleep(200_000);
+    await replica(way, 'd', log);
+    await two.stage.sleep(10_000);
+    expect(log).toEqual(['a began', 'b began', 'c began', 'c finished']);
+    expect([await runs(), await events()]).toMatchObject([[{ state: 'finished', process: 'c' }], []]);
+  });
+
+  it.each([{ attemptsMax: 1 }, { ageMsMax: 5000 }])(
+    'are abandoned after a crash with %j, which the timeline says',
+    async (limits) => {
+      const log: string[] = [];
+      const first = await replica('urls', 'a', log);
+      first.fire();
+      await two.stage.sleep(2000);
+      two.stage.cluster.crash(first.host);
+      await replica('urls', 'b', log, limits);
+      await two.stage.sleep(40_000);
+      expect([log, await events()]).toMatchObject([['a began'], [{ kind: 'job.abandoned' }]]);
+    },
+  );
+
+  it.each([
+    ['was silent for as long as it has stated', 100_000, 30_000, ['a']],
+    ['has finished without its lock', 160_000, undefined, ['a', 'b']],
+  ])('are not repeated by a third replica after one %s', async (_title, afterMs, silenceMsMax, begun) => {
+    const { stage } = two;
+    const log: string[] = [];
+    const first = await replica('urls', 'a', log, { silenceMsMax });
+    first.fire();
+    const second = await replica('urls', 'b', log);
+    await stage.sleep(afterMs);
+    stage.cluster.cutOff(first.host);
+    await stage.sleep(29_000);
+    stage.cluster.heal(first.host);
+    await stage.sleep(10_000);
+    stage.cluster.crash(second.host);
+    await replica('urls', 'c', log);
+    await stage.sleep(60_000);
+    expect(log.filter((line) => line.endsWith('began')).map(([name]) => name)).toEqual(begun);
+    expect(await runs()).toMatchObject([{ state: 'finished', process: 'a' }]);
+  });
+
+  it('report a failure, a refusal, and only their last 20 runs', async () => {
+    const { corral, lines } = await start('urls', 'a');
+    corral.job('foreign', () => 0, { scope: 'cluster' });
+    let count = 0;
+    const fire = corral.job('shop-bill', () => (++count === 22 ? Promise.reject(new Error('no printer')) : undefined), {
+      scope: 'cluster',
+    });
+    while (count < 22) await two.stage.wait(fire().catch(() => undefined)).then(() => two.stage.sleep(3000));
+    await two.stage.wait((await start('session', 'other')).corral.job('foreign', () => 0, { scope: 'cluster' })());
+    const { jobs } = await two.stage.wait(corral.api.coordination.jobs());
+    expect(jobs.map(({ name, runs: stored }) => [name, stored.length])).toEqual([['shop-bill', 20]]);
+    expect(await events()).toMatchObject([{ text: 'A run of job shop-bill failed on a: no printer' }]);
+    expect(JSON.stringify(await two.as('root').get('/metrics'))).toContain('corral_platform_jobs_failed 1');
+    expect(lines).toContain('this job cannot run, because Corral refuses it');
+  });
+});

@@ -1,0 +1,2 @@
+import './connection.suite.js';
+import './jobs.suite.js';
