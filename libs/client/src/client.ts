@@ -29,6 +29,7 @@ import type { Operation } from './requests/request.js';
 import type { ConnectionState } from './session/connection-state.js';
 import type { AuthInfo } from './session/credentials.js';
 import { addAuth } from './session/add-auth.js';
+import { followMembers } from './session/follow-members.js';
 import { SessionDriver } from './session/session-driver.js';
 import { SessionLifetime } from './session/session-lifetime.js';
 import { StaleReads } from './session/stale-reads.js';
@@ -83,6 +84,7 @@ export class Client {
     this.#driver = new SessionDriver(resolveOptions(target));
     this.#context = registerContext(this, new Context(this.#driver));
     this.lifetime = new SessionLifetime(this.#driver);
+    if (typeof target === 'string' || target.followMembers !== false) followMembers(this.#driver);
     if (typeof target === 'string' || target.staleReads !== true) return;
     const reader = { ...target, staleReads: false, readOnly: true, logger: silentLogger };
     this.#staleReads = new StaleReads(this.#driver, () => new Client(reader).start());

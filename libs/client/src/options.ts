@@ -43,6 +43,11 @@ export interface ClientOptions {
    */
   readonly staleReads?: boolean;
   /**
+   * Whether the client moves on to the ensemble's present members once an address of `connect` is no longer that of a member. The
+   * addresses of `connect` remain as a fallback, and behind NAT or a proxy they remain the first choice. Default: true.
+   */
+  readonly followMembers?: boolean;
+  /**
    * The credentials that are sent first on every connection. They are either a list, or a text with one line for each, such as
    * `digest:user:password`. The text can come from a file or an environment variable.
    */
@@ -93,6 +98,7 @@ export const CLIENT_OPTIONS: OptionNames<ClientOptions> = {
   connectTimeoutMs: true,
   readOnly: true,
   staleReads: true,
+  followMembers: true,
   auth: true,
   defaultAcl: true,
   tls: true,

@@ -65,6 +65,7 @@ export class ScriptedServers {
 
   client(options: Partial<ClientOptions> = {}): Client {
     return new Client({
+      followMembers: false,
       connect: [...this.#servers.keys()].join(),
       sessionTimeoutMs: TIMEOUT_MS,
       transport: this.transport,

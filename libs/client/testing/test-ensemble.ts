@@ -93,6 +93,8 @@ export class TestEnsemble {
   client(options: Partial<ClientOptions> = {}, host: TestHost = this.host()): Client {
     const client = new Client({
       connect: 'test-ensemble:2181',
+      // Every address leads to these members, and tests count the client's requests.
+      followMembers: false,
       transport: host.transport,
       timers: host.clock,
       random: host.random,

@@ -4,12 +4,19 @@ import { TlsError } from '../errors/tls-error.js';
 import type { ClientSettings } from '../options.js';
 import type { HostAddress } from '../ports/transport.js';
 import { formatHost } from './connect-string.js';
+import { sendFourLetterWord } from './four-letter-word.js';
 import { HostRotation } from './host-rotation.js';
 import { type BackoffLimits, backoffMs, NO_SESSION } from '@corral/primitives';
+import { ServerChooser } from './server-choice.js';
 import { ServerConnection, type ServerConnectionListener } from './server-connection.js';
 
 /** Far below a session timeout, so that a server that is back is found in time. */
 const BACKOFF_LIMITS: BackoffLimits = { minMs: 100, maxMs: 1000 };
+/** A host that has lost its power does not refuse connections. Waiting for it would take longer than the election of its successor. */
+const OPEN_MS_MIN = 250;
+/** A socket may take this many times as long to open as the last one did, which allows for distant and busy servers. */
+const OPEN_TIME_FACTOR = 4;
+const PROBE_BYTES_MAX = 4096;
 
 /** Opens one connection after the other, and decides to which server and when. */
 export class Dialer {
@@ -17,6 +24,10 @@ export class Dialer {
   address: HostAddress | undefined;
   readonly #settings: ClientSettings;
   readonly #hosts: HostRotation;
+  readonly #chooser: ServerChooser;
+  #stopProbes: readonly (() => void)[] = [];
+  /** Before the first connection, the servers are taken to be far away. */
+  #lastOpenMs = OPEN_MS_MIN;
   #timer: unknown;
   #hasWorked = false;
   #failureCount = 0;
@@ -30,6 +41,37 @@ export class Dialer {
   constructor(settings: ClientSettings) {
     this.#settings = settings;
     this.#hosts = new HostRotation(settings.servers.hosts, settings.random, BACKOFF_LIMITS);
+    this.#chooser = new ServerChooser(settings.servers.hosts);
+  }
+
+  get hasAlternative(): boolean {
+    return this.#hosts.size > 1 || this.#chooser.isIndirect;
+  }
+
+  /** Takes the text of `/zookeeper/config`, which the present server has sent. */
+  learnMembers(configuration: string): void {
+    this.#chooser.learn(configuration, this.address!);
+    const { choice, isIndirect } = this.#chooser;
+    this.#hosts.use(choice, this.address!);
+    if (isIndirect && choice.preferred.length > 1 && choice.fallbacks.length > 0)
+      this.#probe([...choice.preferred, ...choice.fallbacks]);
+  }
+
+  /** Finds out which addresses work while the client is connected, because after a failure there is no time for that. */
+  #probe(addresses: readonly HostAddress[]): void {
+    const { connectTimeoutMs: timeoutMs, timers, transport } = this.#settings;
+    const answering: HostAddress[] = [];
+    let pendingCount = addresses.length;
+    for (const stop of this.#stopProbes) stop();
+    this.#stopProbes = addresses.map((address) =>
+      sendFourLetterWord({ address, timeoutMs, timers, transport, sizeBytesMax: PROBE_BYTES_MAX }, 'srvr', (answer) => {
+        if (answer?.includes('Mode: ') === true) answering.push(address);
+        pendingCount -= 1;
+        if (pendingCount > 0) return;
+        this.#chooser.probed(answering);
+        this.#hosts.use(this.#chooser.choice, this.address!);
+      }),
+    );
   }
 
   /** Calls `due` when it is time for the next attempt: at once, or after a backoff. */
@@ -45,7 +87,18 @@ export class Dialer {
     const connectTimeoutMs =
       handshake.sessionId === NO_SESSION ? this.#newSessionMs(address) : this.#settings.connectTimeoutMs;
     this.address = address;
-    return new ServerConnection({ transport, timers, address, handshake, connectTimeoutMs, replySizeBytesMax }, owner);
+    const openTimeoutMs = this.#openTimeoutMs(address, connectTimeoutMs);
+    return new ServerConnection(
+      { transport, timers, address, handshake, connectTimeoutMs, openTimeoutMs, replySizeBytesMax },
+      owner,
+    );
+  }
+
+  /** The time doubles with each miss, so that a server that is merely slow is reached in a later round. */
+  #openTimeoutMs(address: HostAddress, maxMs: number): number {
+    if (!this.hasAlternative) return maxMs;
+    const minMs = Math.min(maxMs, Math.max(OPEN_MS_MIN, Math.ceil(OPEN_TIME_FACTOR * this.#lastOpenMs)));
+    return backoffMs(this.#timeouts.get(formatHost(address)) ?? 0, { minMs, maxMs });
   }
 
   /** A new session has to reach the disk first: with a constant time, a client would never connect to an ensemble whose disks are slower. */
@@ -70,7 +123,8 @@ export class Dialer {
   }
 
   /** The connection is established: resets the backoff. */
-  worked(): void {
+  worked(openMs: number): void {
+    this.#lastOpenMs = openMs;
     this.#hasWorked = true;
     this.#failures.clear();
     this.#timeouts.clear();
@@ -109,6 +163,7 @@ export class Dialer {
   }
 
   cancel(): void {
+    for (const stop of this.#stopProbes) stop();
     this.#settings.timers.clearTimeout(this.#timer);
   }
 }

@@ -43,6 +43,8 @@ export interface ServerConnectionOptions {
   readonly handshake: ConnectRequest;
   /** Covers connecting and the answer to the handshake. */
   readonly connectTimeoutMs: number;
+  /** The part of `connectTimeoutMs` within which the socket must open. */
+  readonly openTimeoutMs: number;
   /** Larger replies are skipped. A larger answer to the handshake ends the connection. */
   readonly replySizeBytesMax: number;
 }
@@ -55,6 +57,8 @@ export class ServerConnection {
   readonly address: HostAddress;
   /** When bytes last arrived; before that, when the attempt began. */
   lastHeardMs: number;
+  /** How long the socket took to open. */
+  openMs = 0;
   readonly #in: ServerConnectionOptions;
   readonly #owner: ServerConnectionListener;
   readonly #channel: Channel;
@@ -82,8 +86,8 @@ export class ServerConnection {
     this.lastHeardMs = timers.nowMs();
     this.#lastSentMs = this.lastHeardMs;
     this.#timer = timers.setTimeout(() => {
-      this.#down(new ConnectTimeoutError(inputs.connectTimeoutMs));
-    }, inputs.connectTimeoutMs);
+      this.#down(new ConnectTimeoutError(inputs.openTimeoutMs));
+    }, inputs.openTimeoutMs);
     this.#channel = transport.connect(address, {
       onOpened: () => {
         this.#sendHandshake();
@@ -157,6 +161,13 @@ export class ServerConnection {
   #sendHandshake(): void {
     if (this.#phase !== 'opening') return;
     this.#phase = 'handshake';
+    const { connectTimeoutMs, timers } = this.#in;
+    this.openMs = timers.nowMs() - this.lastHeardMs;
+    timers.clearTimeout(this.#timer);
+    this.#timer = timers.setTimeout(
+      () => this.#down(new ConnectTimeoutError(connectTimeoutMs)),
+      Math.max(0, connectTimeoutMs - this.openMs),
+    );
     const at = this.#writer.beginFrame();
     writeConnectRequest(this.#writer, this.#in.handshake);
     this.#writer.endFrame(at);

@@ -116,6 +116,32 @@ export class SessionDriver {
     this.#restore.add(credential, settle);
   }
 
+  /** Takes the text of `/zookeeper/config`. */
+  learnMembers(configuration: string): void {
+    this.#dialer.learnMembers(configuration);
+  }
+
+  /** Moves to another server, if there is one, unless the present one sends anything in time. The returned function ends the wait. */
+  expectReplyWithin(timeoutMs: number): () => void {
+    const connection = this.#connection;
+    if (connection === undefined || !this.isReady || !this.#dialer.hasAlternative) return () => undefined;
+    const { timers } = this.settings;
+    let isWaiting = true;
+    const check = (): void => {
+      if (!isWaiting || connection !== this.#connection) return;
+      const silentMs = timers.nowMs() - connection.lastHeardMs;
+      if (silentMs >= timeoutMs) this.#dropConnection(`no reply for ${Math.round(silentMs)} ms`);
+      else timer = checkAfter(Math.ceil(timeoutMs - silentMs));
+    };
+    // The process may have been stopped for a while, so it reads its sockets first.
+    const checkAfter = (delayMs: number): unknown => timers.setTimeout(() => timers.defer(check), delayMs);
+    let timer = checkAfter(timeoutMs);
+    return () => {
+      isWaiting = false;
+      timers.clearTimeout(timer);
+    };
+  }
+
   /** Ends the session, then the connection. */
   close(): Promise<void> {
     if (this.#closing.isRequested) return this.#closing.done;
@@ -221,7 +247,7 @@ export class SessionDriver {
   #becomeReady(): void {
     const { session } = this;
     this.#phase = 'ready';
-    this.#dialer.worked();
+    this.#dialer.worked(this.#connection!.openMs);
     this.settings.logger('info', session.isReadOnly ? 'connected to read-only server' : 'connected to server', {
       server: formatHost(this.#connection!.address),
       session: formatSessionId(session.id),

@@ -10,6 +10,12 @@ import { reportDelayMs } from './sent-marks.js';
 import type { SessionDriver } from './session-driver.js';
 
 /**
+ * A server that leaves a confirmation unanswered for this share of the session timeout is given up. The previous confirmation still holds
+ * for about half of the timeout when the next one is sent, so the rest suffices to reach another server.
+ */
+const SILENCE_SHARE_MAX = 0.3;
+
+/**
  * Gives a lower bound on the session's lifetime. The holder of a lock must stop before that time, so that no other client holds the lock at
  * the same time.
  */
@@ -70,7 +76,10 @@ export class SessionLifetime implements CallClient {
     for (;;) {
       const { marks } = session;
       const heardMs = marks.heardMs(this.timers.nowMs(), session.timeoutMs);
-      await submit(this.#driver, { operation: sync, body: { path: ROOT_PATH }, path: ROOT_PATH }, call?.signal);
+      const stopWaiting = this.#driver.expectReplyWithin(SILENCE_SHARE_MAX * session.timeoutMs);
+      await submit(this.#driver, { operation: sync, body: { path: ROOT_PATH }, path: ROOT_PATH }, call?.signal).finally(
+        stopWaiting,
+      );
       // If the marks have changed, the request was resent on another connection and proves nothing about `heardMs`, so it is repeated.
       if (marks === session.marks) return heardMs + session.timeoutMs;
     }

@@ -102,7 +102,15 @@ export class MemberLinks {
 
   #open(connect: string): Client {
     const { auth, random, timers, transport } = contextOf(this.#client).driver.settings;
-    const link = new Client({ connect, auth, random, timers, transport, logger: silentLogger }).start();
+    const link = new Client({
+      connect,
+      auth,
+      random,
+      timers,
+      transport,
+      followMembers: false,
+      logger: silentLogger,
+    }).start();
     this.#links.set(connect, link);
     return link;
   }
