@@ -176,8 +176,9 @@ ensemble:
   votesWithoutData: false
   # Timeout for connecting to another member. [cnxTimeout]
   connectTimeoutMs: 5000
-  # Heartbeat interval; a member is dropped after syncLimitTicks missed heartbeats. 0 means half a tick.
-  heartbeatMs: 0
+  # Heartbeat interval between Corral members; a member is dropped after 8 missed heartbeats. With -1, a silent leader is
+  # replaced after a tenth of syncLimitTicks, but at least 1 s. With 0, it is replaced after syncLimitTicks, as in ZooKeeper.
+  heartbeatMs: -1
   # How often the members compare their trees; 0 means never. A member whose tree differs from that of a quorum copies the
   # leader's tree. [corral.treeCheckIntervalMs]
   treeCheckIntervalMs: 600000

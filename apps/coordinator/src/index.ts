@@ -15,3 +15,4 @@ export { type StorageLayout, storageLayoutOf } from './server/storage-layout.js'
 export { CORRAL_COMMIT, CORRAL_VERSION, ZOOKEEPER_VERSION } from './version.js';
 export { localAdminPort, localClientPort } from './server/local-ports.js';
 export * from './deprecated.js';
+export { MEMBER_CERTIFICATE_NAME } from './server/peer-security.js';

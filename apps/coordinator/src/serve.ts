@@ -101,7 +101,7 @@ function tellWhereClientsConnect({ config }: LoadedConfiguration, coordinator: C
   const open = ports.filter((port) => port !== 'members').map((port) => places[port]);
   if (open.length > 0) {
     log('warn', `open to the network without authentication: ${open.join(', ')}`);
-  } else if (isLoopback(config.clientAddress)) {
+  } else if (isLoopback(config.clientAddress) && isLoopback(tlsAddress)) {
     log('info', 'listening on loopback only; clientPortAddress (clients.address), such as 0.0.0.0, opens the port');
   }
 }

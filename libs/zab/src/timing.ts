@@ -32,6 +32,8 @@ export interface Timing {
 export interface Heartbeat {
   readonly pingTicks: number;
   readonly timeoutTicks: number;
+  /** How long a leader waits for a silent learner. Default: `timeoutTicks`. */
+  readonly learnerTimeoutTicks?: number;
 }
 
 /** The operator's settings. */
@@ -46,7 +48,8 @@ export interface TimingSettings {
   readonly syncLimit: number;
   /** True: a member without data votes after `initLimit` without a leader, which can lose acknowledged writes (`db.autocreate` of zoo.cfg). Default: false. */
   readonly votesWithoutData?: boolean | undefined;
-  readonly heartbeat?: { readonly intervalMs: number; readonly timeoutMs: number } | undefined;
+  readonly heartbeat?:
+    { readonly intervalMs: number; readonly timeoutMs: number; readonly learnerTimeoutMs?: number } | undefined;
 }
 
 /** Longer than a round trip in a data centre. */
@@ -80,6 +83,10 @@ export function timingOf(settings: TimingSettings): Timing {
     heartbeat:
       heartbeat === undefined
         ? null
-        : { pingTicks: ticks(heartbeat.intervalMs), timeoutTicks: ticks(heartbeat.timeoutMs) },
+        : {
+            pingTicks: ticks(heartbeat.intervalMs),
+            timeoutTicks: ticks(heartbeat.timeoutMs),
+            ...(heartbeat.learnerTimeoutMs !== undefined && { learnerTimeoutTicks: ticks(heartbeat.learnerTimeoutMs) }),
+          },
   };
 }

@@ -223,9 +223,9 @@ export class CoordinatorSettings extends AuthenticationSettings {
   @FlagSetting({ zooCfg: 'leaderServes', yaml: 'ensemble.leaderServes' })
   leaderServes = true;
 
-  /** Heartbeats between Corral members are so far apart; 0: half a tick, as ZooKeeper has it. */
-  @IntegerSetting({ zooCfg: 'corral.heartbeatMs', yaml: 'ensemble.heartbeatMs' }, { min: 0, max: DAY_MS })
-  heartbeatMs = 0;
+  /** The interval of heartbeats between Corral members. -1: chosen by `heartbeatOf`. 0: half a tick, as ZooKeeper has it. */
+  @IntegerSetting({ zooCfg: 'corral.heartbeatMs', yaml: 'ensemble.heartbeatMs' }, { min: -1, max: DAY_MS })
+  heartbeatMs = -1;
 
   /** How often the members compare their trees; 0: never. */
   @IntegerSetting(

@@ -17,6 +17,7 @@ import { Quarantine } from '@corral/storage';
 import type { MemberMetrics } from '../metrics/member-metrics.js';
 import type { ClientPorts } from './client-ports.js';
 import type { EnsembleSecret } from './ensemble-secret.js';
+import { heartbeatOf } from './heartbeat.js';
 import { memberListenHostOf } from './listen-address.js';
 import { listenWithRetry } from './listen-with-retry.js';
 import type { SharedPorts } from './lone-member.js';
@@ -28,9 +29,6 @@ import { endpointsOf, MemberChanges } from './member-changes.js';
 import { openPeerSecurity } from './peer-security.js';
 import { memberFilesOf, type StorageLayout } from './storage-layout.js';
 import type { TreeCare } from './tree-care.js';
-
-/** Heartbeats that may be missed before a peer is given up. */
-const HEARTBEATS_MISSED_MAX = 8;
 
 /** An election takes less; ZooKeeper waits as long before it takes a member for cut off. */
 const READ_ONLY_GRACE_MS_MIN = 2000;
@@ -155,7 +153,6 @@ function ensembleOptions(
 ): EnsembleOptions {
   const serverId = ensemble.serverId as ServerId;
   const configText = formatEnsemble(servers);
-  const { heartbeatMs } = config;
   return {
     ...memberOptions,
     serverId,
@@ -175,8 +172,7 @@ function ensembleOptions(
         initLimit: config.initLimitTicks,
         syncLimit: config.syncLimitTicks,
         votesWithoutData: config.votesWithoutData,
-        heartbeat:
-          heartbeatMs === 0 ? undefined : { intervalMs: heartbeatMs, timeoutMs: heartbeatMs * HEARTBEATS_MISSED_MAX },
+        heartbeat: heartbeatOf(config),
       }),
       config: Buffer.from(configText),
     },

@@ -10,6 +10,9 @@ import type { MemberMetrics } from '../metrics/member-metrics.js';
 import type { EnsembleSecret } from './ensemble-secret.js';
 import { acceptorOf, openIdentity, rulesOf } from './port-tls.js';
 
+/** A certificate with this name is a member's, whatever its host. A host that joins has it, because no member knows its address yet. */
+export const MEMBER_CERTIFICATE_NAME = 'member.corral.internal';
+
 /** What decides about it. */
 export interface PeerSecurityInputs {
   readonly config: CoordinatorConfig;
@@ -50,9 +53,13 @@ export function openPeerSecurity(inputs: PeerSecurityInputs): OpenedPeerSecurity
   };
 }
 
-function tlsOf({ audit, config, ensemble, peersLogger: logger }: PeerSecurityInputs, identity: TlsIdentity): PeerTls {
+function tlsOf(
+  { audit, config, ensemble, peersLogger: logger, secret }: PeerSecurityInputs,
+  identity: TlsIdentity,
+): PeerTls {
   const settings = quorumTlsOf(config);
   const hosts = ensemble.members.flatMap(({ addresses }) => addresses.map(({ host }) => host));
+  if (secret?.isRequired === true) hosts.push(MEMBER_CERTIFICATE_NAME);
   const refuses = (certificate: X509Certificate): string | undefined =>
     hosts.some((host) => namesHost(certificate, host))
       ? undefined

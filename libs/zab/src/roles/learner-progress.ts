@@ -68,7 +68,8 @@ export class LearnerProgress {
   hasTimedOut(timing: Timing): boolean {
     if (this.state === 'synchronizing' && this.installsSnapshot) return false;
     if (this.state !== 'synchronized') return this.silentTicks > timing.initTicks * STEPS_BEFORE_SYNC;
-    return this.silentTicks > (this.#heartbeatOf(timing)?.timeoutTicks ?? timing.syncTicks);
+    const heartbeat = this.#heartbeatOf(timing);
+    return this.silentTicks > (heartbeat?.learnerTimeoutTicks ?? heartbeat?.timeoutTicks ?? timing.syncTicks);
   }
 
   #heartbeatOf(timing: Timing): Timing['heartbeat'] {
