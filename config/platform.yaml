@@ -76,6 +76,8 @@ platform:
   # Tokens and roles; see config/tokens.yaml. Without a token file, every caller has every role.
   # auth:
   #   tokenFile: tokens.yaml
+  #   # Also accept the tokens that `corral token issue` stores in the cluster. Turn it on only if ACLs protect the tree.
+  #   storedTokens: false
   #   # An OpenID provider whose tokens (JWT) are also accepted. The token file says what its groups may do.
   #   oidc:
   #     issuer: https://login.example.net
@@ -91,7 +93,7 @@ platform:
   #     # its token with the refresh token. Signing out of the console does not sign the user out of the provider.
   #     clientId: corral
   #     scope: openid profile email
-  #   # The platform's credentials for the ensemble, such as digest:platform:PASSWORD. See docs/operations/access.md.
+  #   # The platform's credentials for the ensemble, such as digest:platform:PASSWORD. See docs/reference/security.md.
   #   credentialFile: platform.auth
 
   # Allows listening beyond loopback without a token file.

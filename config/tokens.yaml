@@ -14,8 +14,8 @@ groups:
 # issuers:
 #   - issuer: https://kubernetes.default.svc.cluster.local
 #     audience: corral
-#     # Instead of OpenID discovery: kubectl get --raw /openid/v1/jwks > cluster-keys.json
-#     keysFile: cluster-keys.json
+#     # In a pod, get the keys from the API server instead of by OpenID discovery. keysFile names a fixed copy instead.
+#     kubernetesCredentials: /var/run/secrets/kubernetes.io/serviceaccount
 #     subjects:
 #       - { name: 'system:serviceaccount:shop:billing', grants: [{ role: writer, services: billing }] }
 #   - issuer: https://login.example.net/realms/partners

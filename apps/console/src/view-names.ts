@@ -11,6 +11,7 @@ export const VIEW_NAMES = [
   'mesh',
   'data',
   'sessions',
+  'tokens',
 ] as const;
 
 /** The name of a view; the overview, at `/`, has none. */

@@ -26,3 +26,4 @@ export type { InstanceEvent, InstanceEvents } from './features/registry/history/
 export type { Grant, Role } from './core/security/access.js';
 export type { IdentityStatus } from './features/identity/identity.service.js';
 export type { MeshStatus, ProxyStatus, ServicePolicy } from './protocols/xds/status/mesh-status.dto.js';
+export type * from './features/tokens/responses.js';

@@ -81,6 +81,7 @@ import {
   TargetInput,
 } from './features/config/subscriptions/inputs.js';
 import { RotateDto, SigningRequestDto } from './features/identity/dto/identity.dto.js';
+import { GrantDto, IssueTokenDto, RotateTokenDto, TokenGrantsDto } from './features/tokens/tokens.table.js';
 import {
   InstanceInput,
   ListInput,
@@ -339,6 +340,13 @@ export const everyInput: readonly InputCase[] = [
   { inputClass: SessionsQuery, samples: [{ after: '0x1', limit: '10' }] },
   { inputClass: SigningRequestDto, samples: [{ csr: 'PEM' }] },
   { inputClass: RotateDto, samples: [{ certificate: 'PEM', key: 'PEM', builtIn: false, force: true }] },
+  {
+    inputClass: GrantDto,
+    samples: [{ role: 'reader', namespace: 'a/b', services: 'a', locks: 'a', failover: 'a', sharding: '*' }],
+  },
+  { inputClass: TokenGrantsDto, samples: [{ grants: [{ role: 'reader', services: '*' }] }] },
+  { inputClass: IssueTokenDto, samples: [{ grants: [{ role: 'reader', services: '*' }], expiresInMs: 1000 }] },
+  { inputClass: RotateTokenDto, samples: [{ graceMs: 0, expiresInMs: 1000 }] },
   { inputClass: ChangesQuery, samples: [{ limit: '20' }] },
   { inputClass: OperatorChangeDto, samples: [{ status: 'DRAINING', weight: 2 }] },
   { inputClass: DrainDto, samples: [{ graceMs: 0 }] },

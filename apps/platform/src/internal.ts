@@ -6,6 +6,7 @@ export type * from './answers.js';
 export { checkPlatformFiles } from './core/settings/check-files.js';
 export { settings } from './core/settings/platform-settings.js';
 export { loadPlatformConfiguration } from './core/settings/load-platform-configuration.js';
+export { readBackupRecord, recordBackup } from './features/admin/backup-record.js';
 export { memberAddresses } from './features/admin/members/member-addresses.js';
 export { parseWholeTokenFile, readTokenFile, TokenFileStore } from './core/security/token-file-store.js';
 export { TokenFileError } from './core/security/token-store.js';

@@ -17,6 +17,7 @@ import { ProcessesModule } from './features/processes/processes.module.js';
 import { RegistryModule } from './features/registry/registry.module.js';
 import { ShardingModule } from './features/sharding/sharding.module.js';
 import { StopsModule } from './features/stops/stops.module.js';
+import { TokensModule } from './features/tokens/tokens.module.js';
 import { WebhooksModule } from './features/webhooks/webhooks.module.js';
 import { WorkersModule } from './features/workers/workers.module.js';
 import { PrometheusModule } from './protocols/prometheus/prometheus.module.js';
@@ -58,6 +59,7 @@ export class PlatformModule implements BeforeApplicationShutdown {
         HostsModule,
         IdentityModule,
         AdminModule,
+        TokensModule,
         EventsModule,
         PrometheusModule,
         MeshModule,

@@ -13,6 +13,7 @@ import type * as sharding from '@corral/sharding';
 import type * as admin from './features/admin/responses.js';
 import type { IdentityStatus } from './features/identity/identity.service.js';
 import type { InstanceEvents } from './features/registry/history/service-history.js';
+import type * as tokens from './features/tokens/responses.js';
 import type { TargetGroup } from './protocols/prometheus/target-group.js';
 import type { MeshStatus, ProxyStatus, ServicePolicy } from './protocols/xds/status/mesh-status.dto.js';
 
@@ -32,6 +33,9 @@ declare module './transport/http/openapi/response.decorators.js' {
     EvacuationList: api.EvacuationList;
     ServiceCaller: registry.ServiceCaller;
     ServiceCallers: registry.ServiceCallers;
+    IssuedToken: tokens.IssuedToken;
+    TokenInfo: tokens.TokenInfo;
+    TokenList: tokens.TokenList;
     ChangeList: admin.ChangeList;
     CheckResults: api.CheckResults;
     ChildPage: admin.ChildPage;

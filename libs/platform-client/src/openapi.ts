@@ -213,6 +213,10 @@ export interface paths {
   readonly '/health/live': { readonly get: operations['checkLiveness'] };
   readonly '/health/ready': { readonly get: operations['checkReadiness'] };
   readonly '/v1/me': { readonly get: operations['getCaller'] };
+  readonly '/v1/tokens': { readonly get: operations['listTokens'] };
+  readonly '/v1/tokens/{name}': { readonly post: operations['issueToken']; readonly delete: operations['revokeToken'] };
+  readonly '/v1/tokens/{name}/grants': { readonly put: operations['setTokenGrants'] };
+  readonly '/v1/tokens/{name}/rotate': { readonly post: operations['rotateToken'] };
   readonly '/v1/events': { readonly get: operations['listEvents'] };
   readonly '/v1/events/watch': { readonly get: operations['watchEvents'] };
   readonly '/metrics': { readonly get: operations['getMetrics'] };
@@ -649,6 +653,20 @@ export interface components {
       readonly builtIn?: boolean;
       readonly force?: boolean;
     };
+    readonly GrantDto: {
+      readonly role: 'viewer' | 'reader' | 'writer' | 'admin';
+      readonly namespace?: string;
+      readonly services?: string;
+      readonly locks?: string;
+      readonly failover?: string;
+      readonly sharding?: string;
+    };
+    readonly IssueTokenDto: {
+      readonly grants: readonly components['schemas']['GrantDto'][];
+      readonly expiresInMs?: number;
+    };
+    readonly TokenGrantsDto: { readonly grants: readonly components['schemas']['GrantDto'][] };
+    readonly RotateTokenDto: { readonly graceMs?: number; readonly expiresInMs?: number };
     readonly CreateZnodeDto: {
       readonly path: string;
       readonly data: string;
@@ -792,6 +810,24 @@ export interface components {
       readonly total: number;
       readonly gaps: readonly string[];
     };
+    readonly IssuedToken: { readonly name: string; readonly token: string; readonly expiresAtMs?: number };
+    readonly TokenInfo: {
+      readonly name: string;
+      readonly source: 'cluster' | 'file';
+      readonly grants: readonly {
+        readonly role: 'viewer' | 'reader' | 'writer' | 'admin';
+        readonly namespace?: string;
+        readonly services?: string;
+        readonly locks?: string;
+        readonly failover?: string;
+        readonly sharding?: string;
+      }[];
+      readonly state: 'valid' | 'expiring' | 'expired';
+      readonly expiresAtMs?: number;
+      readonly issuedAtMs?: number;
+      readonly issuedBy?: string;
+    };
+    readonly TokenList: { readonly tokens: readonly components['schemas']['TokenInfo'][] };
     readonly ChangeList: {
       readonly changes: readonly {
         readonly atMs: number;
@@ -3088,6 +3124,38 @@ export interface operations {
   };
   readonly getCaller: {
     readonly responses: { readonly 200: { content: { readonly 'application/json': components['schemas']['Me'] } } };
+  };
+  readonly listTokens: {
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['TokenList'] } };
+    };
+  };
+  readonly issueToken: {
+    readonly parameters: { readonly path: { readonly name: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['IssueTokenDto'] } };
+    readonly responses: {
+      readonly 201: { content: { readonly 'application/json': components['schemas']['IssuedToken'] } };
+    };
+  };
+  readonly revokeToken: {
+    readonly parameters: { readonly path: { readonly name: string } };
+    readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly setTokenGrants: {
+    readonly parameters: { readonly path: { readonly name: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['TokenGrantsDto'] };
+    };
+    readonly responses: { readonly 204: { content?: never } };
+  };
+  readonly rotateToken: {
+    readonly parameters: { readonly path: { readonly name: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['RotateTokenDto'] };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['IssuedToken'] } };
+    };
   };
   readonly listEvents: {
     readonly parameters: {

@@ -5,6 +5,7 @@ import {
   mdiFileTree,
   mdiGraphOutline,
   mdiHistory,
+  mdiKeyOutline,
   mdiLan,
   mdiServer,
   mdiServerNetwork,
@@ -60,6 +61,12 @@ export const VIEWS: { readonly [Name in ViewName | '']?: View } = {
     icon: mdiAccountMultipleOutline,
     isAbout: 'everything',
     pages: lazy(() => import('./sessions/pages.js')),
+  },
+  tokens: {
+    title: 'Tokens',
+    icon: mdiKeyOutline,
+    isAbout: 'everything',
+    pages: lazy(() => import('./tokens/pages.js')),
   },
 };
 

@@ -53,6 +53,8 @@ function connectTo(
     connect,
     sessionTimeoutMs,
     staleReads: true,
+    // The options for the member in this process verify no certificate, so they must not be used for another server.
+    followMembers: config.memberTls === undefined,
     auth,
     logger,
     tracer: tracing?.tracer,
@@ -77,6 +79,7 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
     private readonly journal: Journal,
     metrics: PlatformMetrics,
   ) {
+    void secrets.stored?.follow(ensemble);
     metrics.gauge('ensemble_connected', 'Whether the ensemble is reached.', () => Number(ensemble.isConnected));
     metrics.gauge('streams_open', 'Watches, streams and long polls that are open.', () => streams.count);
   }

@@ -1,6 +1,7 @@
 /** What a request is about. A token needs the role of an operation on its subject. */
 export type Subject =
-  | { readonly kind: 'namespace'; readonly namespace: string }
+  /** Without an application, the request is about the whole namespace or its defaults. */
+  | { readonly kind: 'namespace'; readonly namespace: string; readonly application?: string }
   | { readonly kind: 'service'; readonly service: string }
   /** A lock, a semaphore or an election. */
   | { readonly kind: 'lock'; readonly lock: string }
@@ -11,9 +12,16 @@ export type Subject =
   /** This subject covers lists and metrics, which any grant allows. Lists show only what the caller may read. */
   | { readonly kind: 'anything' };
 
-export const theNamespace = ({ namespace }: { readonly namespace: string }): Subject => ({
+export const theNamespace = ({
+  application,
+  namespace,
+}: {
+  readonly namespace: string;
+  readonly application?: string | undefined;
+}): Subject => ({
   kind: 'namespace',
   namespace,
+  ...(application !== undefined && { application }),
 });
 
 export const theService = ({ service }: { readonly service: string }): Subject => ({ kind: 'service', service });

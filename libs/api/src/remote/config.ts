@@ -10,6 +10,7 @@ import { configProblem } from '../contract/config/config-problem.js';
 import { CONFIG, type ConfigApi, type ConfigOperations } from '../contract/config/config.js';
 import { SCOPE_PATH } from '../contract/config/scope.js';
 import type { CallOptions } from '../contract/operation.js';
+import { isProblem } from '../contract/problem.js';
 import type { Connection } from './connection.js';
 import { forEarlierPlatforms } from './legacy/publish-request.js';
 import { remoteOperations } from './operations.js';
@@ -22,9 +23,8 @@ export function remoteConfig(connection: Connection): Omit<ConfigApi, 'subscribe
     // The documents are merged here, because the platform's own merge would decrypt or mask the secrets.
     effective: async ({ profiles: asked, ...scope }, options) => {
       const { application, namespace, profiles } = checked(() => checkProfiledScope(scope, asked));
-      if (platform.acceptsStale) {
-        // A platform that has lost the ensemble cannot read stored documents, so its own merge is the only stale answer available.
-        let isStale = false;
+      let isStale = false;
+      const mergeAtPlatform = async (): Promise<EffectiveConfig> => {
         const onStale = (value: boolean): void => void (isStale = value);
         const input = {
           ...options,
@@ -34,9 +34,18 @@ export function remoteConfig(connection: Connection): Omit<ConfigApi, 'subscribe
         } as const;
         const { defaultsRelease, documents, release, values } = await request('get', `${SCOPE_PATH}/effective`, input);
         const byName = new Map(documents.map((document) => [document.name, document]));
-        if (isStale) return { release, defaultsRelease, values, documents: byName } as EffectiveConfig;
+        return { release, defaultsRelease, values, documents: byName } as EffectiveConfig;
+      };
+      if (platform.acceptsStale) {
+        // A platform that has lost the ensemble cannot read stored documents, so its own merge is the only stale answer available.
+        const effective = await mergeAtPlatform();
+        if (isStale) return effective;
       }
-      const defaults = await readRelease(config, { namespace }, profiles, options);
+      const defaults = await readRelease(config, { namespace }, profiles, options).catch((error: unknown) => {
+        if (!isProblem(error, 'forbidden')) throw error;
+      });
+      // A grant on one application covers what it inherits, but not the namespace's own documents.
+      if (defaults === undefined) return mergeAtPlatform();
       const own = await readRelease(config, { namespace, application }, profiles, options);
       const merged = mergeLevels([levelsOf(defaults.documents), levelsOf(own.documents)], profiles);
       return { release: own.release, defaultsRelease: defaults.release, ...merged };

@@ -8,3 +8,4 @@ import './every-role.suite.js';
 import './grants-on-everything.suite.js';
 import './operators.suite.js';
 import './rebalancing.suite.js';
+import './stored-tokens.suite.js';

@@ -64,7 +64,7 @@ const FOR_WRITERS = [
 ];
 
 /** The operations whose subject may belong to any team, and which therefore require a role on everything. */
-const OF_EVERYTHING = / \/v1\/(znodes|sessions|evacuations\/|identity\/rotate)/;
+const OF_EVERYTHING = / \/v1\/(znodes|sessions|tokens|evacuations\/|identity\/rotate)/;
 
 /** Whether an operation requires an admin, because it changes the rules, or removes more than a release does. */
 const isForAdmins = (operation: string): boolean =>
@@ -82,6 +82,7 @@ const BODIES: readonly (readonly [RegExp, object])[] = [
   [/\/checks\/\{check\}$/, { health: 'passing' }],
   [/\/callers\/\{id\}$/, { sequence: 1 }],
   [/\/heartbeats$/, { heartbeats: [{ service: 'shop-web', id: 'w' }] }],
+  [/\/tokens\/\{name\}(\/grants)?$/, { grants: [{ role: 'viewer', services: '*' }] }],
   [/\/certificates$/, { csr: 'PEM' }],
   [/\/drain$/, { graceMs: 0 }],
   [/\/(releases|check|preflight|release-plan)$/, { changes }],
@@ -299,7 +300,9 @@ describe('who may do what', () => {
     const reader = entry('reader', { role: 'reader', ...on('shop') });
     const writer = entry('writer', { role: 'writer', ...on('shop') });
     const stranger = entry('stranger', { role: 'admin', ...on('bank') });
-    writeFileSync(tokenFile, `tokens:\n${reader}${writer}${stranger}`);
+    const neighbour = entry('neighbour', { role: 'admin', namespace: 'shop/ca' });
+    const owner = entry('owner', { role: 'admin', namespace: 'shop/cart' });
+    writeFileSync(tokenFile, `tokens:\n${reader}${writer}${stranger}${neighbour}${owner}`);
     platform = await stage.startPlatform({ CORRAL_PLATFORM_AUTH_TOKEN_FILE: tokenFile });
     // Who may ask about a stop depends on what has the id.
     const instance = { address: '127.0.10.1', port: 80 };
@@ -315,12 +318,16 @@ describe('who may do what', () => {
   afterAll(() => stage?.stop());
 
   /** Returns the status that a token gets from each operation, except the open ones. */
-  async function statuses(token: string | undefined): Promise<(readonly [operation: string, status: number])[]> {
+  async function statuses(
+    token: string | undefined,
+    application = '7',
+  ): Promise<(readonly [operation: string, status: number])[]> {
     const asked = operations.filter(([method, path]) => !OPEN.includes(`${method} ${path}`));
     return Promise.all(
       asked.map(async ([method, path]) => {
         const url = path
           .replace('{namespace}', 'shop')
+          .replace('{application}', application)
           .replace('{service}', 'shop-web')
           .replace(/\{(name|group)\}/, 'shop-db')
           .replace('sessions/{id}', 'sessions/0x7')
@@ -351,6 +358,17 @@ describe('who may do what', () => {
   it('lets no token over HTTP at what another may see', async () => {
     const let_in = (await statuses('stranger')).filter(([, status]) => status !== 403).map(([operation]) => operation);
     expect(let_in.sort()).toEqual([...LISTS].sort());
+  });
+
+  it('confines a grant on one application to the routes of that application', async () => {
+    const allowed = async (token: string): Promise<string[]> =>
+      (await statuses(token, 'cart'))
+        .filter(([operation, status]) => status !== 403 && !LISTS.includes(operation))
+        .map(([operation]) => operation);
+    expect(await allowed('neighbour')).toEqual([]);
+    expect(await allowed('owner')).toEqual(
+      operations.map((each) => each.join(' ')).filter((each) => each.includes('{application}')),
+    );
   });
 
   it('lets a reader over HTTP read, a writer write, and only an admin change schemas or remove applications', async () => {

@@ -14,7 +14,7 @@ export type Role = (typeof ROLES)[number];
 /** A role with its scope: a namespace of the configuration, or services, locks and groups by a prefix of their names. */
 export interface Grant {
   readonly role: Role;
-  /** A namespace, or `*` for all. */
+  /** A namespace, one of its applications as `namespace/application`, or `*` for all. */
   readonly namespace?: string | undefined;
   /** A prefix of service names, or `*` for all. */
   readonly services?: string | undefined;
@@ -94,7 +94,8 @@ function covers(
 ): boolean {
   switch (subject.kind) {
     case 'namespace':
-      return namespace === '*' || namespace === subject.namespace;
+      if (namespace === '*' || namespace === subject.namespace) return true;
+      return subject.application !== undefined && namespace === `${subject.namespace}/${subject.application}`;
     case 'service':
       return isPrefixOf(services, subject.service);
     case 'lock':

@@ -102,6 +102,14 @@ describe('a token of an OpenID provider', () => {
     expect((await identify(token({ sub: ACCOUNT }))).grants).toEqual([]);
   });
 
+  it('keeps its streams when the file changes for another caller', async () => {
+    const { identify, file, store } = open();
+    const callers = [await identify(token({ sub: ACCOUNT }, CLUSTER)), await identify(token({ groups: ['ops'] }))];
+    writeFileSync(join(directory, 'tokens.yaml'), JSON.stringify({ ...FILE, groups: [] }));
+    file.refresh();
+    expect(callers.map((caller) => store.isCurrent(caller))).toEqual([true, false]);
+  });
+
   it('is rejected once its key is withdrawn from the file, although it was verified before', async () => {
     const keysFile = join(directory, 'rotated.json');
     writeFileSync(keysFile, await keySetOf(cluster));
@@ -110,6 +118,7 @@ describe('a token of an OpenID provider', () => {
     const caller = await identify(used);
     writeFileSync(keysFile, `${loginKeys}\n`);
     file.refresh();
+    await new Promise<void>((resolve) => store.onChange(resolve));
     expect(store.isCurrent(caller)).toBe(false);
     await expect(identify(used)).rejects.toMatchObject({ status: 401 });
   });

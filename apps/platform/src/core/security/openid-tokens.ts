@@ -1,9 +1,11 @@
 import { ProblemError } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
-import { decodeJwt, jwtVerify, type JWTVerifyGetKey } from 'jose';
+import { decodeJwt, jwtVerify, type JWTPayload } from 'jose';
+import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '@corral/primitives';
 import type { Caller } from './access.js';
-import { keysOf } from './issuer-keys.js';
+import { IssuerKeys } from './issuer-keys.js';
+import { keySourceOf } from './key-sources.js';
 import { callerOf, claimAt } from './openid-claims.js';
 import type { GrantsByName, Issuer } from './token-file-issuers.js';
 import { hashToken } from './token-hash.js';
@@ -29,6 +31,29 @@ interface Verified extends Caller {
   readonly expiresAtMs: number;
 }
 
+/** All callers whose tokens one key has signed share this object. */
+interface UsedKey {
+  isWithdrawn: boolean;
+}
+
+interface TrustedKeys {
+  readonly keys: IssuerKeys;
+  readonly used: Map<string | undefined, UsedKey>;
+}
+
+/** Why a caller was accepted. It is kept so that a change of the file or the keys ends only the callers that it affects. */
+interface Proof {
+  readonly claims: JWTPayload;
+  readonly trustId: string;
+  readonly key: UsedKey;
+  /** The last review that the caller has passed. */
+  reviewCount?: number;
+}
+
+/** Tokens must be verified again when any of these settings changes. */
+const trustIdOf = ({ audience, issuer, keysFile, kubernetesCredentials }: Issuer): string =>
+  JSON.stringify([issuer, audience, keysFile, kubernetesCredentials]);
+
 /** Knows the callers whose tokens (JWT) an OpenID provider has signed. A token is verified once, and then known until it expires. */
 export class OpenIdTokens {
   readonly #source: IssuerSource;
@@ -36,9 +61,11 @@ export class OpenIdTokens {
   readonly #logger: Logger;
   readonly #clock: HostClock;
   readonly #verified = new Map<string, Verified>();
-  #callers = new WeakSet<Caller>();
+  readonly #proofs = new WeakMap<Caller, Proof>();
+  #reviewCount = 0;
+  #keysChanged: () => void = () => undefined;
   /** They outlive changes of the token file, so that cached keys still serve while a provider is down. */
-  readonly #keys = new Map<string, JWTVerifyGetKey>();
+  readonly #keys = new Map<string, TrustedKeys>();
 
   constructor(source: IssuerSource, main: MainIssuer | undefined, logger: Logger, clock: HostClock) {
     this.#clock = clock;
@@ -51,7 +78,7 @@ export class OpenIdTokens {
   find(token: string): Caller | undefined {
     const key = keyOf(token);
     const caller = this.#verified.get(key);
-    if (caller === undefined || caller.expiresAtMs > this.#clock.wallClockMs()) return caller;
+    if (caller === undefined || this.isCurrent(caller)) return caller;
     this.#verified.delete(key);
     return undefined;
   }
@@ -61,15 +88,39 @@ export class OpenIdTokens {
     return SHAPE.test(token) && this.find(token) === undefined ? this.#verify(token) : undefined;
   }
 
-  /** Whether the caller's token has not expired, and its groups grant what they did. */
+  /** Whether the caller's token has not expired, its key is still published, and the token file grants it what it did. */
   isCurrent(caller: Caller): boolean {
-    return this.#callers.has(caller) && (caller as Verified).expiresAtMs > this.#clock.wallClockMs();
+    const proof = this.#proofs.get(caller);
+    if (proof === undefined || (caller as Verified).expiresAtMs <= this.#clock.wallClockMs()) return false;
+    if (proof.reviewCount === this.#reviewCount) return true;
+    const issuer = this.#issuers.find((each) => trustIdOf(each) === proof.trustId);
+    const isSame =
+      issuer !== undefined &&
+      !proof.key.isWithdrawn &&
+      isDeepStrictEqual(callerOf(proof.claims, issuer, false).grants, caller.grants);
+    if (isSame) proof.reviewCount = this.#reviewCount;
+    else this.#proofs.delete(caller);
+    return isSame;
   }
 
-  /** Groups may grant something else: tokens are looked at anew. */
-  forget(): void {
-    this.#verified.clear();
-    this.#callers = new WeakSet();
+  /** The token file has changed, so each caller is compared with it again. */
+  review(): void {
+    this.#reviewCount += 1;
+    const trustIds = this.#issuers.map(trustIdOf);
+    for (const [trustId, { keys, used }] of this.#keys) {
+      if (trustIds.includes(trustId)) continue;
+      keys.close();
+      for (const key of used.values()) key.isWithdrawn = true;
+      this.#keys.delete(trustId);
+    }
+  }
+
+  onKeysChanged(listener: () => void): void {
+    this.#keysChanged = listener;
+  }
+
+  close(): void {
+    for (const { keys } of this.#keys.values()) keys.close();
   }
 
   async #verify(token: string): Promise<void> {
@@ -86,7 +137,11 @@ export class OpenIdTokens {
         currentDate: new Date(this.#clock.wallClockMs()),
         issuer: name,
       };
-      const { payload } = await jwtVerify(token, this.#keysOf(issuer), { ...rules, requiredClaims: ['exp', 'sub'] });
+      const { keys, used } = this.#keysOf(issuer);
+      const { payload, protectedHeader } = await jwtVerify(token, keys.find, {
+        ...rules,
+        requiredClaims: ['exp', 'sub'],
+      });
       // The token file may have changed meanwhile.
       const caller: Verified = {
         ...callerOf(payload, this.#issuerNamed(iss), name !== this.#main?.issuer),
@@ -96,7 +151,9 @@ export class OpenIdTokens {
         const fields = { issuer: name, claim: issuer.groupsClaim, remedy: MISSING_GROUPS_REMEDY };
         this.#logger('warn', 'found no groups in token of OpenID provider', fields);
       }
-      this.#callers.add(caller);
+      const key = used.get(protectedHeader.kid) ?? { isWithdrawn: false };
+      used.set(protectedHeader.kid, key);
+      this.#proofs.set(caller, { claims: payload, trustId: trustIdOf(issuer), key });
       this.#verified.set(keyOf(token), caller);
       for (const oldest of this.#verified.keys()) {
         if (this.#verified.size <= TOKENS_MAX) break;
@@ -111,18 +168,32 @@ export class OpenIdTokens {
     }
   }
 
-  #issuerNamed(name: string | undefined): Issuer {
+  get #issuers(): Issuer[] {
     const main = this.#main === undefined ? [] : [{ ...this.#main, groups: this.#source.groups }];
-    const found = [...main, ...this.#source.issuers].find(({ issuer }) => issuer === name);
+    return [...main, ...this.#source.issuers];
+  }
+
+  #issuerNamed(name: string | undefined): Issuer {
+    const found = this.#issuers.find(({ issuer }) => issuer === name);
     if (found === undefined) throw new Error('its issuer is not configured');
     return found;
   }
 
-  #keysOf(issuer: Issuer): JWTVerifyGetKey {
-    const id = JSON.stringify([issuer.issuer, issuer.keysFile]);
-    const keys = this.#keys.get(id) ?? keysOf(issuer);
-    this.#keys.set(id, keys);
-    return keys;
+  #keysOf(issuer: Issuer): TrustedKeys {
+    const known = this.#keys.get(trustIdOf(issuer));
+    if (known !== undefined) return known;
+    const used: TrustedKeys['used'] = new Map();
+    const keys = new IssuerKeys(keySourceOf(issuer), this.#clock, this.#logger, (keyIds) => {
+      for (const [keyId, key] of used) {
+        // A token that names no key may have been signed by any of them.
+        key.isWithdrawn = keyId === undefined || keyIds.includes(keyId);
+        if (key.isWithdrawn) used.delete(keyId);
+      }
+      this.#reviewCount += 1;
+      this.#keysChanged();
+    });
+    this.#keys.set(trustIdOf(issuer), { keys, used });
+    return { keys, used };
   }
 }
 

@@ -1,8 +1,15 @@
 import { ProblemError } from '@corral/api';
 import { isSameOrBelow } from '@corral/model';
 
-/** The ids of leases, each of which is all that it takes to end one, the hashes of passwords, and the mesh's CA. */
-const PRIVATE = ['/corral/leases', '/corral/registry/leases', '/corral/acl', '/corral/identity'];
+/** The ids of leases, each of which is all that it takes to end one, the hashes of passwords and tokens, and the CAs. */
+const PRIVATE = [
+  '/corral/leases',
+  '/corral/registry/leases',
+  '/corral/acl',
+  '/corral/identity',
+  '/corral/tokens',
+  '/corral/cluster',
+];
 
 const BELOW_PRIVATE = new RegExp(`(${PRIVATE.join('|')})/\\S+`, 'g');
 

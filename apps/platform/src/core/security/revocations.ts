@@ -1,6 +1,7 @@
-/** The names that have left the token file since this platform started. A token that has only expired, or has a new secret, keeps its name. */
+/** The names that have left the token file or the cluster since this platform started. A token that has only expired, or has a new secret, keeps its name. */
 export class Revocations {
   readonly #listeners: ((names: ReadonlySet<string>) => void)[] = [];
+  readonly #bySource = new Map<string, readonly string[]>();
   #listed: ReadonlySet<string> = new Set();
   #names: ReadonlySet<string> = new Set();
 
@@ -9,7 +10,7 @@ export class Revocations {
     return this.#names;
   }
 
-  /** The names that the file has now. */
+  /** The names that exist now. */
   get listed(): ReadonlySet<string> {
     return this.#listed;
   }
@@ -18,8 +19,9 @@ export class Revocations {
     this.#listeners.push(listener);
   }
 
-  /** The file has these names now. */
-  update(present: readonly string[]): void {
+  /** The source has these names now. */
+  update(ofSource: readonly string[], source: 'cluster' | 'file' = 'file'): void {
+    const present = [...this.#bySource.set(source, ofSource).values()].flat();
     const names = new Set([...this.#names, ...this.#listed]);
     for (const name of present) names.delete(name);
     this.#listed = new Set(present);

@@ -4,11 +4,16 @@ import type { Logger } from 'pino';
 import { libraryLogger } from '../logging/log.js';
 import type { PlatformConfig } from '../settings/load-platform-configuration.js';
 import { readKeys } from './read-keys.js';
+import { StoredTokens } from './stored-tokens.js';
+import type { TokenFileStore } from './token-file-store.js';
 import { OPEN_STORE, type TokenStore } from './token-store.js';
 
 /** What the platform keeps to itself. */
 export interface Secrets {
   readonly tokens: TokenStore;
+  /** These are the parts of `tokens` that can be listed. Each is absent while its setting is off. */
+  readonly file?: TokenFileStore;
+  readonly stored?: StoredTokens | undefined;
   /** Keys for values that are encrypted at rest. */
   readonly keys: KeyRing | undefined;
 }
@@ -31,5 +36,11 @@ export async function openSecrets(config: PlatformConfig, log: Logger, clock: Ho
     import('./openid-tokens.js'),
     import('./all-tokens.js'),
   ]);
-  return { keys, tokens: new AllTokens(file, new OpenIdTokens(file, main, logger, clock), clock) };
+  const stored = config.hasStoredTokens ? new StoredTokens(logger, clock) : undefined;
+  return {
+    keys,
+    file,
+    stored,
+    tokens: new AllTokens(file, new OpenIdTokens(file, main, logger, clock), clock, stored),
+  };
 }

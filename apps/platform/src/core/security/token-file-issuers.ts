@@ -17,11 +17,13 @@ export interface Issuer {
   readonly groupsClaim: string;
   /** A JSON Web Key Set. Without it, the keys are found by OpenID discovery. */
   readonly keysFile?: string | undefined;
+  /** A directory with the `token` and `ca.crt` of a service account. With it, the keys come from Kubernetes' API server. */
+  readonly kubernetesCredentials?: string | undefined;
   readonly groups: GrantsByName;
   readonly subjects?: GrantsByName | undefined;
 }
 
-const KEYS = 'issuer, audience, groupsClaim, keysFile, groups, subjects';
+const KEYS = 'issuer, audience, groupsClaim, keysFile, kubernetesCredentials, groups, subjects';
 
 /** @throws TokenFileError */
 export function parseGroups(file: string, text: string): GrantsByName {
@@ -38,11 +40,20 @@ export function parseIssuers(file: string, text: string): Issuer[] {
   return readList(file, text, 'issuers').map(({ item, refuse }) => {
     const fields = isMap(item) ? (item.toJSON() as Record<string, unknown>) : {};
     refuseToken(fields, 'issuers', refuse);
-    const { issuer, audience, groupsClaim = 'groups', keysFile, groups = [], subjects = [], ...others } = fields;
+    const {
+      issuer,
+      audience,
+      groupsClaim = 'groups',
+      keysFile,
+      kubernetesCredentials,
+      groups = [],
+      subjects = [],
+      ...others
+    } = fields;
     const [other] = Object.keys(others);
     if (other !== undefined) refuse(`${other} does not exist; allowed: ${KEYS}`);
-    if (keysFile !== undefined && typeof keysFile !== 'string') return refuse('keysFile is invalid; allowed: a file');
-    if (typeof issuer !== 'string' || (keysFile === undefined && !isSafeUrl(issuer))) {
+    const keys = readKeyPaths(file, keysFile, kubernetesCredentials, refuse);
+    if (typeof issuer !== 'string' || (keys === undefined && !isSafeUrl(issuer))) {
       return refuse('issuer is invalid; allowed: the URL of the provider: https, or http on loopback');
     }
     if (seen.has(issuer)) refuse(`"${issuer}" is there twice`);
@@ -57,11 +68,28 @@ export function parseIssuers(file: string, text: string): Issuer[] {
       issuer,
       audience,
       groupsClaim,
-      keysFile: keysFile === undefined ? undefined : resolve(dirname(file), keysFile),
+      ...keys,
       groups: new Map(groups.map((group) => readNamed(group, 'group', refuse))),
       subjects: new Map(subjects.map((subject) => readNamed(subject, 'subject', refuse))),
     };
   });
+}
+
+function readKeyPaths(
+  file: string,
+  keysFile: unknown,
+  credentials: unknown,
+  refuse: Refuse,
+): Pick<Issuer, 'keysFile' | 'kubernetesCredentials'> | undefined {
+  if (credentials !== undefined) {
+    return typeof credentials === 'string' && keysFile === undefined
+      ? { kubernetesCredentials: resolve(dirname(file), credentials) }
+      : refuse('kubernetesCredentials is invalid; allowed: a directory, without keysFile beside it');
+  }
+  if (keysFile === undefined) return undefined;
+  return typeof keysFile === 'string'
+    ? { keysFile: resolve(dirname(file), keysFile) }
+    : refuse('keysFile is invalid; allowed: a file');
 }
 
 function readNamed(value: unknown, kind: string, refuse: Refuse): [string, Grant[]] {

@@ -5,7 +5,7 @@ import type { Caller } from './access.js';
 import { Revocations } from './revocations.js';
 import { parseTokenFile, type TokenEntry } from './token-file.js';
 import { type GrantsByName, type Issuer, parseGroups, parseIssuers } from './token-file-issuers.js';
-import { hashToken } from './token-hash.js';
+import { TokenIndex } from './token-index.js';
 import { TokenFileError, type TokenStore } from './token-store.js';
 
 /** How often the file is checked for changes. A check costs one system call. */
@@ -27,20 +27,15 @@ export class TokenFileStore implements TokenStore {
   readonly revocations = new Revocations();
   readonly #file: string;
   readonly #log: Logger;
-  readonly #clock: HostClock;
   readonly #stopPolling: () => void;
-  #byHash: ReadonlyMap<string, TokenEntry> = new Map();
-  #bySubject: ReadonlyMap<string, TokenEntry> = new Map();
-  #current: ReadonlySet<object> = new Set();
+  readonly #index: TokenIndex;
   #content: TokenFile = { entries: [], groups: new Map(), issuers: [] };
-  #nextExpiryMs = Infinity;
   #seen: string;
-  #seenKeys = '';
   #changed: () => void = () => undefined;
 
   /** @throws TokenFileError if the file is unreadable or invalid at the start. */
   constructor(file: string, log: Logger, clock: HostClock = HostClock.system) {
-    this.#clock = clock;
+    this.#index = new TokenIndex(clock);
     this.#file = file;
     this.#log = log;
     this.#seen = stampOf(file);
@@ -49,13 +44,16 @@ export class TokenFileStore implements TokenStore {
   }
 
   find(token: string): Caller | undefined {
-    // The lookup need not take constant time: its timing reveals at most something about the hash, which does not help to find the token.
-    return this.#unlessExpired(this.#byHash.get(keyOf(hashToken(token))));
+    return this.#index.find(token);
   }
 
   /** Returns the caller whose certificate has this subject, which is given in the form of RFC 2253. */
   findByCertificate(subject: string): Caller | undefined {
-    return this.#unlessExpired(this.#bySubject.get(subject));
+    return this.#index.findByCertificate(subject);
+  }
+
+  get entries(): readonly TokenEntry[] {
+    return this.#content.entries;
   }
 
   /** The grants of each group of the OpenID provider that the settings name. */
@@ -69,7 +67,7 @@ export class TokenFileStore implements TokenStore {
   }
 
   isCurrent(caller: object): boolean {
-    return this.#current.has(caller);
+    return this.#index.isCurrent(caller);
   }
 
   onChange(listener: () => void): void {
@@ -78,23 +76,13 @@ export class TokenFileStore implements TokenStore {
 
   /** Reads the file again if it has changed, and drops the entries that have expired. */
   refresh(): void {
-    if (this.#nextExpiryMs <= this.#clock.wallClockMs()) {
-      this.#use(this.#content);
-      this.#changed();
-    }
-    // A token is verified only once, so one whose key was withdrawn would otherwise stay valid until it expires.
-    const keysStamp = keysStampOf(this.#content);
-    if (keysStamp !== this.#seenKeys) {
-      this.#seenKeys = keysStamp;
-      this.#changed();
-      this.#log('info', 'read the keys of an issuer again');
-    }
+    if (this.#index.takeExpiry()) this.#changed();
     const stamp = stampOf(this.#file);
     if (stamp === this.#seen) return;
     this.#seen = stamp;
     try {
       const read = readTokenFile(this.#file);
-      this.#use({ ...read, entries: keepKnown([...this.#current] as TokenEntry[], read.entries) });
+      this.#use(read);
       this.#changed();
       this.#log('info', 'token file read again', { tokens: read.entries.length });
     } catch (error) {
@@ -109,43 +97,16 @@ export class TokenFileStore implements TokenStore {
   }
 
   #use(content: TokenFile): void {
-    const entries = content.entries.filter((entry) => this.#unlessExpired(entry));
-    const by = (keyOfEntry: (entry: TokenEntry) => string | undefined): ReadonlyMap<string, TokenEntry> =>
-      new Map(entries.map((entry) => [keyOfEntry(entry) ?? '', entry] as const).filter(([key]) => key !== ''));
-    this.#byHash = by(({ hash }) => hash && keyOf(hash));
-    this.#bySubject = by(({ certificateSubject }) => certificateSubject);
-    this.#current = new Set(entries);
-    if (content !== this.#content) this.#seenKeys = keysStampOf(content);
+    this.#index.use(content.entries);
     this.#content = content;
     this.revocations.update(content.entries.map(({ name }) => name));
-    this.#nextExpiryMs = Math.min(...entries.map(({ expiresAtMs = Infinity }) => expiresAtMs));
   }
-
-  #unlessExpired(entry: TokenEntry | undefined): TokenEntry | undefined {
-    return entry?.expiresAtMs !== undefined && entry.expiresAtMs <= this.#clock.wallClockMs() ? undefined : entry;
-  }
-}
-
-function keyOf(hash: Buffer): string {
-  return hash.toString('base64');
 }
 
 /** Returns a text that changes whenever the file is modified or replaced. */
 function stampOf(file: string): string {
   const stat = statSync(file, { throwIfNoEntry: false, bigint: true });
   return stat === undefined ? 'absent' : `${stat.ino}:${stat.size}:${stat.mtimeNs}`;
-}
-
-function keysStampOf({ issuers }: TokenFile): string {
-  return issuers.map(({ keysFile }) => keysFile && stampOf(keysFile)).join();
-}
-
-/** Reuses the objects of unchanged entries, because open streams hold them as their callers, and `isCurrent` compares by identity. */
-function keepKnown(known: readonly TokenEntry[], entries: readonly TokenEntry[]): TokenEntry[] {
-  const textOf = ({ name, hash, certificateSubject, expiresAtMs, grants }: TokenEntry): string =>
-    JSON.stringify([name, hash?.toString('hex'), certificateSubject, expiresAtMs, grants]);
-  const byText = new Map(known.map((entry) => [textOf(entry), entry]));
-  return entries.map((entry) => byText.get(textOf(entry)) ?? entry);
 }
 
 /** @throws TokenFileError */

@@ -26,8 +26,8 @@ const SUBJECT = /^[A-Za-z\d.]+=\S(.*\S)?$/u;
 const PREFIX = /^[^\s/\p{Cc}]{1,128}$/u;
 
 /** What a role can be granted on, and the names there; `*` stands for all. */
-const PARTS: Readonly<Record<string, RegExp>> = {
-  namespace: NAME_PATTERN,
+const PARTS: Readonly<Record<string, Pick<RegExp, 'test'>>> = {
+  namespace: { test: (scope) => scope.split('/').every((name, at) => at < 2 && NAME_PATTERN.test(name)) },
   services: PREFIX,
   locks: PREFIX,
   failover: PREFIX,
@@ -119,7 +119,7 @@ export function readGrant(value: unknown, name: string, refuse: Refuse): Grant {
   return { role: role as Role, ...on };
 }
 
-function checkPart(field: string, value: unknown, pattern: RegExp, refuse: Refuse): void {
+function checkPart(field: string, value: unknown, pattern: Pick<RegExp, 'test'>, refuse: Refuse): void {
   if (value === '*' || (typeof value === 'string' && pattern.test(value))) return;
   refuse(`${field} ${JSON.stringify(value)} is invalid; allowed: a name, or "*" for all`);
 }

@@ -2,6 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 
 /** Tokens are random, so that one round of a fast hash is enough: there is nothing to guess. */
 const TOKEN_BYTES = 32;
+export const TOKEN_PREFIX = 'corral_';
 
 /** The SHA-256 of a token. */
 export function hashToken(token: string): Buffer {
@@ -10,5 +11,5 @@ export function hashToken(token: string): Buffer {
 
 /** Generates a random token. Its prefix lets scanners of source code find one that was committed by mistake. */
 export function makeToken(): string {
-  return `corral_${randomBytes(TOKEN_BYTES).toString('base64url')}`;
+  return `${TOKEN_PREFIX}${randomBytes(TOKEN_BYTES).toString('base64url')}`;
 }

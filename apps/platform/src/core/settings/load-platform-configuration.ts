@@ -77,6 +77,7 @@ function problemsAmong(candidate: PlatformSettings, written: readonly WrittenVal
   return [
     ...openToStrangers(candidate, written),
     ...incompleteOpenId(candidate, written),
+    ...storedTokensAlone(candidate, written),
     ...mixedTrees(candidate, written),
   ];
 }
@@ -96,6 +97,19 @@ function openToStrangers(candidate: PlatformSettings, written: readonly WrittenV
         `${JSON.stringify(address)} is open to the network without authentication; allowed: a loopback ` +
         'address, or platform.auth.tokenFile (CORRAL_PLATFORM_AUTH_TOKEN_FILE) beside it, for which `corral token create` makes lines',
     }));
+}
+
+function storedTokensAlone(
+  { hasStoredTokens, tokenFile }: PlatformSettings,
+  written: readonly WrittenValue[],
+): ConfigurationProblem[] {
+  if (!hasStoredTokens || tokenFile !== undefined) return [];
+  return [
+    {
+      ...placeOf('hasStoredTokens', written),
+      sentence: 'needs platform.auth.tokenFile, with the admin who issues the first token',
+    },
+  ];
 }
 
 function incompleteOpenId(

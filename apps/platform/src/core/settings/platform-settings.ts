@@ -165,6 +165,10 @@ export class PlatformSettings {
   @TextSetting('auth.tokenFile', FILE, 'a file')
   tokenFile: string | undefined = undefined;
 
+  /** Also accepts the tokens that `corral token issue` stores in the cluster. Turn it on only if ACLs protect the tree. */
+  @FlagSetting('auth.storedTokens')
+  hasStoredTokens = false;
+
   /**
    * An OpenID provider whose tokens are accepted in addition to those of the token file. The token file says what the provider's groups may
    * do.

@@ -3,6 +3,7 @@ import { apiControllers } from '../../transport/api-controller.js';
 import { RegistryModule } from '../registry/registry.module.js';
 import { AdminController } from './admin.controller.js';
 import { AdminService, CALLER } from './admin.service.js';
+import { BackupMetrics } from './backup-metrics.js';
 import { EnsembleAccess } from './ensemble-access.js';
 import { FleetMetrics } from './fleet-metrics.js';
 import { MembersModule } from './members/members.module.js';
@@ -14,6 +15,6 @@ import { ZnodesModule } from './znodes/znodes.module.js';
 @Module({
   imports: [MembersModule, OverviewModule, ZnodesModule, SessionsModule, RegistryModule],
   controllers: [AdminController, ...apiControllers(CALLER, AdminService)],
-  providers: [AdminService, EnsembleAccess, FleetMetrics],
+  providers: [AdminService, BackupMetrics, EnsembleAccess, FleetMetrics],
 })
 export class AdminModule {}

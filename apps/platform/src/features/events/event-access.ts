@@ -1,10 +1,13 @@
 import type { EventSubject, TimelineEvent } from '@corral/api';
-import type { Subject } from '@corral/api/internal';
+import { type Subject, theNamespace } from '@corral/api/internal';
 import { type Caller, mayDo } from '../../core/security/access.js';
 
 /** Returns the subject that a caller must be allowed to read in order to see an event. */
 export function accessSubjectOf({ kind, name }: EventSubject): Subject {
-  if (kind === 'application') return { kind: 'namespace', namespace: name.split('/')[0]! };
+  if (kind === 'application') {
+    const [namespace = '', application] = name.split('/');
+    return theNamespace({ namespace, application });
+  }
   if (kind === 'service') return { kind, service: name };
   if (kind === 'failover-group' || kind === 'shard-group') return { kind, group: name };
   if (kind === 'job') return { kind: 'lock', lock: name };

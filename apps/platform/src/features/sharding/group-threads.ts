@@ -92,8 +92,8 @@ export class GroupThreads {
   }
 
   #start(): Thread {
-    const { connect, sessionTimeoutMs, auth } = this.ensemble.options;
-    const workerData = { connect, sessionTimeoutMs, auth, tls: this.#tls() };
+    const { connect, followMembers, sessionTimeoutMs, auth } = this.ensemble.options;
+    const workerData = { connect, followMembers, sessionTimeoutMs, auth, tls: this.#tls() };
     const worker = this.host.startThread(THREAD, {
       workerData,
       execArgv: [],

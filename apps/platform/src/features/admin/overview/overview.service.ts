@@ -1,4 +1,4 @@
-import { anyGrant, DEFAULTS, type Feature, type Nothing, type Operation } from '@corral/api/internal';
+import { anyGrant, DEFAULTS, type Feature, type Nothing, type Operation, theNamespace } from '@corral/api/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
@@ -92,8 +92,6 @@ export class OverviewService extends ApiService<OverviewOperations> {
   }
 
   async #scopesOf(caller: Caller): Promise<readonly ScopeSummary[]> {
-    return (await this.scopes.all()).filter(({ scope: { namespace } }) =>
-      mayDo(caller, 'reader', { kind: 'namespace', namespace }),
-    );
+    return (await this.scopes.all()).filter(({ scope }) => mayDo(caller, 'reader', theNamespace(scope)));
   }
 }

@@ -26,7 +26,7 @@ export class MemberClients implements OnApplicationShutdown {
           ...(tls && { tls }),
           ...(sessionTimeoutMs && { sessionTimeoutMs }),
         };
-        const client = new Client(options).start();
+        const client = new Client({ ...options, followMembers: false }).start();
         return { client, close: () => void client.close() };
       },
       { feedsMax: CLIENTS_MAX, idleMs: IDLE_MS, clock: ensemble.clock },

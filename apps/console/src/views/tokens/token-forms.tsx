@@ -1,0 +1,157 @@
+import type { IssuedToken } from '@corral/platform/internal';
+import { Button, Group, NativeSelect, NumberInput, Text, TextInput } from '@mantine/core';
+import { useState } from 'react';
+import { path, request } from '../../common/api/request.js';
+import { useAction } from '../../common/api/use-action.js';
+import { Command } from '../../common/ui/command.js';
+import { Form } from '../../common/ui/form.js';
+
+const DAY_MS = 86_400_000;
+const ROLES = ['viewer', 'reader', 'writer', 'admin'];
+const SCOPES = ['namespace', 'services', 'locks', 'failover', 'sharding'];
+
+interface TokenFormProps {
+  readonly name: string;
+  readonly close: () => void;
+}
+
+interface GrantRow {
+  readonly role: string;
+  readonly scope: string;
+  readonly name: string;
+}
+
+const NEW_ROW: GrantRow = { role: 'viewer', scope: 'namespace', name: '' };
+
+export function IssueForm({ close }: Pick<TokenFormProps, 'close'>): React.JSX.Element {
+  const [name, setName] = useState('');
+  const [days, setDays] = useState<number | string>('');
+  const [rows, setRows] = useState([NEW_ROW]);
+  const [issued, setIssued] = useState<IssuedToken>();
+  const grants = rows.filter((row) => row.name !== '').map((row) => ({ role: row.role, [row.scope]: row.name }));
+  const body = { grants, expiresInMs: days === '' ? undefined : Number(days) * DAY_MS };
+  const issue = useAction(() => request<IssuedToken>(path`v1/tokens/${name}`, { method: 'POST', body }), {
+    done: () => `Issued ${name}`,
+    onDone: setIssued,
+    showsProblem: true,
+  });
+  if (issued !== undefined) return <Secret {...issued} close={close} />;
+  return (
+    <Form
+      submit="Issue"
+      onSubmit={() => issue.run(undefined)}
+      onCancel={close}
+      isValid={name !== '' && grants.length > 0}
+      isRunning={issue.isRunning}
+      problem={issue.problem}
+    >
+      <TextInput
+        label="Token name"
+        value={name}
+        onChange={({ target }) => setName(target.value.trim())}
+        data-autofocus
+      />
+      {rows.map((row, at) => (
+        <GrantFields
+          key={at}
+          row={row}
+          onChange={(changed) => setRows(rows.map((each, other) => (other === at ? changed : each)))}
+        />
+      ))}
+      <Button variant="default" onClick={() => setRows([...rows, NEW_ROW])}>
+        Add a grant
+      </Button>
+      <NumberInput
+        label="Lifetime in days"
+        placeholder="Unlimited"
+        value={days}
+        onChange={setDays}
+        min={1}
+        allowDecimal={false}
+        hideControls
+      />
+    </Form>
+  );
+}
+
+function GrantFields({
+  onChange,
+  row,
+}: {
+  readonly row: GrantRow;
+  readonly onChange: (row: GrantRow) => void;
+}): React.JSX.Element {
+  const isNamespace = row.scope === 'namespace';
+  return (
+    <Group grow>
+      <NativeSelect
+        label="Role"
+        data={ROLES}
+        value={row.role}
+        onChange={({ target }) => onChange({ ...row, role: target.value })}
+      />
+      <NativeSelect
+        label="Scope"
+        data={SCOPES}
+        value={row.scope}
+        onChange={({ target }) => onChange({ ...row, scope: target.value })}
+      />
+      <TextInput
+        label={isNamespace ? 'Name' : 'Prefix'}
+        placeholder={isNamespace ? 'shop, shop/pricing or *' : 'shop- or *'}
+        value={row.name}
+        onChange={({ target }) => onChange({ ...row, name: target.value.trim() })}
+      />
+    </Group>
+  );
+}
+
+export function RotateForm({ close, name }: TokenFormProps): React.JSX.Element {
+  const [issued, setIssued] = useState<IssuedToken>();
+  const rotate = useAction(() => request<IssuedToken>(path`v1/tokens/${name}/rotate`, { method: 'POST', body: {} }), {
+    done: () => `Rotated ${name}`,
+    onDone: setIssued,
+    showsProblem: true,
+  });
+  if (issued !== undefined) return <Secret {...issued} close={close} />;
+  return (
+    <Form
+      submit="Rotate"
+      onSubmit={() => rotate.run(undefined)}
+      onCancel={close}
+      isRunning={rotate.isRunning}
+      problem={rotate.problem}
+    >
+      <Text>The token gets a new secret. The present one keeps working for one day, unless it expires sooner.</Text>
+    </Form>
+  );
+}
+
+export function RevokeForm({ close, name }: TokenFormProps): React.JSX.Element {
+  const revoke = useAction(() => request(path`v1/tokens/${name}`, { method: 'DELETE' }), {
+    done: () => `Revoked ${name}`,
+    onDone: close,
+    showsProblem: true,
+  });
+  return (
+    <Form
+      submit="Revoke"
+      color="red"
+      onSubmit={() => revoke.run(undefined)}
+      onCancel={close}
+      isRunning={revoke.isRunning}
+      problem={revoke.problem}
+    >
+      <Text>Every platform rejects the token at once, and its instances and locks end. This cannot be undone.</Text>
+    </Form>
+  );
+}
+
+function Secret({ close, token }: IssuedToken & TokenFormProps): React.JSX.Element {
+  return (
+    <Form submit="Done" onSubmit={close}>
+      <Text>Copy the token now. Corral stores only its hash, and cannot show it again.</Text>
+      <Command>{token}</Command>
+    </Form>
+  );
+}
