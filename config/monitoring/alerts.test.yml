@@ -82,6 +82,25 @@ tests:
           exp_samples: [{ labels: '{}', value: 1 }],
         }
 
+  - name: backups have stopped, and a token expires
+    interval: 1m
+    input_series:
+      - { series: 'corral_platform_backup_age_seconds{instance="p1"}', values: '86400+60x130' }
+      - { series: 'corral_platform_tokens_expiring{instance="p1"}', values: '1x130' }
+    alert_rule_test:
+      - { eval_time: 50m, alertname: CorralBackupOld, exp_alerts: [] }
+    promql_expr_test:
+      - {
+          expr: 'count(ALERTS{alertname="CorralBackupOld", alertstate="firing"})',
+          eval_time: 2h,
+          exp_samples: [{ labels: '{}', value: 1 }],
+        }
+      - {
+          expr: 'count(ALERTS{alertname="CorralTokenExpires", alertstate="firing"})',
+          eval_time: 2h,
+          exp_samples: [{ labels: '{}', value: 1 }],
+        }
+
   - name: a comparison finds other data
     interval: 1m
     input_series:
@@ -94,7 +113,7 @@ tests:
           - exp_labels: { severity: critical, instance: zk2 }
             exp_annotations:
               summary: member zk2 has found a difference between its tree and that of another member
-              action: 'Delete nothing: either tree may be the wrong one. A member that a quorum contradicts resynchronizes by itself. If the alert persists, see "Handle a corrupt member" in docs/operations/set-up.md.'
+              action: 'Delete nothing: either tree may be the wrong one. A member that a quorum contradicts resynchronizes by itself. If the alert persists, see "Handle a corrupt member" in docs/reference/ensembles.md.'
 
   - name: a member finds its tree corrupt while it starts
     interval: 1m

@@ -95,7 +95,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'member {{ $labels.instance }} has found a difference between its tree and that of another member'
-          action: 'Delete nothing: either tree may be the wrong one. A member that a quorum contradicts resynchronizes by itself. If the alert persists, see "Handle a corrupt member" in docs/operations/set-up.md.'
+          action: 'Delete nothing: either tree may be the wrong one. A member that a quorum contradicts resynchronizes by itself. If the alert persists, see "Handle a corrupt member" in docs/reference/ensembles.md.'
       - alert: CorralTreeCorrupt
         expr: 'time() - (corral_tree_corruption_timestamp_seconds > 0) < 3600'
         labels: { severity: warning }
@@ -116,6 +116,20 @@ groups:
         annotations:
           summary: 'a certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
           action: 'Renew it; changed files are loaded without a restart. "corral certificate" issues one.'
+      - alert: CorralTokenExpires
+        expr: 'max(corral_platform_tokens_expiring) > 0'
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: 'tokens that expire soon: {{ $value }}'
+          action: '"corral token list" names them. Rotate those that are still needed, and revoke the others.'
+      - alert: CorralBackupOld
+        expr: 'min(corral_platform_backup_age_seconds > 0) > 25 * 3600'
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'no backup has passed its check for {{ $value | humanizeDuration }}'
+          action: 'Look for "failed to take a backup" in the logs of the hosts, or at the last job of the chart.'
       - alert: CorralPlatformDown
         expr: 'up{job="corral-platform"} == 0'
         for: 1m

@@ -8,9 +8,10 @@ const sources = ['apps/{cli,platform}/src/**/*.ts', 'libs/{agent,api,platform-cl
 /** They talk to the operating system or to a real network, and a simulation replaces them as a whole. */
 const adapters = [
   'apps/platform/src/core/logging/log.ts',
-  'apps/platform/src/core/security/issuer-keys.ts',
+  'apps/platform/src/core/security/key-sources.ts',
   'apps/platform/src/protocols/dns/dns-forwarder.ts',
   'apps/platform/src/serve-platform.ts',
+  'apps/cli/src/cluster/{authority,cluster-directory,host/backup-schedule,operator/hosts}.ts',
   'apps/cli/src/commands/run/own-address.ts',
   'apps/cli/src/grants/{command-guard,machine-clock,spawn-guard}.ts',
   'apps/cli/src/start/compiled-code.ts',

@@ -37,6 +37,11 @@ const COORDINATION: readonly Row[] = [
 const SERVERS: readonly Row[] = [
   ['serve', 'run a server in the foreground', async () => (await import('./commands/servers/serve.js')).serve],
   [
+    'cluster',
+    'set up a cluster, and replace its hosts',
+    async () => (await import('./commands/cluster/cluster.js')).cluster,
+  ],
+  [
     'platform',
     'run a platform on a remote ensemble',
     async () => (await import('./commands/servers/platform.js')).platform,

@@ -1,3 +1,3 @@
 /** For Corral's own packages: it may change in any release. It loads the X.509 library. */
 export { privateKeyPem } from './keys.js';
-export { algorithmOf, rootCertificate, signerOf, type Validity } from './x509.js';
+export { algorithmOf, crossCertificate, rootCertificate, signerOf, type Validity } from './x509.js';

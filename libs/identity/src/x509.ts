@@ -41,6 +41,25 @@ export async function rootCertificate(key: KeyObject, subject: Subject, validity
   ]);
 }
 
+/** Certifies a root with the key of an earlier one, so that programs which know only the earlier root accept what the new one signs. */
+export async function crossCertificate(rootPem: string, earlierPem: string, earlierKeyPem: string): Promise<string> {
+  const root = new x509.X509Certificate(rootPem);
+  const earlier = new x509.X509Certificate(earlierPem);
+  const key = createPrivateKey(earlierKeyPem);
+  const { keyId } = earlier.getExtension(x509.SubjectKeyIdentifierExtension)!;
+  const certificate = await x509.X509CertificateGenerator.create({
+    issuer: earlier.subjectName,
+    signingAlgorithm: algorithmOf(key),
+    signingKey: await signingKeyOf(key),
+    subject: root.subjectName,
+    publicKey: root.publicKey,
+    notBefore: root.notBefore,
+    notAfter: root.notAfter,
+    extensions: [...root.extensions, new x509.AuthorityKeyIdentifierExtension(keyId)],
+  });
+  return `${certificate.toString('pem')}\n`;
+}
+
 /** Parses a CA's certificate and key once. What it signs passes strict RFC 5280 verification, which Python 3.13 does by default. */
 export async function signerOf(certificatePem: string, keyPem: string): Promise<Signer> {
   const certificate = new x509.X509Certificate(certificatePem);

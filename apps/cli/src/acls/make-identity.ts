@@ -12,8 +12,11 @@ export interface DigestIdentity {
 }
 
 /** Makes an identity of ZooKeeper's scheme `digest`. */
-export function makeIdentity(name: string): DigestIdentity {
-  const user = `${name}:${randomBytes(PASSWORD_BYTES).toString('base64url')}`;
+export function makeIdentity(
+  name: string,
+  password: string = randomBytes(PASSWORD_BYTES).toString('base64url'),
+): DigestIdentity {
+  const user = `${name}:${password}`;
   const hash = createHash('sha1').update(user).digest('base64');
   return { credentials: `digest:${user}`, entry: `digest:${name}:${hash}` };
 }

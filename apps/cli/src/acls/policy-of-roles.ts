@@ -39,6 +39,8 @@ export function policyOfRoles(roles: AccessRoles): AclPolicy {
     { paths: ['/corral/webhooks'], acl: grant() },
     // The mesh's CA, encrypted.
     { paths: ['/corral/identity'], acl: grant() },
+    // The hashes of tokens, and the record of a cluster with its encrypted CA.
+    { paths: ['/corral/tokens', '/corral/cluster'], acl: grant() },
     // It has the hashes of passwords.
     { paths: [ACL_POLICY_PATH], acl: grant([read, known.filter((each) => !isWorld(each))]) },
     // It names who changed what.

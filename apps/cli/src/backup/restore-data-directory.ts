@@ -1,7 +1,14 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { storageLayoutOf } from '@corral/coordinator';
 import { formatZxid } from '@corral/primitives';
-import { BackupTree, copyBackup, highestEpochOfBackup, type NewHistory, type PointInTime } from '@corral/storage';
+import {
+  BackupTree,
+  copyBackup,
+  highestEpochOfBackup,
+  type NewHistory,
+  type PointInTime,
+  type ZnodeRewrite,
+} from '@corral/storage';
 import { CommandFailedError } from '../command.js';
 import { type OutputOptions, show } from '../output/output-option.js';
 import { DECISIONS } from '../recovery/decisions.js';
@@ -9,17 +16,40 @@ import { newHistoryLines, newHistoryOf } from '../recovery/new-history.js';
 import { nextEpoch } from '../recovery/next-epoch.js';
 import { RestoredEpoch } from './restored-epoch.js';
 
-export interface DataDirectoryRestore extends OutputOptions {
+const MEMBERS_PATH = '/zookeeper/config';
+
+export interface DataDirectoryRestore {
   readonly from: string;
   readonly outDirectory: string;
   readonly until: PointInTime | undefined;
   /** The highest epoch that the operator knows of. */
   readonly afterEpoch: number;
+  /** Whether to forget the members in the backup, so that those of the configuration files count. */
+  readonly hasNewMembers: boolean;
 }
 
-/** Makes a data directory that continues from a backup in a new epoch. */
-export async function restoreDataDirectory(restore: DataDirectoryRestore): Promise<void> {
-  const { afterEpoch, from, outDirectory, until } = restore;
+interface RestoredDirectory {
+  readonly facts: { readonly zxid: string; readonly lastTimeMs: number | undefined; readonly epoch: number };
+  readonly lines: readonly [string, ...string[]];
+}
+
+/** Makes a data directory, and tells the operator what to do with it. */
+export async function restoreDataDirectory(restore: DataDirectoryRestore & OutputOptions): Promise<void> {
+  const { facts, lines } = await writeDataDirectory(restore);
+  const undone = DECISIONS.map(({ text }) => text);
+  await show(restore, { directory: restore.outDirectory, ...facts, undone }, () => [
+    `${restore.outDirectory}: ${lines[0]}`,
+    ...lines.slice(1),
+    'Key files, token files, certificates and settings are not in a backup; see docs/reference/backups.md#files-to-save-separately.',
+    'Give every member a copy of this directory and its own myid, then start the members.',
+  ]);
+}
+
+/** Makes a data directory that continues from a backup in a new epoch, with the further changes that `rewritesOf` returns. */
+export async function writeDataDirectory(
+  { afterEpoch, from, hasNewMembers, outDirectory, until }: DataDirectoryRestore,
+  rewritesOf: (tree: BackupTree) => ZnodeRewrite[] = () => [],
+): Promise<RestoredDirectory> {
   checkUnused(outDirectory);
   const backupEpoch = highestEpochOfBackup(from);
   const record = new RestoredEpoch(from);
@@ -28,22 +58,23 @@ export async function restoreDataDirectory(restore: DataDirectoryRestore): Promi
   const { zxid } = tree;
   let newHistory: NewHistory;
   try {
-    newHistory = newHistoryOf(tree, epoch, Date.now());
+    const history = newHistoryOf(tree, epoch, Date.now());
+    const rewrites = [...history.rewrites, ...rewritesOf(tree)];
+    const members = hasNewMembers ? tree.get(MEMBERS_PATH) : undefined;
+    if (members !== undefined) rewrites.push({ path: MEMBERS_PATH, data: Buffer.alloc(0), version: members.version });
+    newHistory = { ...history, rewrites };
   } finally {
     await tree.close();
   }
   const warning = record.write(epoch);
   // By zxid: the backup may have grown since the tree was read.
   const { lastTimeMs } = await copyBackup({ from, outDirectory, until: { zxid }, newHistory });
-  const time = lastTimeMs === undefined ? '' : `, ${new Date(lastTimeMs).toISOString()}`;
-  const undone = DECISIONS.map(({ text }) => text);
-  await show(restore, { directory: outDirectory, zxid: formatZxid(zxid), lastTimeMs, epoch, undone }, () => [
-    `${outDirectory}: restored as of ${formatZxid(zxid)}${time}`,
-    ...newHistoryLines(epoch),
-    'Key files, tokens, certificates and settings are not in a backup; see docs/operations/backup.md#files-to-save-separately.',
-    'Give every member a copy of this directory and its own myid, then start the members.',
-  ]);
   if (warning !== undefined) console.error(`corral: ${warning}`);
+  const time = lastTimeMs === undefined ? '' : `, ${new Date(lastTimeMs).toISOString()}`;
+  return {
+    facts: { zxid: formatZxid(zxid), lastTimeMs, epoch },
+    lines: [`restored as of ${formatZxid(zxid)}${time}`, ...newHistoryLines(epoch)],
+  };
 }
 
 function checkUnused(directory: string): void {

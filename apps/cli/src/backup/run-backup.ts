@@ -8,12 +8,14 @@ import { withClient } from '../ensemble/with-client.js';
 import { withDirectoryLock } from '../lock-directory.js';
 import { type OutputOptions, show } from '../output/output-option.js';
 import { backUpToDirectory } from './back-up-to-directory.js';
+import { listDatedBackups } from './dated-backups.js';
 import { RateLimit } from './rate-limit.js';
 import { streamSnapshotFile } from './snapshot-stream.js';
 
 /** The options of `corral backup`. */
 export interface BackupOptions extends ConnectionOptions, OutputOptions {
   readonly full?: true | undefined;
+  readonly keep?: number | undefined;
   readonly rate?: string | undefined;
 }
 
@@ -21,12 +23,19 @@ export interface BackupOptions extends ConnectionOptions, OutputOptions {
 export async function runBackup(target: string, options: BackupOptions): Promise<void> {
   const rate = RateLimit.parse(options.rate);
   const full = options.full === true;
+  const { keep } = options;
+  if (keep !== undefined && target === '-') throw new UsageError('--keep requires a directory');
   const isDirectory = target.endsWith('/') || (existsSync(target) && statSync(target).isDirectory());
   if (full && !isDirectory) throw new UsageError('--full is for directories; a file always gets a full copy');
   if (target === '-' && options.output !== 'table') throw new UsageError('--output requires a file or a directory');
   await withClient(options, async (client) => {
     try {
       if (target === '-') return await toStandardOutput(client, rate);
+      if (keep !== undefined) {
+        const { backUpWithRetention } = await import('./back-up-with-retention.js');
+        const steps = await backUpWithRetention(client, target, keep, rate);
+        return await show(options, { target, steps }, () => steps);
+      }
       const steps = await (isDirectory ? toDirectory(target, client, full, rate) : toFile(target, client, rate));
       await show(options, { target, steps }, () => steps);
     } catch (error) {
@@ -36,6 +45,8 @@ export async function runBackup(target: string, options: BackupOptions): Promise
 }
 
 async function toDirectory(target: string, client: Client, full: boolean, rate: RateLimit): Promise<string[]> {
+  if (listDatedBackups(target).length > 0)
+    throw new UsageError(`${target} holds backups of --keep; pass that option, or name another directory`);
   const directory = new BackupDirectory(target);
   const inUse = (): string => `another backup is writing to ${target}`;
   return withDirectoryLock(target, inUse, () => backUpToDirectory({ client, directory, full, rate }));

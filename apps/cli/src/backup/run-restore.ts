@@ -14,6 +14,7 @@ import { withClient } from '../ensemble/with-client.js';
 import { type OutputOptions, show } from '../output/output-option.js';
 import { undoneLines } from '../recovery/decisions.js';
 import { epochOfAfter } from '../recovery/next-epoch.js';
+import { resolveBackup } from './dated-backups.js';
 import { restoreDataDirectory } from './restore-data-directory.js';
 import { planRestore, type RestoreCounts, restoreZnodes } from './restore-znodes.js';
 
@@ -22,6 +23,7 @@ export interface RestoreOptions extends ConnectionOptions, OutputOptions {
   readonly until?: string | undefined;
   readonly after?: string | undefined;
   readonly dataDir?: string | undefined;
+  readonly newMembers?: true | undefined;
   readonly path?: string | undefined;
   readonly to?: string | undefined;
   readonly overwrite?: true | undefined;
@@ -32,27 +34,40 @@ const REPEATS =
   'Restored counters and id blocks issue their later values again, and restored queue messages are delivered again.';
 
 /** Restores a backup into a running ensemble, or into a new data directory. */
-export async function runRestore(backup: string, options: RestoreOptions): Promise<void> {
+export async function runRestore(path: string, options: RestoreOptions): Promise<void> {
+  const backup = resolveBackup(path);
   const until = parseMoment(options.until);
   try {
     if (options.dataDir === undefined) await toEnsemble(backup, options, until);
     else await toDataDirectory(backup, options, until);
   } catch (error) {
-    const isPlain = [BackupDamagedError, BackupIncompleteError, ImportFailedError, RangeError].some(
-      (kind) => error instanceof kind,
-    );
-    throw isPlain ? new CommandFailedError((error as Error).message, { cause: error }) : error;
+    throw explainBackupError(error);
   }
+}
+
+/** Turns the errors of a damaged or incomplete backup into those of a command. */
+export function explainBackupError(error: unknown): unknown {
+  const isPlain = [BackupDamagedError, BackupIncompleteError, ImportFailedError, RangeError].some(
+    (kind) => error instanceof kind,
+  );
+  return isPlain ? new CommandFailedError((error as Error).message, { cause: error }) : error;
 }
 
 async function toDataDirectory(
   from: string,
-  { after, dataDir = '', dryRun, output, overwrite, path, to }: RestoreOptions,
+  { after, dataDir = '', dryRun, newMembers, output, overwrite, path, to }: RestoreOptions,
   until: PointInTime | undefined,
 ): Promise<void> {
   const [wrong] = Object.entries({ path, to, overwrite, 'dry-run': dryRun }).find(([, value]) => value) ?? [];
   if (wrong !== undefined) throw new UsageError(`--${wrong} is for running ensembles, and not for --data-dir`);
-  await restoreDataDirectory({ from, outDirectory: resolve(dataDir), output, until, afterEpoch: epochOfAfter(after) });
+  await restoreDataDirectory({
+    from,
+    outDirectory: resolve(dataDir),
+    output,
+    until,
+    afterEpoch: epochOfAfter(after),
+    hasNewMembers: newMembers === true,
+  });
 }
 
 async function toEnsemble(backup: string, options: RestoreOptions, until: PointInTime | undefined): Promise<void> {
@@ -60,6 +75,7 @@ async function toEnsemble(backup: string, options: RestoreOptions, until: PointI
   const { to = from } = options;
   if (options.after !== undefined)
     throw new UsageError('--after requires --data-dir: a running ensemble keeps its zxids');
+  if (options.newMembers === true) throw new UsageError('--new-members requires --data-dir');
   const tree = await BackupTree.open(backup, until);
   try {
     if (!tree.has(from)) throw new CommandFailedError(`the backup has no znode ${from} as of ${formatZxid(tree.zxid)}`);

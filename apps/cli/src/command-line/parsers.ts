@@ -27,3 +27,12 @@ export const listed = (text: string, before: readonly string[] = []): readonly s
   ...before,
   ...text.split(',').filter((part) => part !== ''),
 ];
+
+const LIFETIME_MS_MAX = 99_999 * 86_400_000;
+
+/** Reads how long something lasts. A bare number is rejected, because `30` would be 30 ms. */
+export function lifetimeMs(text: string): number {
+  const ms = durationMs(text);
+  if (/\D$/.test(text) && ms > 0 && ms <= LIFETIME_MS_MAX) return ms;
+  throw new InvalidArgumentError('It must have a unit, such as 90m, 12h or 30d, and be from 1ms to 99999d.');
+}

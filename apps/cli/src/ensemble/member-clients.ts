@@ -24,7 +24,7 @@ export function withMemberClients<T>(
     const target = connectOptionsOf(options);
     const members = (await addressesOf(known, target.connect)).map((address): MemberClient => ({
       address,
-      client: new Client({ ...target, connect: address }).start(),
+      client: new Client({ ...target, connect: address, followMembers: false }).start(),
     }));
     try {
       return await run(members, known);

@@ -1,7 +1,8 @@
 import type { InvalidIdentityInputError } from '@corral/identity';
 import { algorithmOf, privateKeyPem, rootCertificate, signerOf, type Validity } from '@corral/identity/internal';
-import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { createPrivateKey, generateKeyPair, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
+import { promisify } from 'node:util';
 
 const DAY_MS = 86_400_000;
 const AUTHORITY_DAYS = 3650;
@@ -9,6 +10,8 @@ const CERTIFICATE_DAYS = 825;
 /** That of the authority lives ten years. */
 const AUTHORITY_KEY_BITS = 3072;
 const KEY_BITS = 2048;
+/** A running member renews its own certificate, and must not miss heartbeats meanwhile. */
+const generateKeys = promisify(generateKeyPair);
 
 /** A private key and its certificate, in PEM. */
 export interface Credentials {
@@ -44,14 +47,14 @@ export class CertificateAuthority {
 
   /** A new self-signed authority. */
   static async create(name: string): Promise<CertificateAuthority> {
-    const { privateKey } = generateKeyPairSync('rsa', { modulusLength: AUTHORITY_KEY_BITS });
+    const { privateKey } = await generateKeys('rsa', { modulusLength: AUTHORITY_KEY_BITS });
     const cert = await rootCertificate(privateKey, { name: { CN: name }, altNames: [] }, validFor(AUTHORITY_DAYS));
     return new CertificateAuthority({ key: privateKeyPem(privateKey), cert });
   }
 
   /** A certificate that holds for servers and clients. `hosts` are names and IP addresses. */
   async issue(name: string, hosts: readonly string[]): Promise<Credentials> {
-    const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: KEY_BITS });
+    const { privateKey, publicKey } = await generateKeys('rsa', { modulusLength: KEY_BITS });
     const altNames = hosts.map((value) => ({ type: isIP(value) === 0 ? ('dns' as const) : ('ip' as const), value }));
     const sign = await signerOf(this.#certificate.toString(), this.credentials.key);
     const cert = await sign({ name: { CN: name }, altNames }, publicKey, validFor(CERTIFICATE_DAYS));

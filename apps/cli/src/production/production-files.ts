@@ -157,7 +157,7 @@ platform:
 `;
 }
 
-function tokensYaml(token: string): string {
+export function tokensYaml(token: string): string {
   return `# Who may do what at the platforms. "corral token create NAME" makes further entries.
 tokens:
   - name: operator

@@ -13,6 +13,10 @@ export const DECISIONS: readonly Decision[] = [
     text: 'CA rotations: a CA that was distrusted later is trusted again, and signs. Repeat "corral mesh ca rotate --force".',
   },
   {
+    paths: /\/corral\/tokens$/,
+    text: 'Stored tokens: one that was revoked or rotated later works again, and later ones are gone. Check "corral token list".',
+  },
+  {
     paths: /\/corral\/acl$/,
     text: 'ACL changes: an identity that was removed later has access again. Repeat "corral acl close".',
   },

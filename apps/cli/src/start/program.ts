@@ -1,12 +1,21 @@
-import { extname } from 'node:path';
+import { existsSync } from 'node:fs';
+import { extname, join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 
 /** What a command line starts, by what it loads. */
 export type Program = 'member' | 'platform' | 'supervisor' | 'command';
 
+/** A host derives this corral.yaml from its directory at each start. */
+export const HOST_SETTINGS_FILE = 'generated/corral.yaml';
+
+/** Returns the corral.yaml of a host's directory, and any other path as it is. */
+export function settingsFileOf(path: string): string {
+  return existsSync(join(path, 'host.json')) ? join(path, HOST_SETTINGS_FILE) : path;
+}
+
 /** Whether `corral serve FILE` may run a platform too. A zoo.cfg has no settings for one, so its code is not loaded. */
 export function mayHavePlatform(file: string | undefined): boolean {
-  return file === undefined || ['.yaml', '.yml'].includes(extname(file).toLowerCase());
+  return file === undefined || ['.yaml', '.yml'].includes(extname(settingsFileOf(file)).toLowerCase());
 }
 
 /** Reads it from the arguments. */

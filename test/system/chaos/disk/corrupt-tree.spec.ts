@@ -1,4 +1,4 @@
-/** A standalone server whose tree is corrupt, as "Handle a corrupt member" in docs/operations/set-up.md describes it. */
+/** A standalone server whose tree is corrupt, as "Handle a corrupt member" in docs/reference/ensembles.md describes it. */
 import { cpSync, readFileSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';

@@ -1,4 +1,4 @@
-/** "Handle a corrupt member" in docs/operations/set-up.md: the operator does nothing, and a client stays connected throughout. */
+/** "Handle a corrupt member" in docs/reference/ensembles.md: the operator does nothing, and a client stays connected throughout. */
 import { readFileSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';

@@ -1,4 +1,4 @@
-/** A member that lost its disk has forgotten what it acknowledged. See "Replace a member's disk" in docs/operations/set-up.md. */
+/** A member that lost its disk has forgotten what it acknowledged. See "Replace a member's disk" in docs/reference/ensembles.md. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';

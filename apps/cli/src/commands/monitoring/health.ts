@@ -7,6 +7,7 @@ import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
 import { sendFourLetterWord } from '@corral/net';
 import { outputOption, show } from '../../output/output-option.js';
+import { settingsFileOf } from '../../start/program.js';
 
 const PLACE_DEFAULT = '127.0.0.1:8180';
 const PATH_DEFAULT = '/health/ready';
@@ -39,7 +40,9 @@ export const health: DefineCommand = (command) =>
     )
     .action(async (given, options) => {
       const places = given.length === 0 ? [PLACE_DEFAULT] : given;
-      const questions = places.map((place) => (CONFIGURATION_FILE.test(place) ? place : urlOf(place)));
+      const questions = places
+        .map(settingsFileOf)
+        .map((place) => (CONFIGURATION_FILE.test(place) ? place : urlOf(place)));
       const answers = await Promise.all(
         questions.map((question) => (typeof question === 'string' ? askServerOf(question) : ask(question))),
       );

@@ -50,7 +50,8 @@ export const status: DefineCommand = (command) =>
       const cluster = canConnect ? await readCluster(options) : { members: [], platformLines: [] };
       const isAsked = ({ host, port }: Host): boolean => hosts.some((each) => each.host === host && each.port === port);
       const others = isWhole ? [] : cluster.members.filter((member) => !isAsked(member));
-      const members = [...asked, ...(await Promise.all(others.map((host) => askMember(host, tls))))];
+      const rows = [...asked, ...(await Promise.all(others.map((host) => askMember(host, tls))))];
+      const members = withoutFormerMembers(rows, cluster.members);
       const values = members.map(({ cells, problems }) => ({
         ...Object.fromEntries(cells.map((cell, i): [string, string] => [HEADINGS[i]!, cell])),
         ...(problems.length > 0 && { problems }),
@@ -84,6 +85,16 @@ interface Row {
   readonly problems: readonly MemberProblem[];
 }
 
+/** A connect string may still name hosts that were replaced. They do not count if every present member serves under its own address. */
+function withoutFormerMembers(rows: readonly Row[], members: readonly Host[]): readonly Row[] {
+  const present = rows.filter(({ cells: [name] }) => members.some((member) => nameOf(member) === name));
+  const isWhole =
+    present.some(({ state }) => state === 'leader') && present.every(({ state }) => MEMBER_STATES.has(state));
+  return isWhole ? rows.filter((row) => present.includes(row) || row.state !== 'silent') : rows;
+}
+
+const nameOf = ({ host, port }: Host): string => `${host.includes(':') ? `[${host}]` : host}:${String(port)}`;
+
 function textOf(members: readonly Row[]): string[] {
   const problems = members.flatMap(({ cells: [name], problems }) =>
     problems.flatMap(({ cause, remedy }) => ['', `${name}: ${cause}.`, `  to do: ${remedy}`]),
@@ -112,7 +123,7 @@ async function showPlatforms(named: readonly string[], options: ConnectionOption
 }
 
 async function askMember({ host, port }: Host, tls: TlsOptions | undefined): Promise<Row> {
-  const name = `${host.includes(':') ? `[${host}]` : host}:${String(port)}`;
+  const name = nameOf({ host, port });
   const answer = await sendFourLetterWord(host, port, 'srvr', tls);
   const { problems, reason = '', state } = memberStateOf(answer);
   if (answer.kind === 'silent' || state === 'silent') return { state, problems, cells: [name, `silent (${reason})`] };

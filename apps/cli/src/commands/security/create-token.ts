@@ -1,18 +1,17 @@
-import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { type Command, Option } from '@commander-js/extra-typings';
 import { subjectOf } from '@corral/net';
 import { hashToken, makeToken } from '@corral/platform/internal';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { CommandFailedError, UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
-import { durationMs } from '../../command-line/parsers.js';
+import { lifetimeMs } from '../../command-line/parsers.js';
 import { outputOption, show } from '../../output/output-option.js';
 
 const DESCRIPTION = `Print an entry for the token file of a platform, and to standard error the token
 itself, which is not stored. The entry belongs under "tokens:", so keep that list last
-if you append it. Platforms reload the file when it changes.`;
-
-const LIFETIME_MS_MAX = 99_999 * 86_400_000;
+if you append it. Platforms reload the file when it changes.
+To store a token in the cluster instead, use "corral token issue".`;
 
 /** `corral token create NAME` */
 export function defineCreate(command: Command): unknown {
@@ -64,13 +63,6 @@ function scopesOf(options: Readonly<Record<string, readonly string[]>>): Record<
     for (const [at, value] of values.entries()) scopes[at] = { ...scopes[at], [part]: value };
   }
   return scopes;
-}
-
-/** A bare number is rejected: `--expires-in 30` would be 30 ms. */
-function lifetimeMs(text: string): number {
-  const ms = durationMs(text);
-  if (/\D$/.test(text) && ms > 0 && ms <= LIFETIME_MS_MAX) return ms;
-  throw new InvalidArgumentError('It must have a unit, such as 90m, 12h or 30d, and be from 1ms to 99999d.');
 }
 
 function subjectIn(file: string): string {

@@ -1,3 +1,4 @@
+import type { Command } from '@commander-js/extra-typings';
 import { parseWholeTokenFile, TokenFileError } from '@corral/platform/internal';
 import { truncateSync, writeFileSync } from 'node:fs';
 import { parseDocument } from 'yaml';
@@ -7,21 +8,29 @@ import { CommandFailedError } from '../../command.js';
 import { readTextFile } from '../../config-import/read-text-file.js';
 import { isFormerCreate } from '../../legacy/former-spellings.js';
 import { outputOption, show } from '../../output/output-option.js';
+import { viaPlatform } from '../../platform/platform-options.js';
 import { tableOf } from '../../table.js';
 import { defineCreate } from './create-token.js';
+import { defineStoredTokens, listStoredTokens, revokeStoredToken } from './stored-tokens.js';
 
-/** `corral token create|list|revoke` */
+/** `corral token issue|rotate|grant|list|revoke|create` */
 export const token: DefineCommand = (group) => {
   if (isFormerCreate(group.parent?.args ?? [])) return void defineCreate(group);
-  defineCreate(group.command('create').summary('generate a token, and print its entry'));
-  group
-    .command('list')
-    .summary('list the entries of a token file')
-    .description("List the entries of a platform's token file, with their expiry and grants.")
-    .argument('<file>', 'the token file')
+  defineStoredTokens(group);
+  defineList(group);
+  defineRevoke(group);
+  defineCreate(group.command('create').summary('generate a token, and print its entry for a file'));
+};
+
+function defineList(group: Command): void {
+  viaPlatform(group.command('list'))
+    .summary('list the tokens of the cluster or of a file')
+    .description('List the tokens that the platforms accept, with their expiry and grants.')
+    .argument('[file]', 'list this token file instead')
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral token list tokens.yaml'] }))
     .action(async (file, options) => {
+      if (file === undefined) return listStoredTokens(options);
       const rows = entriesOf(file, readTextFile(file)).map(({ name, expiresAtMs, grants }) => ({
         name,
         expires: expiresAtMs === undefined ? null : new Date(expiresAtMs).toISOString(),
@@ -46,17 +55,20 @@ export const token: DefineCommand = (group) => {
         ]),
       );
     });
-  group
-    .command('revoke')
-    .summary('remove an entry from a token file')
+}
+
+function defineRevoke(group: Command): void {
+  viaPlatform(group.command('revoke'))
+    .summary('revoke a token')
     .description(
-      'Remove an entry from a token file. Platforms that read this file reject the token within a second, and close its streams.',
+      'Revoke a stored token, or remove an entry from a token file. Platforms reject the token within a second, and close its streams.',
     )
-    .argument('<file>', 'the token file')
-    .argument('<name>', 'the name of the entry')
+    .argument('<name-or-file>', 'a stored token, or a token file')
+    .argument('[name]', 'the name of the entry in that file')
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral token revoke tokens.yaml ann'] }))
     .action(async (file, name, options) => {
+      if (name === undefined) return revokeStoredToken(file, options);
       const text = readTextFile(file);
       const index = entriesOf(file, text).findIndex((entry) => entry.name === name);
       if (index === -1)
@@ -72,7 +84,7 @@ export const token: DefineCommand = (group) => {
       truncateSync(file, Buffer.byteLength(changed));
       await show(options, { file, removed: name }, () => [`removed ${JSON.stringify(name)} from ${file}`]);
     });
-};
+}
 
 /** The whole file is checked, because platforms keep their earlier tokens if any part of it is invalid. */
 function entriesOf(file: string, text: string): ReturnType<typeof parseWholeTokenFile>['entries'] {

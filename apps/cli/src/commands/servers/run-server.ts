@@ -7,12 +7,21 @@ import {
   StartFailedError,
 } from '@corral/coordinator';
 import type { PlatformConfig } from '@corral/platform';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { CommandFailedError } from '../../command.js';
 import { openAudit } from '../../open-audit.js';
 import { mayHavePlatform } from '../../start/program.js';
 
 /** Starts a server, and the platform beside it. @throws StartFailedError, ConfigurationError */
 export async function runServer(file: string | undefined): Promise<void> {
+  if (file !== undefined && ['host.json', 'cluster.json'].some((name) => existsSync(join(file, name)))) {
+    const { prepareHost } = await import('../../cluster/host/prepare-host.js');
+    const host = await prepareHost(file);
+    // Loading takes about as long as the others wait for a heartbeat, so it must be over before this member can lead.
+    await import('@corral/platform');
+    return serveCoordinator(host.file, async () => host.around(await preparePlatform(host.file)), openTokens);
+  }
   await serveCoordinator(file, mayHavePlatform(file) ? () => preparePlatform(file) : undefined, openTokens);
 }
 

@@ -5,7 +5,8 @@ import { requireSupportedSystem } from '../../start/supported-system.js';
 const DESCRIPTION = `Run a server in the foreground. Without a file, it listens for clients at
 127.0.0.1:2181 and for admins at 127.0.0.1:8180, and keeps its data in ./data. It
 also runs a platform, with HTTP at 127.0.0.1:8181 and gRPC at 127.0.0.1:8182. With
-a corral.yaml it does so if platform.enabled is true.
+a corral.yaml it does so if platform.enabled is true. With a host's directory
+from "corral cluster", it runs that host's member and platform.
 
 SIGTERM and SIGINT shut it down gracefully; a second signal exits immediately.`;
 
@@ -13,7 +14,7 @@ SIGTERM and SIGINT shut it down gracefully; a second signal exits immediately.`;
 export const serve: DefineCommand = (command) =>
   command
     .description(DESCRIPTION)
-    .argument('[file]', "ZooKeeper's zoo.cfg, unchanged, or a corral.yaml with all settings")
+    .argument('[file]', "a host's directory, a corral.yaml, or ZooKeeper's zoo.cfg")
     .addHelpText('after', notes({ examples: ['corral serve', 'corral serve zoo.cfg'] }))
     .action(async (file) => {
       requireSupportedSystem();

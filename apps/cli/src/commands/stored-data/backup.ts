@@ -1,5 +1,6 @@
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
+import { lifetimeMs } from '../../command-line/parsers.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { outputOption } from '../../output/output-option.js';
 
@@ -17,6 +18,7 @@ export const backup: DefineCommand = (command) =>
     .description(DESCRIPTION)
     .argument('[target]', 'a new file, a directory, or - for standard output', '-')
     .option('--full', 'add a full copy to a directory in any case')
+    .option('--keep <duration>', 'add a checked full copy to a directory, and delete those older than this', lifetimeMs)
     .option('--rate <bytes>', 'no more bytes a second, such as 10M')
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral backup tree.snapshot', 'corral backup backups/ --rate 10M'] }))

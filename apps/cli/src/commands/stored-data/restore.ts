@@ -17,6 +17,7 @@ export const restore: DefineCommand = (command) =>
     .option('--until <moment>', 'the state at a time, such as 2026-12-31T12:00:00Z, or at a zxid (0x...)')
     .option('--data-dir <dir>', 'make the dataDir of a member; it must not hold data')
     .option('--after <zxid>', 'with --data-dir: continue above this zxid or fencing token')
+    .option('--new-members', 'with --data-dir: take the members from their files, not from the backup')
     .option('--path <path>', 'restore only this znode and those below it')
     .option('--to <path>', 'restore them there')
     .option('--overwrite', 'replace znodes with other data or another ACL')

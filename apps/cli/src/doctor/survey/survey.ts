@@ -5,6 +5,7 @@ import { parseCredentials } from '@corral/client/internal';
 import { loadTlsFiles, loadTrustedCertificates } from '@corral/net';
 import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
+import { settingsFileOf } from '../../start/program.js';
 import { groupsIn } from '../../start/settings-groups.js';
 import { type Facts, joinFacts, type PartialFacts } from '../facts.js';
 import { isDenied } from '../probes/read-tree.js';
@@ -17,7 +18,8 @@ import { surveyPlatform } from './platform.js';
 import { surveySpringMirror } from './spring-mirror.js';
 
 /** Surveys the installation that a configuration file describes. For an invalid file, only its faults are reported. */
-export async function surveyFile(file: string, own: Credentials): Promise<Facts> {
+export async function surveyFile(path: string, own: Credentials): Promise<Facts> {
+  const file = settingsFileOf(path);
   const isYaml = ['.yaml', '.yml'].includes(extname(file).toLowerCase());
   const parts = await (isYaml ? surveyYaml(file, own) : surveyZooCfg(file, own)).catch((error: unknown) => [
     { faults: faultsIn(error, file) },

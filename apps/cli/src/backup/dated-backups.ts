@@ -1,0 +1,35 @@
+/** The files that `corral backup --keep` writes: full copies, named by the time at which they began. */
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+
+const DAY_MS = 86_400_000;
+const NAME = /^corral-(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d)Z\.backup$/;
+
+export interface DatedBackup {
+  readonly path: string;
+  readonly timeMs: number;
+}
+
+export const datedName = (timeMs: number): string =>
+  `corral-${new Date(timeMs).toISOString().slice(0, 19).replaceAll(':', '')}Z.backup`;
+
+/** Lists the backups of a directory, newest first. */
+export function listDatedBackups(directory: string): DatedBackup[] {
+  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
+  return readdirSync(directory)
+    .filter((name) => NAME.test(name))
+    .map((name) => ({ path: join(directory, name), timeMs: Date.parse(name.replace(NAME, '$1:$2:$3Z')) }))
+    .sort((a, b) => b.timeMs - a.timeMs);
+}
+
+/** Returns the newest dated backup of a directory, and any other path as it is. */
+export const resolveBackup = (path: string): string => listDatedBackups(path)[0]?.path ?? path;
+
+/** Of backups that are sorted newest first, returns those beyond the retention. After a day, only the last one of each day is kept. */
+export function expiredBackups(backups: readonly DatedBackup[], nowMs: number, keepMs: number): DatedBackup[] {
+  const dayOf = ({ timeMs }: DatedBackup): number => Math.floor(timeMs / DAY_MS);
+  return backups.filter((backup, at) => {
+    const ageMs = nowMs - backup.timeMs;
+    return at > 0 && (ageMs > keepMs || (ageMs > DAY_MS && dayOf(backups[at - 1]!) === dayOf(backup)));
+  });
+}

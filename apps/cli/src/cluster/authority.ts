@@ -1,0 +1,42 @@
+import { crossCertificate } from '@corral/identity/internal';
+import { X509Certificate } from 'node:crypto';
+import { CertificateAuthority } from '../production/certificate-authority.js';
+import type { Authority } from './cluster.js';
+
+/** A caller's copy of the CA may be this many rotations old. Each costs a certificate in every handshake. */
+const CROSS_CERTS_MAX = 3;
+
+/** Returns the first CA of a cluster, or the successor of one. Certificates of both accept each other, so hosts may change in any order. */
+export async function nextAuthority(before?: Authority): Promise<Authority> {
+  const generation = (before?.generation ?? 0) + 1;
+  const { cert, key } = (await CertificateAuthority.create(`Corral CA ${generation}`)).credentials;
+  if (before === undefined) return { generation, cert, key, crossCerts: [], earlierCerts: [] };
+  const crossCerts = [await crossCertificate(cert, before.cert, before.key), ...before.crossCerts];
+  return {
+    generation,
+    cert,
+    key,
+    crossCerts: crossCerts.slice(0, CROSS_CERTS_MAX),
+    earlierCerts: [before.cert, ...before.earlierCerts],
+  };
+}
+
+export const trustedCertsOf = ({ cert, earlierCerts }: Authority): string => [cert, ...earlierCerts].join('');
+
+/** Returns a new certificate, its chain and its key in one PEM text. */
+export async function issueCertificate(authority: Authority, name: string, hosts: readonly string[]): Promise<string> {
+  const { cert, key } = await new CertificateAuthority(authority).issue(name, hosts);
+  const chain = authority.crossCerts.filter((each) => Date.parse(new X509Certificate(each).validTo) > Date.now());
+  return [cert, ...chain, key].join('');
+}
+
+/** A certificate is renewed when it is unreadable, is not from the present CA, or has lived half of its time. */
+export function needsRenewal(pem: string, authority: Authority, nowMs: number): boolean {
+  try {
+    const certificate = new X509Certificate(pem);
+    const halfwayMs = (Date.parse(certificate.validFrom) + Date.parse(certificate.validTo)) / 2;
+    return nowMs > halfwayMs || !certificate.verify(new X509Certificate(authority.cert).publicKey);
+  } catch {
+    return true;
+  }
+}

@@ -1,0 +1,123 @@
+import { HostClock } from '@corral/client/internal';
+import { closeTree } from '../../acls/change-acls.js';
+import { makeIdentity } from '../../acls/make-identity.js';
+import { CommandFailedError } from '../../command.js';
+import { nextAuthority } from '../authority.js';
+import { askState, isServing } from '../change-members.js';
+import { ClusterDirectory } from '../cluster-directory.js';
+import { changeRecord, rolesOf } from '../cluster-store.js';
+import { type Cluster, type DirectClient, hostsOf } from '../cluster.js';
+import { directVariables, environmentFile } from '../environment.js';
+import type { OperatorDirectory } from './operator-directory.js';
+
+/** A host notices a new CA within 2 s, and its ports load the new certificate within 5 s more. */
+const RENEWAL_MS_MAX = 30_000;
+const POLL_MS = 1000;
+
+/** Begins a rotation unless one is under way, and waits until every host has a certificate of the new CA. */
+export function beginRotation(directory: OperatorDirectory): Promise<void> {
+  return directory.connected(async (client, known) => {
+    const cluster = await changeRecord(client, known, async ({ record }) =>
+      record.authority.earlierCerts.length > 0
+        ? record
+        : { ...record, authority: await nextAuthority(record.authority) },
+    );
+    await directory.update(cluster);
+    await awaitRenewals(directory, cluster);
+  });
+}
+
+/** Ends the trust in the earlier CA, once no host depends on it. */
+export function finishRotation(directory: OperatorDirectory): Promise<void> {
+  return directory.connected(async (client, known) => {
+    const finished = await changeRecord(client, known, async (cluster) => {
+      await awaitRenewals(directory, cluster);
+      return { ...cluster.record, authority: { ...cluster.record.authority, earlierCerts: [] } };
+    });
+    await directory.update(finished);
+  });
+}
+
+/** Asks the hosts while trusting only the new CA, so that an answer proves the renewal. */
+async function awaitRenewals(directory: OperatorDirectory, cluster: Cluster): Promise<void> {
+  const clock = HostClock.system;
+  const tls = { ...directory.tls(), ca: cluster.record.authority.cert };
+  const hosts = hostsOf(cluster);
+  for (const deadlineMs = clock.nowMs() + RENEWAL_MS_MAX; ; await clock.sleep(POLL_MS)) {
+    const states = await Promise.all(hosts.map((host) => askState(host, tls)));
+    const late = hosts.filter((_, at) => !isServing(states[at]!));
+    if (late.length === 0) return;
+    if (clock.nowMs() > deadlineMs) {
+      throw new CommandFailedError(
+        `${late.join(', ')} does not serve with the new CA; start, replace or remove that host, and repeat this command`,
+      );
+    }
+  }
+}
+
+/** The parts of a client's access that a command sets. The others stay as they are. */
+export type ClientAccess = {
+  readonly [Part in 'config' | 'failover' | 'paths' | 'sharding']?: readonly string[] | undefined;
+};
+
+/** Creates or renews a direct client, and returns the directory to copy to `installedAt` on its machines. */
+export function writeClient(
+  directory: OperatorDirectory,
+  name: string,
+  access: ClientAccess,
+  installedAt: string | undefined,
+): Promise<string> {
+  return changeClient(directory, name, (before) => ({
+    name,
+    identity: before?.identity ?? makeIdentity(name),
+    config: access.config ?? before?.config ?? [],
+    failover: access.failover ?? before?.failover ?? [],
+    sharding: access.sharding ?? before?.sharding ?? [],
+    paths: access.paths ?? before?.paths ?? [],
+  })).then(async (cluster) => {
+    const target = new ClusterDirectory(directory.pathOf(`clients/${name}`));
+    const { authority, clients, names } = cluster.record;
+    const { identity } = clients.find((each) => each.name === name)!;
+    await target.certify(authority, name);
+    // The cluster's name still leads to it when the program restarts after all of these hosts were replaced.
+    target.write(
+      'env',
+      environmentFile(
+        directVariables(installedAt ?? target.path, [...hostsOf(cluster), ...names.slice(0, 1)], identity),
+      ),
+    );
+    return target.path;
+  });
+}
+
+export async function deleteClient(directory: OperatorDirectory, name: string): Promise<void> {
+  await changeClient(directory, name, (before) => {
+    if (before === undefined)
+      throw new CommandFailedError(`there is no client ${name}; "corral cluster status" lists them`);
+    return undefined;
+  });
+}
+
+function changeClient(
+  directory: OperatorDirectory,
+  name: string,
+  change: (before: DirectClient | undefined) => DirectClient | undefined,
+): Promise<Cluster> {
+  return directory.connected((client, known) =>
+    changeRecord(client, known, async (cluster) => {
+      const { clients } = cluster.record;
+      const before = clients.find((each) => each.name === name);
+      const after = change(before);
+      const record = {
+        ...cluster.record,
+        clients: [...clients.filter((each) => each !== before), ...(after ? [after] : [])],
+      };
+      const roles = rolesOf({ ...cluster, record });
+      // A path that no rule names would keep its ACL, and with it the client's access.
+      const paths = new Map([...(before?.paths ?? []).map((path) => [path, []] as const), ...roles.paths]);
+      // The ACLs change before the record does, so that a command that is repeated after an interruption completes them.
+      await closeTree(client, { ...roles, paths });
+      return record;
+    }),
+  );
+}

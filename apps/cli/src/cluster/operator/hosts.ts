@@ -1,0 +1,100 @@
+import { ConnectionLossError } from '@corral/client';
+import { readBackupRecord } from '@corral/platform/internal';
+import { get } from 'node:https';
+import type { SecureContextOptions } from 'node:tls';
+import { askState, changeMembers, isServing } from '../change-members.js';
+import { changeRecord, loadCluster } from '../cluster-store.js';
+import { hostsOf, PORTS } from '../cluster.js';
+import { findHost, invite } from '../invitations.js';
+import type { OperatorDirectory } from './operator-directory.js';
+
+const ANSWER_MS_MAX = 5000;
+
+/** Invites a host, and returns the directory to copy to it. A host that is a member already gets one with which it copies the data again. */
+export function addHost(directory: OperatorDirectory, host: string, replaced: string | undefined): Promise<string> {
+  return directory.connected(async (client, known) => {
+    const cluster = await changeRecord(client, known, (current) => invite(current, host, replaced));
+    await directory.update(cluster);
+    const self = findHost([...cluster.members, ...cluster.record.invitations], host)!;
+    // The host does not count itself until it has heard from the others, so two empty hosts cannot found a new cluster.
+    const others = cluster.members.filter((member) => member !== self);
+    return directory.writeHost(others.length === 0 ? cluster : { ...cluster, members: others }, self);
+  });
+}
+
+/** Removes a member or withdraws an invitation. Returns whether the cluster had the host. */
+export function removeHost(directory: OperatorDirectory, host: string): Promise<boolean> {
+  return directory.connected(async (client, known) => {
+    await changeRecord(client, known, ({ record }) => ({
+      ...record,
+      invitations: record.invitations.filter((each) => each.host !== host),
+    }));
+    for (;;) {
+      const stored = await loadCluster(client, known);
+      const leavingId = findHost(stored.cluster.members, host)?.id;
+      if (leavingId === undefined) {
+        await directory.update(stored.cluster);
+        return hostsOf(known).includes(host);
+      }
+      await changeMembers(client, stored, { leavingId }, directory.tls()).catch((error: unknown) => {
+        if (!(error instanceof ConnectionLossError)) throw error;
+      });
+    }
+  });
+}
+
+export interface ClusterStatus {
+  /** Whether every member serves, and no host is still joining. */
+  readonly isHealthy: boolean;
+  readonly hosts: readonly {
+    readonly host: string;
+    readonly id: number;
+    readonly state: string;
+    readonly replaces?: string | undefined;
+  }[];
+  readonly clients: readonly string[];
+  readonly caGeneration: number;
+  readonly isRotatingCa: boolean;
+  readonly lastBackup: string | null;
+}
+
+export function readStatus(directory: OperatorDirectory): Promise<ClusterStatus> {
+  return directory.connected(async (client, { members, record }) => {
+    const voters = await Promise.all(
+      members.map(async (member) => ({ ...member, state: await askHost(member.host, directory.tls()) })),
+    );
+    const joining = record.invitations.map(({ host, id, replaces }) => ({
+      id,
+      host,
+      state: 'joining',
+      replaces: members.find((member) => member.id === replaces)?.host,
+    }));
+    const checkedAtMs = (await readBackupRecord(client))?.checkedAtMs;
+    return {
+      isHealthy: joining.length === 0 && voters.every(({ state }) => isServing(state)),
+      hosts: [...voters, ...joining],
+      clients: record.clients.map(({ name }) => name),
+      caGeneration: record.authority.generation,
+      isRotatingCa: record.authority.earlierCerts.length > 0,
+      lastBackup: checkedAtMs === undefined ? null : new Date(checkedAtMs).toISOString(),
+    };
+  });
+}
+
+/** A host's API opens some seconds after its member serves, and a rolling restart has to wait for both. */
+async function askHost(host: string, tls: SecureContextOptions): Promise<string> {
+  const state = await askState(host, tls);
+  if (!isServing(state)) return state;
+  const options = {
+    ...tls,
+    host,
+    port: PORTS.http,
+    path: '/health/ready',
+    agent: false,
+    signal: AbortSignal.timeout(ANSWER_MS_MAX),
+  };
+  const isReady = await new Promise<boolean>((resolve) => {
+    get(options, (answer) => resolve(answer.resume().statusCode === 200)).on('error', () => resolve(false));
+  });
+  return isReady ? state : `${state}, but port ${PORTS.http} is not ready`;
+}

@@ -1,0 +1,82 @@
+import { CallTimeoutError, Client } from '@corral/client';
+import { formatHost } from '@corral/client/internal';
+import { encodeRecord } from '@corral/primitives';
+import { existsSync } from 'node:fs';
+import { CommandFailedError } from '../../command.js';
+import { whyNoAnswer } from '../../ensemble/clients.js';
+import { inWords } from '../../ensemble/errors-in-words.js';
+import { ClusterDirectory } from '../cluster-directory.js';
+import { loadCluster } from '../cluster-store.js';
+import { type Cluster, type ClusterHost, hostsOf, identityOf, PORTS } from '../cluster.js';
+import { directVariables, environmentFile } from '../environment.js';
+
+/** Every host gets a copy of these. They are not stored in the cluster, because they must work without it and stay out of its backups. */
+const REQUIRED_FILES = ['tokens.yaml', 'keys.txt'];
+
+/** The directory from which an operator manages a cluster. */
+export class OperatorDirectory extends ClusterDirectory {
+  override readCluster(): Cluster {
+    if (this.read('host.json') === undefined) return super.readCluster();
+    const remedy = `name the operator's directory, or make one by copying cluster.json, ${REQUIRED_FILES.join(' and ')} from here`;
+    throw new CommandFailedError(`${this.path} belongs to a host; ${remedy}`);
+  }
+
+  /** Saves the state, and renews the operator's certificate and variables. */
+  async update(cluster: Cluster): Promise<void> {
+    const { authority, names } = cluster.record;
+    const hosts = hostsOf(cluster);
+    this.writeCluster(cluster);
+    await this.certify(authority, 'operator');
+    const variables = {
+      CORRAL_URL: [...hosts, ...names].map((host) => `https://${formatHost({ host, port: PORTS.http })}`).join(),
+      CORRAL_TOKEN_FILE: this.pathOf('operator.token'),
+      ...directVariables(this.path, hosts, identityOf(cluster, 'operator')),
+    };
+    this.write('env', environmentFile(variables));
+  }
+
+  /** Runs with a client of the cluster and its present state, which it also saves. */
+  async connected<T>(run: (client: Client, cluster: Cluster) => Promise<T>): Promise<T> {
+    const known = this.readCluster();
+    await this.update(known);
+    const options = this.clientOptions(known, hostsOf(known));
+    let client: Client | undefined;
+    try {
+      client = await Client.connect(options);
+      const { cluster } = await loadCluster(client, known);
+      await this.update(cluster);
+      return await run(client, cluster);
+    } catch (error) {
+      if (!(error instanceof CallTimeoutError)) throw inWords(error);
+      const remedy =
+        'If the hosts or the CA were changed from another directory, copy cluster.json from a host into this one.';
+      throw new CommandFailedError(`${whyNoAnswer(options, error).split('\n', 1)[0]}\n${remedy}`, { cause: error });
+    } finally {
+      await client?.close();
+    }
+  }
+
+  hostDirectory(host: string): ClusterDirectory {
+    // A colon in a path would make scp take it for a remote one.
+    return new ClusterDirectory(this.pathOf(`hosts/${host.replaceAll(':', '_')}`));
+  }
+
+  /** Writes the directory that is copied to a host, and returns its path. */
+  writeHost(cluster: Cluster, { host, id }: ClusterHost): string {
+    const target = this.hostDirectory(host);
+    if (cluster.isFounded && existsSync(target.pathOf('data')) && !existsSync(target.pathOf('generated'))) {
+      throw new CommandFailedError(
+        `${target.path} still has the data of a restore, which is outdated once the host has run; delete that directory`,
+      );
+    }
+    for (const name of [...REQUIRED_FILES, 'settings.yaml']) {
+      const text = this.read(name);
+      if (text !== undefined) target.write(name, text);
+      else if (REQUIRED_FILES.includes(name))
+        throw new CommandFailedError(`${this.pathOf(name)} does not exist; copy it from a host`);
+    }
+    target.writeCluster(cluster);
+    target.write('host.json', encodeRecord({ id, host }));
+    return target.path;
+  }
+}

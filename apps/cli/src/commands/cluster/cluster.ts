@@ -1,0 +1,167 @@
+import { type Command, InvalidArgumentError } from '@commander-js/extra-typings';
+import { isIP } from 'node:net';
+import type * as Operator from '../../cluster/operator/index.js';
+import type { DefineCommand } from '../../command-line/command-table.js';
+import { notes } from '../../command-line/help-text.js';
+import { listed } from '../../command-line/parsers.js';
+import { Exit } from '../../command.js';
+import { outputOption, show } from '../../output/output-option.js';
+import { epochOfAfter } from '../../recovery/next-epoch.js';
+import { tableOf } from '../../table.js';
+
+/** `corral cluster init|restore|status|add|remove|client|rotate-ca` */
+export const cluster: DefineCommand = (group) => {
+  defineCreation(group);
+  defineHosts(group);
+  defineCredentials(group);
+};
+
+const subcommand = (group: Command, name: string, summary: string, example: string) =>
+  group
+    .command(name)
+    .summary(summary)
+    .argument('<dir>', "the operator's directory")
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: [`corral cluster ${name} shop ${example}`.trim()] }));
+
+/** Loads the X.509 library only now, so that help does not wait for it. */
+async function open(path: string): Promise<[typeof Operator, Operator.OperatorDirectory]> {
+  const operator = await import('../../cluster/operator/index.js');
+  return [operator, new operator.OperatorDirectory(path)];
+}
+
+function defineCreation(group: Command): void {
+  subcommand(group, 'init', 'create a secured cluster', '--hosts a.shop,b.shop,c.shop --name corral.shop')
+    .description('Write the keys of a new cluster, and a directory for each of its hosts.')
+    .requiredOption('--hosts <hosts>', 'comma-separated names or IP addresses; usually three', hostList)
+    .option('--name <names>', 'the DNS name or load balancer by which callers reach any host', hostList)
+    .option('--settings <file>', 'settings for every host, such as the schedule of backups')
+    .action(async (path, options) => {
+      const [operator, directory] = await open(path);
+      const directories = await operator.createCluster(directory, options.hosts, options.name ?? [], options.settings);
+      await show(options, { directories }, () => [
+        ...startLines(directories),
+        `Keep ${directory.path} safe: it has the keys, which no backup has.`,
+      ]);
+    });
+  subcommand(group, 'restore', 'restore a backup onto new hosts', 'backups/ --hosts x.shop,y.shop,z.shop')
+    .description('Write a directory with the restored data for each host. The earlier hosts must never run again.')
+    .argument('<backup>', 'a backup, or a directory whose newest backup is used')
+    .requiredOption('--hosts <hosts>', 'comma-separated names or IP addresses', hostList)
+    .option('--after <zxid>', 'continue above this zxid or fencing token')
+    .action(async (path, backup, options) => {
+      const [operator, directory] = await open(path);
+      const { directories, lines } = await operator.restoreCluster(
+        directory,
+        backup,
+        options.hosts,
+        epochOfAfter(options.after),
+      );
+      await show(options, { directories }, () => [...lines, ...startLines(directories)]);
+    });
+}
+
+function defineHosts(group: Command): void {
+  subcommand(group, 'status', 'show the hosts, the CA and the last backup', '')
+    .description('Show the cluster. The exit code is 1 while a host does not serve or is still joining.')
+    .action(async (path, options) => {
+      const [operator, directory] = await open(path);
+      const status = await operator.readStatus(directory);
+      await show(options, status, () => statusLines(status));
+      if (!status.isHealthy) throw new Exit();
+    });
+  subcommand(group, 'add', 'add a host, or replace one', 'd.shop --replace c.shop')
+    .description('Write the directory of a new host. Once it is started, it copies the data and becomes a voter.')
+    .argument('<host>', 'its name or IP address', hostName)
+    .option('--replace <host>', 'the host, dead or alive, that leaves in the same step', hostName)
+    .action(async (path, host, options) => {
+      const [operator, directory] = await open(path);
+      const directories = [await operator.addHost(directory, host, options.replace)];
+      await show(options, { directories }, () => startLines(directories));
+    });
+  subcommand(group, 'remove', 'remove a host without a replacement', 'e.shop')
+    .argument('<host>', 'a member, or a host that has not joined yet', hostName)
+    .action(async (path, host, options) => {
+      const [operator, directory] = await open(path);
+      const isRemoved = await operator.removeHost(directory, host);
+      await show(options, { host, isRemoved }, () => [
+        isRemoved
+          ? `removed ${host}; stop it, and delete its directory`
+          : `${host} is not in the cluster; nothing was changed`,
+      ]);
+    });
+}
+
+function defineCredentials(group: Command): void {
+  subcommand(group, 'client', 'admit a program that connects directly', 'orders --failover orders-db')
+    .description(
+      'Write the certificate and login of a program that connects to the members, such as a failover agent. Repeat it to renew them; options that you omit keep their values, except --installed-at.',
+    )
+    .argument('<name>', 'the client, which may register the service of this name', clientName)
+    .option('--config <scopes>', 'the namespaces or NAMESPACE/APPLICATION that it may read', listed)
+    .option('--failover <groups>', 'the failover groups that it may use', listed)
+    .option('--sharding <groups>', 'the shard groups that it may use', listed)
+    .option('--paths <paths>', 'the znodes that it may use', listed)
+    .option('--installed-at <dir>', "where its directory will be on the program's machine")
+    .option('--delete', 'withdraw its login')
+    .action(async (path, name, options) => {
+      const [operator, directory] = await open(path);
+      if (options.delete === true) {
+        await operator.deleteClient(directory, name);
+        return show(options, { deleted: name }, () => [`deleted the client ${name}`]);
+      }
+      const written = await operator.writeClient(directory, name, options, options.installedAt);
+      return show(options, { directory: written }, () => [
+        `wrote ${written}; start the program with the variables in its file env`,
+      ]);
+    });
+  subcommand(group, 'rotate-ca', 'replace the certificate authority', '')
+    .description('Move every host to a new CA while it serves. Callers that know only the old CA keep working.')
+    .option('--finish', 'stop accepting client certificates of the old CA')
+    .action(async (path, options) => {
+      const [operator, directory] = await open(path);
+      const isFinished = options.finish === true;
+      await (isFinished ? operator.finishRotation : operator.beginRotation)(directory);
+      const caFile = directory.pathOf('ca.pem');
+      await show(options, { caFile, isFinished }, () => [
+        isFinished
+          ? `within 10 s, the hosts trust only the new CA; give ${caFile} to your callers`
+          : 'every host uses the new CA; renew direct clients with "corral cluster client", and then repeat this with --finish',
+      ]);
+    });
+}
+
+const startLines = (directories: readonly string[]): string[] => [
+  'Copy each directory to its host, and run "corral serve DIRECTORY" there:',
+  ...directories.map((path) => `  ${path}`),
+];
+
+function statusLines({ caGeneration, clients, hosts, isRotatingCa, lastBackup }: Operator.ClusterStatus): string[] {
+  const rows = hosts.map(({ host, replaces, state }) => [
+    host,
+    replaces === undefined ? state : `${state}, to replace ${replaces}`,
+  ]);
+  return [
+    ...tableOf([['host', 'state'], ...rows]),
+    '',
+    `CA: number ${caGeneration}${isRotatingCa ? '; the one before is trusted until "corral cluster rotate-ca --finish"' : ''}`,
+    `last checked backup: ${lastBackup ?? 'none yet'}`,
+    ...(clients.length === 0 ? [] : [`direct clients: ${clients.join(', ')}`]),
+  ];
+}
+
+function hostName(text: string): string {
+  if (isIP(text) !== 0 || /^[a-z\d]([a-z\d.-]{0,251}[a-z\d])?$/i.test(text)) return text.toLowerCase();
+  throw new InvalidArgumentError('A host must be a name or an IP address, without a port.');
+}
+
+function hostList(text: string): string[] {
+  const hosts = text.split(',').map((each) => hostName(each.trim()));
+  if (new Set(hosts).size === hosts.length) return hosts;
+  throw new InvalidArgumentError('It must name each host once.');
+}
+
+function clientName(text: string): string {
+  if (/^[a-z\d][\w.-]{0,63}$/i.test(text) && !/^(?:operator|platform|host-\d+)$/.test(text)) return text;
+  throw new InvalidArgumentError('It must be up to 64 of A-Z a-z 0-9 . _ -, and not operator, platform or host-N.');
+}

@@ -1,0 +1,152 @@
+/** The life of a cluster as docs/operations describes it, under services that must not notice. Each test continues from the one before. */
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { spawnSync } from 'node:child_process';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { needsNamespaces, VirtualNetwork } from '../../../ecosystem/programs/network/virtual-network.js';
+import { repositoryRoot } from '../../../harness/repository.js';
+import { describeWith, needsCorral, type Requirement } from '../../../harness/requirements.js';
+import type { TestProcess } from '../../../harness/test-process.js';
+import { until } from '../../../harness/until.js';
+import { Site } from './site.js';
+
+const STEP_MS_MAX = 400_000;
+/** A session or a lease that a step has broken has ended by then. */
+const AFTERMATH_MS = 17_000;
+const SERVERS = ['a', 'b', 'c', 'd', 'e', 'f', 'x', 'y', 'z'];
+const SERVICE = `exec "${process.execPath}" "${join(repositoryRoot(), 'test/dist/system/chaos/hosts/service.js')}"`;
+/** Callers keep their first copy of the CA throughout. */
+const through = (name: string, token = 'app'): string =>
+  `CORRAL_URL=https://${name}:8181 CORRAL_TOKEN_FILE=${token}.token CORRAL_CA_FILE=first-ca.pem;`;
+const needsHaproxy: Requirement = () => (spawnSync('haproxy', ['-v']).status === 0 ? undefined : 'haproxy is missing');
+
+let site: Site;
+let services: TestProcess[];
+let jobs: TestProcess[];
+
+async function setUp(): Promise<void> {
+  site = new Site(await VirtualNetwork.open(['office', ...SERVERS]));
+  writeFileSync(site.pathOf('settings.yaml'), 'backup: { every: 1m }');
+  await site.run('corral cluster init shop --hosts a,b,c --name corral,office --settings settings.yaml');
+  for (const host of ['a', 'b', 'c']) site.install(host);
+  await site.untilWhole();
+  site.startBalancer(SERVERS);
+  await site.run(`cp shop/ca.pem first-ca.pem
+    corral token issue app viewer:services=pricing > app.token
+    corral token grant app 'writer:services=pricing,locks=*' reader:namespace=shop/pricing
+    corral config set shop/pricing currency=EUR
+    corral cluster client shop job`);
+  const connections = [through('corral'), through('office'), '. shop/clients/job/env;'];
+  services = connections.slice(0, 2).map((connection) => site.start(`${connection} ${SERVICE}`));
+  jobs = connections.map((connection, at) =>
+    site.start(`${connection} exec corral lock run job-${at} -- sh -c 'echo working; exec sleep 3000'`),
+  );
+  await Promise.all([...services, ...jobs].map((each) => each.untilOutput(/working/)));
+}
+
+async function expectNoHarm(): Promise<void> {
+  await delay(AFTERMATH_MS);
+  await untilServicesWork();
+  expect(services.flatMap(({ lines }) => lines.filter((line) => line.startsWith('failed')))).toEqual([]);
+  expect(jobs.filter(({ end }) => end !== undefined).map(({ output }) => output)).toEqual([]);
+}
+
+/** Callers would go on with their last known state, so this also checks that both services are registered and get a new release. */
+async function untilServicesWork(): Promise<void> {
+  const value = `v${Date.now()}`;
+  await site.run(`corral config set shop/pricing currency=${value}`);
+  await Promise.all(services.map((each) => each.untilOutput(new RegExp(`working with 2 instances on ${value}`))));
+}
+
+describeWith('a cluster of three hosts under load', [needsCorral, needsNamespaces, needsHaproxy], () => {
+  const step = (title: string, run: () => Promise<void>): void => it(title, run, STEP_MS_MAX);
+  beforeAll(setUp, STEP_MS_MAX);
+  afterAll(() => site?.close(), STEP_MS_MAX);
+
+  step('is secured from its first start', async () => {
+    for (const command of ['get /corral/tokens', 'get /corral/cluster', 'config get shop/pricing']) {
+      await expect(site.run(`unset CORRAL_URL; . shop/clients/job/env; corral ${command}`)).rejects.toThrow(
+        /permi|NoAuth|denie|not auth/i,
+      );
+    }
+    await expect(site.run('unset CORRAL_TOKEN_FILE; corral service list')).rejects.toThrow('requires a token');
+    expect(await site.run(`${through('corral')} corral config get shop/pricing`)).toContain('EUR');
+  });
+
+  step('replaces a dead host, although the join is interrupted, and keeps it out when it returns', async () => {
+    await site.cutPower('c');
+    await expect(site.run('corral cluster remove shop a')).rejects.toThrow('the quorum would depend on c');
+    await site.run('corral cluster add shop d --replace c');
+    await site.install('d').untilOutput(/admin pages/);
+    await site.cutPower('d');
+    await site.run('corral cluster add shop d --replace c');
+    site.install('d');
+    await site.untilWhole();
+    await site.powerOn('c').untilOutput(/no longer a member/);
+    await site.cutPower('c');
+    expect((await site.untilWhole()).sort()).toEqual(['a', 'b', 'd']);
+    await expectNoHarm();
+  });
+
+  step('replaces the two running hosts', async () => {
+    for (const [old, fresh] of [
+      ['a', 'e'],
+      ['b', 'f'],
+    ] as const) {
+      await site.run(`corral cluster add shop ${fresh} --replace ${old}`);
+      site.install(fresh);
+      await site.untilWhole();
+      await site.servers.get(old)!.stop();
+      await site.cutPower(old);
+    }
+    expect((await site.untilWhole()).sort()).toEqual(['d', 'e', 'f']);
+    // Of this job's addresses, only the cluster's name is left.
+    jobs.push(site.start(`. shop/clients/job/env; exec corral lock run late -- sh -c 'echo working; exec sleep 3000'`));
+    await jobs.at(-1)!.untilOutput(/working/);
+    await expectNoHarm();
+  });
+
+  step('rotates a token and the CA', async () => {
+    await site.run(`cp app.token old.token; cp shop/clients/job/tls.pem old.pem
+      corral token rotate app --grace 10s > app.new; mv app.new app.token
+      corral cluster rotate-ca shop
+      corral cluster client shop job
+      corral cluster rotate-ca shop --finish`);
+    await expectNoHarm();
+    for (const host of await site.untilWhole()) {
+      await expect(site.run(`${through(host, 'old')} corral service list`)).rejects.toThrow('rejected the token');
+    }
+    await expect(site.run('corral ls / --cert-file old.pem')).rejects.toThrow(/certificate|TLS/);
+    expect(await site.run('cat disk-*/data/audit/*')).toContain('/v1/tokens/app/rotate');
+  });
+
+  step('survives a power cut of each host while it leads, and the loss of a disk', async () => {
+    for (const [at, host] of ['d', 'e', 'f'].entries()) {
+      await site.run(`corral members lead ${4 + at}`);
+      expect((await site.untilWhole())[0]).toBe(host);
+      await site.cutPower(host);
+      await expectNoHarm();
+      if (host === 'f') {
+        rmSync(site.pathOf('disk-f'), { recursive: true });
+        await site.run('corral cluster add shop f');
+        site.install('f');
+      } else site.powerOn(host);
+      await site.untilWhole();
+    }
+  });
+
+  step('is restored onto new hosts from a scheduled backup, where the same services continue', async () => {
+    await until(
+      'a backup is taken',
+      async () => site.servers.get('d')!.output,
+      (log) => log.includes('took a backup'),
+      180_000,
+    );
+    for (const host of ['d', 'e', 'f']) await site.cutPower(host);
+    await site.run('corral cluster restore shop disk-d/backups --hosts x,y,z');
+    for (const host of ['x', 'y', 'z']) site.install(host);
+    expect((await site.untilWhole()).sort()).toEqual(['x', 'y', 'z']);
+    await untilServicesWork();
+  });
+});
