@@ -7,6 +7,7 @@ import {
   FAILOVER_ROW_NAME,
   FLEET_ROW_NAME,
   LEASES_ROW_NAME,
+  LOAD_ELECTIONS_ROW_NAME,
   MILLION_ROW_NAME,
   PEER_SYSTEMS,
   PEERS_GROUP_NAME,
@@ -15,6 +16,7 @@ import {
   ROW_GROUPS,
   ROW_NAMES,
   RUN_ROW_NAME,
+  SILENT_LEADER_ROW_NAME,
 } from './rows.js';
 import type { ServerKind } from './servers.js';
 
@@ -72,6 +74,8 @@ export interface BenchOptions {
   /** The database rows also use these: how long the ensemble is down, and how long `pgbench` runs beside heavy load. */
   readonly outageMinutes: number;
   readonly pgbenchMinutes: number;
+  /** How long elections are counted under load. */
+  readonly loadMinutes: number;
   /** The servers to measure. */
   readonly servers: readonly ServerKind[];
   /** The servers of the rows `peers`. */
@@ -95,7 +99,7 @@ export const USAGE = `npm run bench -- [options]
 ${Object.entries(ROW_GROUPS)
   .map(([group, rows]) => `                       ${group.padEnd(9)} ${rows.join(' ')}`)
   .join('\n')}
-                       only if named: ${RUN_ROW_NAME} ${FAILOVER_ROW_NAME} ${FLEET_ROW_NAME}
+                       only if named: ${RUN_ROW_NAME} ${FAILOVER_ROW_NAME} ${FLEET_ROW_NAME} ${SILENT_LEADER_ROW_NAME} ${LOAD_ELECTIONS_ROW_NAME}
                        ${PEERS_GROUP_NAME.padEnd(9)} ${PEERS_ROW_NAMES.join(' ')} (only if named)
   --server KIND      corral, apache or both (default both)
   --systems A[,B]    the servers of "${PEERS_GROUP_NAME}": ${PEER_SYSTEMS.join(', ')} (default all); without corral, "${FLEET_ROW_NAME}" skips this build
@@ -115,6 +119,7 @@ ${Object.entries(ROW_GROUPS)
   --burners N        its busy processes (default two per core)
   --outage N         its minutes without Corral (default 10)
   --pgbench N        its minutes of pgbench beside heavy disk and CPU load (default 30)
+  --load-minutes N   the length of the row "${LOAD_ELECTIONS_ROW_NAME}" (default 30); it and "${SILENT_LEADER_ROW_NAME}" take --etcd too
   --members N        members of the ensemble, 1 or 3 (default 1); with 3 the rows are ${ENSEMBLE_ROW_NAMES.join(' ')}
   --dir DIR          where the servers keep their data (default the system's temporary directory)
   --node-args=ARGS   more arguments for the node that runs Corral, such as --cpu-prof
@@ -150,6 +155,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
       contention: { type: 'string', default: '20' },
       burners: { type: 'string' },
       outage: { type: 'string', default: '10' },
+      'load-minutes': { type: 'string', default: '30' },
       pgbench: { type: 'string', default: '30' },
       members: { type: 'string', default: '1' },
       dir: { type: 'string', default: tmpdir() },
@@ -179,6 +185,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
     faultCount: whole('--faults', values.faults),
     contentionMinutes: whole('--contention', values.contention),
     outageMinutes: whole('--outage', values.outage),
+    loadMinutes: whole('--load-minutes', values['load-minutes']),
     pgbenchMinutes: whole('--pgbench', values.pgbench),
     burnerCount: values.burners === undefined ? undefined : whole('--burners', values.burners),
     servers: serversOf(values.server),
@@ -203,7 +210,15 @@ function rowsOf(only: string | undefined, members: 1 | 3): string[] {
   const known =
     members === 3
       ? ENSEMBLE_ROW_NAMES
-      : [...ROW_NAMES, ...PEERS_ROW_NAMES, RUN_ROW_NAME, FAILOVER_ROW_NAME, FLEET_ROW_NAME];
+      : [
+          ...ROW_NAMES,
+          ...PEERS_ROW_NAMES,
+          RUN_ROW_NAME,
+          FAILOVER_ROW_NAME,
+          FLEET_ROW_NAME,
+          SILENT_LEADER_ROW_NAME,
+          LOAD_ELECTIONS_ROW_NAME,
+        ];
   const groups: typeof ROW_GROUPS = members === 3 ? {} : { ...ROW_GROUPS, [PEERS_GROUP_NAME]: PEERS_ROW_NAMES };
   const wanted = only.split(',').flatMap((name) => groups[name] ?? name);
   for (const name of wanted) {

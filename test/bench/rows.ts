@@ -296,3 +296,7 @@ export const ROW_GROUPS: Readonly<Record<string, readonly string[]>> = {
 
 /** Every row with one server, in the order of the table. */
 export const ROW_NAMES: readonly string[] = Object.values(ROW_GROUPS).flat();
+
+/** The names that `--only` takes for a leader that goes silent, and for the opposite fault, an election that nothing called for. */
+export const SILENT_LEADER_ROW_NAME = 'silent-leader';
+export const LOAD_ELECTIONS_ROW_NAME = 'load-elections';

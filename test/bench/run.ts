@@ -45,6 +45,7 @@ import { measureDatabases } from './run-databases.js';
 import { measureDemo } from './run-demo.js';
 import { measureDrain } from './run-drain.js';
 import { measureCatchUp, measureFailover } from './run-ensemble.js';
+import { measureLeader } from './run-leader.js';
 import { measureLeases } from './run-leases.js';
 import { measureLoad } from './run-load.js';
 import { measureLocks } from './run-locks.js';
@@ -90,7 +91,7 @@ async function measureAll(options: BenchOptions, progress: (line: string) => voi
     if (options.rows.includes(REGISTRY_ROW_NAME)) figures.push(...(await measureRegistry(options, progress)));
     if (options.rows.includes(REST_ROW_NAME)) figures.push(...(await measureRest(options, progress)));
     if (options.rows.includes(LEASES_ROW_NAME)) figures.push(...(await measureLeases(options, progress)));
-    figures.push(...(await measurePeers(options, progress)));
+    figures.push(...(await measurePeers(options, progress)), ...(await measureLeader(options, progress)));
     if (options.rows.includes(DRAIN_ROW_NAME)) figures.push(...(await measureDrain(options, progress)));
     if (options.rows.includes(XDS_ROW_NAME)) figures.push(...(await measureXds(options, progress)));
     if (options.rows.includes(OVERLOAD_ROW_NAME)) figures.push(...(await measureOverload(zkload, options, progress)));
