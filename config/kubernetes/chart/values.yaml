@@ -1,6 +1,6 @@
 image: corral:0.3.0
 
-# An odd number. docs/operations/set-up.md says how to change it while the members serve.
+# An odd number. docs/reference/chart.md says how to change it while the members serve.
 members: 3
 # Those that form the ensemble at its first start. Leave it as it is afterwards.
 initialMembers: 3
@@ -38,11 +38,24 @@ serviceAccounts:
   issuer: ''
   # The audience that pods request for their projected tokens.
   audience: corral
-  # The output of `kubectl get --raw /openid/v1/jwks`, given with --set-file. Leave it empty if the issuer serves its keys publicly.
+  # Platforms get the signing keys from this cluster's API server, and so follow their rotation. It takes precedence over keys.
+  keysFromApiServer: false
+  # A fixed copy of the keys, given with --set-file. Without either, platforms ask the issuer's public URL.
   keys: ''
   # What each service account may do, by NAMESPACE/NAME, in the form of config/tokens.yaml. For example:
   #   shop/pricing: [{ role: writer, services: pricing }, { role: reader, namespace: shop, services: '*' }]
   grants: {}
+# A CronJob that takes a full copy, checks it, and deletes the expired ones.
+backup:
+  enabled: false
+  schedule: '17 * * * *'
+  keep: 7d
+  # An existing PersistentVolumeClaim. While it is empty, the chart creates one that outlasts the release.
+  claimName: ''
+  size: 20Gi
+  className: ''
+# Platforms listen on IPv6 as well as IPv4. A cluster that has only IPv6 needs it; members always listen on both.
+ipv6: false
 consul:
   # Serves Consul's API at port 8500 of the platforms' Service, with TLS.
   enabled: false
@@ -77,7 +90,7 @@ certificates:
   # The secrets of members and platforms have tls-combined.pem, a certificate with its key, and ca.crt.
   secretName: corral-tls
   platformSecretName: corral-platform-tls
-  # cert-manager makes the secrets if it has an issuer, such as { kind: ClusterIssuer, name: internal }. Otherwise you do: see docs/operations/set-up.md.
+  # cert-manager makes the secrets if it has an issuer, such as { kind: ClusterIssuer, name: internal }. Otherwise you do: see docs/reference/chart.md.
   issuer: {}
 
 # More fields for the specification of every pod, such as imagePullSecrets, nodeSelector and tolerations. affinity and securityContext

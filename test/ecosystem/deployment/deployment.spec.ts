@@ -99,20 +99,13 @@ describeWith('a shop on Kubernetes, under load', [needsCorral, needsKubernetes],
   // No token may expire in less than ten minutes, so the old ones end with the key that has signed them.
   it('rotates the tokens, and then rejects the old ones', async () => {
     const holders = shop.nodes.pods.filter(({ files, isTerminating }) => !isTerminating && files.token !== undefined);
-    const oldToken = holders[0]!.files.token!;
+    const service = holders.find(({ name }) => name.startsWith('pricing-'))!;
+    const oldToken = service.files.token!;
     await atEachPlatform(oldToken, 200);
     await shop.cluster.rotateSigningKey();
-    const keys = JSON.parse(await shop.cluster.sh('kubectl get --raw /openid/v1/jwks')) as { keys: { kid: string }[] };
-    const publish = async (published: readonly object[]) => {
-      shop.write('cluster-keys.json', JSON.stringify({ keys: published }));
-      const upgrade = 'helm upgrade corral config/kubernetes/chart --reuse-values';
-      await shop.cluster.sh(`${upgrade} --set-file serviceAccounts.keys=cluster-keys.json`);
-    };
-    await publish(keys.keys);
     await Promise.all(holders.map(({ files }) => files.rotateToken()));
-    await atEachPlatform(holders[0]!.files.token!, 200);
-    const { kid } = JSON.parse(Buffer.from(oldToken.split('.')[0]!, 'base64url').toString()) as { kid: string };
-    await publish(keys.keys.filter((key) => key.kid !== kid));
+    await atEachPlatform(service.files.token!, 200);
+    await shop.cluster.withdrawEarlierKeys();
     await atEachPlatform(oldToken, 401);
     expect(await harm()).toEqual(NONE);
   });

@@ -15,6 +15,8 @@ const ELSEWHERE = [
   'docs/guide/database-failover.md',
   'docs/integrations/zookeeper.md',
   'docs/operations/access.md',
+  'docs/operations/upgrade.md',
+  ...['backups', 'ensembles', 'security'].map((name) => `docs/reference/${name}.md`),
   // The manuals up to 0.3.0 have the same pages under these names.
   ...['backup', 'deploy', 'failover', 'migrate', 'security'].map((name) => `docs/${name}.md`),
 ];

@@ -1,4 +1,5 @@
 {{- define "corral.platformDefaults" }}
+{{- $address := .Values.ipv6 | default false | ternary "::" "0.0.0.0" | quote }}
 connect: {{ include "corral.servers" . }}
 connectTls: { caFile: /etc/corral/ca.crt, certFile: /etc/corral/tls-combined.pem }
 auth:
@@ -6,13 +7,13 @@ auth:
   credentialFile: /etc/corral-tokens/platform.auth
 tls: { certFile: /etc/corral/tls-combined.pem }
 {{- $hostNames := include "corral.hostNames" (list . (printf "%s-platform" .Release.Name)) | fromJsonArray }}
-http: { address: 0.0.0.0, hostNames: {{ append $hostNames (.Values.ingress).host | compact | toJson }} }
-grpc: { address: 0.0.0.0 }
+http: { address: {{ $address }}, hostNames: {{ append $hostNames (.Values.ingress).host | compact | toJson }} }
+grpc: { address: {{ $address }} }
 {{- if (.Values.consul).enabled }}
 consul: { enabled: true }
 {{- end }}
 {{- if (.Values.dns).enabled }}
-dns: { enabled: true, address: 0.0.0.0, port: 8600 }
+dns: { enabled: true, address: {{ $address }}, port: 8600 }
 {{- end }}
 {{- if (.Values.audit).enabled }}
 audit: { enabled: true, directory: /var/log/corral }

@@ -101,6 +101,9 @@ spec:
             {{- if (.Values.serviceAccounts).issuer }}
             - { name: accounts, mountPath: /etc/corral-accounts }
             {{- end }}
+            {{- if (.Values.serviceAccounts).keysFromApiServer }}
+            - { name: kubernetes, mountPath: /etc/corral-kubernetes }
+            {{- end }}
             {{- if (.Values.audit).enabled }}
             - { name: audit, mountPath: /var/log/corral }
             {{- end }}
@@ -113,6 +116,14 @@ spec:
         - { name: tokens, secret: { secretName: {{ .Release.Name }}-tokens } }
         {{- if (.Values.serviceAccounts).issuer }}
         - { name: accounts, configMap: { name: {{ .Release.Name }}-service-accounts } }
+        {{- end }}
+        {{- if (.Values.serviceAccounts).keysFromApiServer }}
+        # Kubernetes lets every service account read the signing keys, so the pod needs no role.
+        - name: kubernetes
+          projected:
+            sources:
+              - serviceAccountToken: { path: token, expirationSeconds: 3600 }
+              - configMap: { name: kube-root-ca.crt }
         {{- end }}
         {{- if (.Values.audit).enabled }}
         - {{ merge (dict "name" "audit") (.Values.audit.volume | default (dict "emptyDir" dict)) | toJson }}

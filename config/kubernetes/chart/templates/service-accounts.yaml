@@ -5,7 +5,8 @@
 {{- $subjects = append $subjects (dict "name" (printf "system:serviceaccount:%s" (replace "/" ":" $account)) "grants" $grants) }}
 {{- end }}
 {{- $issuer := dict "issuer" .issuer "audience" (.audience | default "corral") "subjects" $subjects }}
-{{- if .keys }}{{ $_ := set $issuer "keysFile" "/etc/corral-accounts/keys.json" }}{{ end }}
+{{- if .keysFromApiServer }}{{ $_ := set $issuer "kubernetesCredentials" "/etc/corral-kubernetes" }}
+{{- else if .keys }}{{ $_ := set $issuer "keysFile" "/etc/corral-accounts/keys.json" }}{{ end }}
 # No checksum of this ConfigMap is in the pods, because running platforms follow its changes.
 apiVersion: v1
 kind: ConfigMap

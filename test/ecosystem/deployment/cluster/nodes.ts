@@ -2,7 +2,7 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { repositoryRoot } from '../../../harness/repository.js';
-import type { ApiAccess } from '../../discovery/kubernetes/control-plane.js';
+import { type ApiAccess, apiVariablesOf } from '../../discovery/kubernetes/control-plane.js';
 import { ApiClient } from './api-client.js';
 import type { DataObject, PodObject, ServiceObject } from './objects.js';
 import { type Image, Pod } from './pod.js';
@@ -14,6 +14,7 @@ export class Nodes {
   /** Each entry is a container that exited by itself, failed a probe, or had to be killed. */
   readonly incidents: string[] = [];
   readonly #api: ApiClient;
+  readonly #apiVariables: Readonly<Record<string, string>>;
   readonly #directory: string;
   readonly #imageOf: (name: string) => Image;
   /** All pods that ever ran, by their uid. */
@@ -24,6 +25,7 @@ export class Nodes {
 
   constructor(access: ApiAccess, directory: string, imageOf: (name: string) => Image) {
     this.#api = new ApiClient(access);
+    this.#apiVariables = apiVariablesOf(access);
     this.#directory = directory;
     this.#imageOf = imageOf;
     this.#writeHosts();
@@ -51,6 +53,7 @@ export class Nodes {
     const pod = { address, hostName, namespace, hostsFile: this.#hostsFile };
     return {
       PATH: `${join(this.#directory, 'bin')}:${dirname(process.execPath)}:/usr/bin:/bin`,
+      ...this.#apiVariables,
       NO_COLOR: '1',
       NODE_OPTIONS: `--require ${JSON.stringify(POD_NETWORK)}`,
       STAND_IN_POD: JSON.stringify(pod),

@@ -45,7 +45,7 @@ export interface VolumeSource {
   readonly secret?: { readonly secretName: string };
   readonly serviceAccountToken?: {
     readonly path: string;
-    readonly audience: string;
+    readonly audience?: string;
     readonly expirationSeconds: number;
   };
 }

@@ -93,7 +93,7 @@ export class PodFiles {
     const { name, namespace, uid } = this.#pod.metadata;
     const boundObjectRef = { apiVersion: 'v1', kind: 'Pod', name, uid };
     const path = `/api/v1/namespaces/${namespace}/serviceaccounts/${this.#pod.spec.serviceAccountName}/token`;
-    const spec = { audiences: [audience], expirationSeconds, boundObjectRef };
+    const spec = { audiences: audience === undefined ? [] : [audience], expirationSeconds, boundObjectRef };
     return (await this.#api.send<{ status: { token: string } }>('POST', path, { spec }))!.status.token;
   }
 }

@@ -47,7 +47,8 @@ net.Socket.prototype.connect = function (...given) {
   const options =
     typeof first === 'object' ? first : { port: first, host: rest.find((each) => typeof each === 'string') };
   if (Number.isNaN(Number(options.port)) || options.path) return connect.apply(this, given);
-  const host = OWN.has(options.host) ? address : options.host;
+  const isApiServer = String(options.port) === process.env.KUBERNETES_SERVICE_PORT;
+  const host = OWN.has(options.host) && !isApiServer ? address : options.host;
   const callbacks = rest.filter((each) => typeof each === 'function');
   return connect.call(this, { ...options, host, localAddress: address }, ...callbacks);
 };

@@ -47,7 +47,7 @@ export class Shop {
     this.#nodes = new Nodes(cluster.access, cluster.directory, imageOf);
     await this.rolledOut('default', 'statefulset/corral', 'deployment/corral-platform');
     const [, member, command, input] = /exec --stdin (\S+) -- (.*) < (\S+)/.exec(
-      blockOf('operations/set-up.md', 'corral acl close'),
+      blockOf('reference/chart.md', 'corral acl close'),
     )!;
     const { containers } = this.nodes.pods.find(({ name }) => name === member)!;
     await succeeded(containers[0]!.execute(command!, this.#inFolder(input!)));
@@ -96,10 +96,8 @@ export class Shop {
   async #installChart(): Promise<void> {
     const { cluster } = this;
     // The cluster has no cert-manager.
-    await cluster.sh(
-      blockOf('operations/set-up.md', 'helm install').replace(/ \\\n *--set certificates\.issuer.*/, ''),
-    );
-    await cluster.sh(blockOf('operations/set-up.md', 'corral certificate corral-platform'));
+    await cluster.sh(blockOf('reference/chart.md', 'helm install').replace(/ \\\n *--set certificates\.issuer.*/, ''));
+    await cluster.sh(blockOf('reference/chart.md', 'corral certificate corral-platform'));
     await cluster.sh('kubectl create namespace shop');
     this.write('accounts.yaml', manual('# accounts.yaml'));
     this.write('own.json', JSON.stringify(OWN_VALUES));

@@ -11,7 +11,7 @@ import { blockOf, node, storageClass, volume } from './fixtures.js';
 const IDS = [1, 2, 3, 4, 5];
 const WAIT_MS = 150_000;
 
-const manual = (text: string): string => blockOf('operations/set-up.md', text);
+const manual = (text: string): string => blockOf('reference/chart.md', text);
 
 describeWith('the chart on a Kubernetes API server', [needsCorral, needsKubernetes], () => {
   let cluster: ControlPlane;
@@ -69,7 +69,7 @@ describeWith('the chart on a Kubernetes API server', [needsCorral, needsKubernet
     await cluster.sh(manual('--set members=5').split('\n')[0]!);
     const claims = await until(
       'five claims exist',
-      () => list('pvc', '{.spec.resources.requests.storage}'),
+      () => list('pvc --selector app=corral', '{.spec.resources.requests.storage}'),
       ({ length }) => length === 5,
       WAIT_MS,
     );

@@ -13,7 +13,7 @@ import type { Requirement } from '../../../harness/requirements.js';
 
 const START_MS_MAX = 400_000;
 const CONTROLLERS =
-  'statefulset,deployment,replicaset,persistentvolume-binder,serviceaccount,garbagecollector,disruption';
+  'statefulset,deployment,replicaset,persistentvolume-binder,serviceaccount,garbagecollector,disruption,root-ca-cert-publisher';
 
 export const needsKubernetes: Requirement = () =>
   spawnSync('sh', ['-c', 'for each in etcd kube-apiserver kubectl helm; do command -v $each || exit; done']).status ===
@@ -26,6 +26,12 @@ export interface ApiAccess {
   readonly url: string;
   readonly ca: string;
   readonly token: string;
+}
+
+/** The variables by which a pod finds the API server. */
+export function apiVariablesOf({ url }: ApiAccess): Record<string, string> {
+  const { hostname, port } = new URL(url);
+  return { KUBERNETES_SERVICE_HOST: hostname, KUBERNETES_SERVICE_PORT: port };
 }
 
 type Flags = Readonly<Record<string, string | number | boolean | undefined>>;
@@ -60,6 +66,7 @@ export class ControlPlane {
       'secure-port': port,
       'cert-dir': '.',
       'endpoint-reconciler-type': 'none',
+      'authorization-mode': 'RBAC',
       'token-auth-file': 'tokens.csv',
       'service-account-issuer': 'https://127.0.0.1',
       'service-account-key-file': 'accounts.pem',
@@ -70,7 +77,7 @@ export class ControlPlane {
     };
     await this.#startApiServer();
     const client = { kubeconfig: this.#kubeconfig, 'leader-elect': false, 'secure-port': 0 };
-    this.#start('kube-controller-manager', { ...client, controllers: CONTROLLERS });
+    this.#start('kube-controller-manager', { ...client, controllers: CONTROLLERS, 'root-ca-file': 'apiserver.crt' });
     this.#start('kube-scheduler', client);
   }
 
@@ -80,6 +87,14 @@ export class ControlPlane {
     await this.#apiServer?.kill();
     // The first key of the file signs.
     writeFileSync(keysFile, newSigningKey() + readFileSync(keysFile, 'utf8'));
+    await this.#startApiServer();
+  }
+
+  /** Restarts the API server with only the key that signs. */
+  async withdrawEarlierKeys(): Promise<void> {
+    const keysFile = join(this.directory, 'accounts.pem');
+    await this.#apiServer?.kill();
+    writeFileSync(keysFile, readFileSync(keysFile, 'utf8').split(/(?=-----BEGIN)/)[0]!);
     await this.#startApiServer();
   }
 

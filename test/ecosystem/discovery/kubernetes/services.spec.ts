@@ -12,7 +12,7 @@ import {
 import { repositoryRoot } from '../../../harness/repository.js';
 import { describeWith, needsCorral } from '../../../harness/requirements.js';
 import { until } from '../../../harness/until.js';
-import { ControlPlane, needsKubernetes } from './control-plane.js';
+import { apiVariablesOf, ControlPlane, needsKubernetes } from './control-plane.js';
 import { blockOf, node } from './fixtures.js';
 
 const WAIT_MS = 150_000;
@@ -45,7 +45,7 @@ describeWith('services on a Kubernetes API server', [needsCorral, needsKubernete
     for (const [name, text] of Object.entries(data)) {
       const moved = text
         .replaceAll('/etc/corral-tokens', inFolder('shop/platform'))
-        .replaceAll(/\/etc\/corral-accounts|\/dev\/shm/g, inFolder('mounted'));
+        .replaceAll(/\/etc\/corral-(?:accounts|kubernetes)|\/dev\/shm/g, inFolder('mounted'));
       writeFileSync(inFolder(`mounted/${name}`), moved);
     }
   }
@@ -57,10 +57,8 @@ describeWith('services on a Kubernetes API server', [needsCorral, needsKubernete
     symlinkSync(join(repositoryRoot(), 'config/kubernetes'), inFolder('config/kubernetes'));
     await cluster.apply([node(1), node(2)]);
     // The API server has no cert-manager.
-    await cluster.sh(
-      blockOf('operations/set-up.md', 'helm install').replace(/ \\\n *--set certificates\.issuer.*/, ''),
-    );
-    await cluster.sh(blockOf('operations/set-up.md', 'corral certificate corral-platform'));
+    await cluster.sh(blockOf('reference/chart.md', 'helm install').replace(/ \\\n *--set certificates\.issuer.*/, ''));
+    await cluster.sh(blockOf('reference/chart.md', 'corral certificate corral-platform'));
     await cluster.sh(
       'kubectl create namespace shop; kubectl label namespace shop pod-security.kubernetes.io/enforce=restricted',
     );
@@ -75,14 +73,14 @@ describeWith('services on a Kubernetes API server', [needsCorral, needsKubernete
     const platform = { connect: `127.0.0.1:${member.clientPort}`, http: { port }, grpc: { enabled: false }, auth };
     writeFileSync(inFolder('platform.yaml'), JSON.stringify({ platform }));
     await mountAccounts();
+    writeFileSync(inFolder('mounted/ca.crt'), cluster.access.ca);
+    writeFileSync(inFolder('mounted/token'), await cluster.sh('kubectl create token default'));
     programs.push(
-      new TestProcess('sh', [
-        inFolder('mounted/start.sh'),
-        process.execPath,
-        CORRAL,
-        'platform',
-        inFolder('platform.yaml'),
-      ]),
+      new TestProcess(
+        'sh',
+        [inFolder('mounted/start.sh'), process.execPath, CORRAL, 'platform', inFolder('platform.yaml')],
+        { environment: apiVariablesOf(cluster.access) },
+      ),
     );
     await until('the platform is ready', async () => (await fetch(`${url}/health/ready`)).ok, Boolean, WAIT_MS);
   }, 600_000);
@@ -110,7 +108,7 @@ describeWith('services on a Kubernetes API server', [needsCorral, needsKubernete
     const [port] = await takeFreePorts(DEFAULT_PORT_RANGE, 1);
     const { command } = (await get<Deployment>('deployment billing --namespace shop')).spec.template.spec.containers[0];
     const local = {
-      '/var/run/secrets/corral': inFolder('mounted'),
+      '/var/run/secrets/corral': cluster.directory,
       '$(POD_NAME)': 'billing-1',
       '$(POD_IP)': '127.0.0.1',
       '8000': `${port}`,
@@ -120,7 +118,7 @@ describeWith('services on a Kubernetes API server', [needsCorral, needsKubernete
       .map((word) =>
         word.replace(/\/var\/run\/secrets\/corral|\$\(\w+\)|8000/, (found) => local[found as keyof typeof local]),
       );
-    writeFileSync(inFolder('mounted/token'), await tokenOf('billing'));
+    writeFileSync(inFolder('token'), await tokenOf('billing'));
     const changes = [{ name: 'main', format: 'yaml', content: 'workers: 4' }];
     await call(operatorToken(), '/config/namespaces/shop/applications/billing/releases', { changes });
     const program = `require('http').createServer((_, response) => response.end(process.env.WORKERS)).listen(${port}, '127.0.0.1')`;
@@ -184,5 +182,12 @@ describeWith('services on a Kubernetes API server', [needsCorral, needsKubernete
     const [first, second] = names.filter((name) => name.startsWith('pricing-'));
     await evict(first!);
     await expect(evict(second!)).rejects.toThrow('disruption budget');
+  });
+
+  it('accepts tokens of both keys when the cluster begins to sign with a new one', async () => {
+    const before = await tokenOf('pricing');
+    await cluster.rotateSigningKey();
+    for (const token of [await tokenOf('pricing'), before])
+      expect(await registrationStatus(token, 'pricing')).toBe(201);
   });
 });

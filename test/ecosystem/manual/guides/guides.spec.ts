@@ -96,12 +96,28 @@ const requirements: readonly Requirement[] = [
   () => (spawnSync('sh', ['-c', 'curl -V && openssl version']).status === 0 ? undefined : 'curl or openssl is missing'),
 ];
 
+describeWith('on a cluster of three hosts,', requirements, () => {
+  const sectionsByPage = {
+    'set-up': ['Replace a host'],
+    access: ['Issue a token', 'Rotate a token', 'Revoke a token', 'Admit a direct client', 'Rotate the CA'],
+    backup: ['Keep backups', 'Undo a mistake', 'Restore onto new hosts'],
+    upgrade: ['Restart the hosts in turn'],
+  };
+  for (const [name, sections] of Object.entries(sectionsByPage)) {
+    itFollows(`docs/operations/${name}.md`, (rehearsal, page) => {
+      rehearsal.follow('docs/operations/set-up.md', 'Start three hosts');
+      for (const section of sections) rehearsal.follow(page, section);
+      return rehearsal;
+    });
+  }
+});
+
 describeWith('with services connected,', requirements, () => {
-  itFollows('docs/operations/set-up.md', (rehearsal, page) =>
+  itFollows('docs/reference/ensembles.md', (rehearsal, page) =>
     rehearsal.follow(page, 'Start three members').connectServices().followRest(page),
   );
 
-  itFollows('docs/operations/access.md', (rehearsal, page) =>
+  itFollows('docs/reference/security.md', (rehearsal, page) =>
     rehearsal
       .follow(page, 'Secure three members')
       .connectServices({ hasKazoo: false })
@@ -110,9 +126,9 @@ describeWith('with services connected,', requirements, () => {
       .expectServices('keep their sessions'),
   );
 
-  itFollows('docs/operations/backup.md', (rehearsal, page) =>
+  itFollows('docs/reference/backups.md', (rehearsal, page) =>
     rehearsal
-      .follow('docs/operations/set-up.md', 'Start three members')
+      .follow('docs/reference/ensembles.md', 'Start three members')
       .connectServices()
       .follow(page, 'Take backups')
       .follow(page, 'Restore into a running ensemble')
