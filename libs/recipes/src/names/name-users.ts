@@ -22,7 +22,7 @@ export type Collision = 'environments' | 'services';
 
 export const COLLISION_REMEDIES: Readonly<Record<Collision, string>> = {
   services: "add { scope: 'service' } to the decorator, or { scope: 'cluster' } if the services share it on purpose",
-  environments: 'connect each environment to a tree of its own; see docs/guide/nestjs.md#keep-environments-apart',
+  environments: 'connect each environment to a tree of its own; see docs/guide/environments.md',
 };
 
 /** The result is a query string such as `service=orders&namespace=shop`, which is a valid name of a znode. */
