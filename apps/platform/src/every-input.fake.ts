@@ -233,7 +233,12 @@ export const everyInput: readonly InputCase[] = [
     samples: [
       { revision: '12.3', error: 'too large', profiles: ['a', 'b'], running: '11.3', harmful: true, unconfirmed: true },
       { revision: '12.3', incarnation: 'k2x9fq', soaked: ['12.0'], preflight: { id: 'p1', error: 'too large' } },
-      { revision: '12.3', counts: [counts], abilities: { countsRequests: true, validates: false } },
+      {
+        revision: '12.3',
+        restartPending: true,
+        counts: [counts],
+        abilities: { countsRequests: true, validates: false },
+      },
     ],
   },
   { inputClass: CountAnswerDto, samples: [{ ...counts, refused: 1 }] },

@@ -379,6 +379,7 @@ export interface components {
       readonly running?: string;
       readonly harmful?: boolean;
       readonly unconfirmed?: boolean;
+      readonly restartPending?: boolean;
       readonly soaked?: readonly string[];
       readonly counts?: readonly components['schemas']['CountAnswerDto'][];
       readonly abilities?: components['schemas']['AbilitiesDto'];
@@ -1751,6 +1752,7 @@ export interface components {
       readonly release: number;
       readonly defaultsRelease: number;
       readonly unconfirmed?: boolean;
+      readonly restartPending?: boolean;
       readonly failed?: { readonly release: number; readonly defaultsRelease: number; readonly error: string };
       readonly owner?: string;
       readonly lags: boolean;

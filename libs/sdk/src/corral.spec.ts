@@ -50,20 +50,45 @@ it('types a release by its schema, and keeps the values when the schema or a han
   expect([config.current, seen]).toEqual([{ pool: { size: 3 } }, [3, 7, 3]]);
 });
 
-it('keeps a changed variable for a restart, lets other values through, and forgets a change that is taken back', async () => {
+async function withVariables() {
   jest.replaceProperty(process, 'env', { ...process.env, CORRAL_CONFIG: 'shop/web' });
   setLoadedVariables({ values: { DB_PORT: '1' } });
-  await kit.publish('shop/web', { DB_PORT: 1, limit: 1 });
-  const config = await corral.config('shop/web');
-  expect(await rejectionOf({ DB_PORT: 2, DB_NAME: 'new', limit: 2 })).toBe('needs a restart to apply DB_NAME, DB_PORT');
-  const later = await kit.publish('shop/web', { DB_PORT: 2, DB_NAME: 'new', limit: 3 });
+  await kit.publish('shop/web', { DB_PORT: 1, cart: { limit: 1 } });
+  return corral.config('shop/web');
+}
+
+it('keeps a changed variable for a restart, lets other values through, and forgets a change that is taken back', async () => {
+  const config = await withVariables();
+  const changed = { DB_PORT: 2, jwtSecret: 'new' };
+  expect(await rejectionOf({ ...changed, cart: { limit: 2 } })).toBe('needs a restart to apply DB_PORT, jwtSecret');
+  const later = await kit.publish('shop/web', { ...changed, cart: { limit: 3 } });
   expect([config.current, later.acknowledgement]).toEqual([
-    { DB_PORT: 1, limit: 3 },
+    { DB_PORT: 1, cart: { limit: 3 } },
     expect.objectContaining({ reached: true, delivered: 1 }),
   ]);
   expect(await rejectionOf({ DB_PORT: 1, NODE_OPTIONS: '--require x' })).toMatch(/protected variable/);
-  const { acknowledgement } = await kit.publish('shop/web', { DB_PORT: 1, limit: 4 });
+  const { acknowledgement } = await kit.publish('shop/web', { DB_PORT: 1, cart: { limit: 4 } });
   expect([acknowledgement?.reached, acknowledgement?.delivered ?? 0]).toEqual([true, 0]);
+});
+
+it('goes on reporting a pending restart, also to a pipeline that repeats its release', async () => {
+  await withVariables();
+  await kit.publish('shop/web', { DB_PORT: 2 });
+  const later = { DB_PORT: 2, cart: { limit: 2 } };
+  expect((await kit.publish('shop/web', later)).acknowledgement?.summary).toMatch(
+    /an earlier change still needs a restart of /,
+  );
+  expect(await rejectionOf(later)).toBe('needs a restart to apply DB_PORT');
+});
+
+it('runs a job once in each interval, although its replicas fire at different times', async () => {
+  const job = corral.job('tick', () => 'ran', { scope: 'cluster', intervalMs: 10_000 });
+  const [startMs, results] = [Date.now(), [] as unknown[]];
+  for (const afterMs of [0, 4000, 10_000]) {
+    jest.spyOn(Date, 'now').mockReturnValue(startMs + afterMs);
+    results.push(await job());
+  }
+  expect(results).toEqual(['ran', undefined, 'ran']);
 });
 
 it('calls a registered server by name, and finishes its request before it closes', async () => {

@@ -116,6 +116,8 @@ export class Corral {
       this.#stopping.signal,
     );
     this.#subscriptions.push(source);
+    if (source.current.release === 0 && !process.env['CORRAL_LOCAL'])
+      log('warn', 'the application has no release yet', { scope });
     const { clock } = this.#ports.connection;
     this.#state.reportTo(source, { isFailedStatus: options.isFailedStatus, nowMs: () => clock.nowMs() });
     return typed.follow(source);

@@ -204,7 +204,8 @@ export class SubscriptionReports {
   #countsAndAbilities(): object {
     const { requests, status } = this.#subscriber;
     this.#owesAbilities = !this.#takesAbilities;
-    if (this.#takesAbilities) return { counts: requests.answers, abilities: status.abilities };
+    if (this.#takesAbilities)
+      return { counts: requests.answers, abilities: status.abilities, restartPending: status.restartPending };
     return {
       counts: requests.answers?.map(({ before, ...each }) => ({
         ...each,

@@ -95,6 +95,7 @@ export function encodeAck(ack: AckData): string {
     release,
     defaultsRelease,
     unconfirmed,
+    restartPending: ack.restartPending,
     labels,
     failed: cut,
     owner,

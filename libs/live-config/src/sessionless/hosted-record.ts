@@ -41,6 +41,7 @@ export interface Acknowledgement
   readonly error?: string | undefined;
   /** Whether the running release has only been delivered to the subscriber's program, without evidence of a reload. */
   readonly unconfirmed?: boolean | undefined;
+  readonly restartPending?: boolean | undefined;
   /** The releases that the subscriber runs instead, if there is an `error`. Default: those that it has acknowledged last. */
   readonly running?: ReleaseNumbers | undefined;
 }
@@ -82,6 +83,7 @@ export function arrived(
     release,
     defaultsRelease,
     unconfirmed,
+    restartPending: known?.restartPending,
     failed,
     labels,
     owner,
@@ -114,6 +116,7 @@ export function acknowledged(known: Ack, said: Acknowledgement): AckData {
     ...known,
     release: runs.release,
     defaultsRelease: runs.defaultsRelease,
+    restartPending: said.restartPending,
     unconfirmed: runs === known ? known.unconfirmed : said.unconfirmed === true || undefined,
     failed: error === undefined ? undefined : { release, defaultsRelease, error },
     details: known.details && {

@@ -265,6 +265,8 @@ export interface SubscriberInfo {
   readonly defaultsRelease: number;
   /** If true, the release has only been delivered, and the subscriber's program has given no evidence of loading it. */
   readonly unconfirmed?: boolean | undefined;
+  /** Whether a value of this release or an earlier one waits for a restart. */
+  readonly restartPending?: boolean | undefined;
   /** The release that the subscriber rejected, and why. */
   readonly failed?: { readonly release: number; readonly defaultsRelease: number; readonly error: string } | undefined;
   /** The token with which the subscriber watches through a platform. Only the same token can acknowledge for it. */

@@ -194,7 +194,8 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   report(): void {
     if (this.#acks === undefined) return;
     this.#followSoaks();
-    const { failure, isDeferring, isHarmed, isStarting, isUnconfirmed, running } = this.#subscriber.status;
+    const { failure, isDeferring, isHarmed, isStarting, isUnconfirmed, restartPending, running } =
+      this.#subscriber.status;
     const { release, defaultsRelease } = running ?? NO_RELEASE;
     const { message } = this.#damage;
     const failed = failure ?? (message === undefined ? undefined : { release, defaultsRelease, error: message });
@@ -211,7 +212,16 @@ export class EnsembleSource implements ReleaseSource<Releases> {
       preflight: this.#preflight,
     };
     const unconfirmed = isUnconfirmed || undefined;
-    this.#acks.report({ release, defaultsRelease, unconfirmed, labels: identity.labels, ...process, failed, details });
+    this.#acks.report({
+      release,
+      defaultsRelease,
+      unconfirmed,
+      restartPending,
+      labels: identity.labels,
+      ...process,
+      failed,
+      details,
+    });
   }
 
   healthChanged(): void {

@@ -27,6 +27,7 @@ export interface SubscriberStatus {
   readonly running: ReleaseNumbers | undefined;
   /** Whether `running` was only delivered to a program. */
   readonly isUnconfirmed: boolean;
+  readonly restartPending?: true | undefined;
   /** The newest release, if it was not taken. */
   readonly failure: SubscriptionFailure | undefined;
   /** This is set when the running release has been rejected after it was applied, until the previous one is in force again. */

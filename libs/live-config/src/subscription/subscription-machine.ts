@@ -156,6 +156,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     return {
       running,
       isUnconfirmed: this.#isUnconfirmed || this.#isAlwaysUnconfirmed || isRestartPending || isUnconfirmed,
+      restartPending: isRestartPending || undefined,
       failure: this.lastFailure,
       retracted,
       replaced: this.#replaced,

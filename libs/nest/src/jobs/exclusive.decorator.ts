@@ -54,7 +54,7 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
       const run = (grant: Grant): unknown => method.apply(this, jobArguments(prototype, property, args, grant));
       const jobs = this[JOBS];
       if (jobs instanceof ExclusiveJobs) {
-        const { intervalMs } = scheduleOf(this[property] ?? exclusive);
+        const { intervalMs = job.intervalMs } = scheduleOf(this[property] ?? exclusive);
         const hasArguments = args.some((each) => each !== undefined);
         return jobs.run(jobs.nameOf(job), Date.now(), run, { ...job, intervalMs, hasArguments });
       }
@@ -69,7 +69,7 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
       Reflect.defineMetadata(key, Reflect.getMetadata(key, method), exclusive);
     }
     const resume: ExclusiveMark['resume'] = (jobs, instance) => {
-      const { intervalMs, isScheduled } = scheduleOf(Reflect.get(instance, property) as object);
+      const { intervalMs = job.intervalMs, isScheduled } = scheduleOf(Reflect.get(instance, property) as object);
       const run = (grant: Grant): unknown => method.apply(instance, jobArguments(prototype, property, [], grant));
       if (isScheduled) void jobs.resume(jobs.nameOf(job), run, { ...job, intervalMs });
     };

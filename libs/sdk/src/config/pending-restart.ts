@@ -14,6 +14,8 @@ export interface PendingRestartParts {
   readonly startReads?: StartReads | undefined;
   /** The variables that this process has loaded at its start, if it loads any. */
   readonly variables: Variables | undefined;
+  /** Whether a supervisor can start this process on the variables of a rollout. */
+  readonly isSupervised: boolean;
   /** Tells whether the program may not use some value of a snapshot. */
   readonly isUnconfirmed?: ((snapshot: ConfigSnapshot) => boolean) | undefined;
   readonly log: Logger;
@@ -42,7 +44,7 @@ export class PendingRestart {
   }
 
   readonly validate = async (release: ConfigSnapshot): Promise<readonly ConfigIssue[]> => {
-    const issues = await this.#issuesOf(release);
+    const issues = [...(await this.#issuesOf(release)), ...this.#canaryIssuesOf(release)];
     if (issues.length === 0) this.#splits.set(release, await this.#split(release));
     return issues;
   };
@@ -108,11 +110,28 @@ export class PendingRestart {
     // The other values may be valid only together with those that wait.
     const isWhole = (await this.#pathsChangedBy(view, running))?.length !== 0;
     if (isWhole) [view, waiting] = [running ?? release, [...variables, ...changes]];
-    const isNew =
-      isWhole || waiting.some((change) => last?.waiting.some((known) => isDeepStrictEqual(known, change)) !== true);
+    // A release that changes nothing comes from a command that was run again, which must get the same answer.
     const isRepeated = release.release === running?.release && release.defaultsRelease === running.defaultsRelease;
+    const isRetry = !isRepeated && isDeepStrictEqual(release.values, this.#source?.current.values);
+    const isNew =
+      isWhole ||
+      isRetry ||
+      waiting.some((change) => last?.waiting.some((known) => isDeepStrictEqual(known, change)) !== true);
     const reason = restartReason([...new Set([...variables.map(nameOf), ...paths])].sort());
     return { view, waiting, restartReason: isNew ? reason : isRepeated ? last?.restartReason : undefined };
+  }
+
+  /** Without a supervisor, every start loads the stable variables, so a rollout would wait for the restart in vain. */
+  #canaryIssuesOf(release: ConfigSnapshot): ConfigIssue[] {
+    if (!release.isCandidate || this.#parts.isSupervised || this.#parts.variables === undefined) return [];
+    const known = variablesOf(this.#source?.current.values ?? {});
+    const changed = this.#changedVariables(release, undefined).filter(
+      (change) => this.#source === undefined || known[nameOf(change)] !== change.after,
+    );
+    if (changed.length === 0) return [];
+    const remedy =
+      'start it with --import @corral/nest/restart (or @corral/sdk/restart), or release without stages and restart it';
+    return [{ path: '', message: `this process cannot be a canary of ${changed.map(nameOf).join(', ')}; ${remedy}` }];
   }
 
   /** @throws Error for a variable that a release may not set */

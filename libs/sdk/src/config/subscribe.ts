@@ -57,8 +57,15 @@ export async function subscribe(
   };
   const hasVariables = holdsVariables({ namespace, application });
   const variables = hasVariables ? loadedVariables()?.values : undefined;
-  const pending = new PendingRestart({ ...parts, validators: [validate, ...validators], variables, log });
-  const subscription = await ((hasVariables && supervisorLink()) || configuration)
+  const supervisor = hasVariables ? supervisorLink() : undefined;
+  const pending = new PendingRestart({
+    ...parts,
+    validators: [validate, ...validators],
+    variables,
+    isSupervised: supervisor !== undefined,
+    log,
+  });
+  const subscription = await (supervisor ?? configuration)
     .subscribe(
       { namespace, application },
       {

@@ -26,6 +26,7 @@ export async function startLocalMode(uses: CorralUses, file: string, services: s
     .split(',')
     .filter((entry) => entry.trim() !== '')
     .map(instanceOf);
+  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-assertion -- The compiler must not resolve the name, but the bundler must.
   const { TestCorral } = (await import('@corral/sdk/testing' as string)) as TestKit;
   const server = new TestCorral();
   for (const instance of instances) await server.addInstance(instance);

@@ -12,7 +12,8 @@ export async function routeFetch(
   return routes.call(url, {
     signal: request.signal ?? undefined,
     body: request.body,
-    timeoutMs: request.signal ? Infinity : undefined,
+    // Every Request has a signal, so only one in the options shows that the caller sets a limit.
+    timeoutMs: init.signal ? Infinity : undefined,
     send: (address, signal) => fetch(address, { ...request, signal }),
   });
 }

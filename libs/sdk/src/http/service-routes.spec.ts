@@ -1,6 +1,7 @@
 import type { PoolCallOptions } from '@corral/registry';
 import { expect, it } from '@jest/globals';
 import type { Discovery } from '../ports/discovery.js';
+import { routeFetch } from './route-fetch.js';
 import { ServiceRoutes } from './service-routes.js';
 
 const pool = {
@@ -41,4 +42,8 @@ it('takes only a plain host for a service', () => {
     '/a',
   ];
   expect(urls.filter((url) => routesWith().has(url))).toEqual(['http://pricing/a']);
+});
+
+it('limits a Request too, although each has a signal', async () => {
+  expect(await routeFetch(routesWith(), new Request('http://pricing/'), {})).toBe(30_000);
 });

@@ -15,15 +15,23 @@ export interface JobLimits {
 }
 
 /** The options of a job that runs once for each firing. */
-export interface ExclusiveOptions extends JobLimits, JobOptions {}
+export interface ExclusiveOptions extends JobLimits, JobOptions {
+  /** The period of a timer such as `setInterval`, which fires at another time on each replica. `@Interval` sets it by itself. */
+  readonly intervalMs?: number | undefined;
+}
 
-const LIMITS_MAX = { attemptsMax: 1000, ageMsMax: Number.MAX_SAFE_INTEGER, silenceMsMax: 12 * 3_600_000 };
+const LIMITS_MAX = {
+  intervalMs: 2 ** 31,
+  attemptsMax: 1000,
+  ageMsMax: Number.MAX_SAFE_INTEGER,
+  silenceMsMax: 12 * 3_600_000,
+};
 
 /** @throws TypeError, InvalidOptionError */
-export function checkExclusive(caller: string, name: string, options: ExclusiveOptions): JobLimits & JobName {
-  const { ageMsMax, attemptsMax, silenceMsMax, ...others } = Object(options) as ExclusiveOptions;
-  const limits = { ageMsMax, attemptsMax, silenceMsMax };
-  for (const option of ['ageMsMax', 'attemptsMax', 'silenceMsMax'] as const)
+export function checkExclusive(caller: string, name: string, options: ExclusiveOptions): ExclusiveOptions & JobName {
+  const { ageMsMax, attemptsMax, intervalMs, silenceMsMax, ...others } = Object(options) as ExclusiveOptions;
+  const limits = { ageMsMax, attemptsMax, intervalMs, silenceMsMax };
+  for (const option of ['ageMsMax', 'attemptsMax', 'intervalMs', 'silenceMsMax'] as const)
     checkWhole(option, limits[option] ?? 1, 1, LIMITS_MAX[option]);
   return {
     ...checkJobOptions(caller, checkJobName(caller, name), typeof options === 'object' ? others : options),

@@ -9,6 +9,7 @@ import { type Message, type Questions, type SentSnapshot, SUPERVISOR, type Super
 const DRAIN_MS_MAX = 600_000;
 const HOOKS_MS_MAX = 30_000;
 
+// eslint-disable-next-line @typescript-eslint/unbound-method -- The method is only left out.
 export const toSend = ({ get: _get, masked: _masked, ...sent }: ConfigSnapshot): SentSnapshot => sent;
 
 /** One start of the application: this same command line, with the variables of a release. */

@@ -3,10 +3,10 @@ import { PROTECTED_VARIABLES } from './protected-variables.js';
 
 export type Variables = Readonly<Record<string, string>>;
 
-const VARIABLE = /^[A-Z_][A-Z\d_]*$/;
+const VARIABLE = /^[\w-]+$/;
 
 /**
- * Returns the variables of a release: its top-level values whose names are in capitals.
+ * Returns the variables of a release: the values that are in no section.
  * @throws Error for one that would let a writer of configuration run code in the process
  */
 export function variablesOf(values: ConfigTree): Variables {

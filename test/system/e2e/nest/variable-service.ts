@@ -11,7 +11,7 @@ if (password === undefined || password === 'wrong') throw new Error('the databas
 
 @Controller()
 class Values {
-  @ConfigValue('discount') readonly discount!: number;
+  @ConfigValue('cart.discount') readonly discount!: number;
 
   @Get()
   values(): string {

@@ -43,7 +43,7 @@ beforeAll(async () => {
   caller = await connect({ url, caFile, tokenFile });
   writeFileSync(CANARY[1]!, 'stages: [{ select: { percent: 10 }, soakMs: 8s, gate: applied }]');
 });
-beforeEach(() => set('DB_PASS=old', 'discount=1'));
+beforeEach(() => set('DB_PASS=old', 'cart.discount=1'));
 afterEach(() => Promise.all(programs.splice(0).map((program) => program.stop())));
 afterAll(async () => {
   await caller.close();
@@ -74,14 +74,14 @@ it('replicas restart themselves for a variable without a failed call, and a bad 
     );
     expect(await set('DB_PASS=new', ...CANARY)).toMatch(/^0 /);
     expect(await set('DB_PASS=wrong', ...CANARY)).toMatch(/^1 [^]*exited with 1 during its start/);
-    expect(await set('discount=2')).toMatch(/^0 /);
+    expect(await set('cart.discount=2')).toMatch(/^0 /);
     expect([await call(), await call(), await startsWith('refuses the password')]).toEqual(['new 2', 'new 2', 1]);
   } finally {
     clearInterval(load);
   }
   expect([...answers].filter((answer) => !/^(?:old|second|new) [12]$/.test(answer))).toEqual([]);
   expect(await set('DB_PASS=late', ...CANARY)).toMatch(/^1 [^]*exited with 3/);
-  expect(await set('discount=3')).toMatch(/^0 /);
+  expect(await set('cart.discount=3')).toMatch(/^0 /);
   expect([await call(), await call()]).toEqual(['new 3', 'new 3']);
 }, 600_000);
 
@@ -94,8 +94,10 @@ it('variables are there before the application, wait for a restart, and outlast 
     async () => readdirSync(copy.CORRAL_LOCAL_COPY),
     (files) => files.length > 0,
   );
+  expect(await set('DB_PASS=new', ...CANARY)).toMatch(/^1 [^]*cannot be a canary of DB_PASS.*--import/);
   expect(await set('DB_PASS=new')).toMatch(/^1 [^]*needs a restart to apply DB_PASS/);
-  expect([await set('discount=2'), await call()]).toEqual([expect.stringMatching(/^0 /), 'old 2']);
+  expect([await set('cart.discount=2', ...CANARY), await call()]).toEqual([expect.stringMatching(/^0 /), 'old 2']);
+  expect(await outcomeOf(node([CORRAL, 'config', 'subscribers', 'shop/pricing']))).toMatch(/needs a restart/);
   const print = ['--require', '@corral/nest/env', '--print', 'process.env.DB_PASS'];
   expect(await outcomeOf(node(['--no-experimental-require-module', ...print]))).toBe('0 new\n');
   expect(await outcomeOf(node(print, { ...copy, CORRAL_URL: 'http://127.0.0.1:1' }))).toMatch(/^0 [^]*old\n/);

@@ -40,14 +40,20 @@ export function defineSubscribers(parent: Command): void {
 const presentTable = (subscribers: readonly SubscriberInfo[]): string[] =>
   tableOf([
     ['subscriber', 'release', 'profiles', 'host', 'incarnation', 'problem'],
-    ...subscribers.map(({ failed, host = '', incarnation = '', instanceId, profiles, release, unconfirmed }) => [
-      instanceId,
-      unconfirmed === true ? `${release} (delivered)` : String(release),
-      profiles.join(','),
-      host,
-      incarnation,
-      failed === undefined ? '' : `rejected ${failed.release}: ${failed.error}`,
-    ]),
+    ...subscribers.map(
+      ({ failed, host = '', incarnation = '', instanceId, profiles, release, restartPending, unconfirmed }) => [
+        instanceId,
+        unconfirmed === true ? `${release} (delivered)` : String(release),
+        profiles.join(','),
+        host,
+        incarnation,
+        failed === undefined
+          ? restartPending === true
+            ? 'needs a restart'
+            : ''
+          : `rejected ${failed.release}: ${failed.error}`,
+      ],
+    ),
   ]);
 
 const endedTable = (ended: readonly EndedSubscriber[]): string[] =>

@@ -20,7 +20,8 @@ const COLUMNS: readonly Column<Subscriber>[] = [
     name: 'state',
     title: 'State',
     sortBy: ({ failed, lags, unconfirmed }) => (failed !== undefined ? 0 : lags ? 1 : unconfirmed ? 2 : 3),
-    cell: ({ failed, lags, unconfirmed }) => {
+    cell: ({ failed, lags, restartPending, unconfirmed }) => {
+      if (failed === undefined && !lags && restartPending) return <Dot color="yellow">needs a restart</Dot>;
       if (failed === undefined && !lags && unconfirmed) return <Dot color="blue">delivered</Dot>;
       if (failed === undefined) return <Dot color={lags ? 'yellow' : 'teal'}>{lags ? 'behind' : 'current'}</Dot>;
       return (

@@ -63,6 +63,9 @@ export function reportOf(
       : `is applied by ${acknowledged - delivered.length} of ${subscribers.length} subscribers`;
   const parts = [`release ${release} of ${describeScope(scope)} ${reach}`];
   if (delivered.length > 0) parts.push(deliveredInWords(delivered));
+  const pending = subscribers.filter((one) => one.restartPending === true && one.failed === undefined);
+  if (pending.length > 0)
+    parts.push(`an earlier change still needs a restart of ${listed(pending.map(({ instanceId }) => instanceId))}`);
   if (superseded > 0) parts.push(`${superseded} run a later release`);
   if (lagging.length > 0) parts.push(`no answer from ${listed(lagging)}`);
   if (failed.length > 0 && failed.every(({ error }) => needsRestart(error))) {

@@ -235,6 +235,9 @@ export class AcknowledgementDto {
   })
   readonly unconfirmed?: boolean;
 
+  @FlagField({ description: 'A value of this release or an earlier one waits for a restart', optional: true })
+  readonly restartPending?: boolean;
+
   @TextsField({
     description: 'The keys of the soak events whose time it has survived',
     optional: true,

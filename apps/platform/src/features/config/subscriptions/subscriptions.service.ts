@@ -166,6 +166,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
       soaked,
       counts: input.counts,
       abilities: input.abilities,
+      restartPending: input.restartPending,
       unconfirmed,
       isHarmed: harmful,
       running: running === undefined ? undefined : numbersOf(running),
