@@ -46,6 +46,8 @@ export class FailoverProxy {
   readonly #held = new Set<Socket>();
   #route: Route | undefined;
   #isAccepting = false;
+  /** Whether the last active had begun its demotion. A status can show the end of its grant before the record of that demotion. */
+  #wasDemoting = false;
   #retry: unknown;
   #warnedAtMs = -Infinity;
 
@@ -76,6 +78,7 @@ export class FailoverProxy {
       const attached = candidates.filter((each) => each.replication?.role === 'standby').length;
       this.#isAccepting =
         maintenance === undefined &&
+        !this.#wasDemoting &&
         this.#route?.timeline === replication.timeline &&
         attached >= Math.max(1, replication.synchronousCount);
       this.#release();
@@ -95,6 +98,7 @@ export class FailoverProxy {
           : { key, address, timeline: replication?.timeline, links: new Set() };
     }
     const own = candidates.find(({ id }) => id === active?.id);
+    if (own !== undefined) this.#wasDemoting = own.replication?.role === 'starting';
     const isLeaving = own?.problem === 'it is stopping' || own?.replication?.role === 'starting';
     this.#isAccepting = !isLeaving;
     this.#release();

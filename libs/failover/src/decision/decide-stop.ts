@@ -38,7 +38,7 @@ export function decideStop(trouble: PrimaryTrouble, evidence: StopEvidence): Sto
   return reason === undefined ? { kind: 'stop' } : { kind: 'keep', reason };
 }
 
-/** A frozen primary serves nobody, so even its own restart is a better successor, unless the cause is one that all servers share. */
+/** A frozen primary serves no client, so even its own restart is a better successor, unless the cause is one that all servers share. */
 function whyRestartIsFutile({ group, slowIds = [] }: StopEvidence): string | undefined {
   const standbys = group.candidates.filter(({ id }) => id !== activeIn(group)?.id);
   return standbys.length > 0 && standbys.every(({ id }) => slowIds.includes(id))

@@ -2,6 +2,7 @@ import { ELECTIONS_UNSEEN_MAX, epochOf, type Zxid } from '@corral/primitives';
 import { activeIn, type GroupRecord } from '../decision/group-state.js';
 import { primaryInMaintenance, promotedByHand } from '../decision/maintenance-route.js';
 import { messageOf } from '../message-of.js';
+import { readCrashNote } from './crash-takeover.js';
 import { DetachDelay } from './detach-delay.js';
 import { claimOf, standingOf } from './history.js';
 import type { Condition, FailsafeRequest, Holdings, Inspection, Upstream } from './lifecycle.js';
@@ -283,7 +284,8 @@ export class Standby {
     const context = this.#context;
     const { lifecycle, znode } = context;
     await this.#reclaim(token, signal);
-    await this.#keepPromise(signal);
+    // A process that died as the primary has made no promise.
+    if (readCrashNote(context)?.token !== token) await this.#keepPromise(signal);
     if (token === 0) await this.#waitIfForeign(signal);
     // A standby that could not reach the old active may still be the most advanced, so the others should wait for it.
     if (this.#hasFailedToFollow) znode.update({ databaseProblem: undefined });

@@ -146,3 +146,12 @@ it('routes to a primary whose agent has stopped in maintenance mode, until anoth
   }
   expect(routes).toEqual(['a', 'a', 'b', 'b']);
 });
+
+it('resumes at once in failsafe mode if the next agent finds the primary demoted', async () => {
+  const stage = await ReplicaStage.start({ ...OPTIONS, replication: {}, isFailsafe: true });
+  killAgent(stage);
+  while (stage.primaries.length > 0) await stage.pass(100);
+  stage.launch('a');
+  await stage.pass(SESSION_TIMEOUT_MS / 2);
+  expect([stage.primaries, stage.violations]).toEqual([['a'], []]);
+});

@@ -188,7 +188,7 @@ const samples = {
   HoldersRequest: { kind: 'lock', name: 'report', revision: '' },
   GroupRequest: { group: 'orders-db', revision: '' },
   EndMaintenanceRequest: { group: 'orders-db', dryRun: true, acceptDataLoss: false },
-  ReseedRequest: { group: 'orders-db', id: 'db-2' },
+  ReseedRequest: { group: 'orders-db', id: 'db-2', force: false },
   RestartStandbyRequest: { group: 'orders-db', id: 'db-2', timeoutMs: 1000 },
   SwitchoverRequest: {
     group: 'orders-db',

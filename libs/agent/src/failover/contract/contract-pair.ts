@@ -104,7 +104,9 @@ export class ContractPair {
 
   tryWrite({ server } = this.primary): Promise<'confirmed' | 'answered' | 'refused' | 'waiting'> {
     const outcome = server.write((this.#lastValue += 1)).catch(() => 'refused' as const);
-    return Promise.race([outcome, delay(this.quietMs, 'waiting' as const)]);
+    const settled = new AbortController();
+    const waiting = delay(this.quietMs, 'waiting' as const, { signal: settled.signal });
+    return Promise.race([outcome, waiting]).finally(() => settled.abort());
   }
 
   async detach({ driver } = this.standby): Promise<Position> {

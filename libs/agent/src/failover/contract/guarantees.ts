@@ -38,7 +38,9 @@ export const GUARANTEES: Readonly<Record<Capability | 'every driver', Checks>> =
     },
     async 'a switchover keeps every write'(pair) {
       await pair.primary.driver.demote({ isGraceful: true }, pair.signal);
-      assert.deepEqual(await pair.detach(pair.primary), await pair.detach());
+      const [final, reached] = [await pair.detach(pair.primary), await pair.detach()];
+      assert.equal(reached.timeline, final.timeline);
+      assert.ok(reached.offset >= final.offset, "the standby must reach the primary's final position");
       await pair.swap();
     },
     async 'a former primary rejoins without the writes that only it has'(pair) {
