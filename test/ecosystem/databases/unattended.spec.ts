@@ -65,6 +65,7 @@ describeWith('PostgreSQL with default timeouts', [postgres.whyMissing], () => {
     for (const [change, problem] of [
       ['work_men=1MB', 'unrecognized configuration parameter'],
       ['fsync=off', 'unsafe'],
+      ['session_preload_libraries=auto_explan', 'could not access file'],
     ] as const) {
       await expect(cluster.configure('set', change)).rejects.toMatchObject({
         stdout: expect.stringContaining(problem),
@@ -72,9 +73,15 @@ describeWith('PostgreSQL with default timeouts', [postgres.whyMissing], () => {
       await cluster.configure('rollback', '1');
     }
     await cluster.command('restart', standby.id);
-    await cluster.configure('set', 'shared_preload_libraries=missing', 'work_mem=9MB');
+    await cluster.configure(
+      'set',
+      'shared_preload_libraries=missing',
+      'work_mem=9MB',
+      'session_preload_libraries=auto_explain',
+    );
     await expect(cluster.command('restart')).rejects.toThrow(/returned to the settings of its last start.*missing/);
     expect([await cluster.healthy(), await query(standby, 'show max_connections')]).toEqual([primary, '120']);
+    await untilEverywhere('work_mem', '9MB');
     await until('the status says so', warnings, (text) => text.includes(`roll back ${GROUP_SETTINGS}`));
     await cluster.configure('rollback', '1');
     await untilEverywhere('work_mem', '4MB');

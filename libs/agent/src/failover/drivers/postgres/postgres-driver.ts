@@ -33,6 +33,7 @@ import { type Progress, PROGRESS_QUERY, REPLIES_QUERY, WaitObserver } from './pr
 import { adoptPrimary, promoteStandby, resumePrimary } from './promotion.js';
 import { whyRecoveryIsPending } from './recovery-target.js';
 import { type Joining, Rejoiner } from './rejoin.js';
+import { checkSessionLibraries } from './session-libraries.js';
 import { RECOVERY_TARGETS } from './settings.js';
 import { Supervisor } from './supervisor.js';
 import { historyIn, timelinesIn } from './timelines.js';
@@ -87,7 +88,8 @@ export class PostgresDriver implements DriverWith<(typeof CAPABILITIES)[number]>
         ? undefined
         : {
             scope: options.groupSettings,
-            validate: (values) => this.#parts.settings.validate(values),
+            validate: (values) =>
+              this.#parts.settings.validate(values).then(() => checkSessionLibraries(this.#parts, values)),
             accept: (values) => this.#parts.settings.accept(values),
           };
   }

@@ -82,6 +82,36 @@ export class SettingsKeeper {
     return data.assign(groupAssignments(values, data.autoConf, data.options.settings));
   }
 
+  /**
+   * Resolves with the values that have started. A server may have reloaded good values for months since its last start, so the first
+   * attempt keeps those, and takes back only the settings that a reload may not have tried.
+   */
+  async #startWithFallback(
+    wanted: GroupValues,
+    started: GroupValues,
+    launch: () => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<GroupValues> {
+    const described = await runTool(this.#data.tool('postgres', '--describe-config'), signal);
+    const atStart = new Set(described.toLowerCase().match(/^\S+(?=\tpostmaster\t)/gm));
+    const mixed = Object.fromEntries([
+      ...Object.entries(wanted).filter(([name]) => !atStart.has(name)),
+      ...Object.entries(started).filter(([name]) => atStart.has(name)),
+    ]);
+    if (
+      this.#assign(mixed) &&
+      (await launch().then(
+        () => true,
+        () => false,
+      ))
+    )
+      return mixed;
+    signal.throwIfAborted();
+    this.#assign(started);
+    await launch();
+    return started;
+  }
+
   /** Starts the server with the newest release, or else with the last values that started. Only if those succeed is the release at fault. */
   async start(launch: () => Promise<void>, signal: AbortSignal): Promise<void> {
     const { started = {}, wanted } = this.#stored;
@@ -90,8 +120,8 @@ export class SettingsKeeper {
     try {
       await launch();
     } catch (error) {
-      if (signal.aborted || !this.#assign(started)) throw error;
-      await launch();
+      if (signal.aborted || isDeepStrictEqual(wanted, started)) throw error;
+      this.#store({ started: await this.#startWithFallback(wanted, started, launch, signal) });
       const failure = (error as Error).message;
       this.#context.logger('error', 'returned to the settings of the last start', { error: failure });
       // A rollback may have arrived during the start.
