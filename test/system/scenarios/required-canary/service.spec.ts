@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client } from '@corral/client';
-import { bucketOf, ConfigStore, publish, type ScopeStatus } from '@corral/live-config';
+import { ConfigStore, publish, type ScopeStatus } from '@corral/live-config';
 import { Registry } from '@corral/registry';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
 import { until } from '../../../harness/until.js';
@@ -105,13 +105,7 @@ it.each(RELEASES)(
     expect(lastRollout).toMatchObject({ outcome: 'rolled-back', stage: 0 });
     await untilAllRun(1);
     const reached = IDS.filter((id) => processes.get(id)!.some(({ lines }) => lines.includes(`got ${lastRelease}`)));
-    const within = IDS.filter((id) => bucketOf(lastRelease, id) < 5);
-    const [lowest] = IDS.toSorted((a, b) => bucketOf(lastRelease, a) - bucketOf(lastRelease, b));
-    expect(reached.length).toBeGreaterThan(0);
-    // A percentage is raised in steps of 0.01.
-    const isCanary = (id: string): boolean =>
-      within.includes(id) || bucketOf(lastRelease, id) < bucketOf(lastRelease, lowest!) + 0.01;
-    expect(reached.filter((id) => !isCanary(id))).toEqual([]);
+    expect(reached).toHaveLength(Math.ceil(IDS.length * 0.05));
   },
   400_000,
 );

@@ -120,8 +120,8 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       expect([(await scene.config(`rollback ${scene.web}${words}`)).code, await scene.ports()]).toEqual([0, ports]);
     });
 
-    it('go back only once if two people roll back', async () => {
-      for (const port of [2, 3]) await scene.publish(port);
+    it.each(['--wait', '--canary'])('go back only once if two people roll back a release with %s', async (flag) => {
+      for (const words of ['2', `3 ${flag}`]) await scene.config(`set ${scene.web} server.port=${words}`);
       for (let i = 0; i < 2; i += 1) await scene.config(`rollback ${scene.web}`);
       expect(await scene.ports()).toEqual([2, 2]);
     });

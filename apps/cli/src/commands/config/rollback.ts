@@ -55,32 +55,40 @@ async function rollBack(
   name: string,
   given: number | undefined,
   flags: RollbackFlags,
-): Promise<ReleasePlan | ReleaseResult> {
+): Promise<ReleasePlan | ReleaseResult | undefined> {
   const { comment, dryRun = false, emergency, withSchemas } = flags;
   const scope = checkScope(name);
   const rollback = { release: given, withSchemas };
   const plan =
     dryRun || given === undefined ? await store.planRelease({ ...scope, rollback, ...stagesOf(flags) }) : undefined;
-  if (dryRun) return plan!;
+  if (dryRun) return plan;
   const release = given ?? plan!.rollbackOf!;
-  if (plan?.documents.length === 0)
-    console.error(`corral: ${name} has been rolled back already; to go further back, name a release`);
-  else if (plan !== undefined) console.error(`corral: going back to release ${release}`);
+  if (plan?.documents.length === 0) {
+    await show(flags, plan, () => [
+      `the last change of ${name} has been taken back already; to go further back, name a release`,
+    ]);
+    return awaitInForce(store, name, plan.base, flags);
+  }
+  if (plan !== undefined) console.error(`corral: going back to release ${release}`);
   if (emergency !== undefined) return store.emergencyRollback({ ...scope, release, reason: emergency });
   if (release === 0) await warnOfEmptying(store, name);
   return store.rollback({ ...scope, release, comment, withSchemas, expectedRelease: plan?.base, ...rolloutOf(flags) });
 }
 
 async function abort(store: ConfigApi, name: string, status: ScopeStatus, flags: RollbackFlags): Promise<undefined> {
-  const { comment, dryRun = false, emergency, wait } = flags;
+  const { comment, dryRun = false, emergency } = flags;
   const after = dryRun
     ? status
     : await store.abort({ ...checkScope(name), reason: emergency ?? comment ?? 'rolled back by hand' });
   await show(flags, after, () => [
     `${dryRun ? 'would abort' : 'aborted'} the rollout of ${name} ${status.rollout!.release}; release ${after.release} is in force`,
   ]);
-  if (dryRun || wait === undefined || after.release === 0) return;
-  if ((await awaitRelease(store, name, after.release, waitingOf(flags, wait))).error !== undefined) throw new Exit();
+  return dryRun ? undefined : awaitInForce(store, name, after.release, flags);
+}
+
+async function awaitInForce(store: ConfigApi, name: string, release: number, flags: RollbackFlags): Promise<undefined> {
+  if (flags.wait === undefined || release === 0) return;
+  if ((await awaitRelease(store, name, release, waitingOf(flags, flags.wait))).error !== undefined) throw new Exit();
 }
 
 /** Warns that release 0 empties the scope, because 0 is easily mistaken for the previous release. */

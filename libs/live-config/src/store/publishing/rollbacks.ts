@@ -27,10 +27,20 @@ export async function rollBackTo(
   const { comment, signal } = checkRollbackOptions(options);
   if (wanted !== undefined) checkRelease('release', wanted);
   await reader.sync(scope, signal);
-  const release = wanted ?? (await previousRelease(reader, scope, signal));
+  const release = wanted ?? (await defaultTarget(scope, maker, signal));
   if (release === undefined) throw new NotFoundError(`previous release of ${describeScope(scope)}`);
   const repeats = await reader.recordOf(scope, release, signal);
   return restore(scope, { ...options, comment: comment ?? `back to release ${release}`, repeats }, maker);
+}
+
+/** A rollout may fail a moment before its writer rolls it back, and that must not undo the good release before it. */
+async function defaultTarget(
+  scope: Scope,
+  { reader }: RollbackMaker,
+  signal?: AbortSignal,
+): Promise<number | undefined> {
+  const { lastRelease, stable } = (await reader.current(scope, signal)).current;
+  return stable !== undefined && stable.release < lastRelease ? stable.release : previousRelease(reader, scope, signal);
 }
 
 /** @throws as `ConfigStore.emergencyRollback` */
