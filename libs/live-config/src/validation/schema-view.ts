@@ -124,5 +124,5 @@ function typed(text: string, schemas: readonly Schema[]): ConfigValue {
   if (types.includes('boolean') && (text === 'true' || text === 'false')) return text === 'true';
   const isNumber =
     (types.includes('integer') || types.includes('number')) && /^-?\d+(?:\.\d+)?(?:e[-+]?\d+)?$/iu.test(text);
-  return isNumber ? (asValues(text, Number(text)) as ConfigValue) : text;
+  return isNumber ? asValues(text, Number(text)) : text;
 }

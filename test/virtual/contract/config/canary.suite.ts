@@ -1,6 +1,7 @@
 /** The built-in strategy, judged by what the replicas run. */
 import type { RequestOutcome } from '@corral/live-config';
 import { beforeEach, describe, expect, it } from '@jest/globals';
+import type { Body } from '../support/http-api.js';
 import { TwoPlatforms } from '../support/two-platforms.js';
 import { CART, type Replica, Replicas } from './replicas.js';
 
@@ -57,7 +58,7 @@ describe('the strategy canary', () => {
   });
 
   it('is planned with the canary that it then gets, and a plan warns of a gate that would be blind', async () => {
-    const plan = async (choice: object) =>
+    const plan = async (choice: object): Promise<Body> =>
       (await two.apis[0].send('POST', `${CART}/release-plan`, { changes, ...choice })).body;
     const rollout = { stages: [{ select: { percent: 50 }, soakMs: 0, gate: 'requests' }] };
     expect((await plan({ rollout })).warnings).toEqual([expect.stringContaining('cart is not known to count')]);

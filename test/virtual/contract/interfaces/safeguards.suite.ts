@@ -64,7 +64,7 @@ const WAYS: Record<string, (scene: Scene, port: number) => Promise<unknown>> = {
   'the library': ({ stage, web }, port) =>
     stage.wait(new ConfigStore(stage.client).publish({ scope: web, changes: changesOf(port) })).catch(String),
   'HTTP, which the console uses': (scene, port) => scene.publish(port),
-  gRPC: async ({ namespace, stage }, port) => {
+  gRPC: async ({ namespace, stage }, port): Promise<unknown> => {
     const grpc = stage.grpc(
       stage.platform.grpcAddress,
       'corral/config/v1/config.proto',
