@@ -1427,7 +1427,18 @@ export interface components {
           readonly before?: { readonly total: number; readonly failed: number; readonly refused?: number };
           readonly result: 'fail' | 'idle' | 'pass' | 'unknown';
           readonly isUncounted?: boolean;
+          readonly observedMs?: number;
+          readonly refusing?: number;
+          readonly evidence: {
+            readonly logRatios: readonly number[];
+            readonly expected: number;
+            readonly succeeded: number;
+            readonly variance: number;
+          };
         }[];
+        readonly round: number;
+        readonly asked: readonly string[];
+        readonly namedCount: number;
       };
       readonly stageStartedAtMs: number;
       readonly startedAtMs: number;

@@ -12,15 +12,15 @@ export interface RequestCounts {
 
 /** The evidence of all periods so far. */
 export interface Evidence {
-  /** For each of `WORSE_ODDS`, the logarithm of how much better it explains the failures than `TOLERATED_ODDS` does. */
+  /** For several odds of failing, the logarithm of how much better they explain the failures than the tolerated odds. @fractional */
   readonly logRatios: readonly number[];
   /**
    * `expected` is the number of requests that the canaries would have answered successfully at the rate of their peers, and `succeeded` is
-   * the actual number.
+   * the actual number. @fractional
    */
   readonly expected: number;
   readonly succeeded: number;
-  /** The variance of the difference between those two. */
+  /** The variance of the difference between those two. @fractional */
   readonly variance: number;
 }
 

@@ -25,11 +25,11 @@ export interface RequestComparison {
   readonly result: 'fail' | 'idle' | 'pass' | 'unknown';
   /** Set if the canaries cannot count their requests. */
   readonly isUncounted?: boolean | undefined;
-  /** For how long the canaries have been asked while they ran the release. @hidden */
+  /** For how long the canaries have been asked while they ran the release. */
   readonly observedMs?: number | undefined;
-  /** The likelihood ratio for canaries that refuse more requests than their peers. @hidden */
+  /** The likelihood ratio for canaries that refuse more requests than their peers. @fractional */
   readonly refusing?: number | undefined;
-  /** @hidden */
+  /** The sums from which the gate decides. */
   readonly evidence: Evidence;
 }
 
@@ -37,13 +37,13 @@ export interface RequestSurvey {
   /** The stage that the survey is about, counted from 0. */
   readonly stage: number;
   readonly groups: readonly RequestComparison[];
-  /** Each new round ends a period. @hidden */
+  /** Each new round ends a period. */
   readonly round: number;
-  /** The names of the subscribers that are to answer. @hidden */
+  /** The names of the subscribers that are to answer. */
   readonly asked: readonly string[];
   /**
    * How many canaries the rollout had named when this round began. A canary that was named later is not in `asked`, so its group has no
-   * counts in this round. @hidden
+   * counts in this round.
    */
   readonly namedCount: number;
 }
