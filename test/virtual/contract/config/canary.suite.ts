@@ -49,6 +49,7 @@ describe('the strategy canary', () => {
   it.each<[string, Traffic]>([
     ['fails requests', (isOn) => (isOn ? { failed: 2, served: 8 } : { served: 10 })],
     ['refuses requests', refusing],
+    ['callers avoid at first', (isOn, second) => (isOn ? { failed: second < 70 ? 0 : 5 } : { served: 10 })],
     [
       'fails the few requests that there are',
       (isOn, second) => (isOn ? { failed: Number(second % 30 === 0) } : { served: Number(second % 30 === 15) }),

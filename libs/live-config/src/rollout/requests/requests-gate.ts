@@ -27,7 +27,9 @@ function bestGuessOf({ before, canaries, observedMs = 0, others, refusing = 0, r
   // With nothing to compare, it takes far more failures than any working service has.
   const assumed = { total: 100, failed: 20 };
   const ratio = Math.max(refusing, suspicionOf(canaries, before ?? (others.total > 0 ? others : assumed)));
-  if (observedMs < (ratio > 1 ? OBSERVED_MS_MAX : OBSERVED_MS_MIN)) return 'unknown';
+  // Callers avoid an instance for a while if it has failed, which may have happened during its warm-up.
+  const isAvoided = canaries.total === 0 && others.total >= assumed.total;
+  if (observedMs < (ratio > 1 || isAvoided ? OBSERVED_MS_MAX : OBSERVED_MS_MIN)) return 'unknown';
   return ratio >= LAST_RATIO_MIN ? 'fail' : 'pass';
 }
 
