@@ -1427,6 +1427,7 @@ export interface components {
           readonly before?: { readonly total: number; readonly failed: number; readonly refused?: number };
           readonly result: 'fail' | 'idle' | 'pass' | 'unknown';
           readonly isUncounted?: boolean;
+          readonly hadRequests?: boolean;
           readonly observedMs?: number;
           readonly refusing?: number;
           readonly evidence: {

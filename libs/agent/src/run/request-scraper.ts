@@ -28,8 +28,9 @@ export async function scrapeRequests(
   let last: OutcomeCounts | undefined;
   for (let dueAtMs = -Infinity, failureCount = 0; !signal.aborted; await pauseUnlessAborted(clock, TICK_MS, signal)) {
     if (!isHealthy() || (subscription.isAskedForCounts !== true && clock.nowMs() < dueAtMs)) continue;
+    let page: string | undefined;
     try {
-      const page = await withLimit(clock, options.timing.checkTimeoutMs, [signal], (limit) => httpGet(spec.url, limit));
+      page = await withLimit(clock, options.timing.checkTimeoutMs, [signal], (limit) => httpGet(spec.url, limit));
       const now = countsIn(page, spec);
       if (now === undefined)
         throw new Error('the page has no known counter of requests by status; name one with --request-metric');
@@ -40,6 +41,8 @@ export async function scrapeRequests(
     } catch (error) {
       failureCount += 1;
       if (failureCount < FAILURES_TOLERATED) continue;
+      // A healthy program whose endpoint has stopped answering must not pass for an idle one.
+      if (last !== undefined && page === undefined) subscription.countRequest('failed');
       if (failureCount === FAILURES_TOLERATED)
         options.logger('warn', 'failed to read request counts', { error: messageOf(error) });
     }

@@ -15,20 +15,20 @@ export async function whyTakenBack(comparison: Comparison, context: SecretsConte
   const { reader, scope, signal } = context;
   for await (const { record, withdrawn } of releasesBackwards(reader, scope, signal)) {
     if (withdrawn === undefined && record.source !== undefined) return undefined;
-    if (withdrawn === undefined || !(await repeats(comparison, record, context))) continue;
-    return `these changes were taken back with release ${record.release} (${withdrawn}); change the files, or pass --reapply`;
+    const id = withdrawn === undefined ? undefined : await findRepeated(comparison, record, context);
+    if (id !== undefined)
+      return `${id} is as in release ${record.release}, which was withdrawn (${withdrawn}); change the file, or pass --reapply`;
   }
   return undefined;
 }
 
-/** Whether the desired state has every change of the release, and brings at least one of them back. */
-async function repeats(
+/** Finds a document that would change to what the release had made it. Any of its changes may be the harmful one. */
+async function findRepeated(
   { after, documents }: Comparison,
   record: ReleaseRecord,
   context: SecretsContext,
-): Promise<boolean> {
-  const changed = record.changes.map(documentId);
-  if (!documents.some((each) => changed.includes(documentId(each)))) return false;
+): Promise<string | undefined> {
+  const changed = record.changes.map(documentId).filter((id) => documents.some((each) => documentId(each) === id));
   const old = await readIntact(
     record.documents.filter((each) => changed.includes(documentId(each))),
     context,
@@ -37,12 +37,12 @@ async function repeats(
   for (const id of changed) {
     const [then, wanted] = [old, after.documents].map((all) => all.find((each) => documentId(each) === id));
     if (
-      (await maskedDiffInBackground([then, wanted], context.scope, context.keys, pace).catch(unlessKeyless))?.length !==
+      (await maskedDiffInBackground([then, wanted], context.scope, context.keys, pace).catch(unlessKeyless))?.length ===
       0
     )
-      return false;
+      return id;
   }
-  return true;
+  return undefined;
 }
 
 /** The key of an old release may have been retired, and then the folder cannot have its secrets. */

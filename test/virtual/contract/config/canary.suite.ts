@@ -37,6 +37,7 @@ describe('the strategy canary', () => {
   it.each<[string, Traffic, string, object?]>([
     ['is busy', () => ({ served: 8, refused: 2 }), 'failed 0.0 % and refused 20.0 % of', {}],
     ['is idle', () => ({ served: 0 }), 'cart has no traffic', {}],
+    ['has a standby as its canary', (isOn) => ({ served: isOn ? 0 : 10 }), 'reported no requests', {}],
     ['cannot count', () => ({}), 'cart does not count its requests', {}],
     ['has few requests', (_isOn, second) => ({ served: Number(second % 20 === 0) }), 'failed 0.0 % of', {}],
     ['is meant to refuse', refusing, 'refused 100.0 %', { allowRefusals: true }],
@@ -49,13 +50,21 @@ describe('the strategy canary', () => {
   it.each<[string, Traffic]>([
     ['fails requests', (isOn) => (isOn ? { failed: 2, served: 8 } : { served: 10 })],
     ['refuses requests', refusing],
-    ['callers avoid at first', (isOn, second) => (isOn ? { failed: second < 70 ? 0 : 5 } : { served: 10 })],
+    ['makes requests hang', (isOn) => ({ served: isOn ? 0 : 10 })],
     [
       'fails the few requests that there are',
       (isOn, second) => (isOn ? { failed: Number(second % 30 === 0) } : { served: Number(second % 30 === 15) }),
     ],
   ])('keeps a release that %s on one canary', async (_what, traffic) => {
+    for (const { handle } of replicas) handle.countRequest('served', 40);
     expect(await release(traffic)).toMatchObject({ reached: 1, reason: expect.stringContaining('gate auto failed') });
+  });
+
+  it('stops a single replica that fails every request within a minute', async () => {
+    await two.stage.wait(replicas.pop()!.handle.close());
+    const startMs = two.stage.clock.nowMs();
+    expect(await release(() => ({ failed: 3 }))).toMatchObject({ outcome: 'rolled-back' });
+    expect(two.stage.clock.nowMs() - startMs).toBeLessThan(60_000);
   });
 
   it('is planned with the canary that it then gets, and a plan warns of a gate that would be blind', async () => {

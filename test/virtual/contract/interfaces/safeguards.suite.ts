@@ -130,7 +130,10 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       ['the file changes', 3, ''],
       ['the writer insists', 2, '--reapply'],
     ])('keep apply from undoing a rollback until %s', async (_what, port, flags) => {
-      await WAYS['config apply']!(scene, 2);
+      const texts = scene.write(2).replace('main.yaml', 'texts.yaml');
+      writeFileSync(texts, 'title: first');
+      await scene.apply();
+      writeFileSync(texts, 'title: second');
       await scene.config(`rollback ${scene.web}`);
       scene.write(7, 'worker');
       expect([await scene.apply(), await scene.ports()]).toMatchObject([

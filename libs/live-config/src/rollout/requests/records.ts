@@ -25,6 +25,8 @@ export interface RequestComparison {
   readonly result: 'fail' | 'idle' | 'pass' | 'unknown';
   /** Set if the canaries cannot count their requests. */
   readonly isUncounted?: boolean | undefined;
+  /** Whether the canaries had a share of the traffic before the release. */
+  readonly hadRequests?: boolean | undefined;
   /** For how long the canaries have been asked while they ran the release. */
   readonly observedMs?: number | undefined;
   /** The likelihood ratio for canaries that refuse more requests than their peers. @fractional */

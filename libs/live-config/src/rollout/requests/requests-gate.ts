@@ -1,13 +1,14 @@
 import type { GateAnswer } from '../gate-watch.js';
 import type { RolloutState } from '../state.js';
 import { AUTO } from '../spec.js';
-import { type RequestCounts, suspicionOf } from './comparison.js';
+import { RATIO_MIN, type RequestCounts, suspicionOf } from './comparison.js';
 import type { RequestComparison } from './records.js';
 import { OBSERVED_MS_MIN, surveyOf } from './survey.js';
 
 /** The gate `auto` watches suspicious canaries for this long. It then decides once, so a smaller likelihood ratio is enough to fail. */
 const OBSERVED_MS_MAX = 300_000;
 const LAST_RATIO_MIN = 50;
+const BUSY_REQUESTS_MIN = 50;
 
 /** Both gates fail if canaries answer worse than their peers. `requests` passes only on enough requests, and `auto` on those that there are. */
 export function judgeRequests(state: RolloutState, gate: string): GateAnswer {
@@ -22,15 +23,17 @@ export function judgeRequests(state: RolloutState, gate: string): GateAnswer {
   return { result: 'unknown', seen: named === undefined ? 'no canary runs the release' : comparisonInWords(named) };
 }
 
-function bestGuessOf({ before, canaries, observedMs = 0, others, refusing = 0, result }: RequestComparison): string {
+function bestGuessOf(comparison: RequestComparison): string {
+  const { before, canaries, hadRequests, observedMs = 0, others, refusing = 0, result } = comparison;
   if (result === 'fail' || result === 'pass') return result;
   // With nothing to compare, it takes far more failures than any working service has.
   const assumed = { total: 100, failed: 20 };
   const ratio = Math.max(refusing, suspicionOf(canaries, before ?? (others.total > 0 ? others : assumed)));
-  // Callers avoid an instance for a while if it has failed, which may have happened during its warm-up.
-  const isAvoided = canaries.total === 0 && others.total >= assumed.total;
-  if (observedMs < (ratio > 1 || isAvoided ? OBSERVED_MS_MAX : OBSERVED_MS_MIN)) return 'unknown';
-  return ratio >= LAST_RATIO_MIN ? 'fail' : 'pass';
+  // Metrics do not show requests that hang, and callers avoid a canary that has failed during its warm-up.
+  const isSilenced = hadRequests === true && canaries.total === 0 && others.total >= BUSY_REQUESTS_MIN;
+  const isOpen = isSilenced || (ratio > 1 && (others.total > 0 || ratio < RATIO_MIN));
+  if (observedMs < (isOpen ? OBSERVED_MS_MAX : OBSERVED_MS_MIN)) return 'unknown';
+  return isSilenced || ratio >= LAST_RATIO_MIN ? 'fail' : 'pass';
 }
 
 /** Describes both sides of a comparison, or says why there is none. */
@@ -38,7 +41,7 @@ export function comparisonInWords(comparison: Omit<RequestComparison, 'evidence'
   const { before, canaries, group, isUncounted, others, result } = comparison;
   if (isUncounted === true && canaries.total === 0) return `${group} does not count its requests`;
   if (result === 'idle') return `${group} has no traffic`;
-  if (canaries.total === 0) return `the canaries of ${group} have reported no requests`;
+  if (canaries.total === 0) return `the canaries of ${group} have reported no requests, the others ${others.total}`;
   const peers =
     before === undefined ? `the others ${shareInWords(others)}` : `before the release ${shareInWords(before)}`;
   const compared = others.total === 0 && before === undefined ? 'with no others to compare' : peers;

@@ -27,6 +27,7 @@ const PERIOD_MS_PER_SUBSCRIBER = 10;
 const PERIOD_MS_MIN = 2000;
 const PERIOD_MS_MAX = 15_000;
 const PERIODS_PER_SOAK = 12;
+const EARLIER_REQUESTS_MIN = 10;
 /** Canaries may refuse this much more of their requests, because one caller with a bad token may keep its connection to one replica. */
 const REFUSED_SHARE_MARGIN = 0.05;
 /** Refusals fail a release only after this time, in which the peers would have met a cause that they share with the canaries. */
@@ -135,5 +136,5 @@ function withAnswers(
   let result: RequestComparison['result'] = sums.canaries.total + sums.others.total === 0 ? 'idle' : resultOf(evidence);
   if (refusing > 1 && result !== 'fail')
     result = refusing === RATIO_MIN && known.observedMs! >= OBSERVED_MS_MIN ? 'fail' : 'unknown';
-  return { ...known, ...sums, before, result, evidence, refusing };
+  return { ...known, ...sums, before, result, evidence, refusing, hadRequests: earlier.total >= EARLIER_REQUESTS_MIN };
 }
