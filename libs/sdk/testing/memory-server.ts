@@ -27,10 +27,10 @@ export class MemoryServer {
     });
   };
 
-  /** They do not keep a process alive whose test closes nothing. */
+  /** These timers do not hold a process whose test closes nothing. Only work that is due now does, such as a client's first connection. */
   readonly #timers: Timers = {
     nowMs: () => performance.now(),
-    setTimeout: (run, delayMs) => setTimeout(run, delayMs).unref(),
+    setTimeout: (run, delayMs) => (delayMs > 0 ? setTimeout(run, delayMs).unref() : setTimeout(run, 0)),
     clearTimeout: (timer) => clearTimeout(timer as NodeJS.Timeout),
     defer: this.#post,
   };

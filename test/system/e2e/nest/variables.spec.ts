@@ -103,3 +103,12 @@ it('variables are there before the application, wait for a restart, and outlast 
   expect(await outcomeOf(node(print, { ...copy, CORRAL_URL: 'http://127.0.0.1:1' }))).toMatch(/^0 [^]*old\n/);
   expect(await outcomeOf(node(print, { CORRAL_CONFIG: 'shop/typo' }))).toMatch(/^1 [^]*shop\/typo has no release/);
 });
+
+it.each([[[]], [['--no-experimental-require-module']]])('a local file replaces the server, with %j', async (flags) => {
+  const file = join(folder, '.env.example');
+  writeFileSync(file, 'jwtSecret=local\n');
+  const print = [...flags, '--require', '@corral/nest/env', '--print', 'process.env.jwtSecret'];
+  expect(await outcomeOf(node(print, { CORRAL_LOCAL: file, CORRAL_URL: 'http://127.0.0.1:1' }))).toMatch(
+    /^0 [^]*local\n/,
+  );
+});
