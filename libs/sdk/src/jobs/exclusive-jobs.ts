@@ -167,8 +167,7 @@ export class ExclusiveJobs {
       if (!lent.mayHaveStopped()) outcome = { state: 'finished' };
       return result;
     } catch (error) {
-      const text = messageOf(error).replaceAll('\0', ' ').slice(0, RUN_ERROR_LENGTH_MAX);
-      if (turn.grant.isHeld && !interrupted.aborted) outcome = { state: 'failed', error: text };
+      if (turn.grant.isHeld && !interrupted.aborted) outcome = { state: 'failed', error: storable(messageOf(error)) };
       throw error;
     } finally {
       lent.close();
@@ -205,4 +204,9 @@ export class ExclusiveJobs {
     });
     return true;
   }
+}
+
+/** A platform refuses a run whose text is too long or has a NUL character. */
+function storable(text: string): string {
+  return text.replaceAll('\0', ' ').slice(0, RUN_ERROR_LENGTH_MAX);
 }
