@@ -69,7 +69,7 @@ const COLUMNS: readonly Column<TokenInfo>[] = [
     isExtra: true,
     cell: (token) => <span title={grantsText(token)}>{grantsText(token)}</span>,
   },
-  { name: 'actions', title: 'Actions', width: 170, cell: (token) => <Actions {...token} /> },
+  { name: 'actions', title: 'Actions', width: 195, cell: (token) => <Actions {...token} /> },
 ];
 
 /** `/tokens`. */
