@@ -34,6 +34,9 @@ export interface Authority {
 export interface DirectClient {
   readonly name: string;
   readonly identity: DigestIdentity;
+  /** The hosts in the client's file `env`, which are all that it knows when it starts. */
+  readonly hosts: readonly string[];
+  readonly installedAt?: string | undefined;
   readonly config: readonly string[];
   readonly failover: readonly string[];
   readonly sharding: readonly string[];

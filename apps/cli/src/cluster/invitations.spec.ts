@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
-import type { Authority, Cluster } from './cluster.js';
-import { invite, nextId } from './invitations.js';
+import type { Authority, Cluster, DirectClient } from './cluster.js';
+import { invite, nextId, outdatedClients } from './invitations.js';
 
 const members = ['a', 'b', 'c'].map((host, at) => ({ id: at + 1, host }));
 const record = { names: [], authority: {} as Authority, invitations: [], lastId: 7, clients: [] };
@@ -25,4 +25,12 @@ it('refuses what would change the number of voters by accident', () => {
   expect(() => invite(cluster, 'd', 'typo')).toThrow('typo is not a member');
   expect(() => invite(invited, 'e', 'c')).toThrow('d is about to replace');
   expect(() => invite(cluster, 'a', 'c')).toThrow('a is a member already');
+});
+
+it('names the direct clients that list a host which leaves, but not after mere growth', () => {
+  const clients = [{ name: 'orders', hosts: ['a', 'b', 'c'] } as unknown as DirectClient];
+  const outdated = (each: Cluster): string[] => outdatedClients({ ...each, record: { ...each.record, clients } });
+  expect(outdated({ ...cluster, record: invite(cluster, 'd') })).toEqual([]);
+  expect(outdated(invited)).toEqual(['orders']);
+  expect(outdated({ ...cluster, members: members.slice(1) })).toEqual(['orders']);
 });

@@ -47,3 +47,16 @@ export function nextId({ members, record }: Cluster): number {
     'all member ids are taken; withdraw hosts that never joined with "corral cluster remove"',
   );
 }
+
+/** Names the direct clients whose files list a host that has left, or is about to. They run on, but may not find the cluster at their next start. */
+export function outdatedClients({ members, record }: Cluster): string[] {
+  const staying = remainingHosts({ members, record });
+  return record.clients.filter(({ hosts }) => hosts.some((host) => !staying.includes(host))).map(({ name }) => name);
+}
+
+/** Returns the hosts that the cluster has once all invited ones have joined. */
+function remainingHosts({ members, record: { invitations } }: Pick<Cluster, 'members' | 'record'>): string[] {
+  return [...members.filter(({ id }) => !invitations.some(({ replaces }) => replaces === id)), ...invitations].map(
+    ({ host }) => host,
+  );
+}

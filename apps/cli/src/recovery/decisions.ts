@@ -18,7 +18,7 @@ export const DECISIONS: readonly Decision[] = [
   },
   {
     paths: /\/corral\/acl$/,
-    text: 'ACL changes: an identity that was removed later has access again. Repeat "corral acl close".',
+    text: 'ACL changes: an identity that was removed later has access again. Repeat "corral acl close" or "corral cluster client".',
   },
   {
     paths: /\/corral\/config\/[^_/][^/]*\/[^/]+\/current$/,

@@ -67,8 +67,10 @@ export function writeClient(
   access: ClientAccess,
   installedAt: string | undefined,
 ): Promise<string> {
-  return changeClient(directory, name, (before) => ({
+  return changeClient(directory, name, (before, hosts) => ({
     name,
+    hosts,
+    installedAt: installedAt ?? before?.installedAt,
     identity: before?.identity ?? makeIdentity(name),
     config: access.config ?? before?.config ?? [],
     failover: access.failover ?? before?.failover ?? [],
@@ -77,15 +79,10 @@ export function writeClient(
   })).then(async (cluster) => {
     const target = new ClusterDirectory(directory.pathOf(`clients/${name}`));
     const { authority, clients, names } = cluster.record;
-    const { identity } = clients.find((each) => each.name === name)!;
+    const { hosts, identity, installedAt: path = target.path } = clients.find((each) => each.name === name)!;
     await target.certify(authority, name);
     // The cluster's name still leads to it when the program restarts after all of these hosts were replaced.
-    target.write(
-      'env',
-      environmentFile(
-        directVariables(installedAt ?? target.path, [...hostsOf(cluster), ...names.slice(0, 1)], identity),
-      ),
-    );
+    target.write('env', environmentFile(directVariables(path, [...hosts, ...names.slice(0, 1)], identity)));
     return target.path;
   });
 }
@@ -101,13 +98,13 @@ export async function deleteClient(directory: OperatorDirectory, name: string): 
 function changeClient(
   directory: OperatorDirectory,
   name: string,
-  change: (before: DirectClient | undefined) => DirectClient | undefined,
+  change: (before: DirectClient | undefined, hosts: readonly string[]) => DirectClient | undefined,
 ): Promise<Cluster> {
   return directory.connected((client, known) =>
     changeRecord(client, known, async (cluster) => {
       const { clients } = cluster.record;
       const before = clients.find((each) => each.name === name);
-      const after = change(before);
+      const after = change(before, hostsOf(cluster));
       const record = {
         ...cluster.record,
         clients: [...clients.filter((each) => each !== before), ...(after ? [after] : [])],

@@ -58,6 +58,7 @@ function defineCreation(group: Command): void {
         epochOfAfter(options.after),
       );
       await show(options, { directories }, () => [...lines, ...startLines(directories)]);
+      warnOfClients(operator, directory);
     });
 }
 
@@ -68,6 +69,7 @@ function defineHosts(group: Command): void {
       const [operator, directory] = await open(path);
       const status = await operator.readStatus(directory);
       await show(options, status, () => statusLines(status));
+      warnOfClients(operator, directory);
       if (!status.isHealthy) throw new Exit();
     });
   subcommand(group, 'add', 'add a host, or replace one', 'd.shop --replace c.shop')
@@ -78,6 +80,7 @@ function defineHosts(group: Command): void {
       const [operator, directory] = await open(path);
       const directories = [await operator.addHost(directory, host, options.replace)];
       await show(options, { directories }, () => startLines(directories));
+      warnOfClients(operator, directory);
     });
   subcommand(group, 'remove', 'remove a host without a replacement', 'e.shop')
     .argument('<host>', 'a member, or a host that has not joined yet', hostName)
@@ -89,13 +92,14 @@ function defineHosts(group: Command): void {
           ? `removed ${host}; stop it, and delete its directory`
           : `${host} is not in the cluster; nothing was changed`,
       ]);
+      warnOfClients(operator, directory);
     });
 }
 
 function defineCredentials(group: Command): void {
   subcommand(group, 'client', 'admit a program that connects directly', 'orders --failover orders-db')
     .description(
-      'Write the certificate and login of a program that connects to the members, such as a failover agent. Repeat it to renew them; options that you omit keep their values, except --installed-at.',
+      'Write the certificate and login of a program that connects to the members, such as a failover agent. Repeat it to renew them; options that you omit keep their values.',
     )
     .argument('<name>', 'the client, which may register the service of this name', clientName)
     .option('--config <scopes>', 'the namespaces or NAMESPACE/APPLICATION that it may read', listed)
@@ -129,6 +133,15 @@ function defineCredentials(group: Command): void {
           : 'every host uses the new CA; renew direct clients with "corral cluster client", and then repeat this with --finish',
       ]);
     });
+}
+
+function warnOfClients(operator: typeof Operator, directory: Operator.OperatorDirectory): void {
+  for (const name of operator.outdatedClients(directory.readCluster())) {
+    console.error(
+      `corral: the client ${name} lists a former host, and may not find the cluster at its next start; ` +
+        `once the cluster is whole, run "corral cluster client ${directory.path} ${name}", and copy its directory again`,
+    );
+  }
 }
 
 const startLines = (directories: readonly string[]): string[] => [
