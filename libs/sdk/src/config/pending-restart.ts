@@ -44,7 +44,7 @@ export class PendingRestart {
   }
 
   readonly validate = async (release: ConfigSnapshot): Promise<readonly ConfigIssue[]> => {
-    const issues = [...(await this.#issuesOf(release)), ...this.#canaryIssuesOf(release)];
+    const issues = [...(await this.#issuesOf(release)), ...(await this.#canaryIssuesOf(release))];
     if (issues.length === 0) this.#splits.set(release, await this.#split(release));
     return issues;
   };
@@ -122,13 +122,13 @@ export class PendingRestart {
   }
 
   /** Without a supervisor, every start loads the stable variables, so a rollout would wait for the restart in vain. */
-  #canaryIssuesOf(release: ConfigSnapshot): ConfigIssue[] {
-    if (!release.isCandidate || this.#parts.isSupervised || this.#parts.variables === undefined) return [];
+  async #canaryIssuesOf(release: ConfigSnapshot): Promise<ConfigIssue[]> {
+    if (this.#parts.isSupervised || this.#parts.variables === undefined) return [];
     const known = variablesOf(this.#source?.current.values ?? {});
     const changed = this.#changedVariables(release, undefined).filter(
       (change) => this.#source === undefined || known[nameOf(change)] !== change.after,
     );
-    if (changed.length === 0) return [];
+    if (changed.length === 0 || !((await this.#source?.isCandidate?.(release)) ?? release.isCandidate)) return [];
     const remedy =
       'start it with --import @corral/nest/restart (or @corral/sdk/restart), or release without stages and restart it';
     return [{ path: '', message: `this process cannot be a canary of ${changed.map(nameOf).join(', ')}; ${remedy}` }];

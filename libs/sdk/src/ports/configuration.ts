@@ -19,6 +19,8 @@ export interface ConfigSource {
   onChange(handler: SnapshotHandler): () => void;
   /** @internal */
   markUnconfirmed?(): void;
+  /** @internal A platform's snapshots do not say whether they are in a rollout, so this method asks. */
+  isCandidate?(release: ConfigSnapshot): Promise<boolean>;
   /** Ends the subscription. */
   close?(options?: CloseOptions): Promise<void>;
 }

@@ -20,6 +20,11 @@ export class RemoteSubscription extends SubscriptionMachine<EffectiveState> {
   onChange(handler: SnapshotHandler): () => void {
     return this.listeners.addHandler(handler);
   }
+
+  /** @internal */
+  async isCandidate(release: ConfigSnapshot): Promise<boolean> {
+    return this.source.isCandidate(release);
+  }
 }
 
 export type StartedSubscription = RemoteSubscription & { readonly current: ConfigSnapshot };
