@@ -13,7 +13,7 @@ export function invite(cluster: Cluster, host: string, replaced?: string): Clust
   const leaving = findHost(members, replaced);
   if (findHost(members, host) !== undefined) {
     if (leaving === undefined || replaced === host) return record;
-    throw new CommandFailedError(`${host} is a member already; "corral cluster remove" takes ${leaving.host} out`);
+    throw new CommandFailedError(`${host} is a member already; "corral cluster delete" takes ${leaving.host} out`);
   }
   if (replaced !== undefined && leaving === undefined) {
     throw new CommandFailedError(
@@ -24,7 +24,7 @@ export function invite(cluster: Cluster, host: string, replaced?: string): Clust
   const rival = leaving && others.find(({ replaces }) => replaces === leaving.id);
   if (rival !== undefined) {
     throw new CommandFailedError(
-      `${rival.host} is about to replace that host; start it, or withdraw it with "corral cluster remove"`,
+      `${rival.host} is about to replace that host; start it, or withdraw it with "corral cluster delete"`,
     );
   }
   const earlier = findHost(record.invitations, host);
@@ -44,7 +44,7 @@ export function nextId({ members, record }: Cluster): number {
     if (!taken.has(id)) return id;
   }
   throw new CommandFailedError(
-    'all member ids are taken; withdraw hosts that never joined with "corral cluster remove"',
+    'all member ids are taken; withdraw hosts that never joined with "corral cluster delete"',
   );
 }
 

@@ -64,11 +64,17 @@ describe('durations', () => {
     }
   });
 
-  it('are milliseconds without a unit, except for the lifetime of a token', () => {
+  it('are milliseconds without a unit, except for the lifetimes of tokens and backups', () => {
+    const ofTokens = (group: string) =>
+      ['issue --expires-in', 'rotate --grace', 'rotate --expires-in', 'create --expires-in'].map((flag) => [
+        `corral ${group} ${flag} <duration>`,
+        'rejected',
+      ]);
     const others = durations().filter(([, option]) => parsed(option, '250') !== 250);
     expect(others.map(([name, option]) => [name, parsed(option, '250')])).toEqual([
-      ['corral token create --expires-in <duration>', 'rejected'],
-      ['corral tokens create --expires-in <duration>', 'rejected'],
+      ...ofTokens('token'),
+      ['corral backup --keep <duration>', 'rejected'],
+      ...ofTokens('tokens'),
     ]);
   });
 });

@@ -76,7 +76,7 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
 
   step('replaces a dead host, although the join is interrupted, and keeps it out when it returns', async () => {
     await site.cutPower('c');
-    await expect(site.run('corral cluster remove shop a')).rejects.toThrow('the quorum would depend on c');
+    await expect(site.run('corral cluster delete shop a')).rejects.toThrow('the quorum would depend on c');
     await site.run('corral cluster add shop d --replace c');
     await site.install('d').untilOutput(/admin pages/);
     await site.cutPower('d');

@@ -14,7 +14,7 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   'corral cluster restore shop backups/ --hosts x.shop,y.shop,z.shop': 'test/system/chaos/hosts',
   'corral cluster status shop': 'test/system/chaos/hosts',
   'corral cluster add shop d.shop --replace c.shop': 'test/system/chaos/hosts',
-  'corral cluster remove shop e.shop': 'test/system/chaos/hosts',
+  'corral cluster delete shop e.shop': 'test/system/chaos/hosts',
   'corral cluster client shop orders --failover orders-db': 'test/system/chaos/hosts',
   'corral cluster rotate-ca shop': 'test/system/chaos/hosts',
   'corral token issue web writer:services=web reader:namespace=shop/web': 'test/system/chaos/hosts',

@@ -82,7 +82,7 @@ function defineHosts(group: Command): void {
       await show(options, { directories }, () => startLines(directories));
       warnOfClients(operator, directory);
     });
-  subcommand(group, 'remove', 'remove a host without a replacement', 'e.shop')
+  subcommand(group, 'delete', 'remove a host without a replacement', 'e.shop')
     .argument('<host>', 'a member, or a host that has not joined yet', hostName)
     .action(async (path, host, options) => {
       const [operator, directory] = await open(path);
