@@ -57,7 +57,7 @@ export function Palette(): React.JSX.Element {
       onQueryChange={setQuery}
       actions={[...views, ...services, ...matches]}
       shortcut={['mod + K', '/']}
-      limit={FOUND_MAX}
+      limit={views.length + FOUND_MAX}
       highlightQuery
       nothingFound="No matches"
       searchProps={{
