@@ -126,9 +126,15 @@ describe.each([
   it('does not keep a proxy present after it has gone', async () => {
     await connectProxy(0, 'steady');
     two.platforms[0].cutOff();
-    const late = await connectProxy(0);
+    let late = await connectProxy(0);
     await sleep(5500);
     await heal();
+    // A platform that stays cut off ends its streams, and proxies then connect again.
+    if (outageMs > 0) {
+      await connectProxy(0, 'steady');
+      late = await connectProxy(0);
+      await sleep(100);
+    }
     expect(await subscribersOf(MESH)).toMatchObject([{ instanceId: 'edge' }, { instanceId: 'steady' }]);
     late.cancel();
     await sleep(90_000);

@@ -82,7 +82,7 @@ describe('the discovery service', () => {
     await stage.sleep(12_000);
     await stage.restartEnsemble();
     await stage.sleep(15_000);
-    await expect(stream.next()).rejects.toThrow('connect to another platform');
+    expect(String(await stream.failure())).toContain('connect to another platform');
   });
 
   it('answers at once for a service that does not exist, and tells when it registers', async () => {
