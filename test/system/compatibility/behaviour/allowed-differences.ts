@@ -1,5 +1,6 @@
 /** The only ways in which today's build may answer differently from a release. Each one corrects a wrong result. */
 import type { Release } from '../releases.js';
+import type { Answer } from './outcome.js';
 import type { Step } from './sequences.js';
 
 /** The first step of a sequence after which the two builds differ. */
@@ -7,6 +8,8 @@ export interface Divergence {
   readonly step: Step;
   /** The steps before it, oldest first. */
   readonly history: readonly Step[];
+  /** The release's answer to the step. */
+  readonly released: Answer;
 }
 
 export interface AllowedDifference {
@@ -24,7 +27,16 @@ const isScripted = ({ history }: Divergence): boolean =>
 const isLatest = ({ history }: Divergence, act: string, ...others: string[]): boolean =>
   history.findLast((step) => [act, ...others].includes(step.act))?.act === act;
 
+const refusesNumberAsText = ({ history, released, step }: Divergence): boolean =>
+  JSON.stringify(released).includes('must be integer') &&
+  /"content":"port=\d+"/.test(JSON.stringify([...history, step]));
+
 export const ALLOWED_DIFFERENCES: readonly AllowedDifference[] = [
+  ...(['263d0b71', 'd1a46699'] as const).map((release) => ({
+    release,
+    corrects: 'A schema refused every number of a properties file, because that format has only text.',
+    applies: refusesNumberAsText,
+  })),
   {
     release: '263d0b71',
     corrects: 'An enable sent calls to a process that had said that it was not ready.',

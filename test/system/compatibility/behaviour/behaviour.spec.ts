@@ -77,7 +77,11 @@ describe.each(LAST_TWO_RELEASES)('beside release %s', (release) => {
       // After the first difference the two have different states, so the later steps say nothing.
       const at = released.findIndex((outcome, index) => differencesOf(outcome, today[index]).length > 0);
       if (at < 0) continue;
-      const divergence = { step: sequence.steps[at]!, history: sequence.steps.slice(0, at) };
+      const divergence = {
+        step: sequence.steps[at]!,
+        history: sequence.steps.slice(0, at),
+        released: released[at]![0]!,
+      };
       const allowed = ALLOWED_DIFFERENCES.find((each) => each.release === release && each.applies(divergence));
       if (allowed !== undefined) applied.add(allowed);
       else {
