@@ -50,6 +50,7 @@ describe('the strategy canary', () => {
   it.each<[string, Traffic]>([
     ['fails requests', (isOn) => (isOn ? { failed: 2, served: 8 } : { served: 10 })],
     ['refuses requests', refusing],
+    ['is hidden by an outage at first', (isOn, second) => (isOn || second < 90 ? { failed: 10 } : { served: 10 })],
     ['makes requests hang', (isOn) => ({ served: isOn ? 0 : 10 })],
     [
       'fails the few requests that there are',

@@ -9,6 +9,8 @@ import { OBSERVED_MS_MIN, surveyOf } from './survey.js';
 const OBSERVED_MS_MAX = 300_000;
 const LAST_RATIO_MIN = 50;
 const BUSY_REQUESTS_MIN = 50;
+/** Peers that fail this share of their requests have an outage, which hides the failures of a release. */
+const OUTAGE_SHARE = 0.05;
 
 /** Both gates fail if canaries answer worse than their peers. `requests` passes only on enough requests, and `auto` on those that there are. */
 export function judgeRequests(state: RolloutState, gate: string): GateAnswer {
@@ -31,7 +33,8 @@ function bestGuessOf(comparison: RequestComparison): string {
   const ratio = Math.max(refusing, suspicionOf(canaries, before ?? (others.total > 0 ? others : assumed)));
   // Metrics do not show requests that hang, and callers avoid a canary that has failed during its warm-up.
   const isSilenced = hadRequests === true && canaries.total === 0 && others.total >= BUSY_REQUESTS_MIN;
-  const isOpen = isSilenced || (ratio > 1 && (others.total > 0 || ratio < RATIO_MIN));
+  const isHidden = others.total >= BUSY_REQUESTS_MIN && others.failed >= OUTAGE_SHARE * others.total;
+  const isOpen = isSilenced || isHidden || (ratio > 1 && (others.total > 0 || ratio < RATIO_MIN));
   if (observedMs < (isOpen ? OBSERVED_MS_MAX : OBSERVED_MS_MIN)) return 'unknown';
   return isSilenced || ratio >= LAST_RATIO_MIN ? 'fail' : 'pass';
 }
