@@ -1,7 +1,7 @@
 import type { GateAnswer } from '../gate-watch.js';
 import type { RolloutState } from '../state.js';
 import { AUTO } from '../spec.js';
-import { RATIO_MIN, type RequestCounts, suspicionOf } from './comparison.js';
+import { RATIO_MIN, ratioOf, type RequestCounts, suspicionOf } from './comparison.js';
 import type { RequestComparison } from './records.js';
 import { OBSERVED_MS_MIN, surveyOf } from './survey.js';
 
@@ -36,7 +36,9 @@ function bestGuessOf(comparison: RequestComparison): string {
   const isHidden = others.total >= BUSY_REQUESTS_MIN && others.failed >= OUTAGE_SHARE * others.total;
   const isOpen = isSilenced || isHidden || (ratio > 1 && (others.total > 0 || ratio < RATIO_MIN));
   if (observedMs < (isOpen ? OBSERVED_MS_MAX : OBSERVED_MS_MIN)) return 'unknown';
-  return isSilenced || ratio >= LAST_RATIO_MIN ? 'fail' : 'pass';
+  // An outage dominates the sums, but not the periods before and after it.
+  const ofPeriods = isHidden ? ratioOf(comparison.evidence.logRatios) : 0;
+  return isSilenced || Math.max(ratio, ofPeriods) >= LAST_RATIO_MIN ? 'fail' : 'pass';
 }
 
 /** Describes both sides of a comparison, or says why there is none. */
