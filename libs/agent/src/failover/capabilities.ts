@@ -1,4 +1,4 @@
-import type { Driver } from './driver.js';
+import type { Capability, Driver } from './driver.js';
 import { AgentSetupError } from './setup-error.js';
 
 /** Each capability is one guarantee. A driver has all of its members or none, because the group's rules rely on them together. */
@@ -15,10 +15,9 @@ const CAPABILITIES = {
   repair: { members: ['examine', 'maintain', 'reseed'], requires: 'replication' },
   /** A standby keeps its data and its position through a restart. */
   restart: { members: ['restart'], requires: 'replication' },
-} as const satisfies Record<string, { members: readonly (keyof Driver)[]; requires: string | undefined }>;
+} as const satisfies Record<Capability, { members: readonly (keyof Driver)[]; requires: string | undefined }>;
 
-/** A guarantee of a database and its driver. `driverContract` tests each one. */
-export type Capability = keyof typeof CAPABILITIES;
+export type { Capability };
 
 /** A driver that must have every member of these capabilities. */
 export type DriverWith<Stated extends Capability> = Driver &

@@ -2,7 +2,6 @@ import type { Lifecycle, Upstream } from '@corral/failover';
 import type { Logger } from '@corral/primitives';
 import { readdirSync, statfsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import type { Capability } from './capabilities.js';
 import type { Finding } from './findings.js';
 import type { GroupSettingsTarget } from './group-settings.js';
 import type { Tool } from './tools/run-tool.js';
@@ -78,3 +77,6 @@ export function checkRoom(directory: string, sizeBytes: number): void {
     `a copy of its diverged data requires ${needed} free in ${directory}; delete old copies, or set onDiverged to discard`,
   );
 }
+
+/** A guarantee of a database and its driver. `driverContract` tests each one. */
+export type Capability = 'replication' | 'confirmation' | 'quorumCommit' | 'adoption' | 'repair' | 'restart';

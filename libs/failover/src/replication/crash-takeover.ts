@@ -3,21 +3,12 @@
  * left: it reserves the group, and gives up the grant and the seat. The primary is then adopted as after any reservation.
  */
 import { undefinedIfMissing } from '@corral/client/internal';
-import { decodeRecord, encodeRecord } from '@corral/primitives';
+import { decodeRecord } from '@corral/primitives';
+import type { CrashNote } from './crash-note.js';
 import { isPosition } from './position.js';
 import { whyNoReservation } from './reclaim.js';
 import type { ReplicaContext } from './replica-context.js';
-import { type Reservation, reservationIn } from './replica-state.js';
-
-/** The reservation that a dead process would have made. Its duration is that process's session timeout, which outlasts its lease. */
-export interface CrashNote extends Required<Reservation> {
-  /** The token of the dead process's grant. */
-  readonly token: number;
-  /** The id of its session, in decimal. */
-  readonly session: string;
-}
-
-export const encodeCrashNote = (note: CrashNote): string => encodeRecord(note);
+import { reservationIn } from './replica-state.js';
 
 export function readCrashNote({ lifecycle }: ReplicaContext): CrashNote | undefined {
   const note = decodeRecord<CrashNote>(lifecycle.readCrashNote?.() ?? '');

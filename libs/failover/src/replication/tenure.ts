@@ -3,7 +3,7 @@ import { linkSignals, onAbort, withDeadline } from '@corral/client/internal';
 import type { PrimaryTrouble } from '../decision/decide-stop.js';
 import { messageOf } from '../message-of.js';
 import { CommitWatch } from './commit-watch.js';
-import { type CrashNote, encodeCrashNote } from './crash-takeover.js';
+import { type CrashNote, encodeCrashNote } from './crash-note.js';
 import { TIMELINES_MAX } from './history.js';
 import { Lease } from './lease.js';
 import type { Condition, Inspection, LeaseTerms, Promotion } from './lifecycle.js';
