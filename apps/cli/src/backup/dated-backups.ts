@@ -25,7 +25,7 @@ export function listDatedBackups(directory: string): DatedBackup[] {
 /** Returns the newest dated backup of a directory, and any other path as it is. */
 export const resolveBackup = (path: string): string => listDatedBackups(path)[0]?.path ?? path;
 
-/** Of backups that are sorted newest first, returns those beyond the retention. After a day, only the last one of each day is kept. */
+/** Returns the backups beyond the retention, which after a day keeps only the last of each day. `backups` must be sorted newest first. */
 export function expiredBackups(backups: readonly DatedBackup[], nowMs: number, keepMs: number): DatedBackup[] {
   const dayOf = ({ timeMs }: DatedBackup): number => Math.floor(timeMs / DAY_MS);
   return backups.filter((backup, at) => {

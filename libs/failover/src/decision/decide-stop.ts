@@ -9,13 +9,13 @@ import { activeIn, type CandidateReport, type GroupRecord, type GroupState } fro
 import { countSurvivingStandbys, whyFailoverWouldWait } from './rehearsal.js';
 
 export type PrimaryTrouble =
-  /** Neither its session nor its standbys prove that it has no successor. */
+  /** Neither the primary's session nor its standbys prove that it has no successor. */
   | 'lease-ended'
-  /** It runs and has its standbys, but its candidate has lost the ensemble or is dead. */
+  /** The primary runs and has its standbys, but its candidate has lost the ensemble or is dead. */
   | 'no-grant'
-  /** It answers, but its commits make no progress. */
+  /** The primary answers, but its commits make no progress. */
   | 'commits-stalled'
-  /** It does not answer. */
+  /** The primary does not answer. */
   | 'unresponsive';
 
 export interface StopEvidence {
