@@ -2,24 +2,57 @@ import type { CommandEntry, CommandTable, DefineCommand } from './command-line/c
 
 type Row = readonly [name: string, summary: string, load: () => Promise<DefineCommand>];
 
-const MODULES: readonly Row[] = [
+const EVERYDAY: readonly Row[] = [
+  ['config', 'manage application configuration', async () => (await import('./commands/config/config.js')).config],
   [
     'service',
     'list, register and drain service instances',
     async () => (await import('./commands/service/service.js')).service,
   ],
-  ['config', 'manage application configuration', async () => (await import('./commands/config/config.js')).config],
+  ['run', 'run, register and configure any process', async () => (await import('./commands/run/run.js')).runCommand],
+  ['jobs', 'list scheduled jobs and their last runs', async () => (await import('./commands/grants/jobs.js')).jobs],
+  [
+    'timeline',
+    'show what happened, in order',
+    async () => (await import('./commands/monitoring/timeline.js')).timeline,
+  ],
+];
+
+const WORK: readonly Row[] = [
   [
     'failover',
     'run, inspect and switch failover groups',
     async () => (await import('./commands/failover/failover.js')).failover,
   ],
   ['shard', 'manage shard groups', async () => (await import('./commands/shard/shard.js')).shard],
-  ['run', 'run, register and configure any process', async () => (await import('./commands/run/run.js')).runCommand],
-  ['mesh', 'connect Envoy and gRPC to the registry', async () => (await import('./commands/mesh/mesh.js')).mesh],
-  ['bridge', 'mirror instances to and from Consul', async () => (await import('./commands/bridge/bridge.js')).bridge],
   ['evacuate', 'move all work off a host', async () => (await import('./commands/evacuate.js')).evacuateCommand],
   ['may-stop', 'ask if an instance may stop', async () => (await import('./commands/may-stop.js')).mayStopCommand],
+];
+
+const CLUSTER: readonly Row[] = [
+  ['serve', 'run a server in the foreground', async () => (await import('./commands/servers/serve.js')).serve],
+  [
+    'cluster',
+    'set up a cluster, and replace its hosts',
+    async () => (await import('./commands/cluster/cluster.js')).cluster,
+  ],
+  [
+    'token',
+    'issue, rotate and revoke tokens',
+    async () => (await import('./commands/security/token.js')).token,
+  ],
+  [
+    'status',
+    'show the members and platforms of a cluster',
+    async () => (await import('./commands/monitoring/status.js')).status,
+  ],
+  [
+    'doctor',
+    'check for security and reliability problems',
+    async () => (await import('./commands/monitoring/doctor.js')).doctor,
+  ],
+  ['backup', 'back up a running ensemble', async () => (await import('./commands/stored-data/backup.js')).backup],
+  ['restore', 'restore a backup', async () => (await import('./commands/stored-data/restore.js')).restore],
 ];
 
 const COORDINATION: readonly Row[] = [
@@ -30,16 +63,25 @@ const COORDINATION: readonly Row[] = [
     'run a command while holding a permit',
     async () => (await import('./commands/grants/semaphore.js')).semaphore,
   ],
-  ['jobs', 'list scheduled jobs and their last runs', async () => (await import('./commands/grants/jobs.js')).jobs],
   ['queue', 'put messages into queues and take them', async () => (await import('./commands/queue/queue.js')).queue],
 ];
 
-const SERVERS: readonly Row[] = [
-  ['serve', 'run a server in the foreground', async () => (await import('./commands/servers/serve.js')).serve],
+const INTEGRATIONS: readonly Row[] = [
+  ['mesh', 'connect Envoy and gRPC to the registry', async () => (await import('./commands/mesh/mesh.js')).mesh],
+  ['bridge', 'mirror instances to and from Consul', async () => (await import('./commands/bridge/bridge.js')).bridge],
   [
-    'cluster',
-    'set up a cluster, and replace its hosts',
-    async () => (await import('./commands/cluster/cluster.js')).cluster,
+    'export',
+    'write a data directory for ZooKeeper',
+    async () => (await import('./commands/stored-data/export.js')).exportCommand,
+  ],
+];
+
+const ENSEMBLES: readonly Row[] = [
+  ['init', 'generate the files of a secured ensemble', async () => (await import('./commands/security/init.js')).init],
+  [
+    'certificate',
+    'issue a certificate from the cluster CA',
+    async () => (await import('./commands/security/certificate.js')).certificate,
   ],
   [
     'platform',
@@ -51,28 +93,18 @@ const SERVERS: readonly Row[] = [
     'show and change the members of an ensemble',
     async () => (await import('./commands/members/members.js')).members,
   ],
+  [
+    'recover',
+    'recover from permanent quorum loss',
+    async () => (await import('./commands/stored-data/recover.js')).recover,
+  ],
 ];
 
-const MONITORING: readonly Row[] = [
-  [
-    'status',
-    'show the members and platforms of a cluster',
-    async () => (await import('./commands/monitoring/status.js')).status,
-  ],
+const DIAGNOSIS: readonly Row[] = [
   [
     'health',
     'check if servers and platforms are ready',
     async () => (await import('./commands/monitoring/health.js')).health,
-  ],
-  [
-    'doctor',
-    'check for security and reliability problems',
-    async () => (await import('./commands/monitoring/doctor.js')).doctor,
-  ],
-  [
-    'timeline',
-    'show what happened, in order',
-    async () => (await import('./commands/monitoring/timeline.js')).timeline,
   ],
   [
     'top',
@@ -84,39 +116,10 @@ const MONITORING: readonly Row[] = [
     'list and close the sessions of clients',
     async () => (await import('./commands/monitoring/session.js')).session,
   ],
-];
-
-const SECURITY: readonly Row[] = [
-  ['init', 'generate a secure cluster configuration', async () => (await import('./commands/security/init.js')).init],
-  [
-    'token',
-    'create, list and revoke platform tokens',
-    async () => (await import('./commands/security/token.js')).token,
-  ],
-  [
-    'certificate',
-    'issue a certificate from the cluster CA',
-    async () => (await import('./commands/security/certificate.js')).certificate,
-  ],
-];
-
-const STORED_DATA: readonly Row[] = [
-  ['backup', 'back up a running ensemble', async () => (await import('./commands/stored-data/backup.js')).backup],
-  ['restore', 'restore a backup', async () => (await import('./commands/stored-data/restore.js')).restore],
-  [
-    'recover',
-    'recover from permanent quorum loss',
-    async () => (await import('./commands/stored-data/recover.js')).recover,
-  ],
   [
     'inspect',
     'print the log or the tree on disk',
     async () => (await import('./commands/stored-data/inspect.js')).inspect,
-  ],
-  [
-    'export',
-    'write a data directory for ZooKeeper',
-    async () => (await import('./commands/stored-data/export.js')).exportCommand,
   ],
 ];
 
@@ -158,12 +161,13 @@ const HIDDEN: readonly Row[] = [
 ];
 
 const HEADINGS: readonly (readonly [heading: string | undefined, rows: readonly Row[]])[] = [
-  ['Services, configuration, failover and shards:', MODULES],
-  ['Coordination:', COORDINATION],
-  ['Servers:', SERVERS],
-  ['Monitoring:', MONITORING],
-  ['Security:', SECURITY],
-  ['Backups and stored data:', STORED_DATA],
+  ['Everyday commands:', EVERYDAY],
+  ['Databases, shards and hosts:', WORK],
+  ['Run a cluster:', CLUSTER],
+  ['Coordination in scripts:', COORDINATION],
+  ['Integrations:', INTEGRATIONS],
+  ['Ensembles from configuration files:', ENSEMBLES],
+  ['Diagnosis:', DIAGNOSIS],
   ['Znodes:', ZNODES],
   ['Tools:', TOOLS],
   [undefined, HIDDEN],

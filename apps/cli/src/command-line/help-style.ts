@@ -13,7 +13,7 @@ export const helpStyle: Partial<Help> = {
 };
 
 function withCommandsFirst(command: CommandUnknownOpts, helper: Help): string {
-  const text = new Help().formatHelp(command, helper);
+  const text = Help.prototype.formatHelp.call(helper, command, helper);
   if (command.commands.length === 0) return text;
   const blocks = text.trimEnd().split('\n\n');
   const isOptions = (block: string): boolean => /^.*:\n {2}-/.test(block);

@@ -109,9 +109,17 @@ describe('former spellings', () => {
   });
 });
 
-it('the help leads with the modules, and has znodes late', () => {
+it('the help leads with the everyday commands, and has znodes late', () => {
   const help = program.helpInformation();
   const names = Array.from(help.matchAll(/^ {2}(\S+) /gm), ([, name]) => name);
-  expect(names.slice(0, 4)).toEqual(['service', 'config', 'failover', 'shard']);
+  expect(names.slice(0, 4)).toEqual(['config', 'service', 'run', 'jobs']);
   expect(names.indexOf('ls')).toBeGreaterThan(names.indexOf('restore'));
+});
+
+it('the help of "corral run" has short groups of flags, and the connection last', () => {
+  const help = program.commands.find((command) => command.name() === 'run')!.helpInformation();
+  const groups = help.split('\n\n').filter((block) => /^ {2}-/m.test(block));
+  expect(groups[0]).toMatch(/^Register the program:\n {2}--service/);
+  expect(groups.at(-1)).toMatch(/^Connection:/);
+  expect(groups.filter((group) => group.match(/^ {2}-/gm)!.length > 12)).toEqual([]);
 });

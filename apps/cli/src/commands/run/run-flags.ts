@@ -8,70 +8,47 @@ const repeated = (text: string, before: readonly string[] = []): readonly string
 const withProgramFlags = (command: Command) =>
   viaPlatform(command)
     .argument('[command...]', 'what to run, with its arguments')
-    .option('--options <file>', 'read options and "command" from a YAML file')
-    .option('--id <id>', 'instance and subscriber id; HOST-PORT, or HOST-PID-RANDOM')
-    .option('--host <name>', 'its host, for "corral evacuate"; the host name [CORRAL_HOST_NAME]')
-    .option('--once', 'deliver the configuration once; do not subscribe')
-    .option('--local-copy <dir>', 'keep what a start during an outage needs')
-    .option('--wait <duration>', 'how long a start waits for Corral; 30s', durationMs)
-    .option('--region <name>', 'register in this region, and prefer its instances')
-    .option('--hide-credentials', "remove Corral's token, login and keys from the environment of commands")
-    .optionsGroup('Registration:')
+    .optionsGroup('Register the program:')
     .option('--service <name>', 'register as an instance of this service')
     .option('--port <port>', 'the port that the program listens on', wholeNumber)
-    .addOption(namedPortOption())
+    .option('--id <id>', 'instance and subscriber id; HOST-PORT, or HOST-PID-RANDOM')
+    .option('--host <name>', 'its host, for "corral evacuate"; the host name [CORRAL_HOST_NAME]')
     .option('--address <host>', 'by default, the local address that reaches Corral')
+    .addOption(namedPortOption())
+    .option('--region <name>', 'register in this region, and prefer its instances')
     .option('--zone <zone>', 'availability zone')
     .option('--instance-version <text>', 'the version of the program')
     .option('--weight <n>', 'relative share of the load; 1', wholeNumber)
     .option('--tag <tags>', 'tags; repeatable', listed)
     .option('--metadata <key=value>', 'metadata; repeatable', repeated)
-    .optionsGroup('Health and shutdown:')
+    .optionsGroup('Check its health:')
     .option('--check <check>', '/PATH, URL, grpc, none; tcp if there is a --port')
     .option('--check-command <command>', 'healthy if it exits with 0')
     .option('--check-interval <duration>', 'time between checks; 2s', durationMs)
     .option('--check-timeout <duration>', 'time limit of one check; 5s', durationMs)
-    .option('--drain <duration>', 'fixed time as DRAINING; by default until it is idle, or 5s', durationMs)
-    .option(
-      '--stop-signal <signal>',
-      'stops COMMAND, and drains when received; by default, the signal received, or SIGTERM',
-    )
-    .option('--stop-timeout <duration>', 'time from that signal to SIGKILL; 30s', durationMs)
-    .optionsGroup('Mesh:')
-    .option('--mesh', 'run Envoy beside COMMAND, with the identity of --service')
-    .option('--envoy <path>', 'the Envoy program; envoy [CORRAL_ENVOY]')
-    .option('--mesh-platform <hosts>', 'gRPC ports of platforms; 8182 on the hosts of --url', listed)
-    .option('--mesh-port <port>', 'inbound port, which is registered; 15006', wholeNumber)
-    .addOption(
-      new Option('--mesh-protocol <name>', 'of inbound calls; http by default').choices(['http', 'tcp'] as const),
-    )
-    .option('--mesh-listen <ip:port>', 'for outbound calls; 127.0.0.1:15001')
-    .option('--upstream <port=target>', 'a local TCP port for SERVICE or failover:GROUP; repeatable', listed)
-    .option('--mesh-namespace <name>', 'namespace of the traffic policies; default')
-    .option('--mesh-admin <ip:port>', "Envoy's admin interface; it has no authentication");
-
-const withDeliveryFlags = (command: Command) =>
-  command
-    .optionsGroup('Configuration:')
+    .optionsGroup('Give it its configuration:')
     .option('--config <scope>', 'subscribe to NAMESPACE/APPLICATION')
     .option('--profile <names>', 'profiles; the last one wins', listed)
-    .option('--label <key=value>', 'selects rollout stages; repeatable', repeated)
-    .option('--metrics <path>', "the program's Prometheus endpoint, for canaries: /PATH or a URL")
-    .option('--request-metric <name[:label]>', 'its counter of requests and status label, if they are unusual')
-    .option('--key-file <file>', 'keys of encrypted values [CORRAL_CONFIG_KEYS]')
     .option('--env', 'pass values as environment variables')
     .option('--env-prefix <text>', 'prefix of their names')
     .option('--env-allow <names>', 'protected variables that a release may set', listed)
+    .option('--key-file <file>', 'keys of encrypted values [CORRAL_CONFIG_KEYS]')
+    .option('--once', 'deliver the configuration once; do not subscribe')
+    .optionsGroup('Write its files:')
     .option(
       '--file <[format:]path>',
       'write json, yaml, properties or dotenv[-shell|-node|-python]; repeatable',
       repeated,
     )
     .option('--template <source:path>', 'render a Liquid template; repeatable', repeated)
+    .option('--validate <command>', 'must accept the new file, {}; repeatable', repeated)
     .option('--file-mode <octal>', 'permissions of the files; unchanged, and 600 for new ones')
     .option('--file-owner <[user][:group]>', 'owner of the files; unchanged')
-    .option('--in-place', 'overwrite the files instead of replacing them')
-    .option('--validate <command>', 'must accept the new file, {}; repeatable', repeated)
+    .option('--in-place', 'overwrite the files instead of replacing them');
+
+const withLifecycleFlags = (command: Command) =>
+  command
+    .optionsGroup('Restart or reload it after a change:')
     .option('--reload <how>', 'restart (default), a signal, a URL to POST to, a command, or none')
     .option(
       '--confirm <how>',
@@ -85,13 +62,42 @@ const withDeliveryFlags = (command: Command) =>
       'time to start, or to confirm a reload: 60s; to be healthy after a reload: 10s',
       durationMs,
     )
-    .option('--error-pattern <regex>', 'output that means that a reload has failed; that of nginx and HAProxy');
+    .option('--error-pattern <regex>', 'output that means that a reload has failed; that of nginx and HAProxy')
+    .optionsGroup('Judge it as a canary:')
+    .option('--metrics <path>', "the program's Prometheus endpoint, for canaries: /PATH or a URL")
+    .option('--request-metric <name[:label]>', 'its counter of requests and status label, if they are unusual')
+    .option('--label <key=value>', 'selects rollout stages; repeatable', repeated)
+    .optionsGroup('Stop it:')
+    .option('--drain <duration>', 'fixed time as DRAINING; by default until it is idle, or 5s', durationMs)
+    .option(
+      '--stop-signal <signal>',
+      'stops COMMAND, and drains when received; by default, the signal received, or SIGTERM',
+    )
+    .option('--stop-timeout <duration>', 'time from that signal to SIGKILL; 30s', durationMs)
+    .optionsGroup('Start it while Corral is down:')
+    .option('--local-copy <dir>', 'keep what a start during an outage needs')
+    .option('--wait <duration>', 'how long a start waits for Corral; 30s', durationMs)
+    .optionsGroup('Run it in the mesh:')
+    .option('--mesh', 'run Envoy beside COMMAND, with the identity of --service')
+    .option('--envoy <path>', 'the Envoy program; envoy [CORRAL_ENVOY]')
+    .option('--mesh-platform <hosts>', 'gRPC ports of platforms; 8182 on the hosts of --url', listed)
+    .option('--mesh-port <port>', 'inbound port, which is registered; 15006', wholeNumber)
+    .addOption(
+      new Option('--mesh-protocol <name>', 'of inbound calls; http by default').choices(['http', 'tcp'] as const),
+    )
+    .option('--mesh-listen <ip:port>', 'for outbound calls; 127.0.0.1:15001')
+    .option('--upstream <port=target>', 'a local TCP port for SERVICE or failover:GROUP; repeatable', listed)
+    .option('--mesh-namespace <name>', 'namespace of the traffic policies; default')
+    .option('--mesh-admin <ip:port>', "Envoy's admin interface; it has no authentication")
+    .optionsGroup('Options:')
+    .option('--options <file>', 'read options and "command" from a YAML file')
+    .option('--hide-credentials', "remove Corral's token, login and keys from the environment of commands");
 
 export type RunFlags = ReturnType<ReturnType<typeof withProgramFlags>['opts']> &
-  ReturnType<ReturnType<typeof withDeliveryFlags>['opts']>;
+  ReturnType<ReturnType<typeof withLifecycleFlags>['opts']>;
 
 /** Declares the arguments and flags of `corral run`. One chain of them all is too deep for the compiler to infer. */
 export function withFlags(command: Command): Command<[string[]], RunFlags> {
   withProgramFlags(command);
-  return withDeliveryFlags(command) as never;
+  return withLifecycleFlags(command) as never;
 }
