@@ -154,7 +154,7 @@ tests:
           - exp_labels: { severity: critical, group: down }
             exp_annotations:
               summary: 'failover group down has no primary'
-              action: '"corral failover status" says what the group waits for. See docs/guide/database-failover.md#operate-a-group.'
+              action: '"corral failover status" says what the group waits for. See docs/operations/database-runbook.md#operate-a-group.'
       - eval_time: 70m
         alertname: CorralFailoverNoStandby
         exp_alerts:

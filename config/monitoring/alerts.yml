@@ -221,7 +221,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'failover group {{ $labels.group }} has no primary'
-          action: '"corral failover status" says what the group waits for. See docs/guide/database-failover.md#operate-a-group.'
+          action: '"corral failover status" says what the group waits for. See docs/operations/database-runbook.md#operate-a-group.'
       - alert: CorralFailoverNoStandby
         expr: 'max by (group) (corral_failover_eligible) == 0 and max by (group) (corral_failover_primary) == 1'
         for: 5m

@@ -1,4 +1,4 @@
-/** Groups move from Patroni and from Sentinel to Corral's agents while they take writes, as docs/operations/database-migration.md describes. */
+/** Groups move from Patroni and from Sentinel to Corral's agents while they take writes, as docs/integrations/database-migration.md describes. */
 import { Client } from '@corral/client';
 import { Failover } from '@corral/failover';
 import { afterEach, expect, it } from '@jest/globals';

@@ -15,6 +15,7 @@ const ELSEWHERE = [
   'docs/guide/database-failover.md',
   'docs/integrations/zookeeper.md',
   'docs/operations/access.md',
+  'docs/operations/monitoring.md',
   'docs/operations/upgrade.md',
   ...['backups', 'ensembles', 'security'].map((name) => `docs/reference/${name}.md`),
   // The manuals up to 0.3.0 have the same pages under these names.
@@ -51,7 +52,7 @@ export function pagesAmong(files: readonly string[], read: (file: string) => str
 
 /** Runs a page against a fresh server of today's build. Resolves with a description of the first failure, or with `undefined`. */
 export function runPage(page: string, examples: readonly Example[]): Promise<string | undefined> {
-  // The page on `corral run` starts nginx, which cannot switch to its workers' user in a user namespace.
+  // The guide to `corral run` starts nginx, which cannot switch to its workers' user in a user namespace.
   const isolation = OWN_NETWORK.filter((word) => word !== '--map-root-user' || basename(page) !== 'run.md');
   return runExamples(examples, { startsServer: true, isolation });
 }

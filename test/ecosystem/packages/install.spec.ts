@@ -120,7 +120,7 @@ describe.each([11, 12] as const)('a project from nest new %i', (major) => {
 
 describe('a plain script from the README', () => {
   const programs = {
-    corral: readmeProgram('docs/guide/install.md', {
+    corral: readmeProgram('docs/integrations/modules.md', {
       ...addresses,
       '8080': `${applicationPorts[2]}`,
       // Another program registers `pricing`, and a killed instance stays until its session ends.

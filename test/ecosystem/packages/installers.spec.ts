@@ -96,7 +96,7 @@ describe.each([
     const [serverPort, applicationPort] = await takeFreePorts(PORTS, 2);
     writeFileSync(join(project.folder, 'corral.yaml'), `clients: { port: ${serverPort} }\nadmin: { port: 0 }\n`);
     const addresses = { '127.0.0.1:2181': `127.0.0.1:${serverPort}`, '8080': `${applicationPort}` };
-    writeFileSync(join(project.folder, 'hello.mjs'), readmeProgram('docs/guide/install.md', addresses));
+    writeFileSync(join(project.folder, 'hello.mjs'), readmeProgram('docs/integrations/modules.md', addresses));
     const server = project.startCommand('corral', 'serve', 'corral.yaml');
     running.push(server);
     // The program gives up after 15 s, which a first start can exceed on a busy machine.
