@@ -36,11 +36,13 @@ function describeOption({ argChoices = [], defaultValue, description, flags }: O
 
 /** The options of a connection are the same everywhere, so they stand below the command's own. */
 function withConnectionLast<T extends Option | Command | CommandUnknownOpts>(
-  all: T[],
+  _all: T[],
   visible: T[],
   headingOf: (item: T) => string,
 ): Map<string, T[]> {
-  const groups = new Help().groupItems(all as Option[], visible as Option[], headingOf as (option: Option) => string);
+  // A hidden option must not decide where its group stands.
+  const items = visible as Option[];
+  const groups = new Help().groupItems(items, items, headingOf as (option: Option) => string);
   const connection = groups.get(CONNECTION_HEADING);
   if (connection !== undefined && groups.delete(CONNECTION_HEADING)) groups.set(CONNECTION_HEADING, connection);
   return groups as unknown as Map<string, T[]>;
