@@ -80,7 +80,7 @@ function toOpenApi(definition, field = '') {
   if (choices?.every((choice) => choice.type === 'string' && choice.enum !== undefined)) {
     Object.assign(schema, { type: 'string', enum: choices.flatMap((choice) => choice.enum) });
   } else if (choices !== undefined) schema[overlapping ? 'anyOf' : 'oneOf'] = choices;
-  if (items !== undefined) schema.items = inner(items);
+  if (items !== undefined) schema.items = inner(Array.isArray(items) ? itemOfTuple(items) : items);
   if (properties !== undefined) {
     schema.properties = Object.fromEntries(
       Object.entries(properties).map(([name, property]) => [name, toOpenApi(property, name)]),
@@ -96,6 +96,13 @@ function toOpenApi(definition, field = '') {
   if (notes.length > 0) schema.description = notes.join(' ').replaceAll(/\{@link +(\S+?) *\}/g, '`$1`');
   if (schema.deprecated) schema.deprecated = true;
   return schema;
+}
+
+/** OpenAPI 3.0 has no tuples, so a tuple becomes a list of fixed length. */
+function itemOfTuple(items) {
+  const kinds = new Set(items.map((item) => JSON.stringify({ ...item, title: undefined })));
+  if (kinds.size > 1) throw new Error(`a response has a tuple of ${[...kinds].join(' and ')}; use an object instead`);
+  return JSON.parse([...kinds][0]);
 }
 
 /** An exported object with one line for each schema. */

@@ -9,6 +9,7 @@ import { everyInput } from './every-input.fake.js';
 
 /** What of a field's OpenAPI declaration says what it must not be. */
 interface Declaration {
+  readonly required?: boolean;
   readonly type?: unknown;
   readonly isArray?: boolean;
   readonly maxLength?: number;
@@ -38,14 +39,17 @@ function badValues({
   minimum,
   maximum,
   maxItems,
+  required,
   enum: choices,
 }: Declaration): unknown[] {
+  // For a list or a map, null means that it is left out.
+  const unset = required === true ? [null] : [];
   if (isArray === true || type === 'array') {
     const tooMany = Array.from({ length: (maxItems ?? 0) + 1 }, () => 'a');
-    return [null, 5, {}, tooMany, [null], [5], [{ unknown: 1 }], [['a']]];
+    return [...unset, 5, {}, tooMany, [null], [5], [{ unknown: 1 }], [['a']]];
   }
   if (typeof type === 'function') return [null, 5, 'x', [], true, { unknown: 1 }];
-  if (type === 'object') return [null, 5, 'x', [], true];
+  if (type === 'object') return [...unset, 5, 'x', [], true];
   if (type === 'boolean') return [null, 'yes', 1, [], {}];
   if (type === 'integer')
     return [null, 'x', [], {}, true, 1.5, Number.NaN, (minimum ?? 0) - 1, (maximum ?? 0) + 1, Infinity];

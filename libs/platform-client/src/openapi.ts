@@ -1581,7 +1581,7 @@ export interface components {
           | ('OnlineOffline' | 'LeaderStandby' | 'MasterSlave')
           | {
               readonly roles: readonly { readonly name: string; readonly limit?: number | 'replicas' }[];
-              readonly transitions: readonly (readonly unknown[])[];
+              readonly transitions: readonly (readonly string[])[];
             };
         readonly strategy: 'even' | 'rendezvous' | 'bounded-hash';
         readonly tags: readonly string[];
@@ -2441,6 +2441,7 @@ export interface operations {
         readonly zone?: string;
         readonly version?: string;
       };
+      readonly header?: { readonly 'Corral-Caller'?: string };
       readonly path: { readonly service: string };
     };
     readonly responses: {
@@ -2488,7 +2489,7 @@ export interface operations {
         readonly metadata?: readonly string[];
         readonly healthy?: boolean;
       };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
+      readonly header?: { readonly 'Corral-Caller'?: string; readonly 'Last-Event-ID'?: string };
       readonly path: { readonly service: string };
     };
     readonly responses: {

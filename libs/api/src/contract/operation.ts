@@ -62,6 +62,8 @@ export interface OperationSpec<Request = never> {
   readonly query?: InputClass;
   /** The rules for the whole gRPC message, if they differ from those of the route. */
   readonly message?: InputClass;
+  /** If true, the operation reads the header `Corral-Caller`. */
+  readonly namesCaller?: true;
   /** Rules for path parameters that differ from those of the table. */
   readonly names?: Readonly<Record<string, NameRule>>;
   /** The role that a token needs. `reader` also admits viewers, unless `viewersMayNot` names what they must not do. */

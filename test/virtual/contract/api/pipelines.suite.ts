@@ -64,14 +64,13 @@ describe('a pipeline over gRPC', () => {
     config.close();
   });
 
-  it('finds the released order of parameters and the released tags in the OpenAPI document', async () => {
+  it('finds the released order of parameters in the OpenAPI document', async () => {
     const { paths } = (await stage.http(platform.url).get('/openapi.json')).body;
     expect(paths['/v1/registry/services/{service}/instances/{id}/heartbeat'].put.parameters).toMatchObject([
       { name: 'id' },
       { name: 'leaseId' },
       { name: 'service' },
     ]);
-    expect(paths['/v1/registry/services'].get.tags).toEqual(['Api', 'registry']);
   });
 
   it('lists a large service to several callers, and shows the next one a change', async () => {

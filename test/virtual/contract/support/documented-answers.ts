@@ -98,7 +98,8 @@ function withoutMore(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutMore);
   if (typeof value !== 'object' || value === null) return value;
   const copy = Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withoutMore(item)]));
-  const isClosed = copy['type'] === 'object' && 'properties' in copy && !('additionalProperties' in copy);
+  const isClosed =
+    copy['type'] === 'object' && 'properties' in copy && typeof copy['additionalProperties'] !== 'object';
   return isClosed ? { ...copy, additionalProperties: false } : copy;
 }
 

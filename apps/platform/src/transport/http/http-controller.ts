@@ -1,7 +1,14 @@
 import { type DeclaredOperation, type Feature, nameInPath, operationsOf } from '@corral/api/internal';
 import { HttpCode, RequestMapping, RequestMethod, Res, type Type } from '@nestjs/common';
 import { readBody, readQuery } from '../../core/input/input.pipe.js';
-import { ApiBody, ApiOperation, ApiParam, ApiQueryFields, ApiTags } from '../../core/openapi/api.decorators.js';
+import {
+  ApiBody,
+  ApiHeader,
+  ApiOperation,
+  ApiParam,
+  ApiQueryFields,
+  ApiTags,
+} from '../../core/openapi/api.decorators.js';
 import type { ApiService } from '../../core/operations/api.service.js';
 import type { FeedState } from '../../core/operations/call.js';
 import { Serves } from '../serves.decorator.js';
@@ -11,6 +18,14 @@ import type { HttpCall } from './http-call.js';
 import { RespondsWithEvents, RespondsWithResult, RespondsWithState } from './openapi/response.decorators.js';
 
 type Fields = Record<string, unknown>;
+
+const CALLER_PARAMETER = {
+  name: 'Corral-Caller',
+  description:
+    'Names the reader, as a query string with id, name, host, incarnation, service and kind. Drains wait for the reports of a stream that gives an id, and ignore kind=observer',
+  required: false,
+  schema: { type: 'string', example: 'id=k3x9f2qa&name=web-1&service=web' },
+} as const;
 
 /** Creates a controller with a route for each operation of a table that names one. */
 export function httpController<Operations>(feature: Feature<Operations>, service: Type<ApiService<Operations>>): Type {
@@ -76,10 +91,11 @@ function documentationOf(
     ApiTags(tag),
     ApiOperation({ operationId: id, summary, ...(description !== undefined && { description }) }),
     ...Object.entries(operation.names).map(([field, { isNumber, rule }]) =>
-      ApiParam({ name: field, description: rule, schema: { type: isNumber ? 'number' : 'string' } }),
+      ApiParam({ name: field, description: rule, schema: { type: isNumber ? 'integer' : 'string' } }),
     ),
     ...(hasBody && input !== undefined ? [ApiBody({ type: input })] : []),
     ...(query === undefined ? [] : ApiQueryFields(query)),
+    ...(operation.namesCaller ? [ApiHeader(CALLER_PARAMETER)] : []),
     events === undefined ? plain : RespondsWithEvents(events, result),
   ];
 }

@@ -33,7 +33,7 @@ const LABELS_MAX = 32;
 export interface FieldOptions {
   readonly description: string;
   readonly example?: unknown;
-  /** Whether the field may be left out. `null` never counts as leaving it out. */
+  /** Whether the field may be left out. `null` counts as leaving it out only for a list or a map. */
   readonly optional?: boolean;
   /** Decides from the other fields whether this field is validated. By default, it always is. */
   readonly when?: (object: Readonly<Record<string, unknown>>) => boolean;
@@ -325,7 +325,10 @@ function field(options: FieldOptions, shape: object, constraints: readonly Prope
   const shown = { ...shape, description, required, ...(example === undefined ? {} : { example }) };
   const isChecked = (object: Readonly<Record<string, unknown>>, value: unknown): boolean =>
     !(optional && value === undefined) && when?.(object) !== false;
+  const { isArray, type } = shape as { readonly isArray?: boolean; readonly type?: unknown };
+  const isCollection = isArray === true || type === 'array' || type === 'object';
   return allOf(
+    ...(isCollection && !required ? [Converted({ mayBeNull: true })] : []),
     (prototype, property) => void fieldSchemas.push({ prototype, property, schema: shown }),
     ...(required ? [] : [ValidateIf(isChecked)]),
     ...constraints,

@@ -15,6 +15,8 @@ export interface Conversion {
   readonly hasAnyKeys?: boolean;
   /** If true, an empty string or `false` is a value even in proto3, where it otherwise means "not set". */
   readonly mayBeEmpty?: boolean;
+  /** If true, `null` means "not set". Generated clients need that to tell an unset list or map from an empty one. */
+  readonly mayBeNull?: boolean;
 }
 
 /** The conversions that decorators have declared, by prototype and field name. */

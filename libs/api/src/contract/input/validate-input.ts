@@ -25,7 +25,12 @@ export function validateInput<T extends object>(inputClass: InputClass<T>, plain
   if (!isObject(plain) || Array.isArray(plain)) {
     throw invalidFields([{ field: prefix === '' ? 'body' : prefix.slice(0, -1), message: 'must be an object' }]);
   }
-  return read(inputClass, plain, prefix, (value) => value === undefined);
+  return read(
+    inputClass,
+    plain,
+    prefix,
+    (value, field) => value === undefined || (value === null && field?.mayBeNull === true),
+  );
 }
 
 /**

@@ -14,6 +14,7 @@ import { PLATFORM_VERSION } from '../../../core/version.js';
 import { requestIdOf } from '../../request-id.js';
 import { type HttpRequest, pathOf } from '../exchange.js';
 import { sendProblem } from '../send-problem.js';
+import { forGenerators } from './for-generators.js';
 import { keepReleasedSignatures } from './legacy/released-operations.js';
 import { RESULT_REF } from './response.decorators.js';
 import { NAMED_SCHEMAS, RESULT_SCHEMAS } from './response-schemas.generated.js';
@@ -34,7 +35,10 @@ export function createApiDocument(application: INestApplication): swagger.OpenAP
 
 /** Serves the document of an application. A server has all its routes before it listens, so the pages have a router of their own. */
 export async function openPages(application: INestApplication): Promise<Pages> {
-  const document = keepReleasedSignatures(createApiDocument(application));
+  const document = forGenerators(keepReleasedSignatures(createApiDocument(application)), [
+    ...Object.keys(NAMED_SCHEMAS),
+    'Problem',
+  ]);
   const adapter = new FastifyAdapter({
     genReqId: ({ headers }: IncomingMessage) => requestIdOf(headers['x-request-id']),
     routerOptions: { ignoreTrailingSlash: true },

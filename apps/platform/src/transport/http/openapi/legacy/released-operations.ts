@@ -1,6 +1,6 @@
 /**
- * The OpenAPI document of release 263d0b71, as far as generators turn it into the signatures of a client. They make a class of each tag,
- * and give a method its arguments in the order of the parameters. Most parameters are strings, so a program would still compile after two of
+ * The OpenAPI document of release 263d0b71, as far as generators turn it into the signatures of a client. They
+ * give a method its arguments in the order of the parameters. Most parameters are strings, so a program would still compile after two of
  * them had changed places, and then call the wrong service.
  */
 import type { OpenAPIObject } from '@nestjs/swagger';
@@ -89,99 +89,19 @@ const PARAMETERS: Readonly<Record<string, string>> = {
   listSessions: 'after limit',
 };
 
-/** The operations that had each set of released tags, where those differ from the tag in their declaration. */
-const TAGS: Readonly<Record<string, readonly string[]>> = {
-  'Api config': [
-    'listNamespaces',
-    'listApplications',
-    'listDocuments',
-    'getDocument',
-    'revealValue',
-    'revealDocument',
-    'encryptDocument',
-    'reencrypt',
-    'getSchema',
-    'setSchema',
-    'removeSchema',
-    'planNamespace',
-    'getPolicy',
-    'setPolicy',
-    'listApprovals',
-    'getApproval',
-    'approveChange',
-    'rejectChange',
-    'publishRelease',
-    'listReleases',
-    'checkRelease',
-    'preflightRelease',
-    'getRelease',
-    'getAcknowledgements',
-    'diffReleases',
-    'rollBack',
-    'rollBackInEmergency',
-    'removeConfig',
-    'listRollouts',
-    'getConfigStatus',
-    'listSubscribers',
-    'promoteRollout',
-    'abortRollout',
-  ],
-  'Api registry': [
-    'listServices',
-    'listCallers',
-    'getCallGraph',
-    'getDrainConfirmations',
-    'registerStaticInstance',
-    'deregisterStaticInstance',
-    'changeAvailability',
-    'reportCheck',
-  ],
-  'Api semaphores': ['resizeSemaphore'],
-  'Api failover': [
-    'listFailoverGroups',
-    'switchOver',
-    'forceFailover',
-    'pauseFailover',
-    'resumeFailover',
-    'confirmFenced',
-  ],
-  'Api sharding': [
-    'listShardGroups',
-    'getShardGroup',
-    'createShardGroup',
-    'deleteShardGroup',
-    'planShardChange',
-    'applyShardChange',
-    'moveShard',
-    'findShardOwner',
-  ],
-  'registry sharding': ['mayStopWorker'],
-  'Api hosts': ['listEvacuations', 'evacuateHost', 'getEvacuation', 'undoEvacuation'],
-  'Api events': ['listEvents'],
-  'Prometheus operation': ['getMetrics'],
-  'Prometheus registry': ['listPrometheusTargets'],
-  'Sessions sessions': ['listSessions', 'closeSession'],
-  'Sessions znodes': ['listWatchers'],
-};
-
 interface Operation {
   readonly operationId?: string;
-  tags?: string[];
   parameters?: { readonly name?: string }[];
 }
 
-/** Gives the released operations their tags and their order of parameters. New parameters come last. */
+/** Gives the released operations their order of parameters. New parameters come last. */
 export function keepReleasedSignatures(document: OpenAPIObject): OpenAPIObject {
-  const tagsOf = new Map(
-    Object.entries(TAGS).flatMap(([tags, ids]) => ids.map((id) => [id, tags.split(' ')] as const)),
-  );
   for (const operation of Object.values(document.paths).flatMap((item) => Object.values(item) as Operation[])) {
-    const { operationId = '', tags = [] } = operation;
+    const { operationId = '' } = operation;
     const released = PARAMETERS[operationId]?.split(' ') ?? [];
     const rank = ({ name = '' }: { readonly name?: string }): number =>
       released.includes(name) ? released.indexOf(name) : released.length;
     operation.parameters?.sort((a, b) => rank(a) - rank(b));
-    operation.tags = [...new Set([...(tagsOf.get(operationId) ?? []), ...tags])];
   }
   return document;
 }
