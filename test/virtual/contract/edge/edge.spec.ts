@@ -6,6 +6,8 @@ import './every-call.suite.js';
 import './every-endpoint.suite.js';
 import './every-role.suite.js';
 import './grants-on-everything.suite.js';
+import './grpc-services.suite.js';
+import './openapi.suite.js';
 import './operators.suite.js';
 import './rebalancing.suite.js';
 import './stored-tokens.suite.js';

@@ -124,6 +124,7 @@ export class GrpcMessages {
   readonly #stream: ClientReadableStream<Body>;
   readonly #messages: Body[] = [];
   readonly #failure: Promise<unknown>;
+  readonly #status: Promise<unknown>;
   readonly #wait: Wait;
 
   constructor(stream: ClientReadableStream<Body>, wait: Wait) {
@@ -131,6 +132,12 @@ export class GrpcMessages {
     this.#stream = stream;
     stream.on('data', (message: Body) => this.#messages.push(message));
     this.#failure = new Promise((resolve) => stream.once('error', resolve));
+    this.#status = new Promise((resolve) => stream.once('status', resolve));
+  }
+
+  /** The status that the stream ends with. */
+  status(): Promise<unknown> {
+    return this.#wait(this.#status);
   }
 
   /** The error that the stream ends with. */

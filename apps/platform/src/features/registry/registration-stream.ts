@@ -5,7 +5,7 @@ import type { ServerHttp2Session } from 'node:http2';
 import type { OpenStream } from '../../core/limits/open-streams.js';
 import { sessionOf } from '../../transport/grpc/caller-session.js';
 import type { GrpcCall } from '../../transport/grpc/grpc-call.js';
-import { firstMessage, StreamBrokenError } from '../../transport/grpc/stream-aborts.js';
+import { firstMessage, messagesOf, StreamBrokenError } from '../../transport/grpc/stream-aborts.js';
 import { RegisterInput } from './dto/registry.input.js';
 import { heartbeatIntervalMs } from './heartbeat-interval.js';
 import type { HeldRegistration } from './held-registration.js';
@@ -22,8 +22,7 @@ const CUT_OFF_MS = 50;
 export async function serveRegistration(call: GrpcCall, open: OpenStream, leases: InstanceLeases): Promise<void> {
   const { clock, stream } = call;
   const { signal } = open;
-  // The iterator is used directly, because leaving a `for await` loop would destroy the call before its status is sent.
-  const messages = stream[Symbol.asyncIterator]() as AsyncIterator<object>;
+  const messages = messagesOf(stream);
   let next = await firstMessage(messages, signal);
   if (next.done === true) return;
   const held = await leases.hold(call, inputOf(next.value));

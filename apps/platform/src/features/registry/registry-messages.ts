@@ -36,6 +36,8 @@ export function instanceMessage(instance: ServiceInstance): proto.Instance {
     tags,
     incarnation: instance.incarnation,
     host: instance.host,
+    hostAddresses: instance.hostAddresses,
+    drain: instance.drain,
     ports: instance.ports,
     healthReason: instance.healthReason,
     checkResults: instance.checkResults,

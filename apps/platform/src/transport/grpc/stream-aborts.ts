@@ -5,6 +5,11 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 /** How long a caller may take for the first message of a stream. */
 const FIRST_MESSAGE_MS_MAX = 5_000;
 
+/** Returns the messages of a caller. The default iterator would destroy the call after the last one, before its status is sent. */
+export function messagesOf(stream: ServerDuplexStream<object, object>): AsyncIterator<object> {
+  return stream.iterator({ destroyOnReturn: false }) as AsyncIterator<object>;
+}
+
 /** The first message of a stream. @throws ProblemError when it does not come in time, and the reason of the signal */
 export async function firstMessage(
   messages: Pick<AsyncIterator<object>, 'next'>,

@@ -1,5 +1,10 @@
 // Generated from corral/config/v1/config.proto by config/tooling/proto-types.js. Do not edit.
 
+export interface Abilities {
+  countsRequests?: boolean;
+  validates?: boolean;
+}
+
 export interface Acknowledgement {
   subscribers?: number;
   acknowledged?: number;
@@ -34,6 +39,12 @@ export interface Applied {
   error?: string;
   harmful?: boolean;
   unconfirmed?: boolean;
+  running?: string;
+  restartPending?: boolean;
+  soaked?: readonly string[];
+  counts?: readonly CountAnswer[];
+  abilities?: Abilities | null;
+  preflight?: PreflightAnswer | null;
 }
 
 export interface Change {
@@ -43,6 +54,20 @@ export interface Change {
   content?: string;
   encrypted?: boolean;
   delete?: boolean;
+}
+
+export interface CountAnswer {
+  key?: string;
+  round?: number;
+  total?: number;
+  failed?: number;
+  refused?: number;
+  before?: RequestCounts | null;
+}
+
+export interface CountQuestion {
+  key?: string;
+  round?: number;
 }
 
 export interface Document {
@@ -64,6 +89,8 @@ export interface EffectiveConfig {
   valuesJson?: string;
   documents?: readonly Document[];
   stale?: boolean;
+  soak?: SoakQuestion | null;
+  preflight?: PreflightQuestion | null;
 }
 
 export interface Failure {
@@ -76,11 +103,21 @@ export interface Fence {
   token?: number;
 }
 
+export interface PreflightAnswer {
+  id?: string;
+  error?: string;
+}
+
 export interface PreflightInstance {
   application?: string;
   instanceId?: string;
   error?: string;
   reason?: string;
+}
+
+export interface PreflightQuestion {
+  id?: string;
+  config?: EffectiveConfig | null;
 }
 
 export interface PreflightReport {
@@ -132,6 +169,12 @@ export interface RemoveResponse {
   release?: number;
 }
 
+export interface RequestCounts {
+  total?: number;
+  failed?: number;
+  refused?: number;
+}
+
 export interface Rollout {
   stages?: readonly Stage[];
 }
@@ -181,6 +224,18 @@ export interface ScopeStatus {
   lastRollout?: RolloutOutcome | null;
 }
 
+export interface Soak {
+  key?: string;
+  level?: string;
+  release?: number;
+  soakMs?: number;
+}
+
+export interface SoakQuestion {
+  soaks?: readonly Soak[];
+  counts?: readonly CountQuestion[];
+}
+
 export interface Stage {
   name?: string;
   percent?: number;
@@ -202,6 +257,7 @@ export interface Target {
 export interface Wait {
   share?: number;
   timeoutMs?: number;
+  confirmed?: boolean;
 }
 
 export interface WaitOptions {

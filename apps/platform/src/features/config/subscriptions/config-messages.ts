@@ -1,4 +1,4 @@
-import type { EffectiveDocument } from '@corral/api';
+import type { EffectiveDocument, PreflightQuestion, SoakQuestion } from '@corral/api';
 import type { FeedEvent } from '../../../core/feeds/feed.js';
 import { onceForEach } from '../../../core/feeds/once-for-each.js';
 import type { FeedState } from '../../../core/operations/call.js';
@@ -10,10 +10,21 @@ export function effectiveMessageOf({ event, isCurrent }: FeedState): Buffer | pr
   return isCurrent ? encoded(event) : { ...effectiveOf(event), stale: true };
 }
 
+/** Returns the message of a `soak` or `preflight` event, and `undefined` for a configuration. */
+export function questionMessageOf({ kind, text }: FeedEvent): proto.EffectiveConfig | undefined {
+  if (kind === 'soak') return { soak: JSON.parse(text) as SoakQuestion };
+  if (kind !== 'preflight') return undefined;
+  const { config, id } = JSON.parse(text) as PreflightQuestion;
+  return { preflight: { id, config: messageOf(config) } };
+}
+
 const encoded = onceForEach((event: FeedEvent) => encodeAnswer('/corral.config.v1.Config/Watch', effectiveOf(event)));
 
 function effectiveOf({ text }: FeedEvent): proto.EffectiveConfig {
-  const { values, documents, ...revisions } = JSON.parse(text) as EffectiveDocument;
+  return messageOf(JSON.parse(text) as EffectiveDocument);
+}
+
+function messageOf({ values, documents, ...revisions }: EffectiveDocument): proto.EffectiveConfig {
   return {
     ...revisions,
     valuesJson: JSON.stringify(values),

@@ -1,5 +1,6 @@
 import {
   ChoiceField,
+  Converted,
   FastPath,
   FlagField,
   FromCommas,
@@ -157,9 +158,11 @@ export class RequestCountsDto {
 /** What a subscriber can tell about a release. */
 @FastPath()
 export class AbilitiesDto {
+  @Converted({ mayBeEmpty: true })
   @FlagField({ description: 'It counts its requests for the gates' })
   readonly countsRequests!: boolean;
 
+  @Converted({ mayBeEmpty: true })
   @FlagField({ description: 'false: it finds a bad value only by running it, so preflights list it as unknown' })
   readonly validates!: boolean;
 }
@@ -295,27 +298,14 @@ export class SubscribeInput extends ConfigWatchInput {
 
   @TextField({ description: 'host', optional: true, min: 0, max: limits.hostLengthMax })
   readonly host?: string;
-}
 
-/** The gRPC message `Applied`. */
-@FastPath()
-class AppliedPart {
-  @RevisionField({ description: 'revision' })
-  readonly revision!: string;
-
-  @TextField({ description: 'error', optional: true, min: 1, max: 1000 })
-  readonly error?: string;
-
-  @FlagField({ description: 'harmful', optional: true })
-  readonly harmful?: boolean;
-
-  @FlagField({ description: 'unconfirmed', optional: true })
-  readonly unconfirmed?: boolean;
+  @FlagField({ description: 'answers_questions', optional: true })
+  readonly answersQuestions?: boolean;
 }
 
 /** Each `SubscribeRequest` of a stream after the first. */
 @FastPath()
 export class AppliedInput {
-  @PartField(() => AppliedPart, { description: 'applied' })
-  readonly applied!: AppliedPart;
+  @PartField(() => AcknowledgementDto, { description: 'applied' })
+  readonly applied!: AcknowledgementDto;
 }

@@ -1,12 +1,12 @@
 import { ProblemError } from '@corral/api';
-import { validateMessage } from '@corral/api/internal';
+import { invalidField, validateMessage } from '@corral/api/internal';
 import { onAbort, unlessAborted } from '@corral/client/internal';
 import { type FeedEvent, sendFeed } from '../../../core/feeds/feed.js';
 import type { OpenStream } from '../../../core/limits/open-streams.js';
 import type { Watcher } from '../../../core/operations/call.js';
 import type { GrpcCall } from '../../../transport/grpc/grpc-call.js';
-import { firstMessage, StreamBrokenError } from '../../../transport/grpc/stream-aborts.js';
-import { effectiveMessageOf } from './config-messages.js';
+import { firstMessage, messagesOf, StreamBrokenError } from '../../../transport/grpc/stream-aborts.js';
+import { effectiveMessageOf, questionMessageOf } from './config-messages.js';
 import { checkSubscriber } from './hosted-watch.js';
 import { AppliedInput, SubscribeInput } from './inputs.js';
 import type { SubscriptionsService } from './subscriptions.service.js';
@@ -17,11 +17,10 @@ import type { SubscriptionsService } from './subscriptions.service.js';
  */
 export async function serveSubscription(call: GrpcCall, open: OpenStream, config: SubscriptionsService): Promise<void> {
   const { signal } = open;
-  // The iterator is used directly, because leaving a `for await` loop would destroy the call before its status is sent.
-  const messages = call.stream[Symbol.asyncIterator]() as AsyncIterator<object>;
+  const messages = messagesOf(call.stream);
   const first = await firstMessage(messages, signal);
   if (first.done === true) return;
-  const { host, incarnation, revision, target } = validateMessage(SubscribeInput, first.value);
+  const { answersQuestions, host, incarnation, revision, target } = validateMessage(SubscribeInput, first.value);
   checkSubscriber(target.instance, 'target.instance');
   const subscriber = { ...target, incarnation };
   const receiveAcknowledgements = async (): Promise<void> => {
@@ -39,12 +38,16 @@ export async function serveSubscription(call: GrpcCall, open: OpenStream, config
     const stopListening = onAbort(options?.until, () =>
       open.abort(new ProblemError('ensemble-away', 'the session with the ensemble was lost; subscribe again')),
     );
-    const encode = (event: FeedEvent): object => effectiveMessageOf({ event, isCurrent: !call.isStale });
+    const encode = (event: FeedEvent): object =>
+      questionMessageOf(event) ?? effectiveMessageOf({ event, isCurrent: !call.isStale });
     const sent = sendFeed(feed, call.stream, { from: undefined, encode, signal });
     await Promise.race([sent, receiveAcknowledgements()]).finally(() => {
       stopListening();
       open.abort(new StreamBrokenError());
     });
   };
-  await config.run(call, 'watch', { ...subscriber, host, acknowledge: true }, { revision, follow });
+  const watcher = { revision, follow };
+  if (answersQuestions !== true) return config.run(call, 'watch', { ...subscriber, host, acknowledge: true }, watcher);
+  if (incarnation === undefined) throw invalidField('incarnation', 'is missing: answers_questions requires it');
+  return config.run(call, 'subscribe', { ...subscriber, incarnation, host }, watcher);
 }

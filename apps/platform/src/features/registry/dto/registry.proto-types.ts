@@ -85,6 +85,14 @@ export interface Instance {
   healthReason?: string;
   checkResults?: readonly CheckState[];
   host?: string;
+  hostAddresses?: readonly string[];
+  drain?: InstanceDrain | null;
+}
+
+export interface InstanceDrain {
+  minMs?: number;
+  activity?: string;
+  detail?: string;
 }
 
 export interface Lease {
