@@ -21,5 +21,6 @@ import { HostsService } from './hosts.service.js';
     EvacuationKeeper,
     HostsService,
   ],
+  exports: [HostsService],
 })
 export class HostsModule {}

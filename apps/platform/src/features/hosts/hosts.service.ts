@@ -1,5 +1,12 @@
-import { type HostsApi, ProblemError } from '@corral/api';
-import { Evacuations, guardedMayStop, hostOperations, HOSTS, type StopGuard } from '@corral/api/internal';
+import { type HostsApi, ProblemError, type StopAnswer } from '@corral/api';
+import {
+  Evacuations,
+  guardedMayStop,
+  hostOperations,
+  HOSTS,
+  type MayStopOptions,
+  type StopGuard,
+} from '@corral/api/internal';
 import { Registry } from '@corral/registry';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
@@ -11,13 +18,21 @@ import { type Caller, mayDo } from '../../core/security/access.js';
 export class HostsService extends ApiService<HostsApi> {
   protected readonly operations: Served<HostsApi>;
 
-  constructor(ensemble: Ensemble, registry: Registry, evacuations: Evacuations) {
+  constructor(
+    ensemble: Ensemble,
+    private readonly registry: Registry,
+    evacuations: Evacuations,
+  ) {
     super(HOSTS, ensemble);
     this.operations = {
       ...hostOperations(ensemble.client, registry, evacuations),
-      mayStop: ({ id, reserveMs }, { call, signal }) =>
-        guardedMayStop(ensemble.client, id, { registry, reserveMs, signal }, stopGuard(call.caller, id)),
+      mayStop: ({ id, reserveMs }, { call, signal }) => this.mayStop(call.caller, id, { reserveMs, signal }),
     };
+  }
+
+  /** Every route that approves a stop calls this method, so that none reveals or reserves the instances of another team. */
+  mayStop(caller: Caller, id: string, options: MayStopOptions): Promise<StopAnswer> {
+    return guardedMayStop(this.ensemble.client, id, { ...options, registry: this.registry }, stopGuard(caller, id));
   }
 }
 

@@ -4,7 +4,6 @@ import {
   type Feature,
   INSTANCE_NAME,
   type InstanceRef,
-  mayStop,
   NAME,
   type Operation,
   SERVICE_PATH,
@@ -18,6 +17,7 @@ import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
+import { HostsService } from '../hosts/hosts.service.js';
 
 const ASK_AGAIN_MS = 1000;
 
@@ -84,6 +84,7 @@ export class StopsService extends ApiService<StopOperations> {
   constructor(
     ensemble: Ensemble,
     private readonly registry: Registry,
+    private readonly hosts: HostsService,
   ) {
     super(STOPS, ensemble);
   }
@@ -92,10 +93,7 @@ export class StopsService extends ApiService<StopOperations> {
     const endsAtMs = this.ensemble.clock.nowMs() + waitMs;
     return call.whileConnected(async (signal) => {
       for (;;) {
-        const answer = await mayStop(this.ensemble.client, id, {
-          registry: this.registry,
-          signal: this.ensemble.deadline(),
-        });
+        const answer = await this.hosts.mayStop(call.caller, id, { signal: this.ensemble.deadline() });
         if (answer.mayStop) return answer;
         if (this.ensemble.clock.nowMs() + ASK_AGAIN_MS >= endsAtMs) {
           throw new ProblemError('conflict', `${id} may not stop: ${answer.reasons.join('; ')}`);
