@@ -246,6 +246,8 @@ export const NEST_GOALS = {
 
 export const PLAN_ROW_NAME = 'plan';
 
+export const KEYS_ROW_NAME = 'keys';
+
 /** `corral run` beside consul-template. */
 export const RUN_ROW_NAME = 'run';
 export const RUN_GOALS = {
@@ -281,6 +283,7 @@ export const ROW_GROUPS: Readonly<Record<string, readonly string[]>> = {
   platform: [
     RELEASE_ROW_NAME,
     PLAN_ROW_NAME,
+    KEYS_ROW_NAME,
     REGISTRY_ROW_NAME,
     REST_ROW_NAME,
     LEASES_ROW_NAME,

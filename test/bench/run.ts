@@ -20,6 +20,7 @@ import {
   FLEET_ROW_NAME,
   type Goal,
   GROWTH_ROW_NAME,
+  KEYS_ROW_NAME,
   LEASES_ROW_NAME,
   LOAD_ROWS,
   LOCKS_ROW_NAME,
@@ -45,6 +46,7 @@ import { measureDatabases } from './run-databases.js';
 import { measureDemo } from './run-demo.js';
 import { measureDrain } from './run-drain.js';
 import { measureCatchUp, measureFailover } from './run-ensemble.js';
+import { measureKeys } from './run-keys.js';
 import { measureLeader } from './run-leader.js';
 import { measureLeases } from './run-leases.js';
 import { measureLoad } from './run-load.js';
@@ -88,6 +90,7 @@ async function measureAll(options: BenchOptions, progress: (line: string) => voi
     if (options.rows.includes(SHARDING_ROW_NAME)) figures.push(...(await measureSharding(options, progress)));
     if (options.rows.includes(RELEASE_ROW_NAME)) figures.push(...(await measureRelease(options, progress)));
     if (options.rows.includes(PLAN_ROW_NAME)) figures.push(...(await measurePlan(options, progress)));
+    if (options.rows.includes(KEYS_ROW_NAME)) figures.push(...(await measureKeys(options, progress)));
     if (options.rows.includes(REGISTRY_ROW_NAME)) figures.push(...(await measureRegistry(options, progress)));
     if (options.rows.includes(REST_ROW_NAME)) figures.push(...(await measureRest(options, progress)));
     if (options.rows.includes(LEASES_ROW_NAME)) figures.push(...(await measureLeases(options, progress)));

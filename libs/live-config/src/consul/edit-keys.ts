@@ -17,6 +17,7 @@ import {
   encodeKeyTable,
   FILE_DOCUMENT,
   isPlainText,
+  isSameTable,
   isSameValue,
   KEY_TABLE,
   type KeyRow,
@@ -158,8 +159,8 @@ class KeyEditor {
 
   #tableChanges(): DocumentChange[] {
     const { documents, scope, table } = this.keys.own;
+    if (isSameTable(table, this.#table)) return [];
     const content = encodeKeyTable(scope, this.#table);
-    if (content === encodeKeyTable(scope, table)) return [];
     if (documents.has(KEY_TABLE)) {
       const [key = ''] = this.#table.rows.keys();
       throw refusalOf(
@@ -309,7 +310,10 @@ class KeyEditor {
   #linesOf(profile: string | undefined): Lines | undefined {
     if (!this.#lines.has(profile)) {
       const { content = '', format = 'properties' } = this.#documents.get({ profile, name: PROPERTIES_DOCUMENT }) ?? {};
-      this.#lines.set(profile, format === 'properties' ? { present: linesOf(content), edits: new Map() } : undefined);
+      const stored = this.keys.own.document({ profile, name: PROPERTIES_DOCUMENT });
+      const read = (): Lines['present'] =>
+        stored?.content === content ? this.keys.own.linesOf(stored) : linesOf(content);
+      this.#lines.set(profile, format === 'properties' ? { present: read(), edits: new Map() } : undefined);
     }
     return this.#lines.get(profile);
   }

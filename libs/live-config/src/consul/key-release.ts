@@ -4,7 +4,7 @@ import { propertyLines } from '../formats/properties-lines.js';
 import { type DocumentKey, documentId, type Scope } from '../names.js';
 import { propertiesText } from '../spring/properties-view.js';
 import type { KeyDocument } from './key-documents.js';
-import { placeOfKey } from './key-place.js';
+import { type KeyPlace, placeOfKey } from './key-place.js';
 import {
   decodeKeyTable,
   digestOfText,
@@ -16,6 +16,9 @@ import {
   PROPERTIES_DOCUMENT,
 } from './key-table.js';
 import { type KeyEntry, keyEntryOf } from './native-keys.js';
+
+/** Releases with the same table share its rows, so the name of each key is taken apart once. */
+const places = new WeakMap<KeyRow, KeyPlace>();
 
 /** This is one release of one scope, divided into the keys that came from Consul and the documents that Spring's view shows. */
 export class KeyRelease {
@@ -31,16 +34,22 @@ export class KeyRelease {
    * links to one of its lines.
    */
   readonly #unlinked = new Map<string | undefined, Map<string, string>>();
+  readonly #lines = new Map<KeyDocument, ReadonlyMap<string, string>>();
+  readonly #tableText: string | undefined;
 
-  /** `schemas` are the names of the schemas that are bound to the release. @throws NewerFormatError */
+  /** `schemas` are the names of the schemas that are bound to the release. The table of `previous` is not parsed again. @throws NewerFormatError */
   constructor(
     readonly scope: Scope,
     documents: readonly KeyDocument[],
     readonly schemas: readonly string[],
+    previous?: KeyRelease,
   ) {
     for (const document of documents) this.documents.set(documentId(document), document);
     const stored = this.documents.get(KEY_TABLE);
-    const table = stored?.format === 'text' ? decodeKeyTable(scope, stored.content) : undefined;
+    const text = stored?.format === 'text' ? stored.content : undefined;
+    const known = previous !== undefined && previous.#tableText === text ? previous.table : undefined;
+    const table = text === undefined ? undefined : (known ?? decodeKeyTable(scope, text));
+    this.#tableText = table && text;
     if (table !== undefined) this.documents.delete(KEY_TABLE);
     this.table = table ?? emptyKeyTable();
     for (const [key, row] of this.table.rows) {
@@ -56,16 +65,24 @@ export class KeyRelease {
     return this.documents.get(documentId(key));
   }
 
-  #linkedText(key: string, { link }: KeyRow): string | undefined {
+  /** Returns the lines of a properties document, in a map that the caller may change. The document is parsed once. */
+  linesOf(document: KeyDocument): Map<string, string> {
+    if (!this.#lines.has(document)) this.#lines.set(document, linesOf(document.content));
+    return new Map(this.#lines.get(document));
+  }
+
+  #linkedText(key: string, row: KeyRow): string | undefined {
+    const { link } = row;
     if (link !== 'file' && link !== 'property') return undefined;
-    const { profile, property } = placeOfKey(key);
+    if (!places.has(row)) places.set(row, placeOfKey(key));
+    const { profile, property } = places.get(row)!;
     if (link === 'file') return this.document({ profile, name: FILE_DOCUMENT })?.content;
     const document = this.document({ profile, name: PROPERTIES_DOCUMENT });
     if (document === undefined || property === undefined) return undefined;
     // A viewer gets only the mask of a document that is encrypted as a whole.
     if (document.isEncrypted && document.content === MASK) return MASK;
     if (document.format !== 'properties') return undefined;
-    const lines = this.#unlinked.get(profile) ?? linesOf(document.content);
+    const lines = this.#unlinked.get(profile) ?? this.linesOf(document);
     this.#unlinked.set(profile, lines);
     const text = lines.get(property);
     lines.delete(property);

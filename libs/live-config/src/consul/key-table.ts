@@ -7,6 +7,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { hash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { ENCRYPT_MARK, hasEncryptedValues, UNENCRYPTED_MARK } from '../encryption/encrypted-document.js';
 import { NewerFormatError } from '../errors.js';
 import { describeScope, type Scope } from '../names.js';
@@ -68,6 +69,17 @@ export const isPlainText = (value: KeyValue): value is string =>
   !value.includes(ENCRYPT_MARK) &&
   !value.includes(UNENCRYPTED_MARK) &&
   !hasEncryptedValues(value);
+
+/** Whether two tables would be stored as the same text. */
+export function isSameTable(one: KeyTable, other: KeyTable): boolean {
+  const fieldsOf = ({ flags, link, replaces, value }: KeyRow): unknown[] => [flags, link, replaces, value];
+  if (one.rows.size !== other.rows.size) return false;
+  for (const [key, row] of one.rows) {
+    const twin = other.rows.get(key);
+    if (twin !== row && !isDeepStrictEqual(twin && fieldsOf(twin), fieldsOf(row))) return false;
+  }
+  return isDeepStrictEqual([one.hidden, one.deletedSecrets], [other.hidden, other.deletedSecrets]);
+}
 
 /** Writes one row on each line, so that the difference between two releases shows the keys that have changed. */
 export function encodeKeyTable(scope: Scope, { deletedSecrets, hidden, rows }: KeyTable): string {

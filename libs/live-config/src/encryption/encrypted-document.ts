@@ -11,8 +11,8 @@ export const ENCRYPT_MARK = '{encrypt}';
 export const UNENCRYPTED_MARK = '{unencrypted}';
 /** Found in every document with a marked or an encrypted value, whose letters may be written as escapes. Parsing a long one takes time. */
 const MAY_HAVE_SECRETS = /\{encrypt\}|\{aes-gcm:|\\[uxU\r\n]/u;
-/** In properties each character may have a backslash before it. */
-const MAY_HAVE_SECRETS_IN_PROPERTIES = /\{encrypt\}|\{aes-gcm:|\\/u;
+/** In properties each character may have a backslash before it, but a mark still begins with a brace, which may be written as an escape. */
+const MAY_HAVE_SECRETS_IN_PROPERTIES = /\{(?:encrypt\}|aes-gcm:|[a-z-]{0,7}\\[^nrt])|\\u007[bB]/u;
 
 /** A document as it is stored, and where it stands. */
 export interface EncryptableDocument extends DocumentKey {

@@ -12,6 +12,9 @@ export interface PropertyLine {
 }
 
 const BLANK = /[ \t\f]*/uy;
+// These two have no flag `u`, with which a pattern would move back into a surrogate pair that follows a backslash.
+const PLAIN_IN_KEY = /[^\\\r\n=: \t\f]*/y;
+const PLAIN_IN_VALUE = /[^\\\r\n]*/y;
 
 /**
  * Reads a `.properties` file by the rules of `java.util.Properties`: `=`, `:` or blanks end a key; `#` and `!` begin a comment; a
@@ -44,27 +47,18 @@ function readLine(text: string, offset: number, document: string): PropertyLine 
 
 /** Reads up to the end of the line, or, for a key, up to what ends a key. */
 function readText(text: string, from: number, document: string, isKey: boolean): { text: string; end: number } {
-  let read = '';
-  let at = from;
-  while (at < text.length) {
-    const character = text[at]!;
-    if (character === '\n' || character === '\r') break;
-    if (isKey && '=: \t\f'.includes(character)) break;
-    if (character !== '\\') {
-      read += character;
-      at += 1;
-      continue;
-    }
+  const plain = isKey ? PLAIN_IN_KEY : PLAIN_IN_VALUE;
+  let at = skip(plain, text, from);
+  if (text[at] !== '\\') return { text: text.slice(from, at), end: at };
+  // The parts are joined once, because a string that is built by appending keeps an object for each part.
+  const parts = [text.slice(from, at)];
+  while (text[at] === '\\') {
     const continued = continuationEnd(text, at);
-    if (continued !== undefined) {
-      at = continued;
-      continue;
-    }
-    const escape = readEscape(text, at, document);
-    read += escape.text;
-    at = escape.end;
+    const escape = continued === undefined ? readEscape(text, at, document) : { text: '', end: continued };
+    at = skip(plain, text, escape.end);
+    parts.push(escape.text, text.slice(escape.end, at));
   }
-  return { text: read, end: at };
+  return { text: parts.join(''), end: at };
 }
 
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };

@@ -7,6 +7,7 @@ import './key-guards.suite.js';
 import './key-indexes.suite.js';
 import './key-writes.suite.js';
 import './keys.suite.js';
+import './merged-writes.suite.js';
 import './ownership.suite.js';
 import './registration.suite.js';
 import './reused-addresses.suite.js';

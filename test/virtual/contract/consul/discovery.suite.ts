@@ -113,8 +113,8 @@ describe("discovery through Consul's API", () => {
     const late = await second.get(`${WEB}?consistent`);
     expect(late.index).toBeGreaterThan(early.index);
     for (const index of [late.index, 2n ** 62n]) {
-      const waiting = first.start(`${WEB}?index=${index}&wait=1m30s`);
-      expect(await two.timeOf(waiting)).toBe(90_000);
+      const waiting = first.start(`${WEB}?index=${index}&wait=0.5m10s`);
+      expect(await two.timeOf(waiting)).toBe(40_000);
       expect((await waiting).index).toBe(late.index);
     }
   });

@@ -47,6 +47,12 @@ describe("a watch through Consul's API", () => {
     expect((await two.stage.wait(removed.waiting)).status).toBe(404);
   });
 
+  it.each(['', '&wait=10m'])("is answered before a proxy's usual timeout, with the query '%s'", async (wait) => {
+    const { index } = await first.get('catalog/services?consistent');
+    const waiting = first.start(`catalog/services?index=${index}${wait}`);
+    expect([await two.timeOf(waiting), await waiting]).toMatchObject([45_000, { status: 200, index }]);
+  });
+
   it('is slowed down while a platform of release 263d0b71 keeps outbidding its index', async () => {
     const { client } = two.stage;
     await two.stage.wait(client.create(`${new Registry(client).layout.platforms}/earlier`, '{}'));

@@ -12,8 +12,11 @@ import type { Indexed, IndexedView } from './indexed-view.js';
 import { paceBesideEarlierPlatforms } from './legacy/earlier-indexes.js';
 import { hashOf } from './query-index.js';
 
-const WAIT_MS_DEFAULT = 300_000;
-const WAIT_MS_MAX = 600_000;
+/**
+ * Proxies usually give up on a silent request after 50 or 60 s, and nginx then counts the platform as failed. Consul's `wait` is only an
+ * upper bound, so its clients ask again after an earlier answer.
+ */
+const WAIT_MS_MAX = 45_000;
 
 export interface Query<T> {
   readonly view: IndexedView<T>;
@@ -34,7 +37,7 @@ export function indexSeenBy({ query }: ConsulCall): string | undefined {
 
 function waitMsOf({ query }: ConsulCall): number {
   const wait = query.get('wait');
-  return (wait ? durationMs('wait', wait) : 0) || WAIT_MS_DEFAULT;
+  return (wait ? durationMs('wait', wait) : 0) || WAIT_MS_MAX;
 }
 
 /** Answers reads, at once or when their result has changed. */

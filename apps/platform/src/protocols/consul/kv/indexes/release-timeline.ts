@@ -48,6 +48,8 @@ export class ReleaseTimeline {
   readonly baseLength: number;
   readonly #defaults: Scope | undefined;
   readonly #clear = new WeakMap<DatedRelease, KeyRelease>();
+  /** The release of each scope that was read last, most of which the next one repeats. */
+  readonly #last = new Map<Scope, KeyRelease>();
 
   constructor(
     private readonly scope: Scope,
@@ -134,7 +136,8 @@ export class ReleaseTimeline {
       masksSecrets,
       signal: ensemble.deadline(),
     });
-    const release = new KeyRelease(scope, documents, Object.keys(record.schemas));
+    const release = new KeyRelease(scope, documents, Object.keys(record.schemas), this.#last.get(scope));
+    this.#last.set(scope, release);
     if (!masksSecrets) this.#clear.set(dated, release);
     return release;
   }

@@ -41,19 +41,13 @@ import {
   runOperations,
   UNRELEASED,
 } from './key-operations.js';
+import { type Transaction, WriteQueue } from './write-queue.js';
 
 const RETRY = { minMs: 4, maxMs: 64 };
 const COMMENT_KEY_LENGTH_MAX = 200;
 
 const subjectOf = (namespace: string) => ({ kind: 'namespace', namespace }) as const;
 const isIn = (scope: Scope, key: string): boolean => isSameScope(scopeOfKey(key), scope);
-
-interface Transaction {
-  readonly caller: Caller;
-  readonly operations: readonly KeyOperation[];
-  /** A caller that does not return the results sets this to false, which saves the reads that find their indexes. */
-  readonly needsResults: boolean;
-}
 
 /**
  * This service turns operations on keys into releases. It reads the keys, runs the operations on them, and releases the outcome on the
@@ -66,8 +60,7 @@ export class KeyTransactions {
   @Inject(ReleaseLoader) private readonly loader!: ReleaseLoader;
   @Inject(ScopeTree) private readonly tree!: ScopeTree;
   readonly #joint: JointPublisher;
-  /** For each scope that is being written, a promise that resolves when its last queued write has ended. */
-  readonly #turns = new Map<string, Promise<unknown>>();
+  readonly #queue = new WriteQueue((transaction) => this.#repeat(transaction));
 
   constructor(
     private readonly ensemble: Ensemble,
@@ -88,41 +81,26 @@ export class KeyTransactions {
       const namespace = isOnTree(operation) ? namespaceOfKey(operation.key) : scopeOfKey(operation.key).namespace;
       if (namespace !== undefined) authorize(caller, isWrite(operation) ? 'writer' : 'reader', subjectOf(namespace));
     }
-    const transaction = { caller, operations, needsResults };
-    const written = operations.filter(isWrite).map(({ key }) => describeScope(scopeOfKey(key)));
     return this.ensemble.allowingWork({ deadline: this.ensemble.deadline() }, (signal) =>
-      this.#inTurn(written, () => {
-        call.checkConnected();
-        return this.#repeat(transaction, signal);
-      }),
+      this.#queue.run({ caller, operations, needsResults, signal }, () => call.checkConnected()),
     );
   }
 
-  /** Writes to one scope would only make each other begin again, so this platform runs them in the order of their arrival. */
-  async #inTurn<T>(scopes: readonly string[], write: () => Promise<T>): Promise<T> {
-    const result = Promise.all(scopes.map(async (name) => this.#turns.get(name))).then(write);
-    const ended = result.catch(() => undefined);
-    for (const name of scopes) this.#turns.set(name, ended);
-    await ended;
-    for (const name of scopes) if (this.#turns.get(name) === ended) this.#turns.delete(name);
-    return result;
-  }
-
-  async #repeat(transaction: Transaction, signal: AbortSignal): Promise<Outcome> {
+  async #repeat(transaction: Transaction): Promise<Outcome> {
     const { client, clock } = this.ensemble;
     const backoff = new Backoff(RETRY, client.lifetime.host.random);
     for (;;) {
       try {
-        return await this.#attempt(transaction, signal);
+        return await this.#attempt(transaction);
       } catch (error) {
         if (!(error instanceof ConflictError) || error instanceof RolloutActiveError) throw error;
       }
-      await clock.sleep(backoff.nextDelayMs(), signal);
+      await clock.sleep(backoff.nextDelayMs(), transaction.signal);
     }
   }
 
-  async #attempt(transaction: Transaction, signal: AbortSignal): Promise<Outcome> {
-    const { caller, operations } = transaction;
+  async #attempt(transaction: Transaction): Promise<Outcome> {
+    const { caller, operations, signal } = transaction;
     signal.throwIfAborted();
     const scopes = await this.loader.loadStable(caller, await this.#scopesOf(operations, signal));
     const byName = new Map(scopes.map((each) => [describeScope(each.scope), each]));
