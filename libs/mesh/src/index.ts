@@ -27,6 +27,7 @@ export {
 export type { Message } from './resources/messages.js';
 export { calledClusters } from './resources/route.js';
 export { outboundRoutes, serviceRoutes } from './resources/route-configuration.js';
+export { splitClusters, withServingShares } from './resources/serving-shares.js';
 export { upstreamListener, upstreamListenerName } from './resources/tcp.js';
 export { type AccessDecision, type AccessRequest, decideAccess, matchesCaller } from './security/decide.js';
 export { type CheckedSecurity, DENY_ALL, securityOf } from './security/fail-closed.js';

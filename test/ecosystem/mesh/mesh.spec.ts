@@ -10,7 +10,7 @@ import { HttpApi } from '../../virtual/contract/support/http-api.js';
 import { Stage } from '../../system/e2e/platform/stage.js';
 import { until } from '../../harness/until.js';
 import { Authority, needsOpenssl } from '../../system/apache/client/certificates.js';
-import { DEFAULT_PORT_RANGE, returnPorts, startCorral, takeFreePorts } from '../../harness/index.js';
+import { DEFAULT_PORT_RANGE, returnPorts, RunningProgram, startCorral, takeFreePorts } from '../../harness/index.js';
 import { repositoryRoot } from '../../harness/repository.js';
 import { describeWith, needsCorral } from '../../harness/requirements.js';
 import { callOnce } from './call-once.js';
@@ -35,6 +35,7 @@ describeWith('a mesh', [needsCorral, needsMeshTools, needsOpenssl], () => {
   let registry: Registry;
   let api: HttpApi;
   let envoy: Caller;
+  let member: string;
   /** Where Envoy listens. */
   let listen: string;
   const caFile = join(directory, 'ca.pem');
@@ -55,7 +56,9 @@ describeWith('a mesh', [needsCorral, needsMeshTools, needsOpenssl], () => {
     const authority = new Authority(join(directory, 'ca'));
     writeFileSync(caFile, authority.cert);
     vaultCertificate = authority.issue('DNS:vault.internal');
-    stage = new Stage(await startCorral());
+    const server = await startCorral();
+    member = `127.0.0.1:${server.clientPort}`;
+    stage = new Stage(server);
     const { grpcAddress, url } = await stage.startPlatform();
     api = new HttpApi(url);
     registry = new Registry(stage.client.start());
@@ -113,6 +116,18 @@ describeWith('a mesh', [needsCorral, needsMeshTools, needsOpenssl], () => {
     );
     for (const share of shares) expect(share).toBeGreaterThan(0.02);
     for (const share of shares) expect(share).toBeLessThan(0.25);
+  });
+
+  it('gives the share of a drained version to the other one until it returns, and doctor says so', async () => {
+    const allHear = (...last: string[]) =>
+      Promise.all([...callers.values()].map((caller) => caller.sees(`${last.join()} answer`, hears(...last))));
+    await instances.at(-1)!.drain();
+    await allHear('3', '4');
+    const doctor = new RunningProgram('apps/cli/bin/corral.js', ['doctor', '--server', member]);
+    await doctor.ended();
+    expect(doctor.stdout).toContain('Version v2 of pricing has no serving instance, so its share goes to the other');
+    instances.push(await PricingInstance.start(registry, '127.0.0.7', 'v2'));
+    await allHear('3', '4', '7');
   });
 
   it('shows why a proxy rejects a release, and goes on with the one before', async () => {

@@ -59,8 +59,7 @@ describeWith('policies', [needsCorral, needsMeshTools, needsGoCaller, needsOpens
   }
 
   async function serve(service: string, version = 'v1'): Promise<void> {
-    // By default Node closes an idle connection after 5 s, and a request that Envoy sends just then fails.
-    const server = createServer({ keepAliveTimeout: 0 }, (_request, response) => response.end(`${service} ${version}`));
+    const server = createServer((_request, response) => response.end(`${service} ${version}`));
     server.on('upgrade', (_request, socket) => {
       socket.on('error', () => undefined);
       socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n');

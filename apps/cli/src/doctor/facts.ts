@@ -1,5 +1,6 @@
 /** What a survey finds out about an installation. The rules judge it, without any I/O. */
 import type { MemberProblem } from '@corral/net';
+import type { UnservedVersion } from '@corral/platform/internal';
 import type { NameCollision } from '@corral/recipes/internal';
 
 /** How a port treats a caller without credentials. `rejected` means that the port asks for a certificate, a login or a token. */
@@ -123,6 +124,7 @@ export interface Facts {
   readonly adminTokens: readonly AdminTokenFacts[];
   readonly members: readonly MemberFacts[];
   readonly names: readonly NameFacts[];
+  readonly unservedVersions: readonly UnservedVersion[];
 }
 
 /** The facts that one survey has found. */
@@ -144,5 +146,6 @@ export function joinFacts(settingsFile: SettingsFile, parts: readonly PartialFac
     adminTokens: parts.flatMap(({ adminTokens = [] }) => adminTokens),
     members: parts.flatMap(({ members = [] }) => members),
     names: parts.flatMap(({ names = [] }) => names),
+    unservedVersions: parts.flatMap(({ unservedVersions = [] }) => unservedVersions),
   };
 }

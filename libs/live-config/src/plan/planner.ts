@@ -19,6 +19,7 @@ import type { ProcessFinder } from '../rollout/registered-process.js';
 import { readAudience } from '../rollout/read-audience.js';
 import { checkRolloutSpec } from '../rollout/spec.js';
 import { levelDocument } from '../store/reading/levels.js';
+import { readStableLevels } from '../store/reading/stable-levels.js';
 import type { ReleaseCheckInputs } from '../store/publishing/release-check.js';
 import type { Subscribers } from '../store/subscribers/subscribers.js';
 import { knownProfileSets, validateProposal } from '../validation/validate.js';
@@ -197,7 +198,12 @@ export class Planner {
         subscribers.map(({ profiles }) => profiles),
       );
       const proposal = { release: record.release + 1, defaultsRelease: 0, scopes, schemas, validators, profileSets };
-      warnings.push(...(await validateProposal(proposal, budgetOf(scope))));
+      warnings.push(
+        ...(await validateProposal(
+          { ...proposal, readStable: () => readStableLevels(this.#in, scope) },
+          budgetOf(scope),
+        )),
+      );
       return [];
     } catch (error) {
       if (!(error instanceof LiveConfigError)) throw error;

@@ -2,6 +2,7 @@ import type { TrafficConfig, TrafficIssue } from '@corral/mesh';
 import { compileSchema } from '../validation/json-schema.js';
 import type { ConfigValidator } from '../validation/validate.js';
 import type { ConfigTree } from '../values/tree.js';
+import { bypassingCallers, type CallerSource } from './bypassing-callers.js';
 import { loadPatternCheck } from './pattern-check.js';
 import { replacedDenyRules, unknownServices } from './rule-checks.js';
 
@@ -12,7 +13,7 @@ export const TRAFFIC_APPLICATION = 'mesh';
 export type TrafficCheck = (values: ConfigTree) => readonly TrafficIssue[];
 
 /** The part of a registry that tells where routes can lead. */
-export interface TrafficTargets {
+export interface TrafficTargets extends CallerSource {
   services(): Promise<readonly string[]>;
   instances(service: string): Promise<readonly { readonly version?: string | undefined }[]>;
 }
@@ -35,32 +36,39 @@ export function loadTrafficCheck(): Promise<TrafficCheck> {
 export function withTrafficCheck(
   validators: ReadonlyMap<string, ConfigValidator>,
 ): ReadonlyMap<string, ConfigValidator> {
-  const validator: ConfigValidator = async (config, profiles, unmerged = []) => {
+  const validator: ConfigValidator = async (config, profiles, unmerged = [], previous) => {
     const [check, { misplacedSecurity }] = await Promise.all([loadTrafficCheck(), import('@corral/mesh')]);
     // Only at a release: proxies must go on following documents that are already stored.
     const issues = [...check(config.values), ...misplacedSecurity(config.values)];
     if (issues.length > 0) return issues;
     const { meshSecurity = {} } = config.values as TrafficConfig;
-    const own = await validators.get(TRAFFIC_APPLICATION)?.(config, profiles, unmerged);
+    const own = await validators.get(TRAFFIC_APPLICATION)?.(config, profiles, unmerged, previous);
     return [...replacedDenyRules(meshSecurity, unmerged), ...(own ?? [])];
   };
   return new Map([...validators, [TRAFFIC_APPLICATION, validator]]);
 }
 
-/** `applicationValidators` for a store beside a registry: every route must lead to instances that exist now, and rules should. */
+/** `applicationValidators` for a store beside a registry: every changed route must lead to instances that exist now, and rules should. */
 export function trafficTargetValidators(registry: TrafficTargets): ReadonlyMap<string, ConfigValidator> {
-  const validator: ConfigValidator = async ({ values }) => {
+  const validator: ConfigValidator = async ({ values }, _profiles, _unmerged, previous) => {
     const { checkTargets, routeTargets } = await import('@corral/mesh');
     const config = values as TrafficConfig;
+    const stored = (await previous?.()) ?? {};
+    // Documents that an earlier library has released may be invalid.
+    const before: TrafficConfig = (await loadTrafficCheck())(stored).length === 0 ? stored : {};
     const services = new Set(await registry.services());
     const versions = new Map<string, ReadonlySet<string>>();
-    for (const service of new Set(routeTargets(config).map((target) => target.service))) {
+    for (const service of new Set(routeTargets(config, before).map((target) => target.service))) {
       if (!services.has(service)) continue;
       const instances = await registry.instances(service);
       versions.set(service, new Set(instances.flatMap(({ version = [] }) => version)));
     }
-    const issues = checkTargets(config, (service) => versions.get(service));
-    return [...issues, ...unknownServices(config.meshSecurity ?? {}, [...services])];
+    const issues = checkTargets(config, (service) => versions.get(service), before);
+    if (issues.length > 0) return issues;
+    return [
+      ...(await bypassingCallers(config, before, registry)),
+      ...unknownServices(config.meshSecurity ?? {}, [...services]),
+    ];
   };
   return new Map([[TRAFFIC_APPLICATION, validator]]);
 }

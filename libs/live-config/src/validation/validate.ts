@@ -24,6 +24,8 @@ export type ConfigValidator = (
   profiles: readonly string[],
   /** The documents of all profiles before they are merged, first those of the namespace's defaults and then the application's own. */
   unmerged?: readonly (readonly LevelDocument[])[],
+  /** Reads the values that these profiles see before the release. They are empty if they cannot be read. */
+  previous?: () => Promise<EffectiveConfig['values']>,
 ) => readonly ValidatorIssue[] | Promise<readonly ValidatorIssue[]>;
 
 /** A release that has not been written yet, and what it is checked with. */
@@ -31,6 +33,8 @@ export interface Proposal extends SchemaCheck {
   readonly release: number;
   readonly defaultsRelease: number;
   readonly validators: readonly ConfigValidator[];
+  /** Reads what `scopes` replaces. */
+  readonly readStable?: () => Promise<readonly (readonly LevelDocument[])[]>;
 }
 
 /**
@@ -56,7 +60,9 @@ export async function validateProposal(proposal: Proposal, budget: TimeBudget): 
 async function validatorIssues(proposal: Proposal, profiles: readonly string[]): Promise<ValidatorIssue[]> {
   const { release, defaultsRelease, scopes, validators } = proposal;
   const config: EffectiveConfig = { release, defaultsRelease, ...mergeLevels(scopes, profiles) };
-  const found = await Promise.all(validators.map(async (validator) => validator(config, profiles, scopes)));
+  const previous = async (): Promise<EffectiveConfig['values']> =>
+    mergeLevels((await proposal.readStable?.()) ?? [], profiles).values;
+  const found = await Promise.all(validators.map(async (validator) => validator(config, profiles, scopes, previous)));
   return found.flat();
 }
 

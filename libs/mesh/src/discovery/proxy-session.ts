@@ -55,6 +55,8 @@ export class ProxySession<R extends VersionedResource> {
   readonly #ignoredClusters = new Set<string>();
   /** The clusters of the last answer. An incremental answer repeats them after a rejection, so the verdict stays negative until the cause is gone. */
   #lastClusters: readonly string[] = [];
+  /** These endpoints have changed, and are sent once the proxy has answered the routes that no longer lead to them. */
+  readonly #emptied = new Set<string>();
   readonly #warming = new ClusterWarming<R>();
 
   constructor(variant: 'state-of-the-world' | 'incremental') {
@@ -104,7 +106,9 @@ export class ProxySession<R extends VersionedResource> {
 
   /** Whether the proxy has accepted all endpoints that it was sent. */
   get hasEndpoints(): boolean {
-    return !this.#isAwaiting('endpoints') && this.#followed.get('endpoints')?.error === undefined;
+    return (
+      this.#emptied.size === 0 && !this.#isAwaiting('endpoints') && this.#followed.get('endpoints')?.error === undefined
+    );
   }
 
   /** Marks a resource as possibly changed. Without a name, it marks all resources of the kind. */
@@ -112,6 +116,11 @@ export class ProxySession<R extends VersionedResource> {
     const subscription = this.#followed.get(type)?.subscription;
     if (name === undefined) subscription?.touchAll();
     else subscription?.touch(name);
+  }
+
+  /** Marks endpoints that have lost their last serving instance. Requests would fail if the proxy got them before its new routes. */
+  touchAfterRoutes(endpoints: string): void {
+    this.#emptied.add(endpoints);
   }
 
   /** Marks all resources as possibly changed. */
@@ -130,6 +139,11 @@ export class ProxySession<R extends VersionedResource> {
     this.#warming.touch(this.#followed.get('routes')?.subscription);
     const routed = this.#answer('listener', source) ?? this.#answer('routes', this.#inSteps(source));
     if (routed !== undefined) return routed;
+    if (this.#emptied.size > 0 && !this.#isAwaiting('routes')) {
+      for (const name of this.#emptied) this.touch('endpoints', name);
+      this.#emptied.clear();
+      return this.next(source);
+    }
     return this.#hasRoutes() ? this.#answer('cluster', source) : undefined;
   }
 

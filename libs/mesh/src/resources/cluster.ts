@@ -6,6 +6,11 @@ import type { Reader } from './reader.js';
 import { transportSocket } from './tls.js';
 
 const CONNECT_TIMEOUT_MS = 5_000;
+/**
+ * A request fails if the instance closes an idle HTTP/1 connection just then, so Envoy must close it first. gunicorn waits 2 s, and uvicorn
+ * and Node.js wait 5 s. A drain also waits until the application behind a sidecar has no connection.
+ */
+const IDLE_TIMEOUT_MS = 1_500;
 /** The default limit of concurrent requests in Envoy and gRPC. */
 const REQUESTS_MAX = 1_024;
 const HTTP_OPTIONS = 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions';
@@ -30,12 +35,6 @@ export function cluster(name: string, traffic: ServiceTraffic, reader: Reader): 
     transportSocket: tls && transportSocket(tls, reader),
     typedExtensionProtocolOptions: reader === 'envoy' ? { [HTTP_OPTIONS]: httpOptions(traffic) } : undefined,
   });
-}
-
-/** Works like `cluster`, for an Envoy that closes each HTTP connection when it has been idle for `idleMs`. */
-export function idleClosingCluster(name: string, traffic: ServiceTraffic, idleMs: number): Message {
-  const options = httpOptions(traffic, { commonHttpProtocolOptions: { idleTimeout: duration(idleMs) } });
-  return { ...cluster(name, traffic, 'envoy'), typedExtensionProtocolOptions: { [HTTP_OPTIONS]: options } };
 }
 
 /**
@@ -80,7 +79,9 @@ function lbPolicy({ strategy }: BalancingPolicy = {}, reader: Reader): string {
   return strategy === 'least-outstanding' ? 'LEAST_REQUEST' : strategy === 'random' ? 'RANDOM' : 'ROUND_ROBIN';
 }
 
-function httpOptions({ protocol }: ServiceTraffic, common: Message = {}): Message {
+function httpOptions({ protocol }: ServiceTraffic): Message {
+  // HTTP/2 announces the end of a connection, so no request is lost to it.
+  const common = protocol === 'http2' ? {} : { commonHttpProtocolOptions: { idleTimeout: duration(IDLE_TIMEOUT_MS) } };
   const both = { httpProtocolOptions: {}, http2ProtocolOptions: {} };
   if (protocol === undefined) return anyOf(HTTP_OPTIONS, { ...common, useDownstreamProtocolConfig: both });
   const one = protocol === 'http1' ? { httpProtocolOptions: {} } : { http2ProtocolOptions: {} };

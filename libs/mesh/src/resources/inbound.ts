@@ -2,7 +2,7 @@
 
 import { type AccessRule, ANY_SERVICE, forConnections, hasRules, type InboundPolicy } from '../security/security.js';
 import { auditLog } from './audit-log.js';
-import { idleClosingCluster } from './cluster.js';
+import { cluster } from './cluster.js';
 import { loadAssignment } from './endpoints.js';
 import { connectionManagerFilter, type ListenAddress, ROUTER, socketAddress, TRANSPARENT } from './listener.js';
 import { anyOf, duration, emptyAny, FROM_THIS_SERVER, type Message } from './messages.js';
@@ -132,13 +132,10 @@ export function inboundRoutes(policy: InboundPolicy, trustDomain: string): Messa
   return { name: INBOUND_ROUTES, virtualHosts: [{ name: 'inbound', domains: ['*'], routes: [route] }] };
 }
 
-/** A drain waits until the application has no connection, so its sidecar must not keep idle ones. A new one over loopback costs little. */
-const APPLICATION_IDLE_MS = 2000;
-
 /** The `Cluster` of the application behind a sidecar. */
 export function applicationCluster(): Message {
   const limits = { connectionsMax: UNLIMITED, pendingRequestsMax: UNLIMITED, requestsMax: UNLIMITED };
-  return idleClosingCluster(APPLICATION_CLUSTER, { limits }, APPLICATION_IDLE_MS);
+  return cluster(APPLICATION_CLUSTER, { limits }, 'envoy');
 }
 
 /** The `ClusterLoadAssignment` of the application behind a sidecar. */

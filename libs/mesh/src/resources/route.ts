@@ -50,16 +50,20 @@ export function routesOf(
   ];
 }
 
+/** Returns the policy of each route with what it inherits, and then that of all other requests. */
+export function policiesOf(traffic: ServiceTraffic): readonly RoutePolicy[] {
+  return [...(traffic.routes ?? []).map((route) => inherited(route, traffic)), traffic];
+}
+
 /** Returns the clusters that the routes of a service lead to. */
 export function calledClusters(service: string, traffic: ServiceTraffic): readonly string[] {
-  const policies = [...(traffic.routes ?? []).map((route) => inherited(route, traffic)), traffic];
-  const shares = policies.flatMap((policy) => sharesOf(service, policy));
+  const shares = policiesOf(traffic).flatMap((policy) => sharesOf(service, policy));
   return [...new Set(shares.map(({ name }) => name))];
 }
 
 /** The clusters of named ports that these routes or their mirrors lead to. */
 export function portClusters(service: string, traffic: ServiceTraffic): readonly string[] {
-  return [...(traffic.routes ?? []).map((route) => inherited(route, traffic)), traffic]
+  return policiesOf(traffic)
     .filter(({ portName }) => portName !== undefined)
     .flatMap((policy) => [
       ...sharesOf(service, policy).map(({ name }) => name),
@@ -115,7 +119,7 @@ function destination(service: string, policy: RoutePolicy, secured: readonly str
 }
 
 /** The clusters that get the requests, each with its weight. */
-function sharesOf(
+export function sharesOf(
   called: string,
   { portName, service = called, versions = {} }: RoutePolicy,
 ): readonly { name: string; weight: number }[] {
@@ -155,7 +159,7 @@ function retryPolicy(policy: RetryPolicy | undefined, reader: Reader): Message |
   const { attemptTimeoutMs, on, retriesMax } = policy;
   if (retriesMax === 0) return undefined;
   return given({
-    retryOn: on.join(','),
+    retryOn: [...new Set(reader === 'envoy' ? [...on, ...UNSENT.on] : on)].join(','),
     numRetries: { value: retriesMax },
     perTryTimeout: attemptTimeoutMs === undefined ? undefined : duration(attemptTimeoutMs),
     retryHostPredicate:

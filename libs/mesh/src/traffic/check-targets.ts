@@ -12,10 +12,17 @@ export interface TrafficIssue {
 /** Returns the versions that the instances of a service run, or `undefined` if there is no such service. */
 export type VersionsOf = (service: string) => ReadonlySet<string> | undefined;
 
-/** Finds the policies that would send requests nowhere: services and versions without instances, and weights that are all 0. */
-export function checkTargets(config: TrafficConfig, versionsOf: VersionsOf): readonly TrafficIssue[] {
+/**
+ * Finds the policies that would send requests nowhere: services and versions without instances, and weights that are all 0. A route that
+ * was the same `before` needs no instances, so that one team's outage does not block the releases of the others.
+ */
+export function checkTargets(
+  config: TrafficConfig,
+  versionsOf: VersionsOf,
+  before?: TrafficConfig,
+): readonly TrafficIssue[] {
   const issues: TrafficIssue[] = emptyShares(config);
-  for (const { path, service, version } of routeTargets(config)) {
+  for (const { path, service, version } of routeTargets(config, before)) {
     const versions = versionsOf(service);
     if (versions === undefined) {
       issues.push({ path, message: `must lead to a registered service, and there is no "${service}"` });

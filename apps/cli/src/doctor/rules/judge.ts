@@ -2,6 +2,7 @@ import type { Facts } from '../facts.js';
 import { type Finding, sortBySeverity } from '../finding.js';
 import { judgeCertificates, judgeFaults, judgeFiles } from './file-rules.js';
 import { judgeMembers } from './member-rules.js';
+import { judgeMesh } from './mesh-rules.js';
 import { judgeNames } from './name-rules.js';
 import { judgePorts, judgeQuorum } from './port-rules.js';
 import { judgeMirrors, judgeSettings, judgeTokens, judgeTrees, judgeWords } from './setting-rules.js';
@@ -21,5 +22,6 @@ export function judge(facts: Facts, nowMs: number): Finding[] {
     ...judgeTokens(facts),
     ...judgeMembers(facts),
     ...judgeNames(facts),
+    ...judgeMesh(facts),
   ]);
 }

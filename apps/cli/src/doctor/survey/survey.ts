@@ -47,6 +47,7 @@ async function surveyYaml(file: string, own: Credentials): Promise<PartialFacts[
     parts.flat(),
     connectsTo === undefined ? own : credentialsOf(platform, own),
     connectsTo,
+    platform,
   );
   const isAnswering = found.some(({ ports = [] }) => ports.some((port) => port.kind === 'client' && port.isAnswering));
   if (!hasPlatform || !isAnswering) return found;

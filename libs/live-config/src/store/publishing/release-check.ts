@@ -13,6 +13,7 @@ import { knownProfileSets, validateProposal } from '../../validation/validate.js
 import type { ConfigValidator } from '../../validation/validate.js';
 import type { Draft } from './draft.js';
 import { clearDocument, decryptAhead, levelsOf, readDocuments } from '../reading/levels.js';
+import { readStableLevels } from '../reading/stable-levels.js';
 import { type Precondition, withinRequestSize } from './precondition.js';
 
 /** What a release is checked with. */
@@ -158,6 +159,7 @@ export class ReleaseCheck {
       scopes: states.map((state) => state.documents),
       schemas: await this.#schemas(judged, inline, signal),
       validators: this.#validatorsOf(judged.scope),
+      readStable: () => readStableLevels(this.#in, judged.scope, signal),
       profileSets: knownProfileSets(
         documents,
         acks.map((name) => partsOfAckName(name).profiles),

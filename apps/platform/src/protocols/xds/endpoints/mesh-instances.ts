@@ -59,6 +59,16 @@ function portIn({ metadata }: ServiceInstance, key: 'meshPort' | 'meshAppPort'):
   return port > 0 && port < 65_536 ? port : undefined;
 }
 
+/** Whether proxies can call one of a service's instances for this version and port. */
+export function isServedBy(instances: readonly ServiceInstance[], target: EndpointsTarget): boolean {
+  const anyTransport = { ...target, mutualTls: 'preferred' } as const;
+  return instances.some(
+    (each) =>
+      (target.version ?? each.version) === each.version &&
+      meshInstance(each, anyTransport, false).some(({ health, weight }) => health === 'healthy' && weight > 0),
+  );
+}
+
 /** Counts the healthy instances that each transport reaches. If no instance is healthy, all of them count. */
 export function reachOf(instances: readonly ServiceInstance[], target: EndpointsTarget): Reach {
   const secured = instances.flatMap((each) => meshInstance(each, { ...target, mutualTls: 'required' }, true));

@@ -12,7 +12,7 @@ import { Listeners } from '@corral/primitives';
 import type { Registry, ServiceInstance, ServiceView } from '@corral/registry';
 import { isServiceName } from '@corral/registry/internal';
 import { EncodedResource } from '../resources/resource-encoder.js';
-import { meshInstance, type Reach, reachOf } from './mesh-instances.js';
+import { isServedBy, meshInstance, type Reach, reachOf } from './mesh-instances.js';
 
 /** The callbacks that are told of changes in the registry. */
 export interface ServicesListener {
@@ -37,6 +37,8 @@ interface WatchedService {
   readonly assignments: Map<string, Map<string, EncodedResource>>;
   /** The cached reach of the clusters that have instances, by the name of their endpoints. */
   readonly reaches: Map<string, Reach>;
+  /** Caches whether a cluster has no serving instance. */
+  readonly unserved: Map<string, boolean>;
 }
 
 /** The watch that tells which services there are. */
@@ -138,6 +140,14 @@ export class MeshServices {
     return reach;
   }
 
+  /** Whether a cluster is known to have no serving instance. */
+  isUnserved(cluster: string): boolean {
+    const target = clusterTarget(cluster);
+    const { unserved, view } = this.#follow(target.service);
+    if (!unserved.has(cluster)) unserved.set(cluster, view.isReady && !isServedBy(view.instances, target));
+    return unserved.get(cluster)!;
+  }
+
   /** The instances of a service; `undefined` while they are being read. */
   instancesOf(service: string): readonly ServiceInstance[] | undefined {
     if (!this.names.has(service)) return [];
@@ -156,12 +166,17 @@ export class MeshServices {
     const known = this.#followed.get(service);
     if (known !== undefined) return known;
     const view = this.#registry.view(service);
-    const followed: WatchedService = { view, assignments: new Map(), reaches: new Map() };
+    const followed: WatchedService = { view, assignments: new Map(), reaches: new Map(), unserved: new Map() };
     this.#followed.set(service, followed);
     const changed = (): void => {
-      const clusters = new Set([...followed.assignments.keys(), ...clustersOf(service, view.instances)]);
+      const clusters = new Set([
+        ...followed.assignments.keys(),
+        ...followed.unserved.keys(),
+        ...clustersOf(service, view.instances),
+      ]);
       followed.assignments.clear();
       followed.reaches.clear();
+      followed.unserved.clear();
       this.#listeners.emit(({ endpointsChanged }) => endpointsChanged(clusters));
     };
     view.onChange(changed);

@@ -11,6 +11,7 @@ import {
   type ProxyRequest,
   type ResourceSource,
   type ResourceType,
+  splitClusters,
   upstreamListener,
   upstreamListenerName,
 } from '@corral/mesh';
@@ -60,7 +61,8 @@ export class ProxyResources implements ResourceSource<EncodedResource> {
   get(type: ResourceType, name: string): EncodedResource | undefined {
     if (type === 'secret') return this.secrets.get(name);
     if (type === 'endpoints') return this.#endpoints(name);
-    if (type === 'routes' && name === OUTBOUND_ROUTES) return this.release.outboundRoutes(this.#visible.names);
+    if (type === 'routes' && name === OUTBOUND_ROUTES)
+      return this.release.outboundRoutes(this.#visible.names, [...this.release.splitClusters].filter(this.isUnserved));
     const { release } = this;
     const trustDomain = this.#trustDomain;
     if (type === 'routes' && name === INBOUND_ROUTES) {
@@ -72,12 +74,19 @@ export class ProxyResources implements ResourceSource<EncodedResource> {
     }
     const { mutualTls, service } = clusterTarget(name);
     if (!this.#visible.has(service)) return undefined;
-    if (trustDomain === undefined) return mutualTls === undefined ? release.forGrpc(type, name) : undefined;
-    if (type === 'routes') return release.grpcRoutes(name, this.#secured(name));
-    return type === 'cluster' && mutualTls === 'required'
+    if (trustDomain === undefined && mutualTls !== undefined) return undefined;
+    if (type === 'routes') {
+      const unserved = splitClusters(name, release.trafficTo(name)).filter(this.isUnserved);
+      return release.grpcRoutes(name, trustDomain === undefined ? [] : this.#secured(name), unserved);
+    }
+    return trustDomain !== undefined && type === 'cluster' && mutualTls === 'required'
       ? release.mutualTlsCluster(name, trustDomain)
       : release.forGrpc(type, name);
   }
+
+  /** Whether a cluster has no serving instance. A proxy learns that only of the services that it may read. */
+  readonly isUnserved = (cluster: string): boolean =>
+    this.#visible.has(clusterTarget(cluster).service) && this.#services.isUnserved(cluster);
 
   warming(routes: EncodedResource, clusters: readonly string[]): EncodedResource {
     return routes instanceof GrpcRoutes ? routes.withWarming(clusters) : routes;
@@ -87,8 +96,9 @@ export class ProxyResources implements ResourceSource<EncodedResource> {
   clustersFor({ names, subscribe, type }: ProxyRequest): readonly string[] {
     const asked = names ?? subscribe ?? [];
     if (type === 'endpoints') return asked;
-    if (type !== 'routes' || this.#trustDomain === undefined) return [];
-    return asked.flatMap((service) => calledClusters(service, this.release.trafficTo(service)));
+    if (type !== 'routes') return [];
+    const clustersOf = this.#trustDomain === undefined ? splitClusters : calledClusters;
+    return asked.flatMap((service) => clustersOf(service, this.release.trafficTo(service)));
   }
 
   #clusters(): readonly EncodedResource[] {

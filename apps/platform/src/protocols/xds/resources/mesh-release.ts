@@ -4,6 +4,7 @@ import {
   calledClusters,
   type ClusterTarget,
   cluster,
+  clusterName,
   clusterNames,
   clusterTarget,
   endpointsName,
@@ -27,7 +28,9 @@ import {
   type Reader,
   serviceListener,
   type ServiceTraffic,
+  splitClusters,
   type TrafficConfig,
+  withServingShares,
 } from '@corral/mesh';
 import { GrpcRoutes } from './grpc-routes.js';
 import { EncodedResource } from './resource-encoder.js';
@@ -39,12 +42,14 @@ const RESOURCES_MAX = 20_000;
 export class MeshRelease {
   /** Says which release of the documents this is. */
   readonly revision: string;
+  /** The clusters that divide the requests of a route with another, so that the routes depend on their instances. */
+  readonly splitClusters: ReadonlySet<string>;
   readonly #traffic: TrafficConfig;
   /** The cached resources that do not depend on the list of services, oldest first. */
   readonly #byName = new Map<string, EncodedResource>();
   /** The cached resources that depend on which services exist, keyed by the list of their names. */
   readonly #clusters = new WeakMap<readonly string[], Map<string | undefined, readonly EncodedResource[]>>();
-  readonly #routes = new WeakMap<readonly string[], EncodedResource>();
+  readonly #routes = new WeakMap<readonly string[], { readonly key: string; readonly routes: EncodedResource }>();
 
   /** The targets that the policies of all services route to. */
   #targets: readonly ClusterTarget[] | undefined;
@@ -52,6 +57,9 @@ export class MeshRelease {
   constructor(revision: string, traffic: TrafficConfig) {
     this.revision = revision;
     this.#traffic = traffic;
+    this.splitClusters = new Set(
+      Object.entries(traffic.services ?? {}).flatMap(([called, own]) => splitClusters(called, own)),
+    );
   }
 
   /** Returns the traffic policy that the documents give a service. */
@@ -92,13 +100,22 @@ export class MeshRelease {
     });
   }
 
-  /** The routes to all services, for an Envoy. */
-  outboundRoutes(services: readonly string[]): EncodedResource {
-    const known =
-      this.#routes.get(services) ??
-      new EncodedResource('routes', OUTBOUND_ROUTES, outboundRoutes(services, this.#traffic));
-    this.#routes.set(services, known);
-    return known;
+  /** The routes to all services, for an Envoy. The `unserved` clusters give up their shares. */
+  outboundRoutes(services: readonly string[], unserved: readonly string[] = []): EncodedResource {
+    const key = JSON.stringify(unserved);
+    const known = this.#routes.get(services);
+    if (known?.key === key) return known.routes;
+    const message = outboundRoutes(services, withServingShares(this.#traffic, unserved));
+    const routes = new EncodedResource('routes', OUTBOUND_ROUTES, message);
+    this.#routes.set(services, { key, routes });
+    return routes;
+  }
+
+  /** Returns the cluster of these endpoints if it is one of `splitClusters`. */
+  splitClusterOf(endpoints: string): string | undefined {
+    if (this.splitClusters.size === 0) return undefined;
+    const name = clusterName(clusterTarget(endpoints));
+    return this.splitClusters.has(name) ? name : undefined;
   }
 
   /** Returns the listener on which an Envoy accepts outbound requests. */
@@ -136,11 +153,17 @@ export class MeshRelease {
     });
   }
 
-  /** The routes of proxyless gRPC with an identity, which calls the `secured` clusters with mutual TLS. */
-  grpcRoutes(service: string, secured: readonly string[]): EncodedResource {
+  /** The routes of proxyless gRPC, which calls the `secured` clusters with mutual TLS. The `unserved` clusters give up their shares. */
+  grpcRoutes(service: string, secured: readonly string[], unserved: readonly string[] = []): EncodedResource {
     return this.#cached(
-      `secured ${JSON.stringify([service, secured])}`,
-      () => new GrpcRoutes(service, this.#traffic, [], secured),
+      `secured ${JSON.stringify([service, secured, unserved])}`,
+      () =>
+        new GrpcRoutes(
+          service,
+          withServingShares({ services: { [service]: this.trafficTo(service) } }, unserved),
+          [],
+          secured,
+        ),
     );
   }
 
@@ -152,11 +175,10 @@ export class MeshRelease {
   }
 
   /** A resource for proxyless gRPC. */
-  forGrpc(type: 'cluster' | 'listener' | 'routes', name: string): EncodedResource {
+  forGrpc(type: 'cluster' | 'listener', name: string): EncodedResource {
     const builders = {
       cluster: () => this.#cluster(name, 'grpc'),
       listener: () => new EncodedResource(type, name, serviceListener(name)),
-      routes: () => new GrpcRoutes(name, this.#traffic),
     };
     return this.#cached(`${type} of ${name}`, builders[type]);
   }

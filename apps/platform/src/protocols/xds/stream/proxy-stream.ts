@@ -88,8 +88,15 @@ export class ProxyStream implements ServicesListener, GroupListener {
   };
 
   readonly endpointsChanged = (clusters: Iterable<string>): void => {
-    for (const cluster of clusters) this.#session.touch('endpoints', cluster);
-    if (this.#in.resources.hasRoutesByInstances) this.#session.touch('routes');
+    const { resources } = this.#in;
+    let mayChangeRoutes = resources.hasRoutesByInstances;
+    for (const cluster of clusters) {
+      const split = resources.release.splitClusterOf(cluster);
+      mayChangeRoutes ||= split !== undefined;
+      if (split !== undefined && resources.isUnserved(split)) this.#session.touchAfterRoutes(cluster);
+      else this.#session.touch('endpoints', cluster);
+    }
+    if (mayChangeRoutes) this.#session.touch('routes');
     this.#send();
   };
 
