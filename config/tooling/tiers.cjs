@@ -291,6 +291,17 @@ const suites = [
     },
   },
   {
+    name: 'clients',
+    tier: 'ecosystem',
+    timeoutS: 600,
+    place: 'online',
+    // Generating and compiling the clients takes minutes.
+    ci: {
+      'test/ecosystem/clients/generated.spec.ts': ['that the generator accepts'],
+      'test/ecosystem/clients/services.spec.ts': ['reject a bad one'],
+    },
+  },
+  {
     name: 'consul',
     tier: 'ecosystem',
     timeoutS: 180,

@@ -46,7 +46,7 @@ interface Document {
 }
 
 const INTRODUCTION =
-  'A platform serves these routes on port 8181. See [The API](../integrations/protocol.md) for tokens, watches and errors. Required fields are bold.';
+  'A platform serves these routes on port 8181. See [The protocol](../integrations/protocol.md) for tokens, watches and errors. Required fields are bold.';
 
 export async function httpReference(): Promise<string> {
   const { components, paths } = await withServer(
