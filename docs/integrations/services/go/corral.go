@@ -59,7 +59,7 @@ func NewCorral(namespace, service, address string, port int, apply func(json.Raw
 
 // Subscribe follows the configuration. The channel closes when a release is in effect.
 func (c *Corral) Subscribe() <-chan struct{} {
-	c.start(c.watch, 8*time.Second)
+	c.start(c.watch, 4*time.Second)
 	return c.configured
 }
 

@@ -40,7 +40,7 @@ class Corral:
 
     async def subscribe(self, is_stopping: Callable[[], bool]) -> bool:
         """Follows the configuration, and waits until a release is in effect. Returns False if the process stops first."""
-        self.tasks.append(asyncio.create_task(self._repeat(self._watch, 8)))
+        self.tasks.append(asyncio.create_task(self._repeat(self._watch, 4)))
         while self.running is None and not is_stopping():
             await asyncio.sleep(0.05)
         return not is_stopping()
