@@ -70,6 +70,14 @@ declare module './transport/http/openapi/response.decorators.js' {
     InstanceLease: registry.InstanceLease;
     InstanceList: api.InstanceList;
     IssuedCertificate: identity.IssuedCertificate;
+    EffectiveKey: config.EffectiveKey;
+    KeyComparison: config.KeyComparison;
+    KeyDifference: config.KeyDifference;
+    KeyMatch: config.KeyMatch;
+    KeyMatches: config.KeyMatches;
+    KeyTable: config.KeyTable;
+    ReleaseChoices: config.ReleaseChoices;
+    RevealedKey: api.RevealedKey;
     LeasedInstance: api.LeaseView;
     Liveness: admin.Liveness;
     Me: admin.Me;

@@ -26,20 +26,27 @@ export function mergeLevels(scopes: readonly (readonly LevelDocument[])[], profi
   const documents = new Map<string, ConfigDocument>();
   const trees: ConfigTree[] = [];
   for (const scope of scopes) {
-    for (const profile of [undefined, ...profiles]) {
-      const level = scope.filter((document) => document.profile === profile);
-      for (const document of level.sort((a, b) => (a.name < b.name ? -1 : 1))) {
-        const { name, format, content, value } = document;
-        const under = documents.get(name)?.value;
-        documents.set(name, {
-          name,
-          format,
-          content,
-          value: isTree(value) ? mergeLayers(isTree(under) ? [under, value] : [value]) : value,
-        });
-        if (isTree(value)) trees.push(value);
-      }
+    for (const document of inMergeOrder(scope, profiles)) {
+      const { name, format, content, value } = document;
+      const under = documents.get(name)?.value;
+      documents.set(name, {
+        name,
+        format,
+        content,
+        value: isTree(value) ? mergeLayers(isTree(under) ? [under, value] : [value]) : value,
+      });
+      if (isTree(value)) trees.push(value);
     }
   }
   return { documents, values: mergeLayers(trees) };
+}
+
+/** Returns the documents of one scope that these profiles see, the strongest last. */
+export function inMergeOrder<Document extends DocumentKey>(
+  documents: readonly Document[],
+  profiles: readonly string[],
+): Document[] {
+  return [undefined, ...profiles].flatMap((profile) =>
+    documents.filter((document) => document.profile === profile).sort((a, b) => (a.name < b.name ? -1 : 1)),
+  );
 }

@@ -13,7 +13,7 @@ export type {
 } from './plan/types.js';
 export type { RequestOutcome } from './subscription/request-outcome.js';
 export type { ApprovalDetails } from './policy/approvals.js';
-export type { NamespacePolicy } from './policy/policy.js';
+export type { NamespacePolicy, ReleaseChoices } from './policy/policy.js';
 export type { Approval } from './policy/proposal-store.js';
 export type { RolloutSpec } from './rollout/spec.js';
 export { ConfigStore } from './store/config-store.js';
@@ -47,3 +47,13 @@ export type {
 export type { ConfigValidator } from './validation/validate.js';
 export * from './deprecated.js';
 export type { EncryptedContent, UnpublishedDocument } from './store/publishing/encrypt-ahead.js';
+export type {
+  EffectiveKey,
+  KeyComparison,
+  KeyDifference,
+  KeyEdit,
+  KeyMatch,
+  KeyMatches,
+  KeyTable,
+  PortableKey,
+} from './keys/types.js';

@@ -10,6 +10,12 @@ export const limits = {
   documentsMax: 500,
   /** Changes in one release. They are limited because each may need its own check in the multi that publishes the release. */
   changesMax: 200,
+  /** Keys in one comparison, and edits of keys in one release. */
+  keysMax: 20_000,
+  /** Characters of the name of a key in an edit or a pattern. */
+  keyLengthMax: 1024,
+  /** Patterns in the `environmentKeys` of a policy. */
+  environmentKeysMax: 200,
   /** Bytes of one document, as UTF-8. */
   documentBytesMax: 8 * 1024 * 1024,
   /** Bytes in one znode. This leaves room below ZooKeeper's `jute.maxbuffer` of 1 MiB for the rest of the request. */

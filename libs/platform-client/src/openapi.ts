@@ -26,12 +26,23 @@ export interface paths {
     readonly put: operations['setSchema'];
     readonly delete: operations['removeSchema'];
   };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/keys': {
+    readonly get: operations['listKeys'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/keys/compare': {
+    readonly post: operations['compareKeys'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/keys/reveal': {
+    readonly post: operations['revealKey'];
+  };
+  readonly '/v1/config/search': { readonly get: operations['searchKeys'] };
   readonly '/v1/config/namespaces/{namespace}/plan': { readonly post: operations['planNamespace'] };
   readonly '/v1/config/namespaces/{namespace}/policy': {
     readonly get: operations['getPolicy'];
     readonly put: operations['setPolicy'];
   };
   readonly '/v1/config/namespaces/{namespace}/approvals': { readonly get: operations['listApprovals'] };
+  readonly '/v1/config/approvals': { readonly get: operations['listPendingApprovals'] };
   readonly '/v1/config/namespaces/{namespace}/approvals/{id}': { readonly get: operations['getApproval'] };
   readonly '/v1/config/namespaces/{namespace}/approvals/{id}/approve': { readonly post: operations['approveChange'] };
   readonly '/v1/config/namespaces/{namespace}/approvals/{id}/reject': { readonly post: operations['rejectChange'] };
@@ -44,6 +55,9 @@ export interface paths {
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/release-plan': {
     readonly post: operations['planRelease'];
+  };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/release-choices': {
+    readonly get: operations['getReleaseChoices'];
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/preflight': {
     readonly post: operations['preflightRelease'];
@@ -268,6 +282,20 @@ export interface components {
       readonly fence?: components['schemas']['FenceDto'];
       readonly schema: { readonly [key: string]: unknown };
     };
+    readonly PortableKeyDto: {
+      readonly name: string;
+      readonly text: string;
+      readonly isNumber?: boolean;
+      readonly profile?: string;
+      readonly isInherited?: boolean;
+      readonly isSecret?: boolean;
+      readonly isEnvironmentKey?: boolean;
+    };
+    readonly CompareKeysDto: {
+      readonly source: readonly components['schemas']['PortableKeyDto'][];
+      readonly profiles?: readonly string[];
+    };
+    readonly RevealKeyDto: { readonly key: string; readonly profiles?: readonly string[] };
     readonly ChangeDto: {
       readonly profile?: string;
       readonly name: string;
@@ -305,8 +333,17 @@ export interface components {
       readonly requiredStrategy?: string;
       readonly requireApproval: boolean;
       readonly emergencyRequiresAdmin?: boolean;
+      readonly environmentKeys?: readonly string[];
     };
     readonly RejectDto: { readonly reason: string };
+    readonly KeyEditDto: {
+      readonly name: string;
+      readonly profile?: string;
+      readonly document?: string;
+      readonly text?: string;
+      readonly isNumber?: boolean;
+      readonly unset?: boolean;
+    };
     readonly SourceDto: { readonly plan: string; readonly commit?: string };
     readonly WaitDto: { readonly share?: number; readonly timeoutMs?: number; readonly confirmed?: boolean };
     readonly PublishDto: {
@@ -315,6 +352,8 @@ export interface components {
       readonly expectedRelease?: number;
       readonly fence?: components['schemas']['FenceDto'];
       readonly changes: readonly components['schemas']['ChangeDto'][];
+      readonly edits?: readonly components['schemas']['KeyEditDto'][];
+      readonly promotedFrom?: string;
       readonly schemas?: { readonly [key: string]: unknown };
       readonly strategy?: string;
       readonly allowRefusals?: boolean;
@@ -330,6 +369,7 @@ export interface components {
     readonly PlannedRollbackDto: { readonly release?: number; readonly withSchemas?: boolean };
     readonly PlanReleaseDto: {
       readonly changes?: readonly components['schemas']['ChangeDto'][];
+      readonly edits?: readonly components['schemas']['KeyEditDto'][];
       readonly schemas?: { readonly [key: string]: unknown };
       readonly rollback?: components['schemas']['PlannedRollbackDto'];
       readonly strategy?: string;
@@ -721,6 +761,7 @@ export interface components {
       readonly createdAtMs: number;
       readonly changes: readonly components['schemas']['DocumentChange'][];
       readonly schemas: readonly string[];
+      readonly promotedFrom?: string;
       readonly decision?: {
         readonly by: string;
         readonly atMs: number;
@@ -729,6 +770,17 @@ export interface components {
       };
     };
     readonly ApprovalDetails: {
+      readonly strategy?: string;
+      readonly stages?: readonly components['schemas']['RolloutStage'][];
+      readonly strategySkipped?: string;
+      readonly groups?: readonly {
+        readonly application: string;
+        readonly profiles: readonly string[];
+        readonly subscribers: number;
+        readonly canaries: readonly string[];
+        readonly stage?: number;
+        readonly evidence?: 'health' | 'presence' | 'requests';
+      }[];
       readonly id: string;
       readonly scope: { readonly namespace: string; readonly application?: string };
       readonly kind: 'release' | 'removal';
@@ -739,6 +791,7 @@ export interface components {
       readonly createdAtMs: number;
       readonly changes: readonly components['schemas']['DocumentChange'][];
       readonly schemas: readonly string[];
+      readonly promotedFrom?: string;
       readonly decision?: {
         readonly by: string;
         readonly atMs: number;
@@ -1220,6 +1273,70 @@ export interface components {
       readonly issuedAtMs: number;
       readonly expiresAtMs: number;
     };
+    readonly EffectiveKey: {
+      readonly name: string;
+      readonly text: string;
+      readonly isNumber?: boolean;
+      readonly profile?: string;
+      readonly isInherited?: boolean;
+      readonly isSecret?: boolean;
+      readonly isEnvironmentKey?: boolean;
+      readonly value: unknown;
+      readonly document: string;
+      readonly overrides?: string;
+      readonly changed?: {
+        readonly release: number;
+        readonly author: string;
+        readonly atMs: number;
+        readonly mayBeOlder?: boolean;
+      };
+      readonly awaitsRestart?: boolean;
+    };
+    readonly KeyComparison: {
+      readonly release: number;
+      readonly differences: readonly components['schemas']['KeyDifference'][];
+    };
+    readonly KeyDifference: {
+      readonly name: string;
+      readonly source?: string;
+      readonly target?: string;
+      readonly heldBack?: 'environment' | 'inherited' | 'removal' | 'secret';
+      readonly edit: {
+        readonly name: string;
+        readonly profile?: string;
+        readonly document?: string;
+        readonly text?: string;
+        readonly isNumber?: boolean;
+        readonly unset?: boolean;
+      };
+      readonly needsReveal?: boolean;
+    };
+    readonly KeyMatch: {
+      readonly scope: { readonly namespace: string; readonly application?: string };
+      readonly document: string;
+      readonly profile?: string;
+      readonly name?: string;
+      readonly text: string;
+      readonly isRollingOut?: boolean;
+    };
+    readonly KeyMatches: {
+      readonly matches: readonly components['schemas']['KeyMatch'][];
+      readonly total: number;
+      readonly unreadable: readonly { readonly namespace: string; readonly application?: string }[];
+    };
+    readonly KeyTable: {
+      readonly release: number;
+      readonly keys: readonly components['schemas']['EffectiveKey'][];
+      readonly profiles: readonly string[];
+      readonly otherDocuments: readonly string[];
+    };
+    readonly ReleaseChoices: {
+      readonly strategies: readonly string[];
+      readonly requiredStrategy?: string;
+      readonly requiresApproval: boolean;
+      readonly emergencyRole: 'admin' | 'writer';
+    };
+    readonly RevealedKey: { readonly text: string };
     readonly LeasedInstance: {
       readonly instance: components['schemas']['Instance'];
       readonly lease: { readonly leaseId: string; readonly ttlMs: number; readonly heartbeatEveryMs: number };
@@ -1305,6 +1422,7 @@ export interface components {
       readonly requiredStrategy?: string;
       readonly requireApproval: boolean;
       readonly emergencyRequiresAdmin?: boolean;
+      readonly environmentKeys?: readonly string[];
     };
     readonly ReleasePlan: {
       readonly strategy?: string;
@@ -1359,6 +1477,7 @@ export interface components {
     readonly Reencryption: { readonly release?: components['schemas']['Release']; readonly strategySkipped?: string };
     readonly Release: {
       readonly source?: { readonly plan: string; readonly commit?: string };
+      readonly promotedFrom?: string;
       readonly approvedBy?: string;
       readonly emergency?: true;
       readonly release: number;
@@ -2036,6 +2155,37 @@ export interface operations {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
     };
   };
+  readonly listKeys: {
+    readonly parameters: {
+      readonly query?: { readonly profiles?: readonly string[] };
+      readonly path: { readonly namespace: string; readonly application: string };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['KeyTable'] } };
+    };
+  };
+  readonly compareKeys: {
+    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['CompareKeysDto'] };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['KeyComparison'] } };
+    };
+  };
+  readonly revealKey: {
+    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
+    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['RevealKeyDto'] } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['RevealedKey'] } };
+    };
+  };
+  readonly searchKeys: {
+    readonly parameters: { readonly query: { readonly text: string; readonly namespace?: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['KeyMatches'] } };
+    };
+  };
   readonly planNamespace: {
     readonly parameters: { readonly path: { readonly namespace: string } };
     readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PlanDto'] } };
@@ -2058,6 +2208,11 @@ export interface operations {
   };
   readonly listApprovals: {
     readonly parameters: { readonly path: { readonly namespace: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['ApprovalList'] } };
+    };
+  };
+  readonly listPendingApprovals: {
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ApprovalList'] } };
     };
@@ -2113,6 +2268,12 @@ export interface operations {
     };
     readonly responses: {
       readonly 200: { content: { readonly 'application/json': components['schemas']['ReleasePlan'] } };
+    };
+  };
+  readonly getReleaseChoices: {
+    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['ReleaseChoices'] } };
     };
   };
   readonly preflightRelease: {

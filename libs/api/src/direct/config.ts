@@ -6,11 +6,12 @@ import {
   type RolloutSpec,
   type Scope,
 } from '@corral/live-config';
-import { CALLER, documentId, trafficTargetValidators, valueAt } from '@corral/live-config/internal';
+import { CALLER, choicesUnder, documentId, trafficTargetValidators, valueAt } from '@corral/live-config/internal';
 import type { Registry } from '@corral/registry';
 import { CONFIG, type ConfigApi, type ConfigOperations } from '../contract/config/config.js';
 import { configProblem } from '../contract/config/config-problem.js';
 import type { DocumentOperations } from '../contract/config/documents.js';
+import type { KeyOperations } from '../contract/config/keys.js';
 import type { NamespaceOperations } from '../contract/config/namespaces.js';
 import type { ChangeDto, CheckReleaseDto, ReleaseNoteDto } from '../contract/config/release-inputs.js';
 import type { ReleaseOperations } from '../contract/config/releases.js';
@@ -21,12 +22,16 @@ import { invalidField, ProblemError } from '../contract/problem.js';
 import { type Actor, DirectCalls, type DirectCall, type DirectParts, type Implementation } from './calls.js';
 import { processFinder } from './subscriber-processes.js';
 
+type ScopeFilter = (scope: Scope) => boolean;
+
 /** Writes an action that the release history does not show to the journal, and returns `result`. */
 type Recorder = <T>(scope: Scope, call: DirectCall, text: string, result: T) => T;
 
+/** `mayRead` limits the operations that span namespaces. */
 export function configOperations(
   { journal }: Pick<DirectParts, 'journal'>,
   store: ConfigStore,
+  mayRead: ScopeFilter = () => true,
 ): Implementation<ConfigOperations> {
   const recorded: Recorder = ({ namespace, application = DEFAULTS }, { actor }, text, result) => {
     journal.record({ kind: 'application', name: `${namespace}/${application}`, text }, actor.name);
@@ -36,7 +41,8 @@ export function configOperations(
     ...documents(store, recorded),
     ...releases(store, recorded),
     ...rollouts(store, recorded),
-    ...namespaces(store, recorded),
+    ...keys(store, recorded, mayRead),
+    ...namespaces(store, recorded, mayRead),
   };
 }
 
@@ -96,24 +102,51 @@ const documents = (store: ConfigStore, recorded: Recorder): Implementation<Docum
   removeSchema: ({ name, ...scope }, call) => store.setSchema(scope, name, undefined, noteOf({}, call)),
 });
 
+const keys = (store: ConfigStore, recorded: Recorder, mayRead: ScopeFilter): Implementation<KeyOperations> => ({
+  keys: ({ profiles, ...scope }, { signal }) => store.keys.list(scope, { profiles, signal }),
+  compareKeys: ({ profiles, source, ...scope }, { signal }) => store.keys.compare(scope, source, { profiles, signal }),
+  revealKey: async ({ key, profiles, ...scope }, call) =>
+    recorded(scope, call, `revealed ${key}`, {
+      text: await store.keys.reveal(scope, key, { profiles, signal: call.signal }),
+    }),
+  searchKeys: async ({ namespace, text }, { signal }) => {
+    const isWanted: ScopeFilter = (scope) => scope.namespace === (namespace ?? scope.namespace) && mayRead(scope);
+    return store.keys.search(text, (await store.listScopes({ signal })).filter(isWanted), { signal });
+  },
+});
+
 const releases = (store: ConfigStore, recorded: Recorder): Implementation<ReleaseOperations> => ({
-  publish: async ({ allowRefusals, emergency, rollout, source, strategy, wait, ...request }, call) => {
+  publish: async (
+    { allowRefusals, edits, emergency, promotedFrom, rollout, source, strategy, wait, ...request },
+    call,
+  ) => {
     const { signal, ...note } = noteOf(request, call);
     const result = await store.publish(
-      { ...contentOf(request), ...note, emergency, rollout: rollout as RolloutSpec, source, strategy, allowRefusals },
+      {
+        ...contentOf(request),
+        ...note,
+        edits,
+        promotedFrom,
+        emergency,
+        rollout: rollout as RolloutSpec,
+        source,
+        strategy,
+        allowRefusals,
+      },
       { wait, signal },
     );
     if (emergency === undefined) return result;
     return recorded(scopeOf(request), call, `forced release ${result.release.release} in an emergency`, result);
   },
   check: (request, { signal }) => store.check(contentOf(request), { signal }),
-  planRelease: ({ changes, emergency, rollback, rollout, strategy, ...request }, { signal }) => {
+  planRelease: ({ changes, edits, emergency, rollback, rollout, strategy, ...request }, { signal }) => {
     const content = { ...contentOf({ ...request, changes: [] }), changes: changes?.map(changeOf) };
     return store.planRelease(
-      { ...content, emergency, rollback, rollout: rollout as RolloutSpec, strategy },
+      { ...content, edits, emergency, rollback, rollout: rollout as RolloutSpec, strategy },
       { signal },
     );
   },
+  releaseChoices: async ({ namespace }, { signal }) => choicesUnder(await store.policy(namespace, { signal })),
   preflight: ({ defaults, timeoutMs, ...request }, { signal }) =>
     store.preflight(contentOf(request), { defaults: defaults?.map(changeOf), timeoutMs, signal }),
   history: async ({ before, limit, ...scope }, { signal }) => ({
@@ -162,7 +195,11 @@ const rollouts = (store: ConfigStore, recorded: Recorder): Implementation<Rollou
   abort: ({ reason, ...scope }, { signal }) => store.abort(scope, reason, { signal }),
 });
 
-const namespaces = (store: ConfigStore, recorded: Recorder): Implementation<NamespaceOperations> => ({
+const namespaces = (
+  store: ConfigStore,
+  recorded: Recorder,
+  mayRead: ScopeFilter,
+): Implementation<NamespaceOperations> => ({
   plan: async (request, { signal }) => {
     const scopes = request.scopes.map(({ documents: desired, ...scope }, i) => ({
       ...scope,
@@ -180,6 +217,9 @@ const namespaces = (store: ConfigStore, recorded: Recorder): Implementation<Name
     return recorded({ namespace }, call, text, await store.setPolicy(namespace, policy, { signal: call.signal }));
   },
   approvals: async ({ namespace }, { signal }) => ({ approvals: await store.approvals.list(namespace, { signal }) }),
+  pendingApprovals: async (_request, { signal }) => ({
+    approvals: await store.approvals.pending((namespace) => mayRead({ namespace }), { signal }),
+  }),
   approval: ({ id, namespace }, { signal }) => store.approvals.get(namespace, id, { signal }),
   approve: async ({ id, namespace }, call) =>
     recorded({ namespace }, call, `approved ${id}`, await store.approvals.approve(namespace, id, onBehalfOf(call))),

@@ -1,5 +1,6 @@
 import { type DiffableDocument, diffDocuments } from '../diff/documents.js';
 import type { DocumentFormat, SourceFormat } from '../documents.js';
+import { editDocuments, type EditTask } from '../editing/edit-documents.js';
 import * as secrets from '../encryption/encrypted-document.js';
 import { type EncryptionKey, KeyRing } from '../encryption/key-ring.js';
 import { namedValuesOf } from '../encryption/named-values.js';
@@ -38,6 +39,7 @@ export interface ParseTask {
 /** Work that may take long and needs nothing but its input. */
 export type Task =
   | ParseTask
+  | EditTask
   | { readonly kind: 'convert'; readonly format: SourceFormat; readonly content: string; readonly document: string }
   | { readonly kind: 'named-values'; readonly document: secrets.EncryptableDocument }
   | { readonly kind: 'compile'; readonly schema: string; readonly field: string }
@@ -63,6 +65,8 @@ export function perform(task: Task, onSchema?: (name: string) => void): unknown 
   switch (task.kind) {
     case 'parse':
       return PARSERS[task.how](task.format, task.content, task.document);
+    case 'edit':
+      return editDocuments(task);
     case 'convert':
       return toStoredFormat(task.format, task.content, task.document);
     case 'named-values':

@@ -64,7 +64,7 @@ export const isRespelled = (given: string): boolean =>
   isNumeral(given) && /\.\d*0$|e|^-0$/iu.test(given.trim()) && String(Number(given)) !== given.trim();
 
 /** The value as JSON. Properties and secrets are always strings. */
-function jsonOf(given: string, format: SettableFormat, isSecret: boolean, type: NumberType | undefined): string {
+export function jsonOf(given: string, format: SettableFormat, isSecret: boolean, type: NumberType | undefined): string {
   let parsed: unknown = given;
   try {
     parsed = JSON.parse(given);

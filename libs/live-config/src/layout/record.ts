@@ -77,9 +77,10 @@ export function describeRecord(record: ReleaseRecord): ReleaseInfo {
     encrypted,
   }));
   const schemas = Object.keys(record.schemas);
-  const { approvedBy, emergency, isGradual, source } = record;
+  const { approvedBy, emergency, isGradual, promotedFrom, source } = record;
   const origin = {
     ...(source && { source }),
+    ...(promotedFrom && { promotedFrom }),
     ...(approvedBy && { approvedBy }),
     ...(emergency && { emergency }),
     ...(isGradual && { staged: isGradual }),

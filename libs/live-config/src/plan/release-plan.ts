@@ -19,8 +19,11 @@ export async function planRelease(
 ): Promise<ReleasePlan> {
   const { emergency, rollout, schemas = {}, strategy } = request;
   const scope = checkScope(request.scope);
-  if (rollback !== undefined && ((changes ?? emergency) !== undefined || Object.keys(schemas).length > 0))
-    throw new InvalidInputError('rollback', 'cannot be combined with changes, schemas or emergency');
+  if (
+    rollback !== undefined &&
+    ((changes ?? request.edits ?? emergency) !== undefined || Object.keys(schemas).length > 0)
+  )
+    throw new InvalidInputError('rollback', 'cannot be combined with changes, edits, schemas or emergency');
   let planned!: PlannedRelease;
   const maker = { ...given, isRehearsal: true, onPlanned: (each: PlannedRelease): void => void (planned = each) };
   const { release, warnings = [] } = await (rollback === undefined

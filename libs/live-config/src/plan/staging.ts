@@ -11,6 +11,8 @@ import type { PlannedGroup } from './planned-group.js';
 import type { StagingPlan } from './types.js';
 
 const NAMES_MAX = 100;
+const NO_PROCESS =
+  'no process is present, so the rollout fails at its timeout unless one starts; a named strategy, such as canary, would be skipped';
 
 /** What the rules must know about a change. */
 export interface StagedChange extends RolloutChoice {
@@ -68,7 +70,7 @@ function whySkipped(change: StagedChange, stages: readonly StageSpec[], groups: 
 /** A stage with only a percentage needs no warning, because it always gets a canary. */
 function unmatchedStages(stages: readonly StageSpec[], groups: readonly Group[]): string[] {
   const subscribers = groups.flatMap(({ members }) => [...members.keys()]);
-  if (subscribers.length === 0) return [];
+  if (subscribers.length === 0) return stages.every(({ gate }) => gate === undefined) ? [] : [NO_PROCESS];
   return stages.flatMap(({ select }, i) => {
     if (!('labels' in select) || subscribers.some((one) => hasLabels(select, one))) return [];
     const labels = Object.entries(select.labels).map(([key, values]) => `${key}=${[values].flat().join('|')}`);

@@ -60,7 +60,7 @@ export interface StagingPlan {
 /** One change of one scope: either documents and schemas, or a rollback. */
 export interface ReleasePlanRequest extends Pick<
   ReleaseRequest,
-  'emergency' | 'rollout' | 'schemas' | 'scope' | 'strategy'
+  'edits' | 'emergency' | 'rollout' | 'schemas' | 'scope' | 'strategy'
 > {
   readonly changes?: ReleaseRequest['changes'] | undefined;
   /** Plans a rollback to `release`, by default to the previous one. */

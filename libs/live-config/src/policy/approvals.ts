@@ -4,20 +4,21 @@ import { diffInBackground } from '../background/offload.js';
 import type { DocumentDiff } from '../diff/documents.js';
 import { type ConfigClient, withSignal } from '../ensemble/client-port.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
-import { ConflictError, ForbiddenError } from '../errors.js';
+import { ConflictError, ForbiddenError, LiveConfigError } from '../errors.js';
 import { EMPTY_RECORD } from '../layout/record.js';
 import { checkName, checkText, documentId } from '../names.js';
 import { readDocuments } from '../store/reading/levels.js';
-import type { Publisher } from '../store/publishing/publisher.js';
+import type { PlannedRelease, Publisher } from '../store/publishing/publisher.js';
 import { isRace } from '../store/publishing/release-writer.js';
 import type { Remover } from '../store/publishing/remover.js';
 import { identitiesOf } from './identity.js';
-import type { Approval, Decision, Proposal, ProposalStore } from './proposal-store.js';
+import type { Approval, Decision, Proposal, ProposalStore, ProposedChange } from './proposal-store.js';
+import type { StagingPlan } from '../plan/types.js';
 
 type Call = Pick<CallOptions, 'signal'>;
 
 /** An approval with what its reviewer needs to see. Both lists are empty after the decision. */
-export interface ApprovalDetails extends Approval {
+export interface ApprovalDetails extends Approval, StagingPlan {
   /** The changes to the documents, with secrets masked. */
   readonly documents: readonly DocumentDiff[];
   readonly schemaDiffs: readonly DocumentDiff[];
@@ -52,13 +53,22 @@ export class Approvals {
     return (await this.#in.proposals.list(checkName('namespace', namespace), signal)).map(({ approval }) => approval);
   }
 
+  /** Lists the pending approvals of all namespaces that `isWanted` accepts, newest first. */
+  async pending(isWanted: (namespace: string) => boolean = () => true, { signal }: Call = {}): Promise<Approval[]> {
+    const all: Approval[] = [];
+    for (const namespace of (await this.#in.proposals.namespaces(signal)).filter(isWanted))
+      all.push(...(await this.list(namespace, { signal })).filter(({ status }) => status === 'pending'));
+    return all.sort((a, b) => b.createdAtMs - a.createdAtMs);
+  }
+
   /** @throws NotFoundError */
   async get(namespace: string, id: string, { signal }: Call = {}): Promise<ApprovalDetails> {
     const { proposals, reader } = this.#in;
     const { approval } = await this.#find(namespace, id, signal);
     if (approval.decision !== undefined) return { ...approval, documents: [], schemaDiffs: [] };
     const { base, scope } = approval;
-    const { draft } = await proposals.changeOf(approval, signal);
+    const change = await proposals.changeOf(approval, signal);
+    const { draft } = change;
     const inline = Object.fromEntries(
       (draft?.contents ?? []).map(({ bytes, ref }) => [ref.hash, bytes.toString('base64')]),
     );
@@ -75,7 +85,27 @@ export class Approvals {
       })),
     );
     const documents = await diffInBackground(scope, before!.documents, after!.documents);
-    return { ...approval, documents, schemaDiffs: await diffInBackground(scope, before!.schemas, after!.schemas) };
+    const schemaDiffs = await diffInBackground(scope, before!.schemas, after!.schemas);
+    return { ...approval, documents, schemaDiffs, ...(await this.#rehearse(approval, change, signal)) };
+  }
+
+  /** Returns the stages that an approval would start now. If it would be refused, there are none, and approving says why. */
+  async #rehearse(
+    { changes, comment, scope, status }: Approval,
+    { draft, ...how }: ProposedChange,
+    signal: AbortSignal | undefined,
+  ): Promise<StagingPlan> {
+    if (draft === undefined || status !== 'pending') return {};
+    let plan: StagingPlan = {};
+    const onPlanned = ({ staging: { state: _state, warnings: _warnings, ...staging } }: PlannedRelease): void =>
+      void (plan = staging);
+    const options = { ...how, comment, signal, onPlanned, isRehearsal: true, skipsValidation: true };
+    try {
+      await this.#in.publisher.make(scope, async () => draft, changes.map(documentId), options);
+    } catch (error) {
+      if (!(error instanceof LiveConfigError)) throw error;
+    }
+    return plan;
   }
 
   /**
@@ -91,7 +121,7 @@ export class Approvals {
     if (identities.some((identity) => proposal.identities.includes(identity))) {
       throw new ForbiddenError(`${decision.by} has proposed ${id}; another identity must approve it`);
     }
-    const { author, base: expectedRelease, changes, comment, scope } = proposal.approval;
+    const { author, base: expectedRelease, changes, comment, promotedFrom, scope } = proposal.approval;
     const { draft, force, ...how } = await proposals.changeOf(proposal.approval, signal);
     const approved = (release?: number): Proposal =>
       decided(proposal, 'approved', { ...decision, ...(release && { release }) });
@@ -107,7 +137,7 @@ export class Approvals {
     // The approval is read again before each attempt, so that a rejection that came first is reported as such.
     const make = () => this.#pending(namespace, id, signal).then(() => draft);
     const approval = { by: decision.by, writes: (release: number) => proposals.deciding(approved(release)) };
-    const options = { ...how, author, comment, expectedRelease, approval, signal };
+    const options = { ...how, author, comment, expectedRelease, approval, promotedFrom, signal };
     return approved((await publisher.make(scope, make, changes.map(documentId), options)).release.release).approval;
   }
 

@@ -9,6 +9,8 @@ import { checkPolicy, type NamespacePolicy, NO_POLICY } from './policy.js';
 
 /** A znode below the policy stands for `emergencyRequiresAdmin`, because 263d0b71 takes a policy with an unknown field for damaged. */
 const EMERGENCY_MARK = 'emergency-requires-admin';
+/** `environmentKeys` has a znode of its own for the same reason. */
+const ENVIRONMENT_KEYS = 'environment-keys';
 
 /** Keeps policies outside their namespaces, where earlier releases would take them for applications. */
 export class PolicyStore {
@@ -26,11 +28,22 @@ export class PolicyStore {
     return this.readLocal(namespace, signal);
   }
 
-  /** Works like `read`, and also reads `emergencyRequiresAdmin`, which an ordinary release does not need. @throws IntegrityError */
+  /** Works like `read`, and also reads the fields that an ordinary release does not need. @throws IntegrityError */
   async readWhole(namespace: string, signal?: AbortSignal): Promise<NamespacePolicy> {
     const policy = await this.read(namespace, signal);
     const mark = await this.#client.exists(`${this.#home}/${namespace}/${EMERGENCY_MARK}`, withSignal(signal));
-    return mark === undefined ? policy : { ...policy, emergencyRequiresAdmin: true };
+    const environmentKeys = await this.readEnvironmentKeys(namespace, signal);
+    return {
+      ...policy,
+      ...(mark && { emergencyRequiresAdmin: true }),
+      ...(environmentKeys.length > 0 && { environmentKeys }),
+    };
+  }
+
+  /** @throws IntegrityError */
+  async readEnvironmentKeys(namespace: string, signal?: AbortSignal): Promise<readonly string[]> {
+    const path = `${this.#home}/${namespace}/${ENVIRONMENT_KEYS}`;
+    return policyIn(await this.#client.getOrUndefined(path, withSignal(signal)), path).environmentKeys ?? [];
   }
 
   /** Reads a policy as the connected member has it, for a caller that has already synced. @throws IntegrityError */
@@ -60,13 +73,22 @@ export class PolicyStore {
 
   async write(
     namespace: string,
-    { emergencyRequiresAdmin, ...policy }: NamespacePolicy,
+    { emergencyRequiresAdmin, environmentKeys, ...policy }: NamespacePolicy,
     signal?: AbortSignal,
   ): Promise<void> {
     await this.#writeRecord(namespace, policy, signal);
-    const mark = `${this.#home}/${namespace}/${EMERGENCY_MARK}`;
-    if (emergencyRequiresAdmin === true) await createIfAbsent(this.#client, mark, null, signal);
-    else if (await this.#client.exists(mark, withSignal(signal))) await this.#client.delete(mark, withSignal(signal));
+    const home = `${this.#home}/${namespace}`;
+    await this.#writeField(`${home}/${EMERGENCY_MARK}`, emergencyRequiresAdmin === true ? '' : undefined, signal);
+    await this.#writeField(`${home}/${ENVIRONMENT_KEYS}`, environmentKeys && encodeRecord({ environmentKeys }), signal);
+  }
+
+  /** Writes the znode of one field, or deletes it if there is no text. */
+  async #writeField(path: string, text: string | undefined, signal: AbortSignal | undefined): Promise<void> {
+    if (text === undefined) {
+      if (await this.#client.exists(path, withSignal(signal))) await this.#client.delete(path, withSignal(signal));
+    } else if (!(await createIfAbsent(this.#client, path, Buffer.from(text), signal))) {
+      await this.#client.set(path, Buffer.from(text), withSignal(signal));
+    }
   }
 
   async #writeRecord(namespace: string, policy: NamespacePolicy, signal: AbortSignal | undefined): Promise<void> {

@@ -1,8 +1,9 @@
 import { checkFlag } from '../check-value.js';
 import { InvalidInputError, TooLargeError } from '../errors.js';
-import { checkName } from '../names.js';
+import { checkName, checkText } from '../names.js';
 import { checkOptionNames } from '../option-names.js';
 import { AUTO, checkRolloutSpec, objectAt, type RolloutSpec } from '../rollout/spec.js';
+import { limits } from '../limits.js';
 
 const STRATEGIES_MAX = 32;
 
@@ -16,6 +17,19 @@ export interface NamespacePolicy {
   readonly requireApproval: boolean;
   /** Only admins may force a new release in an emergency. That is always so if the namespace requires approval. */
   readonly emergencyRequiresAdmin?: boolean | undefined;
+  /** The keys that belong to this environment, such as `db` or `*.url`. A promotion copies them only if it names them. */
+  readonly environmentKeys?: readonly string[] | undefined;
+}
+
+/** What the policy lets a writer choose for a release. */
+export interface ReleaseChoices {
+  /** The strategies that a release may name. */
+  readonly strategies: readonly string[];
+  /** If this is set, a release can neither go to all subscribers at once, nor have stages of its own. */
+  readonly requiredStrategy?: string | undefined;
+  readonly requiresApproval: boolean;
+  /** The role that an emergency release requires. */
+  readonly emergencyRole: 'admin' | 'writer';
 }
 
 export const NO_POLICY: NamespacePolicy = { strategies: {}, requireApproval: false };
@@ -39,16 +53,22 @@ export function checkPolicy(policy: Partial<NamespacePolicy>, gates?: readonly s
     requiredStrategy: true,
     requireApproval: true,
     emergencyRequiresAdmin: true,
+    environmentKeys: true,
   } as const;
   const {
     emergencyRequiresAdmin = false,
+    environmentKeys = [],
     requireApproval = false,
     requiredStrategy,
     strategies = {},
   } = checkOptionNames(objectAt('policy', policy), names);
   checkFlag('requireApproval', requireApproval);
   checkFlag('emergencyRequiresAdmin', emergencyRequiresAdmin);
-  const rules = { requireApproval, ...(emergencyRequiresAdmin && { emergencyRequiresAdmin }) };
+  const rules = {
+    requireApproval,
+    ...(emergencyRequiresAdmin && { emergencyRequiresAdmin }),
+    ...(checkKeyPatterns(environmentKeys).length > 0 && { environmentKeys }),
+  };
   const entries = Object.entries(objectAt('strategies', strategies));
   if (entries.length > STRATEGIES_MAX) throw new TooLargeError('number of strategies', entries.length, STRATEGIES_MAX);
   const checked = Object.fromEntries(
@@ -57,6 +77,25 @@ export function checkPolicy(policy: Partial<NamespacePolicy>, gates?: readonly s
   if (requiredStrategy === undefined) return { strategies: checked, ...rules };
   strategyNamed(checked, 'requiredStrategy', requiredStrategy);
   return { strategies: checked, requiredStrategy, ...rules };
+}
+
+function checkKeyPatterns(patterns: unknown): readonly string[] {
+  if (!Array.isArray(patterns) || patterns.includes(''))
+    throw new InvalidInputError('environmentKeys', 'must be a list of keys, such as [db, "*.url"]');
+  if (patterns.length > limits.environmentKeysMax)
+    throw new TooLargeError('number of environmentKeys', patterns.length, limits.environmentKeysMax);
+  return (patterns as string[]).map((pattern, i) => checkText(`environmentKeys[${i}]`, pattern, limits.keyLengthMax));
+}
+
+export function choicesUnder(policy: NamespacePolicy): ReleaseChoices {
+  const { emergencyRequiresAdmin = false, requireApproval, requiredStrategy, strategies } = policy;
+  return {
+    strategies:
+      requiredStrategy === undefined ? Object.keys({ ...BUILT_IN_STRATEGIES, ...strategies }) : [requiredStrategy],
+    requiredStrategy,
+    requiresApproval: requireApproval,
+    emergencyRole: emergencyRequiresAdmin || requireApproval ? 'admin' : 'writer',
+  };
 }
 
 /** Checks a rollout that was read from a file. @throws InvalidInputError | TooLargeError */

@@ -48,6 +48,8 @@ export interface Approval {
   readonly changes: readonly DocumentChangeInfo[];
   /** The names of the schemas that the proposal adds, changes or removes. */
   readonly schemas: readonly string[];
+  /** Where promoted values came from, as the proposer has stated it. */
+  readonly promotedFrom?: string | undefined;
   readonly decision?: Decision;
 }
 
@@ -120,6 +122,11 @@ export class ProposalStore {
       }
       throw new ApprovalRequiredError(id, describeScope(scope));
     }
+  }
+
+  /** Lists the namespaces that have had a proposal. */
+  namespaces(signal?: AbortSignal): Promise<string[]> {
+    return childrenOf(this.#client, `${this.#reader.root}/_approvals`, signal);
   }
 
   /** Newest first. Damaged ones are left out. */

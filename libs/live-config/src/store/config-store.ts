@@ -6,7 +6,7 @@ import type { KeyRing } from '../encryption/key-ring.js';
 import { type ConfigClient, withSignal } from '../ensemble/client-port.js';
 import { childrenOf } from '../ensemble/ensure-znodes.js';
 import { ScopeReader } from '../ensemble/scope-reader.js';
-import { InvalidInputError } from '../errors.js';
+import { ConfigKeys } from '../keys/config-keys.js';
 import { isApplicationNode, scopeOf } from '../layout/paths.js';
 import {
   checkDocumentKey,
@@ -20,12 +20,11 @@ import {
   type Target,
 } from '../names.js';
 import { checkOptionNames } from '../option-names.js';
-import { checkMs } from '../subscription/subscription-settings.js';
-import type { Draft } from './publishing/draft.js';
+import { preflightChanges } from './publishing/preflight-changes.js';
 import { rollBackInEmergency, type RollbackMaker, rollBackTo } from './publishing/rollbacks.js';
 import { planRelease } from '../plan/release-plan.js';
 import type { Group } from '../rollout/groups.js';
-import { type Candidate, Preflight, type PreflightOptions, type PreflightReport } from './subscribers/preflight.js';
+import { Preflight, type PreflightOptions, type PreflightReport } from './subscribers/preflight.js';
 import { Planner } from '../plan/planner.js';
 import type { NamespacePlan, PlanOptions, PlanRequest, ReleasePlan, ReleasePlanRequest } from '../plan/types.js';
 import { Approvals } from '../policy/approvals.js';
@@ -45,7 +44,7 @@ import { changeSchema, checkSchemaName, reencryptAll } from './publishing/releas
 import { ReleaseWriter } from './publishing/release-writer.js';
 import { ReleaseCheck } from './publishing/release-check.js';
 import { checkRelease, type HistoryOptions, ReleaseHistory } from './reading/release-history.js';
-import { type PlannedRelease, Publisher } from './publishing/publisher.js';
+import { Publisher } from './publishing/publisher.js';
 import { Remover } from './publishing/remover.js';
 import { Repairer } from './maintenance/repairer.js';
 import { Rollouts } from './publishing/rollouts.js';
@@ -89,6 +88,8 @@ import type {
 export class ConfigStore {
   /** The changes that wait for a second identity, in namespaces whose policy requires that. */
   readonly approvals: Approvals;
+  /** Lists, searches and compares single keys. */
+  readonly keys: ConfigKeys;
   readonly #client: ConfigClient;
   readonly #keys: KeyRing | undefined;
   readonly #reader: ScopeReader;
@@ -145,6 +146,7 @@ export class ConfigStore {
       gates,
       logger,
     });
+    this.keys = new ConfigKeys({ reader, ring: keys, policies: this.#policies, subscribers: this.#subscribers });
     this.approvals = new Approvals({
       client,
       reader,
@@ -237,26 +239,7 @@ export class ConfigStore {
    * `publish`
    */
   async preflight(request: ReleaseRequest, options: PreflightOptions = {}): Promise<PreflightReport> {
-    const {
-      defaults,
-      timeoutMs = 5000,
-      signal,
-    } = checkOptionNames(options, { defaults: true, timeoutMs: true, signal: true });
-    checkMs('timeoutMs', timeoutMs);
-    const { application, namespace } = checkScope(request.scope);
-    if (defaults !== undefined && application === undefined) {
-      throw new InvalidInputError('defaults', 'requires an application as the scope');
-    }
-    const candidateOf = async (one: ReleaseRequest): Promise<Candidate> => {
-      let draft!: Draft;
-      const onPlanned = (planned: PlannedRelease): void => void ({ draft } = planned);
-      const maker = { ...this.#releaseMaker(true), onPlanned, skipsValidation: defaults !== undefined };
-      const { release } = (await releaseChanges(one, { signal }, maker)).release;
-      return { scope: checkScope(one.scope), release, draft };
-    };
-    const own = await candidateOf(request);
-    const shared = defaults && (await candidateOf({ scope: { namespace }, changes: defaults }));
-    return this.#preflight.ask({ ...own, defaults: shared }, timeoutMs, signal);
+    return preflightChanges(request, options, this.#releaseMaker(true), this.#preflight);
   }
 
   /** Returns what publishing a change or a rollback would do now: the changed values, the stages and their canaries. @throws as `publish` */

@@ -41,6 +41,8 @@ const NOTE: OptionNames<Omit<ReleaseNote, 'signal'>> = {
 export const RELEASE_REQUEST: OptionNames<ReleaseRequest> = {
   scope: true,
   changes: true,
+  edits: true,
+  promotedFrom: true,
   schemas: true,
   ...NOTE,
   rollout: true,

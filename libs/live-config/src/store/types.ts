@@ -9,6 +9,7 @@ import type { RolloutSpec } from '../rollout/spec.js';
 import type { RolloutOutcome, RolloutState } from '../rollout/state.js';
 import type { ConfigValidator } from '../validation/validate.js';
 import type { PlannedGroup } from '../plan/planned-group.js';
+import type { KeyEdit } from '../keys/types.js';
 
 /** The options of a `ConfigStore`. All of them have a default. */
 export interface ConfigStoreOptions {
@@ -48,6 +49,10 @@ export interface PromoteOptions extends Pick<CallOptions, 'signal'> {
 export interface ReleaseRequest {
   readonly scope: Scope | string;
   readonly changes: readonly DocumentChange[];
+  /** Changes of single keys, which apply after `changes`. */
+  readonly edits?: readonly KeyEdit[] | undefined;
+  /** Where the values come from, such as `staging:shop/cart release 7`. The history keeps this text. */
+  readonly promotedFrom?: string | undefined;
   /** The JSON Schemas that the same release binds, by document name or `*` for the merged tree. `undefined` removes a schema. */
   readonly schemas?: Readonly<Record<string, unknown>> | undefined;
   readonly author?: string | undefined;
@@ -189,6 +194,8 @@ export interface DocumentChangeInfo extends DocumentKey {
 /** How a release came about. */
 export interface ReleaseOrigin {
   readonly source?: ReleaseSource | undefined;
+  /** Where promoted values came from, as their publisher has stated it. */
+  readonly promotedFrom?: string | undefined;
   /** The identity that approved the release, in a namespace that requires approval. */
   readonly approvedBy?: string | undefined;
   /** Set for an emergency release or rollback, to which the policy of the namespace does not apply. */

@@ -1,3 +1,5 @@
+import { beginningsOf } from '../values/dotted-keys.js';
+
 /**
  * A process may be unable to apply a good release while it runs. Acknowledgements carry only an error text, so this prefix marks that case.
  */
@@ -8,6 +10,14 @@ export const restartReason = (paths: readonly string[]): string => `${NEEDS_REST
 
 /** Such a rejection does not count against the release. A new process still starts on the release, and a rollout waits for that. */
 export const needsRestart = (error: string): boolean => error.startsWith(NEEDS_RESTART);
+
+/** Returns a test of whether any of these rejections names a key. They may name it by its path, its section or its variable. */
+export function restartTestOf(errors: readonly string[]): (key: string) => boolean {
+  const plain = (name: string): string => name.toLowerCase().replace(/[^\p{L}\d]/gu, '');
+  const names = errors.filter(needsRestart).flatMap((error) => error.slice(restartReason([]).length).split(', '));
+  const waiting = new Set(names.map(plain));
+  return (key) => waiting.size > 0 && [key, ...beginningsOf(key)].some((name) => waiting.has(plain(name)));
+}
 
 /** What a process that has taken a release cannot vouch for. */
 export interface Reservations {

@@ -20,6 +20,7 @@ const RESOLVER = /^(\d{1,3}(\.\d{1,3}){3}|\[[0-9A-Fa-f:.]+\])(:\d{1,5})?$/;
 const ISSUER = /^(https:\/\/|http:\/\/(localhost|127(\.\d{1,3}){3}|\[::1\])(:|\/|$))\S*$/;
 const URL_OF_HTTP = /^https?:\/\/[^\s/?#]+[^\s?#]*$/;
 const TRUST_DOMAIN = /^[a-z0-9._-]{1,255}$/;
+const ENVIRONMENT_LINK = /^[A-Za-z0-9][\w.-]*=https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/;
 const FILE = /\S/;
 const CHECK_INTERVAL_MS = { min: limits.checkIntervalMsMin, max: limits.checkIntervalMsMax };
 const CHECK_TIMEOUT_MS = { min: limits.checkTimeoutMsMin, max: limits.checkTimeoutMsMax };
@@ -55,6 +56,18 @@ export class PlatformSettings {
   /** The region that the platform serves. DNS and xDS prefer its instances, and the platform stays ready while the region is cut off. */
   @TextSetting('region', NAME_PATTERN, 'a name such as eu-west')
   region: string | undefined = undefined;
+
+  /** The name of this environment, which every page of the console shows. */
+  @TextSetting('environment.name', NAME_PATTERN, 'a name such as staging')
+  environmentName: string | undefined = undefined;
+
+  /** The colour in which the console shows that name. */
+  @ChoiceSetting('environment.color', ['blue', 'gray', 'green', 'orange', 'red', 'violet', 'yellow'])
+  environmentColor = 'blue';
+
+  /** The consoles of all environments. The console links to the others, and can promote keys to them. */
+  @WordsSetting('environment.links', ENVIRONMENT_LINK, 'entries such as prod=https://corral.example.net')
+  environmentLinks: readonly string[] = [];
 
   @AddressSetting('http.address')
   httpAddress = '127.0.0.1';

@@ -6,6 +6,7 @@ import {
   theNamespace,
 } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
+import { choicesUnder } from '@corral/live-config/internal';
 import { Journal } from '@corral/recipes/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
@@ -30,8 +31,12 @@ export class ConfigService extends ApiService<ConfigOperations> {
     super(CONFIG, ensemble);
     const direct = configOperations({ journal }, store);
     const on = (other: ConfigStore): typeof direct => (other === store ? direct : configOperations({ journal }, other));
+    const limitedTo = ({ call }: ServedCall): typeof direct =>
+      configOperations({ journal }, store, (scope) => mayDo(call.caller, 'reader', theNamespace(scope)));
     this.operations = {
       ...direct,
+      searchKeys: (request, served) => limitedTo(served).searchKeys(request, served),
+      pendingApprovals: (request, served) => limitedTo(served).pendingApprovals(request, served),
       publish: (request, served) =>
         request.emergency === undefined
           ? direct.publish(request, served)
@@ -58,8 +63,8 @@ export class ConfigService extends ApiService<ConfigOperations> {
   async #authorizeEmergency(namespace: string, { call, signal }: ServedCall): Promise<void> {
     // A damaged policy must not stop an admin.
     if (mayDo(call.caller, 'admin', theNamespace({ namespace }))) return;
-    const { emergencyRequiresAdmin = false, requireApproval } = await this.store.policy(namespace, { signal });
-    if (emergencyRequiresAdmin || requireApproval) authorize(call.caller, 'admin', theNamespace({ namespace }));
+    const { emergencyRole } = choicesUnder(await this.store.policy(namespace, { signal }));
+    if (emergencyRole === 'admin') authorize(call.caller, 'admin', theNamespace({ namespace }));
   }
 
   protected override observe({ isRead }: DeclaredOperation, answer: unknown): unknown {

@@ -1,8 +1,8 @@
 import type { Approval, ApprovalDetails, NamespacePlan, NamespacePolicy } from '@corral/live-config';
 import { limits } from '@corral/live-config/internal';
-import { FlagField, NameField, ObjectField, PartField, PartsField, TextField } from '../input/fields.js';
-import type { Feature, Operation } from '../operation.js';
-import { theNamespace } from '../subject.js';
+import { FlagField, NameField, ObjectField, PartField, PartsField, TextField, TextsField } from '../input/fields.js';
+import type { Feature, Nothing, Operation } from '../operation.js';
+import { anyGrant, theNamespace } from '../subject.js';
 import { ChangeDto } from './release-inputs.js';
 import type { ApprovalList } from './responses.js';
 import { RolloutDto } from './rollouts.js';
@@ -64,6 +64,15 @@ export class PolicyDto {
 
   @FlagField({ description: 'Only admins may force a new release in an emergency', optional: true })
   readonly emergencyRequiresAdmin?: boolean;
+
+  @TextsField({
+    description: 'Keys that belong to this environment, which a promotion copies only by name; * stands for any text',
+    optional: true,
+    max: limits.environmentKeysMax,
+    lengthMax: limits.keyLengthMax,
+    example: ['db', '*.url'],
+  })
+  readonly environmentKeys?: readonly string[];
 }
 
 export class RejectDto {
@@ -81,6 +90,7 @@ export interface NamespaceOperations {
   readonly policy: Operation<NamespaceRef, NamespacePolicy>;
   readonly setPolicy: Operation<NamespaceRef & PolicyDto, NamespacePolicy>;
   readonly approvals: Operation<NamespaceRef, ApprovalList>;
+  readonly pendingApprovals: Operation<Nothing, ApprovalList>;
   readonly approval: Operation<ApprovalRef, ApprovalDetails>;
   readonly approve: Operation<ApprovalRef, Approval>;
   readonly reject: Operation<ApprovalRef & RejectDto, Approval>;
@@ -125,9 +135,16 @@ export const NAMESPACE_OPERATIONS: Feature<NamespaceOperations>['operations'] = 
     role: 'reader',
     on: theNamespace,
   },
+  pendingApprovals: {
+    id: 'listPendingApprovals',
+    summary: 'List the changes that wait for approval in all namespaces, newest first',
+    http: 'GET /v1/config/approvals',
+    role: 'reader',
+    on: anyGrant,
+  },
   approval: {
     id: 'getApproval',
-    summary: 'Get a proposed change with its diff',
+    summary: 'Get a proposed change with its diff and stages',
     http: `GET ${APPROVAL_PATH}`,
     role: 'reader',
     on: theNamespace,

@@ -17,6 +17,7 @@ import {
   TextField,
 } from '../input/fields.js';
 import { WAIT_MS_MAX } from '../operation.js';
+import { KeyEditDto } from './keys.js';
 import { RolloutDto } from './rollouts.js';
 import { RELEASE_MAX } from './scope.js';
 
@@ -30,6 +31,11 @@ const STRATEGY = {
 const ALLOW_REFUSALS = {
   description: 'The release is meant to refuse more requests, so the gates compare only failures',
   optional: true,
+};
+const EDITS = {
+  description: 'Changes of single keys, which apply after the changes of documents',
+  optional: true,
+  max: limits.keysMax,
 };
 const SCHEMAS = {
   description:
@@ -157,8 +163,23 @@ export class SourceDto {
 /** A request to publish a release. Either all of its changes are applied, or none. */
 @FastPath()
 export class PublishDto extends ReleaseNoteDto {
-  @PartsField(() => ChangeDto, { description: 'What changes; may be empty only with schemas', max: limits.changesMax })
+  @PartsField(() => ChangeDto, {
+    description: 'What changes; may be empty only with edits or schemas',
+    max: limits.changesMax,
+  })
   readonly changes!: readonly ChangeDto[];
+
+  @PartsField(() => KeyEditDto, EDITS)
+  readonly edits?: readonly KeyEditDto[];
+
+  @TextField({
+    description: 'Where promoted values come from, for the history',
+    optional: true,
+    min: 1,
+    max: limits.commentLengthMax,
+    example: 'staging:shop/cart release 7',
+  })
+  readonly promotedFrom?: string;
 
   @ObjectField(SCHEMAS)
   readonly schemas?: Readonly<Record<string, unknown>>;
@@ -200,6 +221,9 @@ export class PlannedRollbackDto {
 export class PlanReleaseDto {
   @PartsField(() => ChangeDto, { description: 'What would change', optional: true, max: limits.changesMax })
   readonly changes?: readonly ChangeDto[];
+
+  @PartsField(() => KeyEditDto, EDITS)
+  readonly edits?: readonly KeyEditDto[];
 
   @ObjectField(SCHEMAS)
   readonly schemas?: Readonly<Record<string, unknown>>;

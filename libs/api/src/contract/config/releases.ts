@@ -1,6 +1,7 @@
 import type {
   AcknowledgementReport,
   PreflightReport,
+  ReleaseChoices,
   ReleaseInfo,
   ReleasePlan,
   ReleaseResult,
@@ -30,6 +31,7 @@ export interface ReleaseOperations {
   readonly check: Operation<Scope & CheckReleaseDto, ReleaseInfo>;
   /** Returns what `publish` or `rollback` would do now, and writes nothing. */
   readonly planRelease: Operation<Scope & PlanReleaseDto, ReleasePlan>;
+  readonly releaseChoices: Operation<Scope, ReleaseChoices>;
   readonly preflight: Operation<Scope & PreflightDto, PreflightReport>;
   readonly history: Operation<Scope & HistoryQuery, ReleaseList>;
   readonly release: Operation<ReleaseRef, ReleaseInfo>;
@@ -81,6 +83,13 @@ export const RELEASE_OPERATIONS: Feature<ReleaseOperations>['operations'] = {
     on: theNamespace,
     effect: 'reads',
     workMs: RELEASE_WORK_MS,
+  },
+  releaseChoices: {
+    id: 'getReleaseChoices',
+    summary: 'Get the strategies and options that the policy allows for a release',
+    http: `GET ${SCOPE_PATH}/release-choices`,
+    role: 'reader',
+    on: theNamespace,
   },
   preflight: {
     id: 'preflightRelease',

@@ -136,3 +136,8 @@ export interface Reencryption {
   /** Why the release was not staged, although a strategy is required. */
   readonly strategySkipped?: string | undefined;
 }
+
+export interface RevealedKey {
+  /** The value as an edit takes it, with `{encrypt}` before each secret. */
+  readonly text: string;
+}

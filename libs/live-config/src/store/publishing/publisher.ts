@@ -60,6 +60,7 @@ export interface ReleaseOptions extends RollbackOptions {
   /** A rehearsal passes its plan to this function. */
   readonly onPlanned?: ((planned: PlannedRelease) => void) | undefined;
   readonly source?: ReleaseSource | undefined;
+  readonly promotedFrom?: string | undefined;
   /** Exempts the release from the policy of the namespace. */
   readonly isEmergency?: boolean;
   /** The identity that has approved the release, and the writes that record the approval. */
@@ -114,7 +115,7 @@ export class Publisher {
     call: CheckCall,
   ): Commit {
     const { approval, author, comment, expectedRelease, fence, repeats, signal, source } = options;
-    const { isEmergency = false, isRehearsal = false } = options;
+    const { isEmergency = false, isRehearsal = false, promotedFrom } = options;
     const { check } = this.#in;
     return {
       scope,
@@ -129,6 +130,7 @@ export class Publisher {
         isRehearsal && options.skipsValidation === true ? [] : check.check(scope, made, draft, call),
       origin: {
         ...(source && { source: checkSource(source) }),
+        ...(promotedFrom && { promotedFrom: checkText('promotedFrom', promotedFrom) }),
         ...(approval && { approvedBy: approval.by }),
         ...(isEmergency && { emergency: true }),
       },
@@ -237,6 +239,7 @@ export class Publisher {
       createdAtMs,
       changes,
       schemas,
+      ...(options.promotedFrom && { promotedFrom: options.promotedFrom }),
     } as const;
     const { documents, contents, rollbackOf, sources } = draft;
     const proposed = {

@@ -17,6 +17,7 @@ import { nullWarnings } from './null-warnings.js';
 import type { Publisher, ReleaseOptions } from './publisher.js';
 import { checkRequest } from '../store-options.js';
 import type { PublishOptions, ReleaseRequest, ReleaseResult } from '../types.js';
+import { resolveEdits } from '../../keys/resolve-edits.js';
 
 /** How the changes of a request become a release. */
 export interface ReleaseMaker {
@@ -44,7 +45,10 @@ export async function releaseChanges(
   if (request.expectedRelease !== undefined)
     checkWhole('expectedRelease', request.expectedRelease, 0, limits.releaseMax);
   const budget = budgetOf(scope);
-  const changes = await prepareChanges(request.changes, scope, keys, budget);
+  const edited = request.edits?.length
+    ? await resolveEdits(request, { scope, keys, reader, signal }, budget)
+    : undefined;
+  const changes = await prepareChanges((edited ?? request).changes, scope, keys, budget);
   const pace = new Pace();
   const schemas: DraftBuilder[] = [];
   for (const [name, schema] of Object.entries(request.schemas ?? {})) {
@@ -57,6 +61,7 @@ export async function releaseChanges(
   const contentHashes = changes.flatMap(({ entry }) => entry?.content.hash ?? []);
   const note = {
     ...request,
+    expectedRelease: (edited ?? request).expectedRelease,
     budget,
     isRehearsal,
     skipsValidation,
@@ -72,7 +77,7 @@ export async function releaseChanges(
     const inherited = await readInherited(secrets, atHand?.defaults);
     const kept = await keepSecrets(changes, base, inherited, secrets);
     warnings = kept.flatMap((change) => (change.entry === undefined ? [] : change.warnings));
-    warnings.push(...emptiedDocuments(request.changes, base));
+    warnings.push(...(edited?.warnings ?? []), ...emptiedDocuments(request.changes, base));
     for (const change of kept)
       if (change.entry !== undefined) warnings.push(...(await nullWarnings(change.stored, base, inherited, secrets)));
     let draft = applyChanges(base, kept);

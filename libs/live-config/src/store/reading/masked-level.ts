@@ -25,7 +25,7 @@ export function maskedLevel(document: StoredDocument, scope: Scope, keys: KeyRin
   return { ...level, content: MASK, value: mapLeaves(level.value, () => MASK) };
 }
 
-function mapLeaves(value: ConfigValue, change: (leaf: ConfigValue) => ConfigValue): ConfigValue {
+export function mapLeaves(value: ConfigValue, change: (leaf: ConfigValue) => ConfigValue): ConfigValue {
   if (Array.isArray(value)) return (value as readonly ConfigValue[]).map((item) => mapLeaves(item, change));
   if (!isTree(value)) return change(value);
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, mapLeaves(item, change)]));

@@ -37,13 +37,19 @@ const securityHeaders = (providerOrigins: readonly string[]): Record<string, str
 /** Their names change with their content. */
 const FOR_A_YEAR = 'public, max-age=31536000, immutable';
 
+/** The page carries the settings that the console needs before anyone has signed in. */
+const metaTag = (name: string, settings: object): string =>
+  `<meta name="${name}" content="${encodeURIComponent(JSON.stringify(settings))}" />`;
+
 /** Serves the web console at `/`. Its files are read at the first request. */
 export function serveConsole(application: NestFastifyApplication, config: PlatformConfig): void {
   const { oidcAudience: audience, oidcClientId: clientId, oidcIssuer: issuer, oidcScope: scope } = config;
   const hasProvider = issuer !== undefined && clientId !== undefined;
   const headers = securityHeaders(hasProvider ? [new URL(issuer).origin] : []);
-  const provider = encodeURIComponent(JSON.stringify({ audience, clientId, issuer, scope }));
-  const meta = hasProvider ? `<meta name="corral-openid" content="${provider}" />` : '';
+  const { environmentColor: color, environmentLinks: links, environmentName: name } = config;
+  const meta =
+    (hasProvider ? metaTag('corral-openid', { audience, clientId, issuer, scope }) : '') +
+    metaTag('corral-environment', { name, color, links });
   let files: ConsoleFiles | undefined;
   const read = (): ConsoleFiles | undefined => (files ??= ConsoleFiles.read(CONSOLE_FILES));
   const server = application.getHttpAdapter().getInstance();

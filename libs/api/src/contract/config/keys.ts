@@ -1,0 +1,148 @@
+import type { KeyComparison, KeyMatches, KeyTable } from '@corral/live-config';
+import { limits } from '@corral/live-config/internal';
+import { FastPath } from '../input/fast-path.js';
+import { FlagField, FromCommas, NameField, NamesField, PartsField, TextField } from '../input/fields.js';
+import type { Feature, Operation } from '../operation.js';
+import { anyGrant, theNamespace } from '../subject.js';
+import type { RevealedKey } from './responses.js';
+import { RELEASE_WORK_MS, type Scope, SCOPE_PATH } from './scope.js';
+
+const SEARCH_WORK_MS = 60_000;
+const KEY = { description: 'The dotted name of the key', min: 1, max: limits.keyLengthMax, example: 'db.pool' };
+const TEXT = {
+  description: 'The value: JSON if it is valid JSON, and otherwise a string',
+  max: limits.documentBytesMax,
+  example: '20',
+};
+const IS_NUMBER = { description: 'A numeral is a number, even if it replaces a string', optional: true };
+const PROFILES = { description: 'Profiles; the last one wins', optional: true, max: limits.profilesMax };
+
+/** A change of one key. */
+@FastPath()
+export class KeyEditDto {
+  @TextField(KEY)
+  readonly name!: string;
+
+  @NameField({ description: 'Changes the value of this profile', optional: true })
+  readonly profile?: string;
+
+  @NameField({ description: 'Default: the document that has the key or its section, or else main', optional: true })
+  readonly document?: string;
+
+  @TextField({ ...TEXT, optional: true })
+  readonly text?: string;
+
+  @FlagField(IS_NUMBER)
+  readonly isNumber?: boolean;
+
+  @FlagField({
+    description: 'Takes the key out, so that an inherited value applies again. Not with text',
+    optional: true,
+  })
+  readonly unset?: boolean;
+}
+
+export class KeysQuery {
+  @FromCommas()
+  @NamesField(PROFILES)
+  readonly profiles?: readonly string[];
+}
+
+/** A key of another scope or environment, as that has listed it. */
+@FastPath()
+export class PortableKeyDto {
+  @TextField(KEY)
+  readonly name!: string;
+
+  @TextField(TEXT)
+  readonly text!: string;
+
+  @FlagField(IS_NUMBER)
+  readonly isNumber?: boolean;
+
+  @NameField({ description: 'The profile that sets the value', optional: true })
+  readonly profile?: string;
+
+  @FlagField({ description: 'The value comes from the defaults of its namespace', optional: true })
+  readonly isInherited?: boolean;
+
+  @FlagField({ description: 'The value is a secret, and the text only its mask', optional: true })
+  readonly isSecret?: boolean;
+
+  @FlagField({ description: 'The key belongs to its environment', optional: true })
+  readonly isEnvironmentKey?: boolean;
+}
+
+export class CompareKeysDto {
+  @PartsField(() => PortableKeyDto, { description: 'The keys of the source', max: limits.keysMax })
+  readonly source!: readonly PortableKeyDto[];
+
+  @NamesField(PROFILES)
+  readonly profiles?: readonly string[];
+}
+
+export class RevealKeyDto {
+  @TextField(KEY)
+  readonly key!: string;
+
+  @NamesField(PROFILES)
+  readonly profiles?: readonly string[];
+}
+
+export class KeySearchQuery {
+  @TextField({ description: 'A part of a name or value; case is ignored', min: 1, max: 256, example: 'db-1' })
+  readonly text!: string;
+
+  @NameField({ description: 'Search only this namespace', optional: true })
+  readonly namespace?: string;
+}
+
+/** The operations that read single keys. `publish` changes them, with its field `edits`. */
+export interface KeyOperations {
+  readonly keys: Operation<Scope & KeysQuery, KeyTable>;
+  readonly compareKeys: Operation<Scope & CompareKeysDto, KeyComparison>;
+  readonly revealKey: Operation<Scope & RevealKeyDto, RevealedKey>;
+  readonly searchKeys: Operation<KeySearchQuery, KeyMatches>;
+}
+
+export const KEY_OPERATIONS: Feature<KeyOperations>['operations'] = {
+  keys: {
+    id: 'listKeys',
+    summary: 'List the effective keys, with their origins and last changes; secrets are masked',
+    http: `GET ${SCOPE_PATH}/keys`,
+    input: KeysQuery,
+    role: 'reader',
+    on: theNamespace,
+    workMs: RELEASE_WORK_MS,
+  },
+  compareKeys: {
+    id: 'compareKeys',
+    summary: 'Compare the keys of another scope with these, and get the edits that would promote them',
+    http: `POST ${SCOPE_PATH}/keys/compare`,
+    input: CompareKeysDto,
+    role: 'reader',
+    on: theNamespace,
+    effect: 'reads',
+    workMs: RELEASE_WORK_MS,
+  },
+  revealKey: {
+    id: 'revealKey',
+    summary: 'Decrypt a key for editing or promoting; audited',
+    http: `POST ${SCOPE_PATH}/keys/reveal`,
+    input: RevealKeyDto,
+    role: 'reader',
+    on: theNamespace,
+    viewersMayNot: 'see secrets',
+    effect: 'reads',
+  },
+  searchKeys: {
+    id: 'searchKeys',
+    summary: 'Search the keys and values that the caller may read, except for the values of secrets',
+    http: 'GET /v1/config/search',
+    input: KeySearchQuery,
+    role: 'reader',
+    on: anyGrant,
+    workMs: SEARCH_WORK_MS,
+    isCancellable: true,
+  },
+};

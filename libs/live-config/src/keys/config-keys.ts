@@ -1,0 +1,128 @@
+import { type CallOptions, callSignal } from '@corral/client/internal';
+import type { KeyRing } from '../encryption/key-ring.js';
+import type { ScopeReader } from '../ensemble/scope-reader.js';
+import { IntegrityError, InvalidInputError, NotFoundError } from '../errors.js';
+import { checkProfiles, checkScope, checkText, describeScope, type Scope } from '../names.js';
+import type { PolicyStore } from '../policy/policy-store.js';
+import type { Subscribers } from '../store/subscribers/subscribers.js';
+import { restartTestOf } from '../subscription/needs-restart.js';
+import { KeyHistory } from './key-history.js';
+import { clearValueOf, effectiveKeysOf, type KeyLayer, markSecrets } from './key-layers.js';
+import { flatKeysOf, matchesKey, textOfValue } from './key-names.js';
+import { searchKeys } from './key-search.js';
+import { differencesOf } from './promotion.js';
+import { readLayers, type ScopeLayers } from './read-layers.js';
+import type { EffectiveKey, KeyChange, KeyComparison, KeyMatches, KeyTable, PortableKey } from './types.js';
+
+export interface KeyReadOptions extends CallOptions {
+  /** The profiles whose view is asked for. The last one wins. */
+  readonly profiles?: readonly string[] | undefined;
+}
+
+export interface ConfigKeysInputs {
+  readonly reader: ScopeReader;
+  readonly ring: KeyRing | undefined;
+  readonly policies: PolicyStore;
+  readonly subscribers: Subscribers;
+}
+
+interface View {
+  readonly scope: Scope;
+  readonly signal: AbortSignal | undefined;
+  /** The defaults come first, and the scope itself last. */
+  readonly levels: readonly ScopeLayers[];
+  readonly release: number;
+  readonly keys: readonly (readonly [EffectiveKey, KeyLayer])[];
+}
+
+/**
+ * Reads configuration as single keys. To change keys, pass `edits` to `ConfigStore.publish`.
+ *
+ * ```ts
+ * const { keys } = await staging.keys.list('shop/cart');
+ * const { differences } = await production.keys.compare('shop/cart', keys);
+ * ```
+ */
+export class ConfigKeys {
+  readonly #in: ConfigKeysInputs;
+  readonly #history: KeyHistory;
+
+  constructor(inputs: ConfigKeysInputs) {
+    this.#in = inputs;
+    this.#history = new KeyHistory(inputs.reader, inputs.ring);
+  }
+
+  /** Lists the effective keys of an application or of a namespace's defaults. Secrets are masked. */
+  async list(target: Scope | string, options: KeyReadOptions = {}): Promise<KeyTable> {
+    const { keys, levels, release, scope, signal } = await this.#view(target, options);
+    const changes = new Map<KeyLayer, ReadonlyMap<string, KeyChange>>();
+    for (const { layers, record } of levels)
+      for (const layer of layers) changes.set(layer, await this.#history.changesOf(layer, record, signal));
+    const patterns = await this.#in.policies.readEnvironmentKeys(scope.namespace, signal).catch((error: unknown) => {
+      // A damaged list must neither hide the keys, nor let any of them be promoted unnamed.
+      if (error instanceof IntegrityError) return ['*'];
+      throw error;
+    });
+    const subscribers = await this.#in.subscribers.list(scope, signal);
+    const awaitsRestart = restartTestOf(subscribers.flatMap(({ failed }) => failed?.error ?? []));
+    const documents = levels.flatMap(({ record }) => record.documents);
+    return {
+      release,
+      keys: keys.map(([key, layer]) => ({
+        ...key,
+        changed: changes.get(layer)!.get(key.name),
+        ...(patterns.some((pattern) => matchesKey(pattern, key.name)) && { isEnvironmentKey: true }),
+        ...(awaitsRestart(key.name) && { awaitsRestart: true }),
+      })),
+      profiles: [...new Set(documents.flatMap(({ profile }) => profile ?? []))].sort(),
+      otherDocuments: levels.at(-1)!.otherDocuments,
+    };
+  }
+
+  /** Compares keys from another scope or environment with those of `target`, and returns the edits that would promote them. */
+  async compare(
+    target: Scope | string,
+    source: readonly PortableKey[],
+    options: KeyReadOptions = {},
+  ): Promise<KeyComparison> {
+    const { keys, release, scope, signal } = await this.#view(target, options);
+    const environmentKeys = await this.#in.policies.readEnvironmentKeys(scope.namespace, signal);
+    const { profiles = [] } = options;
+    return {
+      release,
+      differences: differencesOf(source, { keys: keys.map(([key]) => key), profiles, environmentKeys }),
+    };
+  }
+
+  /** Returns the text of a key with its secrets decrypted, and with `{encrypt}` before each. @throws NotFoundError | KeyMissingError */
+  async reveal(target: Scope | string, name: string, options: KeyReadOptions = {}): Promise<string> {
+    const { keys, scope } = await this.#view(target, options);
+    const found = keys.find(([key]) => key.name === name);
+    if (found === undefined) throw new NotFoundError(`key ${name} in ${describeScope(scope)}`);
+    const [key, layer] = found;
+    const clear = flatKeysOf(await clearValueOf(layer.document, layer.scope, this.#in.ring)).get(name)!;
+    return textOfValue(markSecrets(clear, key.value), layer.document.format);
+  }
+
+  /** Finds a text in the names and values of these scopes, ignoring case. The values of secrets are never searched. */
+  async search(text: string, scopes: readonly Scope[], call: CallOptions = {}): Promise<KeyMatches> {
+    if (checkText('text', text) === '') throw new InvalidInputError('text', 'must not be empty');
+    return searchKeys(
+      text,
+      scopes.map((scope) => checkScope(scope)),
+      { ...this.#in, signal: callSignal(call) },
+    );
+  }
+
+  async #view(target: Scope | string, { profiles = [], ...call }: KeyReadOptions): Promise<View> {
+    const [scope, signal] = [checkScope(target), callSignal(call)];
+    checkProfiles(profiles);
+    const scopes = scope.application === undefined ? [scope] : [{ namespace: scope.namespace }, scope];
+    const levels = await Promise.all(scopes.map((each) => readLayers(this.#in, each, profiles, signal)));
+    const keys = effectiveKeysOf(
+      levels.flatMap(({ layers }) => layers),
+      scope,
+    );
+    return { scope, signal, levels, keys, release: levels.at(-1)!.record.release };
+  }
+}

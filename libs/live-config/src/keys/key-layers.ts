@@ -1,0 +1,83 @@
+/** Reads documents as flat keys, and finds the document whose value is in force. */
+import type { StoredDocument } from '../documents.js';
+import { ENCRYPT_MARK } from '../encryption/encrypted-document.js';
+import { isEncrypted, keyIdOf, MASK } from '../encryption/encrypted-value.js';
+import type { KeyRing } from '../encryption/key-ring.js';
+import type { Scope } from '../names.js';
+import { asStored, clearDocument, decryptAhead, levelDocument } from '../store/reading/levels.js';
+import { mapLeaves } from '../store/reading/masked-level.js';
+import { mergeLayers, REMOVE_MARK } from '../values/removals.js';
+import { type ConfigTree, type ConfigValue, isTree } from '../values/tree.js';
+import { type FlatKeys, flatKeysOf, textOfValue } from './key-names.js';
+import type { EffectiveKey } from './types.js';
+
+/** A document with its values. If it is encrypted as a whole, they are in the clear, so only `maskedValue` may pass them on. */
+export interface KeyLayer {
+  readonly scope: Scope;
+  readonly document: StoredDocument;
+  readonly tree: ConfigTree;
+  readonly keys: FlatKeys;
+}
+
+/** Returns nothing for a document that has no keys, or whose encryption key is missing. @throws IntegrityError */
+export async function layerOf(
+  document: StoredDocument,
+  scope: Scope,
+  ring: KeyRing | undefined,
+): Promise<KeyLayer | undefined> {
+  const { content, encrypted, format } = document;
+  if (format === 'text' || (encrypted && ring?.key(keyIdOf(content) ?? '') === undefined)) return undefined;
+  const tree = encrypted ? await clearValueOf(document, scope, ring) : levelDocument(asStored(document)).value;
+  return isTree(tree) ? { scope, document, tree, keys: flatKeysOf(tree) } : undefined;
+}
+
+export async function clearValueOf(
+  document: StoredDocument,
+  scope: Scope,
+  ring: KeyRing | undefined,
+): Promise<ConfigValue> {
+  const [opened] = await decryptAhead([document], scope, ring);
+  return levelDocument(clearDocument(opened!, scope, ring)).value;
+}
+
+export function maskedValue({ document, keys }: KeyLayer, name: string): ConfigValue {
+  return mapLeaves(keys.get(name)!, (leaf) =>
+    document.encrypted || (typeof leaf === 'string' && isEncrypted(leaf)) ? MASK : leaf,
+  );
+}
+
+/** Puts the mark before each string of `clear` that `masked` hides, so that it is encrypted again wherever it is published. */
+export function markSecrets(clear: ConfigValue, masked: ConfigValue): ConfigValue {
+  const hidden: boolean[] = [];
+  mapLeaves(masked, (leaf) => hidden.push(leaf === MASK));
+  let index = 0;
+  return mapLeaves(clear, (leaf) =>
+    hidden[index++] === true && typeof leaf === 'string' ? ENCRYPT_MARK + leaf : leaf,
+  );
+}
+
+/** `layers` are in the order of merging. Returns each effective key with the layer that sets it, sorted by name. */
+export function effectiveKeysOf(layers: readonly KeyLayer[], scope: Scope): [EffectiveKey, KeyLayer][] {
+  const setters = new Map<string, KeyLayer[]>();
+  for (const layer of layers)
+    for (const name of layer.keys.keys()) setters.set(name, [layer, ...(setters.get(name) ?? [])]);
+  return [...flatKeysOf(mergeLayers(layers.map(({ tree }) => tree))).keys()].sort().map((name) => {
+    const [layer, ...weaker] = setters.get(name) as [KeyLayer, ...KeyLayer[]];
+    const { format, name: document, profile } = layer.document;
+    const value = maskedValue(layer, name);
+    const under = weaker.find((each) => each.scope !== layer.scope || each.document.profile !== profile);
+    const overrides = under && textOfValue(maskedValue(under, name), under.document.format);
+    const key: EffectiveKey = {
+      name,
+      value,
+      text: textOfValue(value, format),
+      document,
+      ...(profile !== undefined && { profile }),
+      ...(typeof value === 'number' && { isNumber: true }),
+      ...(layer.scope.application !== scope.application && { isInherited: true }),
+      ...(JSON.stringify(value).includes(`"${MASK}"`) && { isSecret: true }),
+      ...(overrides !== undefined && overrides !== REMOVE_MARK && { overrides }),
+    };
+    return [key, layer];
+  });
+}

@@ -1,0 +1,51 @@
+/** Converts between trees and flat keys, and matches the names of keys. */
+import type { DocumentFormat } from '../documents.js';
+import { type ConfigValue, isTree } from '../values/tree.js';
+
+export type FlatKeys = ReadonlyMap<string, ConfigValue>;
+
+/** Returns the values of a tree by their dotted names. A list is one value, and an empty section is none. */
+export function flatKeysOf(
+  tree: ConfigValue,
+  above = '',
+  keys = new Map<string, ConfigValue>(),
+): Map<string, ConfigValue> {
+  for (const [key, value] of isTree(tree) ? Object.entries(tree) : []) {
+    if (isTree(value)) flatKeysOf(value, `${above}${key}.`, keys);
+    else keys.set(above + key, value);
+  }
+  return keys;
+}
+
+export const isWithin = (name: string, section: string): boolean => name === section || name.startsWith(`${section}.`);
+
+/** A pattern matches a key and all keys below it, and `*` stands for any text. No regular expression is used, because it could backtrack. */
+export function matchesKey(pattern: string, name: string): boolean {
+  const [first = '', ...others] = `${pattern}.`.split('*');
+  const text = `${name}.`;
+  let from = first.length;
+  return (
+    text.startsWith(first) &&
+    others.every((part) => {
+      const at = text.indexOf(part, from);
+      from = at + part.length;
+      return at >= 0;
+    })
+  );
+}
+
+/** Returns the text from which an edit makes this value. A string gets quotes only if it would otherwise be read as something else. */
+export function textOfValue(value: ConfigValue, format: DocumentFormat): string {
+  if (typeof value !== 'string') return JSON.stringify(value);
+  const mayBeJson = format === 'properties' ? /^\s*["[{]/u : /^\s*(?:["[{\d-]|true|false|null)/u;
+  return value.includes('\r') || (mayBeJson.test(value) && jsonIn(value) !== undefined) ? JSON.stringify(value) : value;
+}
+
+/** Returns the value of a text that is valid JSON. */
+export function jsonIn(text: string): ConfigValue | undefined {
+  try {
+    return JSON.parse(text) as ConfigValue;
+  } catch {
+    return undefined;
+  }
+}

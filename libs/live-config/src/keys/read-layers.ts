@@ -1,0 +1,36 @@
+import type { KeyRing } from '../encryption/key-ring.js';
+import type { ScopeReader } from '../ensemble/scope-reader.js';
+import { inMergeOrder } from '../effective.js';
+import type { ReleaseRecord } from '../layout/record.js';
+import { documentId, type Scope } from '../names.js';
+import { readDocuments } from '../store/reading/levels.js';
+import { type KeyLayer, layerOf } from './key-layers.js';
+
+/** The current release of one scope, as a combination of profiles sees it. */
+export interface ScopeLayers {
+  readonly record: ReleaseRecord;
+  /** The layers are in the order of merging. */
+  readonly layers: readonly KeyLayer[];
+  readonly otherDocuments: readonly string[];
+}
+
+export async function readLayers(
+  { reader, ring }: { readonly reader: ScopeReader; readonly ring: KeyRing | undefined },
+  scope: Scope,
+  profiles: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<ScopeLayers> {
+  const { inline, stable } = (await reader.current(scope, signal)).current;
+  const record = await reader.record(scope, stable, inline, signal);
+  const layers: KeyLayer[] = [];
+  const otherDocuments: string[] = [];
+  for (const document of inMergeOrder(
+    await readDocuments(reader, scope, record, { inline, signal }, profiles),
+    profiles,
+  )) {
+    const layer = await layerOf(document, scope, ring);
+    if (layer === undefined) otherDocuments.push(documentId(document));
+    else layers.push(layer);
+  }
+  return { record, layers, otherDocuments };
+}
