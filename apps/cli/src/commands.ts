@@ -141,6 +141,11 @@ const ZNODES: readonly Row[] = [
 ];
 
 const TOOLS: readonly Row[] = [
+  [
+    'context',
+    'name environments, and switch between them',
+    async () => (await import('./commands/tools/context.js')).context,
+  ],
   ['shell', 'start an interactive shell', async () => (await import('./commands/tools/shell.js')).shell],
   [
     'completion',

@@ -1,4 +1,5 @@
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
+import { passContext } from '../contexts/choose-context.js';
 import { reportIgnoredVariable } from '../ensemble/ignored-variable.js';
 import { viaPlatform } from '../platform/platform-options.js';
 import type { CommandLine } from './command-table.js';
@@ -23,6 +24,7 @@ export function programOf(line: CommandLine): CommandUnknownOpts {
     .hook('preSubcommand', (_program, command) => load(line, command))
     .hook('preAction', passConnection)
     .hook('preAction', (_program, command) => passHost(line, command))
+    .hook('preAction', (_program, command) => passContext(command))
     .hook('preAction', (_program, command) => reportIgnoredVariable(command));
   for (const [name, { heading, summary }] of line.commands) {
     program

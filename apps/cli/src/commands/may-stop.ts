@@ -38,7 +38,8 @@ export const mayStopCommand: DefineCommand = (command) =>
       // CORRAL_SERVER takes precedence over CORRAL_URL here, because a hook that was written for an earlier release has only the ensemble's
       // credentials.
       const server =
-        options.server ?? (options.url === undefined ? process.env['CORRAL_SERVER'] || undefined : undefined);
+        options.server ??
+        ((options.url ?? options.chosenContext) === undefined ? process.env['CORRAL_SERVER'] || undefined : undefined);
       const answer = await withApi({ ...options, server }, async ({ hosts }) => {
         for (;;) {
           const given = await hosts.mayStop({ id: instance, reserveMs }).catch((error: unknown) => {

@@ -39,8 +39,8 @@ export async function keepingClients<T>(run: () => Promise<T>): Promise<T> {
 
 function clientOf(options: ConnectionOptions): Promise<Client> {
   if (kept === undefined) return connect(options);
-  const { authFile, caFile, certFile, readOnly, server } = options;
-  const key = JSON.stringify([server, authFile, caFile, certFile, readOnly]);
+  const { authFile, caFile, certFile, chosenContext, readOnly, server } = options;
+  const key = JSON.stringify([server, authFile, caFile, certFile, readOnly, chosenContext]);
   const known = kept.get(key);
   if (known !== undefined) return known;
   const client = connect(options);

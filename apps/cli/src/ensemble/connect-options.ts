@@ -5,7 +5,7 @@ import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import { UsageError } from '../command.js';
 import { readTextFile } from '../config-import/read-text-file.js';
 import { hostOf } from '../host/system-host.js';
-import type { ConnectionOptions } from './connection-options.js';
+import { type ConnectionOptions, variablesOf } from './connection-options.js';
 
 /** What the options say, or the environment where they are silent. @throws UsageError, CommandFailedError if a file cannot be read */
 export function connectOptionsOf(options: ConnectionOptions): ClientOptions {
@@ -39,10 +39,11 @@ function environmentOf({
   authFile,
   caFile,
   certFile,
+  chosenContext,
   server,
 }: ConnectionOptions): Readonly<Record<string, string | undefined>> {
   return {
-    ...process.env,
+    ...variablesOf({ chosenContext }),
     ...(server !== undefined && { CORRAL_SERVER: server }),
     ...(authFile !== undefined && { CORRAL_AUTH: '' }),
     ...(caFile !== undefined && { CORRAL_CA_FILE: caFile }),

@@ -7,9 +7,18 @@ export const CONNECTION_HEADING = 'Connection:';
 
 export const DEFAULT_SERVER = '127.0.0.1:2181';
 
+/** The context that a command uses. Its variables replace those of the process. */
+export interface ChosenContext {
+  readonly name: string;
+  readonly variables: NodeJS.ProcessEnv;
+}
+
 /** What the connection options of a command line say. A type, because commander's options have an index signature. */
 export type ConnectionOptions = {
   readonly server?: string | undefined;
+  readonly context?: string | undefined;
+  /** This is no flag, but the result of `chooseContext`. Read it with `variablesOf`. */
+  readonly chosenContext?: ChosenContext | undefined;
   /** Of the deprecated `--auth`. */
   readonly auth?: readonly string[] | undefined;
   readonly authFile?: string | undefined;
@@ -22,7 +31,14 @@ export type ConnectionOptions = {
   readonly commandHost?: CommandHost | undefined;
 };
 
+/** Returns the variables with which a command connects. A context stays out of `process.env`, so that child processes do not inherit it. */
+export const variablesOf = ({ chosenContext }: ConnectionOptions): NodeJS.ProcessEnv => ({
+  ...process.env,
+  ...chosenContext?.variables,
+});
+
 const OPTIONS = [
+  ['--context <name>', 'a saved address with its credentials [CORRAL_CONTEXT]'],
   [
     '-s, --server <hosts>',
     `ensemble as HOST:PORT,HOST:PORT, or with a /chroot; default ${DEFAULT_SERVER} [CORRAL_SERVER]`,

@@ -3,7 +3,8 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 /** Says so when the environment seems to name an ensemble, but the command is going to use the default one. */
 export function reportIgnoredVariable(command: CommandUnknownOpts): void {
   const takesServer = command.options.some((option) => option.attributeName() === 'server');
-  if (!takesServer || command.getOptionValue('server') !== undefined) return;
+  if (!takesServer || (command.getOptionValue('server') ?? command.getOptionValue('chosenContext')) !== undefined)
+    return;
   const { CORRAL_SERVER, CORRAL_URL } = process.env;
   if (command.options.some((option) => option.long === '--url')) {
     if (CORRAL_URL || command.getOptionValue('url') !== undefined) return;

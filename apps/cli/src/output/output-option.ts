@@ -18,18 +18,24 @@ export const outputOption = (): Option<
   'table' | 'json' | 'yaml'
 > => new Option('-o, --output <format>', 'table, json or yaml').choices(FORMATS).default('table' as const);
 
+/** JSON and YAML leave DEL and the C1 controls as they are, which a terminal obeys. Both put them in double quotes, where an escape is equal. */
+const escapeControls = (text: string): string =>
+  text.replace(/[\x7f-\x9f]/gu, (character) => `\\u00${character.charCodeAt(0).toString(16)}`);
+
 /** Prints lines for people, or the value for programs. */
 export async function show({ output }: OutputOptions, value: unknown, lines: () => Iterable<string>): Promise<void> {
   if (output === 'table') return printLines(lines());
-  if (output === 'json') return printLines([JSON.stringify(value, undefined, 2)]);
+  if (output === 'json') return printLines([escapeControls(JSON.stringify(value, undefined, 2))]);
   const { stringify } = await import('yaml');
   // Through JSON, so that both say the same.
-  return printLines([stringify(JSON.parse(JSON.stringify(value)), { aliasDuplicateObjects: false }).trimEnd()]);
+  return printLines([
+    escapeControls(stringify(JSON.parse(JSON.stringify(value)), { aliasDuplicateObjects: false }).trimEnd()),
+  ]);
 }
 
 /** `show` for one of a stream of results: a line of JSON, or a YAML document. */
 export async function showEvent(options: OutputOptions, value: unknown, lines: () => Iterable<string>): Promise<void> {
-  if (options.output === 'json') return printLines([JSON.stringify(value)]);
+  if (options.output === 'json') return printLines([escapeControls(JSON.stringify(value))]);
   if (options.output === 'yaml') await printLines(['---']);
   return show(options, value, lines);
 }

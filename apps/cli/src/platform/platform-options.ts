@@ -1,7 +1,7 @@
 /** Options of the commands that also work through a platform. The token has no option of its own: every user of a machine can see a command line. */
 import { type Command, Option, type OptionValues } from '@commander-js/extra-typings';
 import { UsageError } from '../command.js';
-import { connected, CONNECTION_HEADING, type ConnectionOptions } from '../ensemble/connection-options.js';
+import { connected, CONNECTION_HEADING, type ConnectionOptions, variablesOf } from '../ensemble/connection-options.js';
 
 export type PlatformOptions = ConnectionOptions & {
   readonly url?: string | undefined;
@@ -25,8 +25,8 @@ export function viaPlatform<Args extends unknown[], Own extends OptionValues, Gl
 
 /** The platforms to use, or `undefined` for the ensemble. An option wins over a variable, and CORRAL_URL over CORRAL_SERVER. */
 export function platformUrlsOf(
-  { server, url }: PlatformOptions,
-  environment: NodeJS.ProcessEnv = process.env,
+  { chosenContext, server, url }: PlatformOptions,
+  environment: NodeJS.ProcessEnv = variablesOf({ chosenContext }),
 ): string[] | undefined {
   if (server !== undefined && url !== undefined) throw new UsageError('use either --url or --server');
   const text = url ?? (server === undefined ? environment['CORRAL_URL'] || undefined : undefined);

@@ -12,6 +12,7 @@ import { credentialsOf, tlsFromFiles } from '@corral/sdk/internal';
 import { CommandFailedError, UsageError } from '../command.js';
 import { hostOf } from '../host/system-host.js';
 import type { PlatformOptions } from './platform-options.js';
+import { variablesOf } from '../ensemble/connection-options.js';
 
 const OPTION_NAMES: Readonly<Record<string, string>> = {
   urls: '--url or CORRAL_URL',
@@ -31,7 +32,7 @@ export async function withPlatform<T>(
     platform = new PlatformClient({
       urls,
       token,
-      tls: tlsFromFiles(credentialsOf(options, process.env)),
+      tls: tlsFromFiles(credentialsOf(options, variablesOf(options))),
       acceptStale: options.readOnly,
       createConnection,
       random,
@@ -46,7 +47,9 @@ export async function withPlatform<T>(
       throw new UsageError(error.message, { cause: error });
     const problem = error instanceof ProblemError ? error : remoteProblem(error);
     if (problem === undefined) throw error;
-    throw new CommandFailedError(inWords(problem, token !== undefined), { cause: problem });
+    throw new CommandFailedError(inWords(problem, token !== undefined, options.chosenContext?.name), {
+      cause: problem,
+    });
   } finally {
     platform?.close();
     if (platform?.hasAcceptedStale === true) {
@@ -57,7 +60,7 @@ export async function withPlatform<T>(
 
 /** Returns the token. For a token file it returns a function, so that a replaced file takes effect. */
 export function tokenOf(options: PlatformOptions): string | (() => string) | undefined {
-  const { token, tokenFile } = credentialsOf({ tokenFile: options.tokenFile }, process.env);
+  const { token, tokenFile } = credentialsOf({ tokenFile: options.tokenFile }, variablesOf(options));
   if (tokenFile === undefined) return token;
   try {
     return tokenFromFile(tokenFile);
@@ -70,13 +73,18 @@ export function tokenOf(options: PlatformOptions): string | (() => string) | und
   }
 }
 
-function inWords({ cause, extras, kind, message }: ProblemError, hasToken: boolean): string {
+function inWords(
+  { cause, extras, kind, message }: ProblemError,
+  hasToken: boolean,
+  context: string | undefined,
+): string {
+  const orContext = context === undefined ? '' : `, or correct the context ${context}`;
   if (cause instanceof PlatformProblemError && kind === 'unauthenticated') {
     return hasToken
-      ? `${cause.url} rejected the token: ${message}; check CORRAL_TOKEN or --token-file`
-      : `${cause.url} requires a token; set CORRAL_TOKEN, or use --token-file`;
+      ? `${cause.url} rejected the token: ${message}; check CORRAL_TOKEN or --token-file${orContext}`
+      : `${cause.url} requires a token; set CORRAL_TOKEN, or use --token-file${orContext}`;
   }
   if (extras.members?.reason === 'stale') return `${message}; --read-only accepts that`;
   if (!(cause instanceof PlatformUnreachableError)) return message;
-  return `${message}; ${cause.isUntrusted ? 'check the URL, and give the certificate of its CA with --ca-file or CORRAL_CA_FILE' : 'check --url or CORRAL_URL'}`;
+  return `${message}; ${cause.isUntrusted ? 'check the URL, and give the certificate of its CA with --ca-file or CORRAL_CA_FILE' : 'check --url or CORRAL_URL'}${orContext}`;
 }

@@ -7,6 +7,8 @@ import { defineEdit } from './edit.js';
 import { defineEncryption } from './encryption.js';
 import { defineExport } from './export.js';
 import { defineImport } from './import.js';
+import { defineKeyReads, defineUnset } from './keys/keys.js';
+import { definePromoteKeys } from './keys/promote-keys.js';
 import { definePolicy } from './policy.js';
 import { definePublish } from './publish.js';
 import { defineReads } from './reads.js';
@@ -17,12 +19,15 @@ import { defineSet } from './set.js';
 /** `corral config list|get|set|edit|publish|history|import|…` */
 export const config: DefineCommand = (group) => {
   defineReads(group);
+  defineKeyReads(group);
   defineExplain(group);
   defineSet(group);
+  defineUnset(group);
   defineEdit(group);
   definePublish(group);
   defineDelete(group);
   definePlanAndApply(group);
+  definePromoteKeys(group);
   defineCopy(group);
   defineSchema(group);
   defineEncryption(group);

@@ -10,8 +10,8 @@ export function publishOrPlan(
   { dryRun }: { readonly dryRun?: boolean | undefined },
   request: RequestOf<ConfigApi['publish']>,
 ): Promise<ReleasePlan | ReleaseResult> {
-  const { application, changes, emergency, namespace, rollout, strategy } = request;
+  const { application, changes, edits, emergency, namespace, rollout, strategy } = request;
   return dryRun === true
-    ? store.planRelease({ namespace, application, changes, emergency, rollout, strategy })
+    ? store.planRelease({ namespace, application, changes, edits, emergency, rollout, strategy })
     : store.publish(request);
 }

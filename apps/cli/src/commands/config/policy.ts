@@ -6,7 +6,7 @@ import { notes } from '../../command-line/help-text.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { tableOf } from '../../table.js';
-import { diffLines, printable } from './as-code/plan-lines.js';
+import { diffLines, printable, stageLines } from './as-code/plan-lines.js';
 import { awaitRelease, waitingOf } from './await-release.js';
 import { confirmedOption, keyFileOption, waitOption } from './document-options.js';
 import { readSpec } from './read-spec.js';
@@ -19,7 +19,7 @@ const ofNamespace = (parent: Command, name: string, summary: string) =>
 export function definePolicy(parent: Command): void {
   ofNamespace(parent, 'policy', 'print or set the release rules of a namespace')
     .description(
-      'Print the policy of a namespace, or replace it with a file that has strategies, requiredStrategy, requireApproval and emergencyRequiresAdmin.',
+      'Print the policy of a namespace, or replace it with a file that has strategies, requiredStrategy, requireApproval, emergencyRequiresAdmin and environmentKeys.',
     )
     .argument('[file]', 'YAML or JSON')
     .addHelpText('after', notes({ examples: ['corral config policy shop'] }))
@@ -45,6 +45,8 @@ export function definePolicy(parent: Command): void {
         ...approvalTable([one]),
         '',
         ...diffLines([...one.documents, ...schemas]).map(printable),
+        ...(one.promotedFrom === undefined ? [] : [printable(`promoted from ${one.promotedFrom}`)]),
+        ...stageLines(one).map(printable),
       ]);
     });
   ofNamespace(parent, 'approve', "approve and release another identity's change")

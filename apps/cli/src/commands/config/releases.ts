@@ -2,11 +2,10 @@ import type { Command } from '@commander-js/extra-typings';
 import type { ReleaseInfo } from '@corral/live-config';
 import { checkScope, documentId } from '@corral/live-config/internal';
 import { notes } from '../../command-line/help-text.js';
-import { wholeNumber } from '../../command-line/parsers.js';
-import { colouredDiff } from '../../output/coloured-diff.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
 import { ofScope } from './document-options.js';
+import { defineDiff } from './keys/diff.js';
 import { describeRejections, type Rejection, rejectionsIn } from './rejections.js';
 import { defineRollback } from './rollback.js';
 import { defineRolloutStatus } from './rollout-status.js';
@@ -33,33 +32,19 @@ export function defineReleases(parent: Command): void {
       ]);
       await show(options, releases, () => tableOf([['release', 'time', 'author', 'documents', 'comment'], ...rows]));
     });
-  ofScope(parent, 'diff', 'compare two releases')
-    .argument('<from>', 'the number of a release; 0 is before the first', wholeNumber)
-    .argument('[to]', 'another one; the current one by default', wholeNumber)
-    .addOption(outputOption())
-    .addHelpText('after', notes({ examples: ['corral config diff shop/web 1', 'corral config diff shop/web 1 2'] }))
-    .action(async (scope, from, to, options) => {
-      const diff = await withStore(options, async (store) =>
-        store.diff({ ...checkScope(scope), from, to: to ?? (await store.status(checkScope(scope))).release }),
-      );
-      await show(options, diff, () =>
-        diff.documents.flatMap((document) => [
-          `${document.kind} ${documentId(document)}`,
-          ...colouredDiff(document.text),
-        ]),
-      );
-    });
+  defineDiff(parent);
   defineRollback(parent);
   defineRollout(parent);
 }
 
 type Marks = Partial<ReleaseInfo> & { readonly rejectedBy: readonly Rejection[] | undefined };
 
-const marksOf = ({ approvedBy, emergency, rejectedBy, rollbackOf, source, withdrawn }: Marks): string[] =>
+const marksOf = ({ approvedBy, emergency, promotedFrom, rejectedBy, rollbackOf, source, withdrawn }: Marks): string[] =>
   [
     rejectedBy !== undefined && describeRejections(rejectedBy),
     withdrawn !== undefined && `withdrawn, ${withdrawn}`,
     emergency === true && `emergency ${rollbackOf === undefined ? 'release' : 'rollback'}`,
+    promotedFrom !== undefined && `promoted from ${promotedFrom}`,
     approvedBy !== undefined && `approved by ${approvedBy}`,
     source?.commit !== undefined && `commit ${source.commit}`,
   ].filter((mark) => mark !== false);

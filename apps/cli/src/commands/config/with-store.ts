@@ -6,6 +6,7 @@ import { nearest } from '@corral/primitives';
 import { CommandFailedError, ExitCode, UsageError } from '../../command.js';
 import { type PlatformOptions, platformUrlsOf } from '../../platform/platform-options.js';
 import { problemIn, withApi } from '../../platform/with-api.js';
+import { variablesOf } from '../../ensemble/connection-options.js';
 
 /** How commands about configuration reach it. */
 export interface StoreOptions extends PlatformOptions {
@@ -21,7 +22,7 @@ export async function withStore<T>(
     const isDirect = platformUrlsOf(options) === undefined;
     if (!isDirect && keyFile !== undefined)
       throw new UsageError('--key-file requires --server: a platform has its own keys');
-    const keys = isDirect ? await keysOf(keyFile) : undefined;
+    const keys = isDirect ? await keysOf(keyFile, options) : undefined;
     return await withApi(options, (api) => run(api.config), { keys });
   } catch (error) {
     // Commands also parse files and scopes with the library.
@@ -64,8 +65,8 @@ export function isRejection(error: unknown): error is ProblemError {
   );
 }
 
-const keysOf = async (file: string | undefined): Promise<KeyRing | undefined> =>
-  file === undefined ? KeyRing.fromEnvironment(process.env) : KeyRing.fromFile(file);
+const keysOf = async (file: string | undefined, options: PlatformOptions): Promise<KeyRing | undefined> =>
+  file === undefined ? KeyRing.fromEnvironment(variablesOf(options)) : KeyRing.fromFile(file);
 
 /** For lists that are empty: a scope without releases is rather a misspelt one. @throws CommandFailedError */
 export async function requireReleases(store: ConfigApi, scope: string): Promise<void> {

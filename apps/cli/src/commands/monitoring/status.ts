@@ -3,7 +3,7 @@ import { Exit, UsageError } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
 import { connectOptionsOf, tlsOf } from '../../ensemble/connect-options.js';
-import { connected, type ConnectionOptions } from '../../ensemble/connection-options.js';
+import { connected, type ConnectionOptions, variablesOf } from '../../ensemble/connection-options.js';
 import { memberStateOf, ownCertificateProblems } from '../../ensemble/member-state.js';
 import { withClient } from '../../ensemble/with-client.js';
 import { type MemberProblem, sendFourLetterWord } from '@corral/net';
@@ -40,7 +40,7 @@ export const status: DefineCommand = (command) =>
     )
     .action(async (named, options) => {
       if (options.platforms === true) return showPlatforms(named, options);
-      const server = options.server ?? (process.env['CORRAL_SERVER'] || '127.0.0.1');
+      const server = options.server ?? (variablesOf(options)['CORRAL_SERVER'] || '127.0.0.1');
       const texts = (named.length === 0 ? [server.replace(/\/.*/, '')] : named).flatMap((text) => text.split(','));
       const hosts = texts.filter((text) => text !== '').map(parseHost);
       const tls = tlsOf(options);

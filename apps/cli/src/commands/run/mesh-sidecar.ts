@@ -27,6 +27,7 @@ import { rereadablePath } from '../../mesh/token-filter.js';
 import { tokenOf } from '../../platform/with-platform.js';
 import { type Place, runOptionsOf } from './run-options.js';
 import type { RunFlags } from './run-flags.js';
+import { variablesOf } from '../../ensemble/connection-options.js';
 
 const LOOPBACK = '127.0.0.1';
 const INBOUND_PORT = 15_006;
@@ -178,11 +179,11 @@ function platformsOf(urls: readonly string[] | undefined): HostPort[] {
 
 /** Derives the TLS of the gRPC port from the HTTP URLs, because a platform has TLS on both of its ports or on neither. */
 function platformTls({ flags, urls }: MeshRun, directory: string): Partial<BootstrapSettings> {
-  let caFile = flags.caFile ?? (process.env['CORRAL_CA_FILE'] || undefined);
+  let caFile = flags.caFile ?? (variablesOf(flags)['CORRAL_CA_FILE'] || undefined);
   if (!(urls === undefined ? caFile !== undefined : urls.some((url) => /^https:/i.test(url)))) return {};
   if (caFile === undefined) {
     caFile = join(directory, 'public-roots.pem');
     writeFileSync(caFile, rootCertificates.join('\n'));
   }
-  return { caFile, clientCertificateFile: flags.certFile ?? (process.env['CORRAL_CERT_FILE'] || undefined) };
+  return { caFile, clientCertificateFile: flags.certFile ?? (variablesOf(flags)['CORRAL_CERT_FILE'] || undefined) };
 }

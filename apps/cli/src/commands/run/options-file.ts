@@ -9,7 +9,7 @@ import { commandOf } from './flag-values.js';
 export function applyOptionsFile(command: CommandUnknownOpts, file: string): readonly string[] {
   const { command: words = [], ...entries } = readMap(file);
   const options = command.options.filter(({ hidden, long }) => !hidden && long !== '--options');
-  const isConnected = ['server', 'url'].some((name) => command.getOptionValue(name) !== undefined);
+  const isConnected = ['context', 'server', 'url'].some((name) => command.getOptionValue(name) !== undefined);
   for (const [key, value] of Object.entries(entries)) {
     const option = options.find(({ long }) => long === `--${key}`);
     if (option === undefined) {
@@ -18,7 +18,8 @@ export function applyOptionsFile(command: CommandUnknownOpts, file: string): rea
     }
     const parsed = valueOf(option, value, `${file}: ${key}`);
     const name = option.attributeName();
-    const isOverridden = command.getOptionValue(name) !== undefined || (isConnected && ['server', 'url'].includes(key));
+    const isOverridden =
+      command.getOptionValue(name) !== undefined || (isConnected && ['context', 'server', 'url'].includes(key));
     if (!isOverridden) command.setOptionValue(name, parsed);
   }
   if (typeof words === 'string') return commandOf(`${file}: command`, words);

@@ -1,6 +1,7 @@
 import { Exit, ExitCode } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
+import { applyContext } from '../../contexts/choose-context.js';
 import { withFlags } from './run-flags.js';
 
 const DESCRIPTION = `Run COMMAND, register it while it is healthy, and keep its configuration current. A release is acknowledged only if COMMAND is healthy with it.
@@ -26,8 +27,15 @@ export const runCommand: DefineCommand = (bare) => {
     .usage('[options] [-- COMMAND]')
     .passThroughOptions()
     .addHelpText('after', notes({ examples: EXAMPLES, exitCodes: EXIT_CODES }));
+  const scopes = new Set<string>();
+  command.on('option:config', (scope: string) => scopes.add(scope));
   command.action(async (words, { options: file }) => {
     const inFile = file === undefined ? [] : (await import('./options-file.js')).applyOptionsFile(command, file);
+    applyContext(command);
+    if (scopes.size > 1)
+      console.error(
+        `corral: warning: only the last --config counts, which is ${command.opts().config}; put shared values into the defaults of the namespace`,
+      );
     const { startRun } = await import('./start-run.js');
     throw new Exit(await startRun(command.opts(), words.length > 0 ? words : inFile));
   });

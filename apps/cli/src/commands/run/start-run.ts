@@ -5,7 +5,7 @@ import type { Logger } from '@corral/primitives';
 import { hostname } from 'node:os';
 import { ownHostName } from '@corral/recipes/internal';
 import { CommandFailedError, UsageError } from '../../command.js';
-import { DEFAULT_SERVER } from '../../ensemble/connection-options.js';
+import { DEFAULT_SERVER, variablesOf } from '../../ensemble/connection-options.js';
 import { hostLogger } from '../../host/host-logger.js';
 import { hostOf } from '../../host/system-host.js';
 import { platformUrlsOf } from '../../platform/platform-options.js';
@@ -18,7 +18,7 @@ const CREDENTIALS = ['CORRAL_TOKEN', 'CORRAL_TOKEN_FILE', 'CORRAL_AUTH', 'CORRAL
 /** Resolves with the exit code. */
 export async function startRun(flags: RunFlags, command: readonly string[]): Promise<number> {
   const urls = platformUrlsOf(flags);
-  const server = urls?.[0] ?? flags.server ?? (process.env['CORRAL_SERVER'] || DEFAULT_SERVER);
+  const server = urls?.[0] ?? flags.server ?? (variablesOf(flags)['CORRAL_SERVER'] || DEFAULT_SERVER);
   const address = flags.address ?? (flags.service === undefined ? '127.0.0.1' : await ownAddress(server));
   const place = { address, hostname: hostname(), host: flags.host ?? ownHostName(), pid: process.pid };
   if (!flags.mesh) return runWith(flags, urls, runOptionsOf(flags, command, place));
@@ -51,10 +51,10 @@ async function runWith(flags: RunFlags, urls: readonly string[] | undefined, set
 }
 
 /** @throws RunFailedError */
-async function keysOf({ keyFile }: RunFlags): Promise<KeyRing | undefined> {
+async function keysOf({ keyFile, ...flags }: RunFlags): Promise<KeyRing | undefined> {
   const { KeyRing } = await import('./key-ring.js');
   try {
-    return keyFile === undefined ? KeyRing.fromEnvironment(process.env) : await KeyRing.fromFile(keyFile);
+    return keyFile === undefined ? KeyRing.fromEnvironment(variablesOf(flags)) : await KeyRing.fromFile(keyFile);
   } catch (error) {
     throw new RunFailedError((error as Error).message);
   }

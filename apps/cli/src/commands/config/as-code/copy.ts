@@ -1,7 +1,7 @@
 import type { Command } from '@commander-js/extra-typings';
-import type { ConfigApi } from '@corral/api';
-import type { DesiredScope, PlanRequest, Scope } from '@corral/live-config';
-import { checkScope, hasChanges, hasEncryptedValues } from '@corral/live-config/internal';
+import { type ConfigApi, isProblem } from '@corral/api';
+import type { DesiredScope, NamespacePlan, PlanRequest, Scope } from '@corral/live-config';
+import { checkScope, hasChanges, hasEncryptedValues, matchesKey } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../../command.js';
 import { notes } from '../../../command-line/help-text.js';
 import { ask } from '../../../output/ask.js';
@@ -11,12 +11,13 @@ import { keyFileOption, releasing, rolloutOf, stagesOf } from '../document-optio
 import { withWritableStore } from '../with-store.js';
 import { applyPlan } from './apply-plan.js';
 import { APPLY_EXIT_CODES, reviewPlan, showResults } from './plan-and-apply.js';
+import { nameOf, printable } from './plan-lines.js';
 
 export function defineCopy(parent: Command): void {
   releasing(viaPlatform(parent.command('copy')))
     .summary('copy the documents of an application')
     .description(
-      'Show the diff, and release the documents of one scope in another. Secrets are encrypted again for their new place. Schemas are not copied. On a terminal, asks for confirmation.',
+      'Show the diff, and release the whole documents of one scope in another. Between environments, use promote-keys. Secrets are encrypted again for their new place. Schemas are not copied. On a terminal, asks for confirmation.',
     )
     .argument('<from>', 'namespace/application, or a namespace for its defaults')
     .argument('<to>', 'the same')
@@ -39,6 +40,7 @@ export function defineCopy(parent: Command): void {
         const request: PlanRequest = { namespace, scopes: [desired], prune, partial: true, ...stagesOf(options) };
         const plan = await store.plan(request);
         await reviewPlan(options, plan);
+        await refuseEnvironmentKeys(store, checkScope(from), checkScope(to), plan);
         if (dryRun === true) return showResults(options, plan, []);
         const isChange = plan.scopes.some(hasChanges);
         if (!isChange && wait === undefined) return showResults(options, plan, []);
@@ -49,6 +51,29 @@ export function defineCopy(parent: Command): void {
         return showResults(options, plan, await applyPlan(store, request, plan, { note, ...waitingOf(options, wait) }));
       }),
     );
+}
+
+/** A copy names no keys, so it must not change one that either policy marks as belonging to its environment. */
+async function refuseEnvironmentKeys(
+  store: ConfigApi,
+  from: Scope,
+  to: Scope,
+  { scopes }: NamespacePlan,
+): Promise<void> {
+  if (from.namespace === to.namespace) return;
+  const names = scopes
+    .flatMap(({ documents }) => documents)
+    .flatMap(({ values }) => values.map(({ path }) => nameOf(path)));
+  for (const { namespace } of [from, to]) {
+    const policy = await store.policy({ namespace }).catch((error: unknown) => {
+      if (!isProblem(error, 'forbidden')) throw error;
+    });
+    const marked = names.find((name) => policy?.environmentKeys?.some((pattern) => matchesKey(pattern, name)));
+    if (marked !== undefined)
+      throw new CommandFailedError(
+        printable(`${marked} belongs to its environment; choose keys with "corral config promote-keys"`),
+      );
+  }
 }
 
 /** Only documents with secrets are revealed, since a platform audits each. */

@@ -59,17 +59,22 @@ export function releasePlanLines(scope: string, plan: ReleasePlan): string[] {
 export const skippedInWords = (reason: string): string => `the strategy was skipped: ${reason}`;
 
 /** Says whom a change reaches, and in which order. */
-function reachLines({
-  documents,
-  groups = [],
-  instances,
-  stages = [],
-  strategySkipped,
-}: ReleasePlan | ScopePlan): string[] {
+function reachLines(plan: ReleasePlan | ScopePlan): string[] {
+  const { documents, instances } = plan;
   if (documents.length === 0) return [];
   const more = instances.length > INSTANCES_MAX ? ` and ${instances.length - INSTANCES_MAX} more` : '';
   return [
     `affects ${instances.slice(0, INSTANCES_MAX).join(', ') || 'no running instance'}${more}`,
+    ...stageLines(plan),
+  ];
+}
+
+export function stageLines({
+  groups = [],
+  stages = [],
+  strategySkipped,
+}: Pick<ReleasePlan, 'groups' | 'stages' | 'strategySkipped'>): string[] {
+  return [
     ...stages.map(
       ({ gate, soakMs }, i) =>
         `stage ${i + 1}: soaks for ${soakMs / 1000} s${gate === undefined ? '' : `, gate ${gate}`}`,
@@ -109,5 +114,5 @@ export function diffLines(documents: readonly DocumentDiff[]): string[] {
 }
 
 /** Converts a JSON pointer to the dotted name that `corral config set` takes. */
-const nameOf = (pointer: string): string =>
+export const nameOf = (pointer: string): string =>
   pointer.slice(1).replaceAll('/', '.').replaceAll('~1', '/').replaceAll('~0', '~') || '(all)';

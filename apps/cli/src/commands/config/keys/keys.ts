@@ -1,0 +1,113 @@
+import type { Command } from '@commander-js/extra-typings';
+import type { EffectiveKey } from '@corral/live-config';
+import { checkScope, describeScope, documentId } from '@corral/live-config/internal';
+import { notes } from '../../../command-line/help-text.js';
+import { listed } from '../../../command-line/parsers.js';
+import { outputOption, show } from '../../../output/output-option.js';
+import { viaPlatform } from '../../../platform/platform-options.js';
+import { tableOf } from '../../../table.js';
+import {
+  emergencyOption,
+  keyFileOption,
+  ofScope,
+  printRelease,
+  printWarnings,
+  releasing,
+  rolloutOf,
+} from '../document-options.js';
+import { dryRunOption, publishOrPlan } from '../dry-run.js';
+import { withStore } from '../with-store.js';
+import { cellOf, readKeys } from './comparison.js';
+
+/** `corral config keys|search` */
+export function defineKeyReads(parent: Command): void {
+  ofScope(parent, 'keys', 'list the effective keys and their origins')
+    .option('--profiles <names>', 'as instances with these profiles see them', listed)
+    .addOption(keyFileOption())
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: ['corral config keys shop/web'] }))
+    .action(async (scope, options) => {
+      const { keys } = await readKeys({ scope, options }, options.profiles);
+      await show(options, keys, () => tableOf([['key', 'value', 'from', 'changed by', 'notes'], ...keys.map(rowOf)]));
+    });
+  viaPlatform(parent.command('search'))
+    .summary('find a text in all keys and values')
+    .description(
+      'Search the names and values in all applications and profiles that you may read, ignoring case. The values of secrets are never searched.',
+    )
+    .argument('<text>', 'such as a host name')
+    .option('--namespace <name>', 'search only this namespace')
+    .addOption(keyFileOption())
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: ['corral config search db-1'] }))
+    .action(async (text, { namespace, ...options }) => {
+      const found = await withStore(options, (store) => store.searchKeys({ text, namespace }));
+      const rows = found.matches.map(({ document, isRollingOut, name = '', profile, scope, text: value }) => [
+        describeScope(scope),
+        documentId({ name: document, profile }) + (isRollingOut === true ? ' (rolling out)' : ''),
+        name,
+        value,
+      ]);
+      await show(options, found, () =>
+        rows.length === 0 ? ['no matches'] : tableOf([['scope', 'document', 'key', 'value'], ...rows]),
+      );
+      printWarnings([
+        ...(found.total > rows.length
+          ? [`these are ${rows.length} of ${found.total} matches; search for more text`]
+          : []),
+        ...found.unreadable.map((scope) => `${describeScope(scope)} cannot be read, and was not searched`),
+      ]);
+    });
+}
+
+function rowOf({
+  awaitsRestart,
+  changed,
+  document,
+  isEnvironmentKey,
+  isInherited,
+  isSecret,
+  name,
+  profile,
+  text,
+}: EffectiveKey): string[] {
+  return [
+    name,
+    cellOf(text),
+    `${isInherited === true ? 'defaults, ' : ''}${documentId({ name: document, profile })}`,
+    changed?.mayBeOlder === true
+      ? `release ${changed.release} or earlier`
+      : `${changed?.author} in release ${changed?.release}`,
+    [isSecret && 'secret', isEnvironmentKey && 'environment', awaitsRestart && 'needs a restart']
+      .filter(Boolean)
+      .join(', '),
+  ];
+}
+
+export function defineUnset(parent: Command): void {
+  releasing(ofScope(parent, 'unset', 'remove keys from their documents'))
+    .description(
+      'Remove keys or sections, and publish the result. All other lines are kept. An inherited value then applies again.',
+    )
+    .argument('<key...>', 'such as server.port')
+    .option('--document <name>', 'only from this document')
+    .option('--profile <name>', 'from the documents of a profile')
+    .addOption(dryRunOption())
+    .addOption(emergencyOption())
+    .addOption(keyFileOption())
+    .addHelpText('after', notes({ examples: ['corral config unset shop/web server.port'] }))
+    .action(async (scope, names, { comment, document, emergency, profile, ...options }) => {
+      const edits = names.map((name) => ({ name, document, profile, unset: true }));
+      const result = await withStore(options, (store) =>
+        publishOrPlan(store, options, {
+          ...checkScope(scope),
+          changes: [],
+          edits,
+          comment,
+          emergency,
+          ...rolloutOf(options),
+        }),
+      );
+      await printRelease(options, scope, result);
+    });
+}

@@ -1,0 +1,125 @@
+import { type Command, Option } from '@commander-js/extra-typings';
+import { resolve } from 'node:path';
+import { UsageError } from '../../command.js';
+import type { DefineCommand } from '../../command-line/command-table.js';
+import { notes } from '../../command-line/help-text.js';
+import { readTextFile } from '../../config-import/read-text-file.js';
+import {
+  type Context,
+  CONTEXT_VARIABLES,
+  contextNamed,
+  readContexts,
+  writeContexts,
+} from '../../contexts/context-file.js';
+import { outputOption, show } from '../../output/output-option.js';
+import { printLines } from '../../print-lines.js';
+import { tableOf } from '../../table.js';
+
+/** `corral context set|use|list|delete` */
+export const context: DefineCommand = (group) => {
+  defineSet(group);
+  group
+    .command('use')
+    .summary('choose the context for later commands')
+    .argument('[name]', 'as "corral context list" shows it')
+    .option('--none', 'use no context')
+    .addHelpText('after', notes({ examples: ['corral context use --none'] }))
+    .action(async (name, { none = false }) => {
+      if (none === (name !== undefined)) throw new UsageError('give either the name of a context or --none');
+      const stored = readContexts();
+      const line = name === undefined ? 'using no context' : `using ${name} (${addressOf(contextNamed(stored, name))})`;
+      writeContexts({ ...stored, current: name });
+      await printLines([line]);
+      if (name !== undefined) warnOfVariables();
+    });
+  group
+    .command('list')
+    .summary('list the contexts, without credentials')
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: ['corral context list'] }))
+    .action(async (options) => {
+      const { contexts, current } = readContexts();
+      const rows = Object.entries(contexts).map(([name, each]) => ({
+        name,
+        address: addressOf(each),
+        isCurrent: name === current,
+      }));
+      await show(options, rows, () =>
+        tableOf([
+          ['context', 'address', 'current'],
+          ...rows.map(({ address, isCurrent, name }) => [name, address, isCurrent ? '*' : '']),
+        ]),
+      );
+      if (current !== undefined) warnOfVariables();
+    });
+  group
+    .command('delete')
+    .summary('forget a context and its credentials')
+    .argument('<name>', 'as "corral context list" shows it')
+    .addHelpText('after', notes({ examples: ['corral context delete staging'] }))
+    .action(async (name) => {
+      const stored = readContexts();
+      contextNamed(stored, name);
+      const { [name]: _deleted, ...contexts } = stored.contexts;
+      writeContexts({ contexts, current: stored.current === name ? undefined : stored.current });
+      await printLines([`deleted the context ${name}`]);
+    });
+};
+
+function defineSet(group: Command): void {
+  group
+    .command('set')
+    .summary('save an address and its credentials')
+    .description(
+      'Create or replace a context. Files of tokens and certificates are saved as paths, so that they can be rotated.',
+    )
+    .argument('<name>', 'such as staging')
+    .option('--url <urls>', 'the platforms')
+    .option('--token-file <file>', 'their token')
+    .option('--ca-file <file>', 'CA certificate of the servers')
+    .option('--cert-file <file>', 'client certificate and its key')
+    .option('-s, --server <hosts>', 'the ensemble, for the commands that need it')
+    .option('--auth-file <file>', 'credentials for the ensemble')
+    .addOption(new Option('--from-env', 'save the CORRAL_ variables of this shell').conflicts(['url', 'server']))
+    .addHelpText('after', notes({ examples: ['corral context set staging --url http://127.0.0.1:8181'] }))
+    .action(async (name, { authFile, caFile, certFile, fromEnv, server, tokenFile, url }) => {
+      if (!/^[A-Za-z0-9][\w.-]{0,63}$/u.test(name))
+        throw new UsageError('the name of a context must have only letters, digits, ".", "_" and "-"');
+      const flags: NodeJS.ProcessEnv = {
+        CORRAL_URL: url,
+        CORRAL_SERVER: server,
+        CORRAL_TOKEN: tokenFile && '',
+        CORRAL_TOKEN_FILE: tokenFile,
+        CORRAL_AUTH: authFile && readTextFile(authFile),
+        CORRAL_CA_FILE: caFile,
+        CORRAL_CERT_FILE: certFile,
+      };
+      const saved = contextOf((variable) => flags[variable] ?? (fromEnv && process.env[variable]));
+      const stored = readContexts();
+      writeContexts({ ...stored, contexts: { ...stored.contexts, [name]: saved } });
+      await printLines([`saved the context ${name} (${addressOf(saved)})`]);
+    });
+}
+
+/** Paths become absolute, because a context is used from any directory. @throws UsageError */
+function contextOf(valueOf: (variable: string) => string | undefined): Context {
+  const made: Record<string, string> = {};
+  for (const variable of CONTEXT_VARIABLES) {
+    const value = valueOf(variable);
+    if (value) made[variable] = variable.endsWith('_FILE') ? resolve(value) : value;
+  }
+  if (addressOf(made) === '') throw new UsageError('a context needs an address; give --url, --server or --from-env');
+  if (made['CORRAL_URL']?.split(',').some((url) => !/^\s*https?:\/\/[^@]+$/iu.test(url) || !URL.canParse(url)))
+    throw new UsageError('--url must be a URL without a password, such as https://corral.example.net');
+  if ((made['CORRAL_TOKEN'] ?? made['CORRAL_TOKEN_FILE']) !== undefined && made['CORRAL_URL'] === undefined)
+    throw new UsageError('a token is for platforms, so the context also needs their URL');
+  return made;
+}
+
+const addressOf = ({ CORRAL_SERVER, CORRAL_URL }: Context): string => CORRAL_URL ?? CORRAL_SERVER ?? '';
+
+function warnOfVariables(): void {
+  const names = ['CORRAL_CONTEXT', ...CONTEXT_VARIABLES].filter((name) => process.env[name]);
+  if (names.length > 0)
+    console.error(`corral: variables take precedence over the current context; run: unset ${names.join(' ')}`);
+}
