@@ -2,9 +2,11 @@ import { AppShell, Burger, Center, Group, Loader } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
 import { Suspense, useEffect } from 'react';
 import { Route, Switch, useLocation } from 'wouter';
+import { environment } from '../common/environment.js';
 import { Empty } from '../common/ui/empty.js';
 import { VIEWS } from '../views/views.js';
 import { ConnectionState } from './connection-state.js';
+import { EnvironmentMenu } from './environment-menu.js';
 import { Logo } from './logo.js';
 import { Navigation } from './navigation.js';
 import { Palette, PaletteButton } from './palette.js';
@@ -24,11 +26,18 @@ export function Frame(): React.JSX.Element {
       navbar={{ width: 210, breakpoint: 'sm', collapsed: { mobile: !isOpen } }}
       padding={{ base: 'sm', sm: 'lg' }}
     >
-      <AppShell.Header>
+      <AppShell.Header
+        style={
+          environment.name === undefined
+            ? {}
+            : { borderBottom: `3px solid var(--mantine-color-${environment.color}-6)` }
+        }
+      >
         <Group h="100%" px="md" justify="space-between" wrap="nowrap">
-          <Group gap="sm" wrap="nowrap">
+          <Group gap="sm" wrap="nowrap" miw={0}>
             <Burger opened={isOpen} onClick={toggle} hiddenFrom="sm" size="sm" aria-label="Navigation" />
-            <Logo />
+            <Logo isShort={environment.name !== undefined} />
+            <EnvironmentMenu />
           </Group>
           <Group gap="xs" wrap="nowrap">
             <ConnectionState />

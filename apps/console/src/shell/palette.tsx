@@ -51,17 +51,23 @@ export function Palette(): React.JSX.Element {
     leftSection: <Icon path={kind === 'application' ? mdiTune : mdiServer} />,
     onClick: () => navigate(kind === 'application' ? `/configuration/${name}` : path`/services/${name}?instance=${id}`),
   }));
+  const keySearch = {
+    id: 'keys',
+    label: `Find ${query.trim()} in keys and values`,
+    leftSection: <Icon path={mdiMagnify} />,
+    onClick: () => navigate(path`/configuration?search=${query.trim()}`),
+  };
   return (
     <Spotlight
       query={query}
       onQueryChange={setQuery}
-      actions={[...views, ...services, ...matches]}
+      actions={[...views, ...services, ...matches, ...(found.data === undefined ? [] : [keySearch])]}
       shortcut={['mod + K', '/']}
       limit={views.length + FOUND_MAX}
       highlightQuery
       nothingFound="No matches"
       searchProps={{
-        placeholder: 'Service, application, instance id or address',
+        placeholder: 'Service, application, key, instance id or address',
         'aria-label': 'Go to',
         leftSection: <Icon path={mdiMagnify} />,
       }}

@@ -1,8 +1,9 @@
-import { Alert, Anchor, Button, Center, Divider, Paper, PasswordInput, Stack, Text, Title } from '@mantine/core';
+import { Alert, Anchor, Button, Center, Divider, Group, Paper, PasswordInput, Stack, Text, Title } from '@mantine/core';
 import { useState } from 'react';
 import { provider, redirectToProvider, signInFailure } from '../common/api/openid.js';
 import type { Problem } from '../common/api/problem.js';
 import { currentToken, setToken } from '../common/api/token.js';
+import { EnvironmentMenu } from './environment-menu.js';
 import { Logo } from './logo.js';
 
 /** Asks for a token. `problem` says why the last one did not do. */
@@ -19,7 +20,10 @@ export function SignIn({ problem }: { readonly problem: Problem }): React.JSX.El
           }}
         >
           <Stack>
-            <Logo />
+            <Group justify="space-between">
+              <Logo />
+              <EnvironmentMenu />
+            </Group>
             <Title order={1} size="h4">
               Sign in
             </Title>

@@ -4,7 +4,7 @@ import type { Grant, Role } from '@corral/platform/internal';
 
 const ROLES: readonly Role[] = ['viewer', 'reader', 'writer', 'admin'];
 
-/** What it would be done to: `{ services: 'pricing' }`. */
+/** What it would be done to: `{ services: 'pricing' }`. A namespace may be followed by one of its applications. */
 export type Subject = { readonly [Kind in SubjectKind]?: string };
 
 /** What roles are granted on. */
@@ -18,7 +18,10 @@ export function mayDo(grants: readonly Grant[], role: Role, subject: Subject = {
     if (kind === undefined || name === undefined) return true;
     const granted = grant[kind];
     return (
-      granted === '*' || (kind === 'namespace' ? granted === name : granted !== undefined && name.startsWith(granted))
+      granted === '*' ||
+      (kind === 'namespace'
+        ? granted === name || granted === name.split('/')[0]
+        : granted !== undefined && name.startsWith(granted))
     );
   });
 }

@@ -30,7 +30,8 @@ export function useAction<Input, Output>(
     mutationFn: write,
     onSuccess: (output, input) => {
       notifications.show({ message: done(output, input), color: 'teal' });
-      void queries.invalidateQueries();
+      // A plan is not asked for again, because its change has just been made.
+      void queries.invalidateQueries({ predicate: ({ meta }) => meta?.['isPosted'] !== true });
       onDone?.(output, input);
     },
     onError: (cause) => {

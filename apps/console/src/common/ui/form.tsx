@@ -2,6 +2,7 @@ import { Button, Group, Stack } from '@mantine/core';
 import { modals } from '@mantine/modals';
 import type { ReactNode } from 'react';
 import type { Problem } from '../api/problem.js';
+import { inEnvironment } from '../environment.js';
 import { ProblemNotice } from './problem-notice.js';
 
 interface FormProps {
@@ -15,6 +16,8 @@ interface FormProps {
   /** Why the last try failed. */
   readonly problem?: Problem | undefined;
   readonly color?: string;
+  /** A further button, at the other end of the row. */
+  readonly aside?: ReactNode;
   readonly children: ReactNode;
 }
 
@@ -32,6 +35,7 @@ export function Form(props: FormProps): React.JSX.Element {
         {children}
         <ProblemNotice problem={problem} />
         <Group justify="flex-end">
+          {props.aside}
           {onCancel !== undefined && (
             <Button variant="default" onClick={onCancel}>
               Cancel
@@ -49,7 +53,7 @@ export function Form(props: FormProps): React.JSX.Element {
 /** Opens a form above the page. It is given what closes it. */
 export function openForm(title: string, form: (close: () => void) => ReactNode, size: 'lg' | 'md' | 'xl' = 'md'): void {
   const id = modals.open({
-    title,
+    title: inEnvironment(title),
     size,
     closeButtonProps: { 'aria-label': 'Close' },
     children: form(() => modals.close(id)),

@@ -1,6 +1,7 @@
 import { Anchor, Group, Stack, Text, Title } from '@mantine/core';
 import { type ReactNode, useEffect } from 'react';
 import { Link } from 'wouter';
+import { inEnvironment } from '../environment.js';
 
 /** What every page begins with. */
 export interface PageProps {
@@ -18,7 +19,7 @@ export interface PageProps {
 /** A page of a view. */
 export function Page({ title, up, info, actions, children }: PageProps): React.JSX.Element {
   useEffect(() => {
-    document.title = `${title} · Corral`;
+    document.title = `${inEnvironment(title)} · Corral`;
   }, [title]);
   return (
     <Stack gap="md">

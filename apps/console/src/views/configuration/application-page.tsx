@@ -8,24 +8,38 @@ import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
 import { Acknowledgement } from './acknowledgement.js';
 import { PendingApprovals } from './approvals/pending-approvals.js';
-import { CompareTab } from './compare-tab.js';
+import { CompareTab } from './compare/compare-tab.js';
+import { IncomingPromotion } from './compare/incoming-promotion.js';
 import { askToDelete } from './delete-application.js';
 import { DocumentsTab } from './documents/documents-tab.js';
-import { type Effective, EffectiveTab } from './effective-tab.js';
+import { type Effective, EffectiveDefaults, EffectiveTab } from './effective-tab.js';
 import { HistoryTab } from './history/history-tab.js';
+import { askToGoBack } from './history/roll-back.js';
+import { KeysTab } from './keys/keys-tab.js';
+import { openPolicy } from './policy-form.js';
+import { DraftBar } from './publish/draft-bar.js';
 import { Rollout } from './rollout/rollout.js';
 import { LastRollout } from './rollout/last-rollout.js';
 import { SchemasTab } from './schemas-tab.js';
-import { apiOf, nameOf, type Scope } from './scope.js';
+import { apiOf, DEFAULTS, nameOf, type Scope, subjectOf } from './scope.js';
 import { SubscribersTab } from './subscribers-tab.js';
 
 const REFRESH_MS = 3_000;
-const TABS = ['documents', 'history', 'subscribers', 'effective', 'schemas', 'compare'];
+const TABS = {
+  keys: 'Keys',
+  documents: 'Documents',
+  compare: 'Compare and promote',
+  history: 'History',
+  subscribers: 'Subscribers',
+  effective: 'Effective',
+  schemas: 'Schemas',
+};
 
 /** One application: what it is configured with, how that came to be, and who has applied it. */
 export function ApplicationPage({ scope }: { readonly scope: Scope }): React.JSX.Element {
-  const [tab, setTab] = useUrlState('tab', 'documents', TABS);
-  const { data: effective } = useLive<Effective>(`${apiOf(scope)}/watch?secrets=masked`);
+  const { data: effective } = useLive<Effective>(
+    scope.application === DEFAULTS ? undefined : `${apiOf(scope)}/watch?secrets=masked`,
+  );
   const { data: status, problem } = useAnswer<ScopeStatus>(`${apiOf(scope)}/status`, {
     refreshMs: REFRESH_MS,
     after: effective,
@@ -35,49 +49,105 @@ export function ApplicationPage({ scope }: { readonly scope: Scope }): React.JSX
       {status.removal !== undefined ? 'deleted' : status.release === 0 ? 'no release yet' : `release ${status.release}`}
     </Badge>
   );
-  const may = useMay();
-  const actions = status !== undefined &&
-    status.release > 0 &&
-    status.removal === undefined &&
-    may('admin', { namespace: scope.namespace }) && (
-      <Button variant="default" onClick={() => askToDelete(scope, status.release)}>
-        Delete …
-      </Button>
-    );
   return (
-    <Page actions={actions} title={nameOf(scope)} up="All configuration" info={info}>
+    <Page
+      actions={status && <Actions scope={scope} status={status} />}
+      title={nameOf(scope)}
+      up="All configuration"
+      info={info}
+    >
       <ProblemNotice problem={status === undefined ? problem : undefined} />
       {status === undefined && problem === undefined && <Loader aria-label="Loading" />}
       <PendingApprovals {...scope} />
-      {status?.rollout !== undefined && <Rollout scope={scope} rollout={status.rollout} />}
-      {status !== undefined && <LastRollout status={status} />}
-      {status !== undefined && <Acknowledgement scope={scope} status={status} />}
-      <Tabs value={tab} onChange={(next) => setTab(next ?? 'documents')} keepMounted={false}>
+      {status !== undefined && (
+        <>
+          {status.rollout !== undefined && <Rollout scope={scope} rollout={status.rollout} />}
+          <LastRollout status={status} />
+          <Acknowledgement scope={scope} status={status} />
+          <IncomingPromotion scope={scope}>
+            <ScopeTabs scope={scope} status={status} effective={effective} />
+          </IncomingPromotion>
+        </>
+      )}
+    </Page>
+  );
+}
+
+interface ScopeProps {
+  readonly scope: Scope;
+  readonly status: ScopeStatus;
+}
+
+function Actions({ scope, status: { release, removal, rollout } }: ScopeProps): React.JSX.Element {
+  const may = useMay();
+  const { namespace } = scope;
+  return (
+    <>
+      {may('viewer', { namespace }) && (
+        <Button variant="default" onClick={() => openPolicy(namespace)}>
+          Policy
+        </Button>
+      )}
+      {release > 1 && rollout === undefined && may('writer', subjectOf(scope)) && (
+        <Button variant="default" onClick={() => askToGoBack(scope)}>
+          Roll back …
+        </Button>
+      )}
+      {release > 0 && removal === undefined && may('admin', { namespace }) && (
+        <Button variant="default" onClick={() => askToDelete(scope, release)}>
+          Delete …
+        </Button>
+      )}
+    </>
+  );
+}
+
+function ScopeTabs({
+  scope,
+  status,
+  effective,
+}: ScopeProps & { readonly effective: Effective | undefined }): React.JSX.Element {
+  // A link that names a document opens its editor.
+  const [document] = useUrlState('document');
+  const [tab, setTab] = useUrlState('tab', document === '' ? 'keys' : 'documents', Object.keys(TABS));
+  const revision = `${status.release} ${effective?.revision}`;
+  return (
+    <>
+      <Tabs value={tab} onChange={(next) => setTab(next ?? 'keys')} keepMounted={false}>
         <Tabs.List mb="md">
-          <Tabs.Tab value="documents">Documents</Tabs.Tab>
-          <Tabs.Tab value="history">History</Tabs.Tab>
-          <Tabs.Tab value="subscribers">Subscribers</Tabs.Tab>
-          <Tabs.Tab value="effective">Effective</Tabs.Tab>
-          <Tabs.Tab value="schemas">Schemas</Tabs.Tab>
-          <Tabs.Tab value="compare">Compare</Tabs.Tab>
+          {Object.entries(TABS).map(([value, title]) => (
+            <Tabs.Tab key={value} value={value}>
+              {title}
+            </Tabs.Tab>
+          ))}
         </Tabs.List>
-        <Tabs.Panel value="documents">
-          {status !== undefined && <DocumentsTab scope={scope} status={status} />}
+        <Tabs.Panel value="keys">
+          <KeysTab scope={scope} revision={revision} />
         </Tabs.Panel>
-        <Tabs.Panel value="history">{status !== undefined && <HistoryTab scope={scope} status={status} />}</Tabs.Panel>
+        <Tabs.Panel value="documents">
+          <DocumentsTab scope={scope} status={status} />
+        </Tabs.Panel>
+        <Tabs.Panel value="compare">
+          <CompareTab scope={scope} revision={revision} />
+        </Tabs.Panel>
+        <Tabs.Panel value="history">
+          <HistoryTab scope={scope} status={status} />
+        </Tabs.Panel>
         <Tabs.Panel value="subscribers">
           <SubscribersTab scope={scope} />
         </Tabs.Panel>
         <Tabs.Panel value="effective">
-          <EffectiveTab scope={scope} effective={effective} />
+          {scope.application === DEFAULTS ? (
+            <EffectiveDefaults scope={scope} revision={revision} />
+          ) : (
+            <EffectiveTab scope={scope} effective={effective} />
+          )}
         </Tabs.Panel>
         <Tabs.Panel value="schemas">
-          {status !== undefined && <SchemasTab scope={scope} release={status.release} />}
-        </Tabs.Panel>
-        <Tabs.Panel value="compare">
-          <CompareTab scope={scope} revision={effective?.revision} />
+          <SchemasTab scope={scope} release={status.release} />
         </Tabs.Panel>
       </Tabs>
-    </Page>
+      {(tab === 'keys' || tab === 'documents') && <DraftBar scope={scope} release={status.release} />}
+    </>
   );
 }

@@ -10,6 +10,7 @@ import { Icon } from '../../common/ui/icon.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
+import { KeySearch } from './keys/key-search.js';
 import { Namespace } from './namespace.js';
 import { NewScopeForm } from './new-scope-form.js';
 import { useApplications } from './use-applications.js';
@@ -53,12 +54,12 @@ export function ConfigurationPage(): React.JSX.Element {
       {data !== undefined && data.namespaces.length > 0 && (
         <>
           <TextInput
-            aria-label="Search applications"
-            placeholder="Search"
+            aria-label="Search applications, keys and values"
+            placeholder="Search applications, keys and values"
             leftSection={<Icon path={mdiMagnify} />}
             value={search}
             onChange={(event) => setSearch(event.currentTarget.value)}
-            maw={260}
+            maw={460}
           />
           <SimpleGrid style={{ alignItems: 'start' }} cols={{ base: 1, md: 2 }}>
             {summaries.data !== undefined &&
@@ -71,6 +72,7 @@ export function ConfigurationPage(): React.JSX.Element {
                 />
               ))}
           </SimpleGrid>
+          <KeySearch text={search.trim()} />
         </>
       )}
     </Page>

@@ -6,9 +6,11 @@ import { useAction } from '../../common/api/use-action.js';
 import { CodeEditor } from '../../common/editor/lazy.js';
 import { Card } from '../../common/ui/card.js';
 import { Lines } from '../../common/ui/lines.js';
+import { ProblemNotice } from '../../common/ui/problem-notice.js';
+import { useKeys } from './keys/use-keys.js';
 import { leavesOf, MASK } from './leaves.js';
 import { RunningReleases } from './running-releases.js';
-import { apiOf, DEFAULTS, type Scope } from './scope.js';
+import { apiOf, type Scope } from './scope.js';
 
 /** What an instance without profiles sees, with secrets masked. */
 export interface Effective {
@@ -29,7 +31,7 @@ export function EffectiveTab({
   const secrets = [...leavesOf(effective.values)].filter(([, value]) => value === MASK);
   return (
     <Stack gap="sm">
-      {scope.application !== DEFAULTS && <RunningReleases scope={scope} revision={effective.revision} />}
+      <RunningReleases scope={scope} revision={effective.revision} />
       <Text size="sm" c="dimmed">
         All documents without a profile, merged over the namespace defaults. Updates live.
       </Text>
@@ -50,6 +52,28 @@ export function EffectiveTab({
           </Lines>
         </Card>
       )}
+    </Stack>
+  );
+}
+
+/** No instance runs the defaults alone, so their merged values are taken from their keys. */
+export function EffectiveDefaults({
+  scope,
+  revision,
+}: {
+  readonly scope: Scope;
+  readonly revision: string;
+}): React.JSX.Element {
+  const { data, picker, problem } = useKeys(scope, revision);
+  if (data === undefined) return problem === undefined ? <Skeleton h={200} /> : <ProblemNotice problem={problem} />;
+  const values = Object.fromEntries(data.keys.map(({ name, value }) => [name, value]));
+  return (
+    <Stack gap="sm">
+      {picker}
+      <Text size="sm" c="dimmed">
+        Every application of {scope.namespace} inherits these values.
+      </Text>
+      <CodeEditor label="Merged configuration" format="json" value={JSON.stringify(values, undefined, 2)} />
     </Stack>
   );
 }

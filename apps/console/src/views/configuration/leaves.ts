@@ -8,19 +8,3 @@ export function leavesOf(value: unknown, path = '', leaves = new Map<string, unk
   for (const [key, item] of entries) leavesOf(item, path === '' ? key : `${path}.${key}`, leaves);
   return leaves;
 }
-
-export interface Difference {
-  readonly path: string;
-  /** As JSON; absent if the value is. */
-  readonly left: string | undefined;
-  readonly right: string | undefined;
-}
-
-/** The paths whose values differ, and those with secrets, which may. */
-export function differencesOf(left: unknown, right: unknown): Difference[] {
-  const [lefts, rights] = [leavesOf(left), leavesOf(right)];
-  return [...new Set([...lefts.keys(), ...rights.keys()])]
-    .sort()
-    .map((path) => ({ path, left: JSON.stringify(lefts.get(path)), right: JSON.stringify(rights.get(path)) }))
-    .filter((each) => each.left !== each.right || lefts.get(each.path) === MASK);
-}

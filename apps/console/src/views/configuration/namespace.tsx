@@ -1,5 +1,5 @@
 import type { ApplicationSummary } from '@corral/platform/internal';
-import { Anchor, Badge, Button, Text } from '@mantine/core';
+import { Anchor, Badge, Button, Group, Text } from '@mantine/core';
 import { useState } from 'react';
 import { Link } from 'wouter';
 import { path } from '../../common/api/request.js';
@@ -7,6 +7,7 @@ import { Ago } from '../../common/ui/ago.js';
 import { Card } from '../../common/ui/card.js';
 import { Lines } from '../../common/ui/lines.js';
 import { PendingApprovals } from './approvals/pending-approvals.js';
+import { openPolicy } from './policy-form.js';
 import { RejectedBadge } from './rejected-badge.js';
 import { DEFAULTS } from './scope.js';
 
@@ -28,7 +29,17 @@ export function Namespace({ namespace, applications: all, search }: NamespacePro
   if (found.length === 0 && search !== '') return null;
   const shown = isComplete ? found : found.slice(0, SHOWN_MAX);
   return (
-    <Card title={namespace} aside={<Badge variant="default">{applications.length}</Badge>}>
+    <Card
+      title={namespace}
+      aside={
+        <Group gap="xs" wrap="nowrap">
+          <Button size="compact-xs" variant="default" onClick={() => openPolicy(namespace)}>
+            Policy
+          </Button>
+          <Badge variant="default">{applications.length}</Badge>
+        </Group>
+      }
+    >
       <PendingApprovals namespace={namespace} />
       <Lines columns="minmax(0, 2fr) minmax(0, 3fr)">
         {[...shown, ...(search === '' ? [defaults] : [])].map(({ application, last }) => (

@@ -17,6 +17,11 @@ export const apiOf = ({ application, namespace }: Scope): string =>
 export const nameOf = ({ application, namespace }: Scope): string =>
   application === DEFAULTS ? `${namespace}, defaults` : `${namespace}/${application}`;
 
+/** Returns what a role must cover for a scope. */
+export const subjectOf = (scope: Scope): { readonly namespace: string } => ({
+  namespace: scope.application === DEFAULTS ? scope.namespace : nameOf(scope),
+});
+
 /** Which document it is: a profile has documents of its own. */
 export interface DocumentKey {
   readonly name: string;

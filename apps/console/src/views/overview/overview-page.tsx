@@ -8,6 +8,7 @@ import { useSummary } from '../../common/registry/summary.js';
 import { Card } from '../../common/ui/card.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
+import { Approvals } from './approvals.js';
 import { EnsemblePicture } from './ensemble-picture.js';
 import { Rollouts } from './rollouts.js';
 import { ServiceTiles } from './service-tiles.js';
@@ -36,6 +37,7 @@ export function OverviewPage(): React.JSX.Element {
           problems={found.problem === undefined ? found.data?.problems : undefined}
         />
       )}
+      <Approvals />
       <SimpleGrid cols={{ base: 1, md: 2 }} spacing="md">
         <Stack>
           <Card title="Ensemble">

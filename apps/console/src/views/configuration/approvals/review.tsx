@@ -8,6 +8,7 @@ import { useAnswer } from '../../../common/api/use-answer.js';
 import { openForm } from '../../../common/ui/form.js';
 import { ProblemNotice } from '../../../common/ui/problem-notice.js';
 import { DocumentDiffs } from '../history/release-diff.js';
+import { PlanSummary } from '../publish/release-plan.js';
 import { DEFAULTS, nameOf } from '../scope.js';
 
 /** Shows what a proposal would change, and takes the decision. */
@@ -35,11 +36,12 @@ function Review({ approval, onDone }: { readonly approval: Approval; readonly on
       showsProblem: true,
     },
   );
-  const { author, base, comment, kind, status } = read.data ?? approval;
+  const { author, base, comment, kind, promotedFrom, status } = read.data ?? approval;
   return (
     <Stack>
       <Text size="sm">
         {author} proposed {kind === 'removal' ? 'to delete the application' : 'this change'} on release {base}
+        {promotedFrom && `, promoted from ${promotedFrom}`}
         {comment !== '' && `: ${comment}`}
       </Text>
       {status === 'outdated' && (
@@ -55,12 +57,13 @@ function Review({ approval, onDone }: { readonly approval: Approval; readonly on
           ]}
         />
       )}
+      {read.data && (read.data.stages ?? read.data.strategySkipped) && <PlanSummary plan={read.data} />}
       <ProblemNotice problem={problem ?? read.problem} />
       {mayDecide && (
         <Group align="flex-end">
           <TextInput
             label="Reason for rejecting"
-            flex={1}
+            flex="1 1 200px"
             value={reason}
             onChange={(event) => setReason(event.currentTarget.value)}
           />

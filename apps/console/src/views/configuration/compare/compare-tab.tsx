@@ -1,82 +1,135 @@
-import { Group, Select, Skeleton, Stack, Text, TextInput } from '@mantine/core';
-import { useDebouncedValue } from '@mantine/hooks';
-import { useAnswer } from '../../common/api/use-answer.js';
-import { type Column, Table } from '../../common/table/table.js';
-import { Empty } from '../../common/ui/empty.js';
-import { ProblemNotice } from '../../common/ui/problem-notice.js';
-import { useUrlState } from '../../common/ui/use-url-state.js';
-import type { Effective } from './effective-tab.js';
-import { type Difference, differencesOf, MASK } from './leaves.js';
-import { apiOf, type Scope } from './scope.js';
-import { useApplications } from './use-applications.js';
+import type { EffectiveKey } from '@corral/live-config';
+import { Button, Group, Select, Skeleton, Stack, Text } from '@mantine/core';
+import { useLocation } from 'wouter';
+import { path } from '../../../common/api/request.js';
+import { environment, type EnvironmentLink, otherEnvironments } from '../../../common/environment.js';
+import type { Column } from '../../../common/table/table.js';
+import { countOf } from '../../../common/ui/count-of.js';
+import { Empty } from '../../../common/ui/empty.js';
+import { ProblemNotice } from '../../../common/ui/problem-notice.js';
+import { useUrlState } from '../../../common/ui/use-url-state.js';
+import { KeyTags, KeyValue, LastChange, Line } from '../keys/cells.js';
+import { useKeys } from '../keys/use-keys.js';
+import { DEFAULTS, nameOf, type Scope } from '../scope.js';
+import { useApplications } from '../use-applications.js';
+import { Differences } from './differences.js';
+import { KeyChooser } from './key-chooser.js';
+import { fragmentOf, portableKeyOf, type Promotion } from './promotion.js';
 
-const TYPING_MS = 400;
+/** Browsers refuse a much longer address. */
+const LINK_LENGTH_MAX = 1_000_000;
 
-/** How the effective values of the application differ from those in another namespace. */
+/** Compares the application with itself in another namespace or environment, and promotes chosen keys there. */
 export function CompareTab({
   scope,
   revision,
 }: {
   readonly scope: Scope;
-  readonly revision: string | undefined;
+  readonly revision: string;
 }): React.JSX.Element {
-  const { data } = useApplications();
-  const others = (data?.applications ?? [])
-    .filter(({ application, namespace }) => application === scope.application && namespace !== scope.namespace)
-    .map(({ namespace }) => namespace);
+  const [, navigate] = useLocation();
+  const applications = useApplications().data?.applications;
+  const { data, picker, problem, profiles, reload } = useKeys(scope, revision);
   const [chosen, choose] = useUrlState('with');
-  const [typed, setProfiles] = useUrlState('profiles');
-  const [profiles] = useDebouncedValue(typed.replaceAll(' ', ''), TYPING_MS);
-  const other = others.includes(chosen) ? chosen : others[0];
-  const query = new URLSearchParams({ secrets: 'masked', ...(profiles !== '' && { profiles }) });
-  const left = useAnswer<Effective>(`${apiOf(scope)}/effective?${query}`, { after: revision });
-  const right = useAnswer<Effective>(other && `${apiOf({ ...scope, namespace: other })}/effective?${query}`);
-  if (data === undefined) return <Skeleton h={200} />;
-  if (other === undefined) return <Empty title="No other namespace has this application" />;
-  const differences = left.data && right.data && differencesOf(left.data.values, right.data.values);
-  const columns: readonly Column<Difference>[] = [
-    { name: 'path', title: 'Path', sortBy: ({ path }) => path, cell: ({ path }) => path },
-    { name: 'left', title: scope.namespace, cell: (each) => <Value json={each.left} /> },
-    { name: 'right', title: other, cell: (each) => <Value json={each.right} /> },
+  if (data === undefined || applications === undefined)
+    return problem === undefined ? <Skeleton h={200} /> : <ProblemNotice problem={problem} retry={reload} />;
+  // The namespaces that already have the application come first.
+  const namesakes = applications.filter(({ application }) => application === scope.application);
+  const namespaces = [...new Set([...namesakes, ...applications].map(({ namespace }) => namespace))].filter(
+    (each) => each !== scope.namespace,
+  );
+  const targets = [
+    ...otherEnvironments.map(({ name }) => ({ value: `${name}:`, label: `Environment ${name}` })),
+    ...namespaces.map((name) => ({ value: name, label: `Namespace ${name}` })),
   ];
+  const other = (targets.find(({ value }) => value === chosen) ?? targets[0])?.value;
+  if (other === undefined)
+    return (
+      <Empty title="Nothing to compare with">
+        There is no other namespace, and the setting platform.environment.links names no other environment.
+      </Empty>
+    );
+  const link = otherEnvironments.find(({ name }) => `${name}:` === other);
+  const source = scope.application === DEFAULTS ? scope.namespace : nameOf(scope);
+  const from = `${environment.name ?? location.host}:${source} release ${data.release}`;
   return (
     <Stack gap="sm">
-      <Group>
+      <Group align="flex-end" gap="sm">
         <Select
-          label="Compare with"
-          data={others}
+          label="Compare with, and promote to"
+          data={targets}
           value={other}
           onChange={(next) => choose(next ?? '')}
           allowDeselect={false}
+          w={260}
         />
-        <TextInput
-          label="Profiles"
-          placeholder="eu, canary"
-          value={typed}
-          onChange={(event) => setProfiles(event.currentTarget.value)}
-        />
+        {picker}
       </Group>
-      <ProblemNotice problem={left.problem ?? right.problem} />
-      {differences?.length === 0 && <Text c="dimmed">The values are the same.</Text>}
-      {differences !== undefined && differences.length > 0 && (
-        <Table
-          label="Differences"
-          rows={differences}
-          columns={columns}
-          keyOf={({ path }) => path}
-          textOf={({ path }) => path}
-          sorting="path"
+      {link === undefined ? (
+        <Differences
+          key={other}
+          promotion={{ from, profiles, keys: data.keys.map(portableKeyOf) }}
+          source={scope}
+          target={{ ...scope, namespace: other }}
+          onDone={() => navigate(path`/${other}/${scope.application}`)}
         />
+      ) : (
+        <Outgoing scope={scope} link={link} from={from} profiles={profiles} keys={data.keys} />
       )}
     </Stack>
   );
 }
 
-function Value({ json }: { readonly json: string | undefined }): React.JSX.Element {
-  if (json !== undefined && json !== JSON.stringify(MASK)) return <span title={json}>{json}</span>;
+const COLUMNS: readonly Column<EffectiveKey>[] = [
+  {
+    name: 'value',
+    title: 'Value',
+    cell: (key) => (
+      <Line>
+        <KeyValue text={key.text} />
+        <KeyTags of={key} />
+      </Line>
+    ),
+  },
+  { name: 'changed', title: 'Last change', width: '22%', isExtra: true, cell: (key) => <LastChange of={key} /> },
+];
+
+interface OutgoingProps extends Promotion {
+  readonly scope: Scope;
+  readonly link: EnvironmentLink;
+  readonly keys: readonly EffectiveKey[];
+}
+
+/** This console has no credentials for another environment, so it only collects the keys, and that one compares them. */
+function Outgoing({ scope, link, from, profiles, keys }: OutgoingProps): React.JSX.Element {
+  const action = (chosen: readonly EffectiveKey[]): React.JSX.Element => {
+    const href =
+      link.url +
+      path`/configuration/${scope.namespace}/${scope.application}` +
+      fragmentOf({ from, profiles, keys: chosen.map(portableKeyOf) });
+    const label = `Review ${countOf(chosen.length, 'key')} in ${link.name}`;
+    if (href.length > LINK_LENGTH_MAX) return <Button disabled>Too many keys for one link</Button>;
+    return chosen.length === 0 ? (
+      <Button disabled>{label}</Button>
+    ) : (
+      <Button component="a" href={href}>
+        {label}
+      </Button>
+    );
+  };
   return (
-    <Text span inherit c="dimmed" fs="italic">
-      {json === undefined ? 'not set' : 'secret, not compared'}
-    </Text>
+    <>
+      <Text size="sm" c="dimmed">
+        The console of {link.name} shows which of the chosen keys differ there. The latest changes come first. Secrets
+        never travel in a link, so set them in {link.name}.
+      </Text>
+      <KeyChooser
+        label="Keys"
+        rows={[...keys].sort((a, b) => (b.changed?.atMs ?? 0) - (a.changed?.atMs ?? 0))}
+        columns={COLUMNS}
+        action={action}
+        choiceOf={({ isEnvironmentKey, isSecret }) => (isSecret ? 'none' : isEnvironmentKey ? 'alone' : 'any')}
+      />
+    </>
   );
 }

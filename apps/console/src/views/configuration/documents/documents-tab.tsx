@@ -1,15 +1,14 @@
 import type { ScopeStatus } from '@corral/live-config';
-import { Button, Group, Loader, NavLink, Stack, Text } from '@mantine/core';
+import { Loader, NavLink, Stack, Text } from '@mantine/core';
 import { useMay } from '../../../common/access/identity.js';
 import { Empty } from '../../../common/ui/empty.js';
 import { useUrlState } from '../../../common/ui/use-url-state.js';
-import { openPublishForm } from '../publish/publish-form.js';
-import { type DocumentKey, idOf, nameOf, type Scope } from '../scope.js';
+import { type DocumentKey, idOf, nameOf, type Scope, subjectOf } from '../scope.js';
 import { DocumentEditor } from './document-editor.js';
 import classes from './documents-tab.module.css';
 import { type Draft, useDrafts } from './drafts.js';
 import { NewDocumentButton } from './new-document-form.js';
-import { isOvertaken, useDocuments } from './use-documents.js';
+import { useDocuments } from './use-documents.js';
 
 /** The documents of the current release, and an editor for one of them. */
 export function DocumentsTab({
@@ -21,7 +20,7 @@ export function DocumentsTab({
 }): React.JSX.Element {
   const { release } = status;
   const may = useMay();
-  const mayWrite = may('writer', { namespace: scope.namespace });
+  const mayWrite = may('writer', subjectOf(scope));
   const { drafts, put } = useDrafts(scope);
   const [selected, select] = useUrlState('document');
   const documents = useDocuments(scope, release, drafts);
@@ -44,7 +43,6 @@ export function DocumentsTab({
       </Stack>
     );
   }
-  const overtaken = documents.filter((each) => isOvertaken(drafts.get(idOf(each)), each)).map(idOf);
   return (
     <div className={classes['documents']}>
       <Stack gap="xs">
@@ -69,47 +67,8 @@ export function DocumentsTab({
           document={document}
           isEditable={mayWrite}
         />
-        <PublishBar scope={scope} status={status} overtaken={overtaken} />
       </Stack>
     </div>
-  );
-}
-
-/** What to do with the changes; nothing without any. */
-function PublishBar({
-  scope,
-  status: { release, rollout },
-  overtaken,
-}: {
-  /** The documents whose drafts would undo a later release. */
-  readonly overtaken: readonly string[];
-  readonly scope: Scope;
-  readonly status: ScopeStatus;
-}): React.JSX.Element | null {
-  const { drafts, discard } = useDrafts(scope);
-  if (drafts.size === 0) return null;
-  return (
-    <Group justify="flex-end">
-      {rollout !== undefined && (
-        <Text size="sm" c="dimmed">
-          To publish, first promote or abort release {rollout.release}.
-        </Text>
-      )}
-      {overtaken.length > 0 && (
-        <Text size="sm" c="dimmed">
-          To publish, first review the newer changes of {overtaken.join(', ')}.
-        </Text>
-      )}
-      <Button variant="default" onClick={() => discard()}>
-        Discard
-      </Button>
-      <Button
-        disabled={rollout !== undefined || overtaken.length > 0}
-        onClick={() => openPublishForm(scope, release, [...drafts.values()], () => discard())}
-      >
-        Publish {drafts.size === 1 ? 'the change' : `${drafts.size} changes`} …
-      </Button>
-    </Group>
   );
 }
 

@@ -1,6 +1,7 @@
-import { useCallback, useSyncExternalStore } from 'react';
+import { useCallback } from 'react';
 import type { TextFormat } from '../../../common/editor/locate.js';
-import { type DocumentKey, idOf, nameOf, type Scope } from '../scope.js';
+import { useDraftList } from '../draft-store.js';
+import { type DocumentKey, idOf, type Scope } from '../scope.js';
 
 /** A document as it is to be released. */
 export interface Draft extends DocumentKey {
@@ -18,33 +19,21 @@ export interface Draft extends DocumentKey {
 /** Changes that are not released yet, by document. */
 export type Drafts = ReadonlyMap<string, Draft>;
 
-const NONE: Drafts = new Map();
-const draftsByScope = new Map<string, Drafts>();
-const listeners = new Set<() => void>();
+/** A ciphertext that has left the text may have been replaced by a new secret, which needs no mark. */
+const hasSecret = ({ content = '', encrypted, released = '' }: Draft): boolean =>
+  encrypted === true ||
+  (content + released).includes('{encrypt}') ||
+  (released.match(/\{aes-gcm:[^}]+\}[\w-]+/g) ?? []).some((token) => !content.includes(token));
 
-const subscribe = (listener: () => void): (() => void) => {
-  listeners.add(listener);
-  return () => listeners.delete(listener);
-};
-
-/** The drafts of a scope. They stay while the browser's tab is open, so that a look at another page loses none. */
+/** Returns the changed documents of a scope. */
 export function useDrafts(scope: Scope): {
   readonly drafts: Drafts;
+  readonly isVolatile: boolean;
   /** A draft that is the same as what is released is no change, and is forgotten. */
   readonly put: (draft: Draft) => void;
   readonly discard: (id?: string) => void;
 } {
-  const key = nameOf(scope);
-  const drafts = useSyncExternalStore(subscribe, () => draftsByScope.get(key) ?? NONE);
-  const change = useCallback(
-    (edit: (drafts: Map<string, Draft>) => void) => {
-      const next = new Map(draftsByScope.get(key));
-      edit(next);
-      draftsByScope.set(key, next);
-      for (const listener of listeners) listener();
-    },
-    [key],
-  );
+  const [{ entries: drafts, isVolatile }, change] = useDraftList('documents', scope, hasSecret);
   const put = useCallback(
     (draft: Draft) =>
       change((next) => {
@@ -57,7 +46,7 @@ export function useDrafts(scope: Scope): {
     (id?: string) => change((next) => (id === undefined ? next.clear() : void next.delete(id))),
     [change],
   );
-  return { drafts, put, discard };
+  return { drafts, isVolatile, put, discard };
 }
 
 /** The drafts as the API takes them. */

@@ -92,7 +92,7 @@ const noteOf = (release: number, current: number, next: number | undefined): str
   release === current ? 'current' : release === next ? 'rolling out' : undefined;
 
 function ReleaseLine({
-  release: { author, changes, comment, createdAtMs, emergency, release, withdrawn },
+  release: { approvedBy, author, changes, comment, createdAtMs, emergency, promotedFrom, release, withdrawn },
   note,
   rejections,
 }: {
@@ -113,6 +113,8 @@ function ReleaseLine({
       </Text>
       <Text size="xs" c="dimmed" component="span">
         {author}, <Ago atMs={createdAtMs} />
+        {promotedFrom && `, promoted from ${promotedFrom}`}
+        {approvedBy && `, approved by ${approvedBy}`}
         {note && `, ${note}`}
       </Text>
       {rejections.length > 0 && (

@@ -1,7 +1,10 @@
-import { Checkbox, Text, TextInput } from '@mantine/core';
+import type { ReleasePlan } from '@corral/live-config';
+import { Checkbox, Skeleton, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useAction } from '../../../common/api/use-action.js';
 import { Form, openForm } from '../../../common/ui/form.js';
+import { usePosted } from '../../../common/api/use-posted.js';
+import { ProblemNotice } from '../../../common/ui/problem-notice.js';
 import { describeOutcome, releaseOrPropose } from '../approvals/release-or-propose.js';
 import { PlanSummary } from '../publish/release-plan.js';
 import { apiOf, type Scope } from '../scope.js';
@@ -14,6 +17,18 @@ export function askToRollBack(scope: Scope, release: number, current: number): v
     (close) => <RollBackForm scope={scope} release={release} current={current} onDone={close} />,
     'xl',
   );
+}
+
+/** Does the same for the release that the platform takes for the previous one. */
+export function askToGoBack(scope: Scope): void {
+  openForm('Roll back the last change', (close) => <GoBack scope={scope} onDone={close} />, 'xl');
+}
+
+function GoBack({ scope, onDone }: { readonly scope: Scope; readonly onDone: () => void }): React.JSX.Element {
+  const { data, problem } = usePosted<ReleasePlan>(`${apiOf(scope)}/release-plan`, { rollback: {} });
+  if (data === undefined) return problem === undefined ? <Skeleton h={200} /> : <ProblemNotice problem={problem} />;
+  if (data.documents.length === 0) return <Text size="sm">There is no change to take back. To go further back, choose a release under History.</Text>;
+  return <RollBackForm scope={scope} release={data.rollbackOf ?? 0} current={data.base} onDone={onDone} />;
 }
 
 function RollBackForm({
@@ -29,6 +44,10 @@ function RollBackForm({
 }): React.JSX.Element {
   const [comment, setComment] = useState(`back to release ${release}`);
   const [isEmergency, setEmergency] = useState(false);
+  const planned = usePosted<ReleasePlan>(
+    `${apiOf(scope)}/release-plan`,
+    isEmergency ? undefined : { rollback: { release } },
+  );
   const { isRunning, problem, run } = useAction(
     () =>
       releaseOrPropose(`${apiOf(scope)}/releases/${release}/${isEmergency ? 'emergency-rollback' : 'rollback'}`, {
@@ -45,7 +64,12 @@ function RollBackForm({
     },
   );
   return (
-    <Form submit="Roll back" onSubmit={() => run(undefined)} isRunning={isRunning} problem={problem}>
+    <Form
+      submit={planned.data?.requiresApproval ? 'Request approval' : 'Roll back'}
+      onSubmit={() => run(undefined)}
+      isRunning={isRunning}
+      problem={problem ?? planned.problem}
+    >
       <Text size="sm">
         This makes a new release with the documents of release {release}. The current release stays in the history.
       </Text>
@@ -56,7 +80,7 @@ function RollBackForm({
         onChange={(event) => setComment(event.currentTarget.value)}
         data-autofocus
       />
-      {!isEmergency && problem === undefined && <PlanSummary scope={scope} change={{ rollback: { release } }} />}
+      {planned.data && <PlanSummary plan={planned.data} />}
       <Checkbox
         label="Emergency: skip approval and stages, and abort a running rollout"
         checked={isEmergency}

@@ -1,102 +1,157 @@
-import type { NamespacePolicy } from '@corral/live-config';
-import { Checkbox, Text, TextInput } from '@mantine/core';
+import type { KeyEdit, ReleaseChoices, ReleasePlan } from '@corral/live-config';
+import { Checkbox, Skeleton, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import { useIdentity } from '../../../common/access/identity.js';
+import { useIdentity, useMay } from '../../../common/access/identity.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
+import { usePosted } from '../../../common/api/use-posted.js';
 import { DiffView } from '../../../common/editor/lazy.js';
 import { Form, openForm } from '../../../common/ui/form.js';
 import { describeOutcome, releaseOrPropose } from '../approvals/release-or-propose.js';
 import { changesOf, type Draft } from '../documents/drafts.js';
-import { apiOf, idOf, nameOf, type Scope } from '../scope.js';
-import { type Pace, PaceInput } from './pace-input.js';
+import { apiOf, idOf, nameOf, type Scope, subjectOf } from '../scope.js';
+import { choiceOf, FIRST_PACE, PaceInput } from './pace-input.js';
 import { PlanSummary } from './release-plan.js';
-import { stagesOf } from './stages.js';
-
-/** Shows what would change, and asks why and how fast. */
-export function openPublishForm(scope: Scope, release: number, drafts: readonly Draft[], onDone: () => void): void {
-  const form = (close: () => void): React.JSX.Element => (
-    <PublishForm
-      scope={scope}
-      release={release}
-      drafts={drafts}
-      onDone={() => {
-        close();
-        onDone();
-      }}
-    />
-  );
-  openForm(`Publish ${nameOf(scope)}`, form, 'xl');
-}
+import { ValueChanges } from './value-changes.js';
 
 interface PublishFormProps {
   readonly scope: Scope;
+  /** The release on which the documents were edited. */
   readonly release: number;
-  readonly drafts: readonly Draft[];
+  readonly documents: readonly Draft[];
+  readonly edits: readonly KeyEdit[];
+  readonly promotedFrom?: string;
   readonly onDone: () => void;
+}
+
+/** Shows the platform's plan for a change, and asks why and how fast. */
+export function openPublishForm(props: PublishFormProps): void {
+  const form = (close: () => void): React.JSX.Element => (
+    <PublishForm
+      {...props}
+      onDone={() => {
+        close();
+        props.onDone();
+        // The progress of the release appears at the top of the page.
+        scrollTo({ top: 0 });
+      }}
+    />
+  );
+  openForm(`Publish ${nameOf(props.scope)}`, form, 'xl');
 }
 
 const AUTHOR_KEY = 'corral.author';
 
-function PublishForm({ scope, release, drafts, onDone }: PublishFormProps): React.JSX.Element {
-  const { isAuthenticated } = useIdentity();
+function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }: PublishFormProps): React.JSX.Element {
   const [comment, setComment] = useState('');
-  const [author, setAuthor] = useState(localStorage.getItem(AUTHOR_KEY) ?? '');
-  const [pace, setPace] = useState<Pace>({ kind: 'canary', percents: '10, 50', minutes: 5, isManual: false });
+  const [pace, setPace] = useState(FIRST_PACE);
+  const [isEmergency, setEmergency] = useState(false);
   const [allowRefusals, setAllowRefusals] = useState(false);
-  const policy = useAnswer<NamespacePolicy>(`/v1/config/namespaces/${encodeURIComponent(scope.namespace)}/policy`);
-  const required = policy.data?.requiredStrategy;
-  const choice = required === undefined ? choiceOf(pace) : {};
-  const change = policy.isLoading ? undefined : choice && { changes: changesOf(drafts), ...choice };
+  const choices = useAnswer<ReleaseChoices>(`${apiOf(scope)}/release-choices`);
+  const mayForce = useMay()(
+    choices.data?.emergencyRole ?? 'admin',
+    choices.data?.emergencyRole === 'writer' ? subjectOf(scope) : { namespace: scope.namespace },
+  );
+  const choice = isEmergency ? { emergency: 'planned' } : choices.data && choiceOf(pace, choices.data);
+  const change = choice && { changes: changesOf(documents), ...(edits.length > 0 && { edits }), ...choice };
+  const planned = usePosted<ReleasePlan>(`${apiOf(scope)}/release-plan`, change);
+  const plan = planned.data;
+  // An edit of a key fits any release, so it only has to be the one that the plan has shown.
+  const expectedRelease = documents.length === 0 ? plan?.base : release;
+  const body = {
+    ...change,
+    ...(isEmergency ? { emergency: comment } : { comment, allowRefusals }),
+    promotedFrom,
+    expectedRelease,
+  };
   const { isRunning, problem, run } = useAction(
     () =>
       releaseOrPropose(`${apiOf(scope)}/releases`, {
         method: 'POST',
-        body: { ...change, comment, ...(author !== '' && { author }), expectedRelease: release, allowRefusals },
+        body: { ...body, author: localStorage.getItem(AUTHOR_KEY) || undefined },
+      }).catch((error: unknown) => {
+        planned.reload();
+        throw error;
       }),
     { done: describeOutcome, onDone, showsProblem: true },
   );
-  const publish = (): void => {
-    localStorage.setItem(AUTHOR_KEY, author);
-    run(undefined);
-  };
+  const isValid = plan !== undefined && (isEmergency ? comment.trim() !== '' : plan.rollingOut === undefined);
   return (
-    <Form submit="Publish" onSubmit={publish} isRunning={isRunning} isValid={change !== undefined} problem={problem}>
-      {drafts.map((draft) => (
+    <Form
+      submit={plan?.requiresApproval ? 'Request approval' : 'Publish'}
+      onSubmit={() => run(undefined)}
+      isRunning={isRunning}
+      isValid={isValid}
+      problem={planned.problem ?? problem ?? choices.problem}
+      {...(isEmergency && { color: 'red' })}
+    >
+      {documents.map((draft) => (
         <DraftDiff key={idOf(draft)} draft={draft} />
       ))}
-      <TextInput
-        label="Reason"
-        description="Shown in the history"
-        value={comment}
-        onChange={(event) => setComment(event.currentTarget.value)}
-        data-autofocus
-      />
-      {!isAuthenticated && (
-        <TextInput label="Your name" value={author} onChange={(event) => setAuthor(event.currentTarget.value)} />
-      )}
-      {required === undefined ? (
-        <PaceInput pace={pace} onChange={setPace} />
-      ) : (
-        <Text size="sm">The namespace requires the strategy {required}.</Text>
-      )}
-      {change !== undefined && problem === undefined && <PlanSummary scope={scope} change={change} />}
-      {pace.kind === 'canary' && (
-        <Checkbox
+      {edits.length > 0 &&
+        (plan ? <ValueChanges documents={plan.documents} /> : planned.isLoading && <Skeleton h={88} />)}
+      <NoteInputs comment={comment} isRequired={isEmergency} onChange={setComment} />
+      {!isEmergency && choices.data && <PaceInput pace={pace} choices={choices.data} onChange={setPace} />}
+      {plan && <PlanSummary plan={plan} isEmergency={isEmergency} />}
+      {plan?.stages && (
+        <Option
           label="This change is meant to refuse more requests (4xx)"
-          checked={allowRefusals}
-          onChange={(event) => setAllowRefusals(event.currentTarget.checked)}
+          isOn={allowRefusals}
+          set={setAllowRefusals}
+        />
+      )}
+      {mayForce && (
+        <Option
+          label="Emergency: skip approval and stages, and abort a running rollout"
+          isOn={isEmergency}
+          set={setEmergency}
         />
       )}
     </Form>
   );
 }
 
-/** Returns the fields of a release that ask for this pace, or `undefined` while its stages are invalid. */
-function choiceOf({ isManual, kind, minutes, percents }: Pace): object | undefined {
-  if (kind !== 'gradual') return kind === 'canary' ? { strategy: 'canary' } : {};
-  const stages = stagesOf(percents, minutes, isManual);
-  return stages && { rollout: { stages } };
+function Option({
+  label,
+  isOn,
+  set,
+}: {
+  readonly label: string;
+  readonly isOn: boolean;
+  readonly set: (isOn: boolean) => void;
+}): React.JSX.Element {
+  return <Checkbox label={label} checked={isOn} onChange={(event) => set(event.currentTarget.checked)} />;
+}
+
+function NoteInputs({
+  comment,
+  isRequired,
+  onChange,
+}: {
+  readonly comment: string;
+  readonly isRequired: boolean;
+  readonly onChange: (comment: string) => void;
+}): React.JSX.Element {
+  const { isAuthenticated } = useIdentity();
+  return (
+    <>
+      <TextInput
+        label="Reason"
+        description="Shown in the history"
+        value={comment}
+        onChange={(event) => onChange(event.currentTarget.value)}
+        required={isRequired}
+        data-autofocus
+      />
+      {!isAuthenticated && (
+        <TextInput
+          label="Your name"
+          defaultValue={localStorage.getItem(AUTHOR_KEY) ?? ''}
+          onChange={(event) => localStorage.setItem(AUTHOR_KEY, event.currentTarget.value)}
+        />
+      )}
+    </>
+  );
 }
 
 function DraftDiff({ draft }: { readonly draft: Draft }): React.JSX.Element {

@@ -1,11 +1,6 @@
 import type { ReleasePlan } from '@corral/live-config';
 import { Alert, List, Stack, Text } from '@mantine/core';
-import { useQuery } from '@tanstack/react-query';
-import { asProblem } from '../../../common/api/problem.js';
-import { request } from '../../../common/api/request.js';
-import { ProblemNotice } from '../../../common/ui/problem-notice.js';
 import { describeDuration } from '../../../common/ui/time.js';
-import { apiOf, type Scope } from '../scope.js';
 
 const NAMES_MAX = 5;
 const EVIDENCE = {
@@ -15,32 +10,25 @@ const EVIDENCE = {
 };
 
 /** Shows what the platform would do with a change. The console has no rules of its own about that. */
-export function PlanSummary({ scope, change }: { readonly scope: Scope; readonly change: object }): React.JSX.Element {
-  const path = `${apiOf(scope)}/release-plan`;
-  const { data: plan, error } = useQuery({
-    queryKey: [path, change],
-    queryFn: ({ signal }) => request<ReleasePlan>(path, { method: 'POST', body: change, signal }),
-    retry: false,
-    gcTime: 0,
-  });
-  if (error !== null) return <ProblemNotice problem={asProblem(error)} />;
-  if (plan === undefined)
-    return (
-      <Text size="sm" c="dimmed">
-        Planning …
-      </Text>
-    );
-  const { groups = [], rollingOut } = plan;
+export function PlanSummary({
+  plan,
+  isEmergency = false,
+}: {
+  readonly plan: Partial<ReleasePlan>;
+  readonly isEmergency?: boolean;
+}): React.JSX.Element {
+  const { groups = [], rollingOut, stages = [] } = plan;
+  const remedy = isEmergency ? 'This release aborts it.' : 'Wait for it, or abort it.';
   const warnings = [
-    ...(rollingOut === undefined ? [] : [`Release ${rollingOut} is being rolled out. Wait for it, or abort it.`]),
-    ...plan.warnings,
+    ...(rollingOut === undefined ? [] : [`Release ${rollingOut} is being rolled out. ${remedy}`]),
+    ...(plan.warnings ?? []),
   ];
   return (
     <Stack gap="xs" component="section" aria-label="Plan">
       <Text size="sm">{describeReach(plan)}</Text>
-      {groups.length > 0 && (
+      {stages.length > 0 && (
         <List size="sm">
-          {groups.map(describeGroup).map((text) => (
+          {[...stages.map(describeStage), ...groups.map(describeGroup)].map((text) => (
             <List.Item key={text}>{text}</List.Item>
           ))}
         </List>
@@ -54,12 +42,25 @@ export function PlanSummary({ scope, change }: { readonly scope: Scope; readonly
   );
 }
 
-function describeReach({ requiresApproval, stages, strategySkipped }: ReleasePlan): string {
+function describeReach({ requiresApproval, stages, strategySkipped }: Partial<ReleasePlan>): string {
   const approval = requiresApproval ? 'Another person must approve this change first. ' : '';
   if (stages === undefined)
     return `${approval}All instances get it at once${strategySkipped === undefined ? '' : `, because ${strategySkipped}`}.`;
   const soakMs = stages.reduce((sum, stage) => sum + stage.soakMs, 0);
   return `${approval}Canaries try it for at least ${describeDuration(soakMs)} before all instances get it. If they fail, it is rolled back.`;
+}
+
+function describeStage(
+  { gate, promote, select, soakMs }: NonNullable<ReleasePlan['stages']>[number],
+  index: number,
+): string {
+  const share = 'percent' in select ? `${select.percent} % of the` : 'all';
+  const labels =
+    'labels' in select
+      ? Object.entries(select.labels).map(([key, values]) => ` with ${key}=${[values].flat().join('|')}`)
+      : [];
+  const end = `${gate === undefined ? '' : `, judged by the gate ${gate}`}${promote === 'manual' ? ', until a person promotes it' : ''}`;
+  return `Stage ${index + 1}: ${share} instances${labels.join(' and')} for ${describeDuration(soakMs)}${end}.`;
 }
 
 function describeGroup({

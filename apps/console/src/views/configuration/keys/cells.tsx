@@ -1,0 +1,88 @@
+/** The parts of the rows in tables of keys. They are plain elements, because a table may have thousands of rows. */
+import type { EffectiveKey } from '@corral/live-config';
+import type { ReactNode } from 'react';
+import { Ago } from '../../../common/ui/ago.js';
+import { MASK } from '../leaves.js';
+import classes from './cells.module.css';
+
+const SHOWN_LENGTH_MAX = 500;
+
+export const KeyName = ({ name }: { readonly name: string }): React.JSX.Element => (
+  <span className={`${classes['code']} ${classes['name']}`} title={name}>
+    <bdi>{name}</bdi>
+  </span>
+);
+
+export const Quiet = ({ children }: { readonly children: ReactNode }): React.JSX.Element => (
+  <span className={classes['quiet']}>{children}</span>
+);
+
+export const Line = ({ children }: { readonly children: ReactNode }): React.JSX.Element => (
+  <span className={classes['line']}>{children}</span>
+);
+
+export function KeyValue({ text }: { readonly text: string | undefined }): React.JSX.Element {
+  if (text === undefined || text === '')
+    return (
+      <Quiet>
+        <i>{text === '' ? 'empty' : 'not set'}</i>
+      </Quiet>
+    );
+  const shown = text.slice(0, SHOWN_LENGTH_MAX).replaceAll(MASK, '••••••••');
+  return (
+    <span className={classes['code']} title={shown}>
+      {shown}
+    </span>
+  );
+}
+
+export function Tag({
+  color,
+  title,
+  children,
+}: {
+  readonly color: string;
+  readonly title?: string;
+  readonly children: string;
+}): React.JSX.Element {
+  return (
+    <span className={classes['tag']} title={title} style={{ background: `var(--mantine-color-${color}-light)` }}>
+      {children}
+    </span>
+  );
+}
+
+export function KeyTags({
+  of: { awaitsRestart, isEnvironmentKey, isSecret },
+}: {
+  readonly of: EffectiveKey;
+}): React.JSX.Element {
+  return (
+    <>
+      {isSecret && <Tag color="violet">secret</Tag>}
+      {isEnvironmentKey && (
+        <Tag color="blue" title="It belongs to this environment, and is promoted only by choice">
+          environment
+        </Tag>
+      )}
+      {awaitsRestart && <Tag color="orange">needs a restart</Tag>}
+    </>
+  );
+}
+
+export function LastChange({ of: { changed } }: { readonly of: EffectiveKey }): React.JSX.Element | null {
+  if (changed === undefined) return null;
+  const { atMs, author, mayBeOlder, release } = changed;
+  return (
+    <span className={classes['quiet']} title={mayBeOlder ? undefined : `${author} in release ${release}`}>
+      <Ago atMs={atMs} /> {mayBeOlder ? 'or earlier' : `by ${author}`}
+    </span>
+  );
+}
+
+export const originOf = ({
+  document,
+  isInherited,
+  profile,
+}: Pick<EffectiveKey, 'document' | 'isInherited' | 'profile'>): string =>
+  `${isInherited ? 'defaults' : document}${profile === undefined ? '' : ` (${profile})`}`;

@@ -1,0 +1,33 @@
+import type { KeyEdit } from '@corral/live-config';
+import { useMemo } from 'react';
+import { type DraftList, useDraftList } from '../draft-store.js';
+import { idOf, type Scope } from '../scope.js';
+
+export const ENCRYPT_MARK = '{encrypt}';
+export const REMOVE_MARK = '{corral:remove}';
+
+/** A change of a key that is not released yet. */
+export interface KeyDraft {
+  readonly edit: KeyEdit;
+  readonly isSecret: boolean;
+}
+
+export interface KeyDrafts extends DraftList<KeyDraft> {
+  readonly put: (draft: KeyDraft) => void;
+  /** Without an edit, all are discarded. */
+  readonly discard: (edit?: KeyEdit) => void;
+}
+
+const hasSecret = ({ isSecret }: KeyDraft): boolean => isSecret;
+
+export function useKeyDrafts(scope: Scope): KeyDrafts {
+  const [list, change] = useDraftList('keys', scope, hasSecret);
+  return useMemo(
+    () => ({
+      ...list,
+      put: (draft) => change((next) => next.set(idOf(draft.edit), draft)),
+      discard: (edit) => change((next) => (edit === undefined ? next.clear() : next.delete(idOf(edit)))),
+    }),
+    [list, change],
+  );
+}

@@ -1,0 +1,218 @@
+import type { EffectiveKey, KeyTable } from '@corral/live-config';
+import { Button, Checkbox, Group, Select, Stack, Text, Textarea, TextInput } from '@mantine/core';
+import { useState } from 'react';
+import { useMay } from '../../../common/access/identity.js';
+import { useAction } from '../../../common/api/use-action.js';
+import { Form, openForm } from '../../../common/ui/form.js';
+import { MASK } from '../leaves.js';
+import { type Scope, subjectOf } from '../scope.js';
+import { LastChange } from './cells.js';
+import { ENCRYPT_MARK, type KeyDraft, REMOVE_MARK, useKeyDrafts } from './key-drafts.js';
+import { NO_PROFILES, revealKey } from './use-keys.js';
+
+const CODE = { input: { fontFamily: 'var(--mantine-font-family-monospace)' } };
+
+/** A key that is released, or in the draft, or both. */
+export interface KeyRow {
+  readonly name: string;
+  readonly released?: EffectiveKey | undefined;
+  readonly draft?: KeyDraft | undefined;
+}
+
+interface KeyFormProps {
+  readonly scope: Scope;
+  readonly profiles: readonly string[];
+  readonly table: KeyTable;
+  /** Without a row, the form adds a key. */
+  readonly row?: KeyRow;
+}
+
+export function openKeyForm(props: KeyFormProps): void {
+  openForm(props.row === undefined ? 'Add a key' : 'Key', (close) => <KeyForm {...props} onDone={close} />, 'lg');
+}
+
+const withoutMark = (text: string): string => (text.startsWith(ENCRYPT_MARK) ? text.slice(ENCRYPT_MARK.length) : text);
+
+function editableTextOf(key: EffectiveKey | undefined): string {
+  if (key === undefined || key.text === MASK) return '';
+  return Array.isArray(key.value) ? JSON.stringify(key.value, undefined, 2) : key.text;
+}
+
+function KeyForm({
+  scope,
+  profiles,
+  table,
+  row,
+  onDone,
+}: KeyFormProps & { readonly onDone: () => void }): React.JSX.Element {
+  const mayWrite = useMay()('writer', subjectOf(scope));
+  const { discard, put } = useKeyDrafts(scope);
+  const earlier = row?.draft?.edit;
+  const [typedName, setName] = useState(row?.name ?? '');
+  const name = row?.name ?? typedName.trim();
+  const released = table.keys.find((key) => key.name === name);
+  const [text, setText] = useState(withoutMark(earlier?.text ?? editableTextOf(released)));
+  const [profile, setProfile] = useState((earlier ?? released)?.profile);
+  const [encrypts, setEncrypts] = useState(earlier?.text?.startsWith(ENCRYPT_MARK) === true);
+  const finish = (draft: KeyDraft | undefined): void => {
+    if (earlier !== undefined) discard(earlier);
+    if (draft !== undefined) put(draft);
+    onDone();
+  };
+  const save = (): void => {
+    const isSame =
+      released !== undefined && text === editableTextOf(released) && profile === released.profile && !encrypts;
+    const edit = { name, profile, text: encrypts ? ENCRYPT_MARK + withoutMark(text) : text };
+    finish(isSame ? undefined : { edit, isSecret: released?.isSecret === true || edit.text.includes(ENCRYPT_MARK) });
+  };
+  const fields = (
+    <>
+      <TextInput
+        label="Name"
+        placeholder="server.port"
+        value={typedName}
+        onChange={(event) => setName(event.currentTarget.value)}
+        readOnly={row !== undefined}
+        variant={row ? 'filled' : 'default'}
+        styles={CODE}
+        data-autofocus={row ? undefined : true}
+      />
+      <ValueInput text={text} isHidden={released?.text === MASK} onChange={mayWrite ? setText : undefined} />
+      {released?.isSecret && <RevealButton scope={scope} name={name} profiles={profiles} onRevealed={setText} />}
+      {released && <Origin of={released} />}
+    </>
+  );
+  if (!mayWrite) return <Stack>{fields}</Stack>;
+  const remove = row?.released && <RemoveButton of={row.released} onRemove={finish} />;
+  return (
+    <Form
+      submit="Add to draft"
+      onSubmit={save}
+      onCancel={onDone}
+      isValid={name !== '' && (text !== '' || !released?.isSecret)}
+      aside={remove}
+    >
+      {fields}
+      <ProfileInput known={[...new Set([...table.profiles, ...profiles])]} profile={profile} onChange={setProfile} />
+      {!released?.isSecret && !Array.isArray(released?.value) && (
+        <Checkbox
+          label="Secret: store it encrypted"
+          checked={encrypts}
+          onChange={(event) => setEncrypts(event.currentTarget.checked)}
+        />
+      )}
+    </Form>
+  );
+}
+
+function ValueInput({
+  text,
+  isHidden,
+  onChange,
+}: {
+  readonly text: string;
+  readonly isHidden: boolean;
+  readonly onChange: ((text: string) => void) | undefined;
+}): React.JSX.Element {
+  return (
+    <Textarea
+      label="Value"
+      description={onChange && 'Text, or JSON such as 8080, true or ["a", "b"]. Shift+Enter begins a new line.'}
+      placeholder={isHidden ? 'The secret is hidden' : ''}
+      value={text}
+      readOnly={onChange === undefined}
+      onChange={(event) => onChange?.(event.currentTarget.value)}
+      onFocus={({ currentTarget }) => text.includes('\n') || currentTarget.select()}
+      onKeyDown={(event) => {
+        if (event.key !== 'Enter' || event.shiftKey || event.nativeEvent.isComposing || text.includes('\n')) return;
+        event.preventDefault();
+        event.currentTarget.form?.requestSubmit();
+      }}
+      styles={CODE}
+      spellCheck={false}
+      autoComplete="off"
+      autosize
+      maxRows={16}
+      data-autofocus
+    />
+  );
+}
+
+function ProfileInput({
+  known,
+  profile,
+  onChange,
+}: {
+  readonly known: readonly string[];
+  readonly profile: string | undefined;
+  readonly onChange: (profile: string | undefined) => void;
+}): React.JSX.Element | null {
+  if (known.length === 0) return null;
+  return (
+    <Select
+      label="Applies to"
+      data={[
+        { value: NO_PROFILES, label: 'All profiles that do not override it' },
+        ...known.map((value) => ({ value, label: `Only the profile ${value}` })),
+      ]}
+      value={profile ?? NO_PROFILES}
+      onChange={(next) => onChange(next === null || next === NO_PROFILES ? undefined : next)}
+      allowDeselect={false}
+    />
+  );
+}
+
+function Origin({ of: key }: { readonly of: EffectiveKey }): React.JSX.Element {
+  const { awaitsRestart, document, isEnvironmentKey, isInherited, overrides } = key;
+  return (
+    <Text size="sm" c="dimmed" lineClamp={6} style={{ overflowWrap: 'anywhere' }}>
+      Set in {isInherited ? 'the defaults of the namespace' : `the document ${document}`}, <LastChange of={key} />.
+      {isInherited && ' A change here overrides it for this application only.'}
+      {isEnvironmentKey && ' It belongs to this environment.'}
+      {awaitsRestart && ' Some instances apply it only after a restart.'}
+      {!isInherited && overrides !== undefined && ` It overrides the value ${overrides}.`}
+    </Text>
+  );
+}
+
+function RemoveButton({
+  of: { isInherited, name, overrides, profile },
+  onRemove,
+}: {
+  readonly of: EffectiveKey;
+  readonly onRemove: (draft: KeyDraft) => void;
+}): React.JSX.Element {
+  const edit = { name, profile, ...(isInherited ? { text: REMOVE_MARK } : { unset: true }) };
+  return (
+    <Button variant="subtle" color="red" px="xs" mr="auto" onClick={() => onRemove({ edit, isSecret: false })}>
+      {!isInherited && overrides !== undefined ? 'Remove override' : 'Remove'}
+    </Button>
+  );
+}
+
+function RevealButton({
+  scope,
+  name,
+  profiles,
+  onRevealed,
+}: Pick<KeyFormProps, 'profiles' | 'scope'> & {
+  readonly name: string;
+  readonly onRevealed: (text: string) => void;
+}): React.JSX.Element | null {
+  const may = useMay();
+  const { isRunning, run } = useAction(() => revealKey(scope, name, profiles), {
+    done: () => `Revealed ${name}`,
+    onDone: (text) => onRevealed(withoutMark(text)),
+  });
+  if (!may('reader', subjectOf(scope))) return null;
+  return (
+    <Group gap="xs">
+      <Button size="compact-sm" variant="default" loading={isRunning} onClick={() => run(undefined)}>
+        Reveal
+      </Button>
+      <Text size="xs" c="dimmed">
+        Each reveal is audited. A new value is encrypted too.
+      </Text>
+    </Group>
+  );
+}

@@ -1,0 +1,155 @@
+import type { EffectiveKey } from '@corral/live-config';
+import { Button, Checkbox, Skeleton, Stack, Text } from '@mantine/core';
+import { mdiPlus } from '@mdi/js';
+import { useMemo } from 'react';
+import { useMay } from '../../../common/access/identity.js';
+import { type Column, Table } from '../../../common/table/table.js';
+import { Empty } from '../../../common/ui/empty.js';
+import { Icon } from '../../../common/ui/icon.js';
+import { RowButton } from '../../../common/ui/link.js';
+import { ProblemNotice } from '../../../common/ui/problem-notice.js';
+import { useUrlState } from '../../../common/ui/use-url-state.js';
+import { MASK } from '../leaves.js';
+import { idOf, type Scope, subjectOf } from '../scope.js';
+import { KeyName, KeyTags, KeyValue, LastChange, Line, originOf, Quiet, Tag } from './cells.js';
+import { type KeyDraft, type KeyDrafts, REMOVE_MARK, useKeyDrafts } from './key-drafts.js';
+import { type KeyRow, openKeyForm } from './key-form.js';
+import { useKeys } from './use-keys.js';
+
+const textOf = ({ name, released }: KeyRow): string => `${name} ${released?.text ?? ''}`;
+const keyOf = ({ draft, name }: KeyRow): string => (draft === undefined ? `key ${name}` : `draft ${idOf(draft.edit)}`);
+
+/** Shows the effective keys together with the draft. */
+export function KeysTab({ scope, revision }: { readonly scope: Scope; readonly revision: string }): React.JSX.Element {
+  const mayWrite = useMay()('writer', subjectOf(scope));
+  const { data, picker, problem, profiles, reload } = useKeys(scope, revision);
+  const drafts = useKeyDrafts(scope);
+  const [only, setOnly] = useUrlState('only');
+  const rows = useMemo(
+    () =>
+      rowsOf(data?.keys ?? [], [...drafts.entries.values()], profiles).filter(
+        ({ draft, released }) => only === '' || draft !== undefined || !released?.isInherited,
+      ),
+    [data, drafts, only, profiles],
+  );
+  const columns = useMemo(
+    () => columnsOf((row) => openKeyForm({ scope, profiles, table: data!, row }), mayWrite ? drafts : undefined),
+    [scope, profiles, data, mayWrite, drafts],
+  );
+  if (data === undefined)
+    return problem === undefined ? <Skeleton h={240} /> : <ProblemNotice problem={problem} retry={reload} />;
+  const filters = (
+    <>
+      {picker}
+      {mayWrite && (
+        <Button
+          variant="default"
+          leftSection={<Icon path={mdiPlus} />}
+          onClick={() => openKeyForm({ scope, profiles, table: data })}
+        >
+          Add key
+        </Button>
+      )}
+      {data.keys.some(({ isInherited }) => isInherited) && (
+        <Checkbox
+          label="Hide defaults"
+          checked={only !== ''}
+          onChange={(event) => setOnly(event.currentTarget.checked ? 'own' : '')}
+        />
+      )}
+    </>
+  );
+  return (
+    <Stack gap="sm">
+      <ProblemNotice problem={problem} retry={reload} />
+      <Table label="Keys" rows={rows} columns={columns} keyOf={keyOf} textOf={textOf} filters={filters} />
+      {rows.length === 0 && <Empty title="No keys yet">Add a key here, or paste a whole file under Documents.</Empty>}
+      {data.otherDocuments.length > 0 && (
+        <Text size="sm" c="dimmed">
+          See Documents for {data.otherDocuments.join(', ')}, which cannot be shown as keys.
+        </Text>
+      )}
+    </Stack>
+  );
+}
+
+/** A change that belongs to no shown key gets a row at the top, so that no part of the draft is out of sight. */
+function rowsOf(keys: readonly EffectiveKey[], drafts: readonly KeyDraft[], profiles: readonly string[]): KeyRow[] {
+  const seen = drafts.filter(({ edit: { profile } }) => profile === undefined || profiles.includes(profile));
+  const byName = new Map(seen.map((draft) => [draft.edit.name, draft]));
+  const rows = keys.map((released) => ({ name: released.name, released, draft: byName.get(released.name) }));
+  const placed = new Set(rows.map(({ draft }) => draft));
+  return [...drafts.filter((draft) => !placed.has(draft)).map((draft) => ({ name: draft.edit.name, draft })), ...rows];
+}
+
+/** Without `drafts`, the user may only look. */
+function columnsOf(open: (row: KeyRow) => void, drafts: KeyDrafts | undefined): Column<KeyRow>[] {
+  const fromOf = ({ draft, released }: KeyRow): string =>
+    originOf(draft ? { document: 'your draft', profile: draft.edit.profile } : released!);
+  return [
+    {
+      name: 'key',
+      title: 'Key',
+      sortBy: ({ name }) => name,
+      cell: (row) => (
+        <RowButton onClick={() => open(row)}>
+          <KeyName name={row.name} />
+        </RowButton>
+      ),
+    },
+    { name: 'value', title: 'Value', cell: (row) => <ValueCell {...row} /> },
+    {
+      name: 'from',
+      title: 'From',
+      width: '15%',
+      isExtra: true,
+      sortBy: fromOf,
+      cell: (row) => <Quiet>{fromOf(row)}</Quiet>,
+    },
+    {
+      name: 'changed',
+      title: 'Last change',
+      width: '17%',
+      isExtra: true,
+      sortBy: ({ released }) => -(released?.changed?.atMs ?? 0),
+      cell: ({ released }) => released && <LastChange of={released} />,
+    },
+    {
+      name: 'action',
+      title: '',
+      width: 64,
+      align: 'right',
+      isIn: () => drafts !== undefined,
+      cell: (row) =>
+        row.draft === undefined ? (
+          <RowButton onClick={() => open(row)}>Edit</RowButton>
+        ) : (
+          <RowButton onClick={() => drafts?.discard(row.draft?.edit)}>Undo</RowButton>
+        ),
+    },
+  ];
+}
+
+function ValueCell({ draft, released }: KeyRow): React.JSX.Element {
+  if (draft === undefined)
+    return (
+      <Line>
+        <KeyValue text={released?.text} />
+        {released && <KeyTags of={released} />}
+      </Line>
+    );
+  const { text, unset } = draft.edit;
+  if (unset || text === REMOVE_MARK)
+    return (
+      <Line>
+        <Tag color="red">removed</Tag>
+        <KeyValue text={unset ? released?.overrides : undefined} />
+      </Line>
+    );
+  return (
+    <Line>
+      <Tag color={released ? 'yellow' : 'green'}>{released ? 'changed' : 'new'}</Tag>
+      <KeyValue text={draft.isSecret ? MASK : text} />
+    </Line>
+  );
+}

@@ -1,0 +1,54 @@
+import type { KeyTable } from '@corral/live-config';
+import { MultiSelect } from '@mantine/core';
+import { useMemo, useState } from 'react';
+import { request } from '../../../common/api/request.js';
+import { type Answer, useAnswer } from '../../../common/api/use-answer.js';
+import { useUrlState } from '../../../common/ui/use-url-state.js';
+import { apiOf, type Scope } from '../scope.js';
+import { useSubscribers } from '../use-subscribers.js';
+
+/** In a URL, this stands for the deliberate choice of no profile. */
+export const NO_PROFILES = '-';
+
+export interface KeysView extends Answer<KeyTable> {
+  readonly profiles: readonly string[];
+  /** The control with which the user chooses other profiles. */
+  readonly picker: React.ReactNode;
+}
+
+/** Reads the keys for the profiles in the URL. Without any, it takes the profiles that all running instances share. */
+export function useKeys(scope: Scope, revision: string): KeysView {
+  const subscribers = useSubscribers(scope)?.subscribers;
+  const [chosen, choose] = useUrlState('profiles');
+  // The default is taken once, so that the table does not change under the user when an instance starts.
+  const [usual, setUsual] = useState<string>();
+  if (usual === undefined && subscribers !== undefined) {
+    const sets = [...new Set(subscribers.map(({ profiles }) => profiles.join()))];
+    setUsual(sets.length === 1 ? sets[0] : '');
+  }
+  const text = chosen === NO_PROFILES ? '' : chosen.replaceAll(' ', '') || usual;
+  const profiles = useMemo(() => (text ? text.split(',') : []), [text]);
+  const rejections = [...new Set(subscribers?.flatMap(({ failed }) => failed?.error ?? []))].join();
+  const query = text ? `?profiles=${encodeURIComponent(text)}` : '';
+  const answer = useAnswer<KeyTable>(text === undefined ? undefined : `${apiOf(scope)}/keys${query}`, {
+    after: revision + rejections,
+  });
+  const known = [...new Set([...(answer.data?.profiles ?? []), ...profiles])];
+  const picker = known.length > 0 && (
+    <MultiSelect
+      aria-label="Profiles"
+      placeholder={profiles.length === 0 ? 'No profile' : 'Profiles'}
+      data={known}
+      value={profiles}
+      onChange={(next) => choose(next.join() || NO_PROFILES)}
+      w={260}
+    />
+  );
+  return { ...answer, profiles, picker };
+}
+
+/** Returns the text of a key, with the mark for encryption before each secret. The platform audits the request. */
+export async function revealKey(scope: Scope, key: string, profiles: readonly string[]): Promise<string> {
+  return (await request<{ text: string }>(`${apiOf(scope)}/keys/reveal`, { method: 'POST', body: { key, profiles } }))
+    .text;
+}

@@ -1,0 +1,137 @@
+import type { NamespacePolicy } from '@corral/live-config';
+import { Fieldset, JsonInput, Select, Skeleton, Stack, Switch, TagsInput, Text } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
+import { useMay } from '../../common/access/identity.js';
+import { asProblem } from '../../common/api/problem.js';
+import { path, request } from '../../common/api/request.js';
+import { useAction } from '../../common/api/use-action.js';
+import { Form, openForm } from '../../common/ui/form.js';
+import { ProblemNotice } from '../../common/ui/problem-notice.js';
+
+const NONE = '-';
+const EXAMPLE = '{"slow": {"stages": [{"select": {"percent": 25}, "soakMs": 600000, "gate": "auto"}]}}';
+
+interface PolicyProps {
+  readonly namespace: string;
+  readonly onDone: () => void;
+}
+
+const urlOf = (namespace: string): string => path`v1/config/namespaces/${namespace}/policy`;
+
+/** Shows the rules for all releases of a namespace. An admin can change them. */
+export function openPolicy(namespace: string): void {
+  openForm(`Policy of ${namespace}`, (close) => <Policy namespace={namespace} onDone={close} />, 'lg');
+}
+
+function Policy(props: PolicyProps): React.JSX.Element {
+  const url = urlOf(props.namespace);
+  // Saving replaces the whole policy, so the form must not begin with a cached one.
+  const { data, error } = useQuery({ queryKey: [url], queryFn: () => request<NamespacePolicy>(url), gcTime: 0 });
+  if (data !== undefined) return <PolicyForm {...props} stored={data} />;
+  return error === null ? <Skeleton h={300} /> : <ProblemNotice problem={asProblem(error)} />;
+}
+
+function strategiesIn(text: string): object | undefined {
+  try {
+    return { ...(JSON.parse(text.trim() || '{}') as object) };
+  } catch {
+    return undefined;
+  }
+}
+
+function PolicyForm({
+  namespace,
+  stored,
+  onDone,
+}: PolicyProps & { readonly stored: NamespacePolicy }): React.JSX.Element {
+  const mayChange = useMay()('admin', { namespace });
+  const [policy, setPolicy] = useState(stored);
+  const [text, setText] = useState(
+    Object.keys(stored.strategies).length === 0 ? '' : JSON.stringify(stored.strategies, undefined, 2),
+  );
+  const strategies = strategiesIn(text);
+  const { isRunning, problem, run } = useAction(
+    () => request(urlOf(namespace), { method: 'PUT', body: { ...policy, strategies } }),
+    { done: () => `Saved the policy of ${namespace}`, onDone, showsProblem: true },
+  );
+  const fields = (
+    <Fieldset variant="unstyled" disabled={!mayChange}>
+      <Stack>
+        <Rules
+          policy={policy}
+          strategies={Object.keys({ canary: true, ...(strategies ?? stored.strategies) })}
+          onChange={(change) => setPolicy({ ...policy, ...change })}
+        />
+        <JsonInput
+          label="Further strategies"
+          description="Stages by name, in JSON. The strategy canary always exists."
+          placeholder={mayChange ? EXAMPLE : ''}
+          value={text}
+          onChange={setText}
+          error={strategies === undefined && 'must be valid JSON'}
+          autosize
+          minRows={2}
+          maxRows={14}
+        />
+      </Stack>
+    </Fieldset>
+  );
+  if (!mayChange)
+    return (
+      <Stack>
+        <Text size="sm">Only an admin of {namespace} can change these rules.</Text>
+        {fields}
+      </Stack>
+    );
+  return (
+    <Form
+      submit="Save"
+      onSubmit={() => run(undefined)}
+      onCancel={onDone}
+      isValid={strategies !== undefined}
+      isRunning={isRunning}
+      problem={problem}
+    >
+      {fields}
+    </Form>
+  );
+}
+
+interface RulesProps {
+  readonly policy: NamespacePolicy;
+  readonly strategies: readonly string[];
+  readonly onChange: (change: Partial<NamespacePolicy>) => void;
+}
+
+function Rules({ policy, strategies, onChange }: RulesProps): React.JSX.Element {
+  const { emergencyRequiresAdmin = false, environmentKeys = [], requireApproval, requiredStrategy = NONE } = policy;
+  return (
+    <>
+      <Switch
+        label="A second person must approve each change"
+        checked={requireApproval}
+        onChange={(event) => onChange({ requireApproval: event.currentTarget.checked })}
+      />
+      <Switch
+        label="Only admins may release in an emergency"
+        description="This is always so if changes require approval."
+        checked={emergencyRequiresAdmin || requireApproval}
+        onChange={(event) => onChange({ emergencyRequiresAdmin: event.currentTarget.checked })}
+      />
+      <Select
+        label="Required strategy"
+        data={[{ value: NONE, label: 'None: the writer chooses' }, ...strategies.filter((name) => name !== NONE)]}
+        value={requiredStrategy}
+        onChange={(next) => onChange({ requiredStrategy: next === null || next === NONE ? undefined : next })}
+        allowDeselect={false}
+      />
+      <TagsInput
+        label="Keys that belong to this environment"
+        description="A promotion copies them only if they are chosen one by one. Give keys, sections or patterns such as *.url."
+        value={[...environmentKeys]}
+        onChange={(next) => onChange({ environmentKeys: next })}
+      />
+    </>
+  );
+}

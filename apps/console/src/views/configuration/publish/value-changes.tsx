@@ -1,0 +1,54 @@
+import type { DocumentDiff } from '@corral/live-config/internal';
+import { Table, Text } from '@mantine/core';
+import { idOf } from '../scope.js';
+
+const SHOWN_MAX = 500;
+
+const nameOf = (pointer: string): string =>
+  pointer.slice(1).replaceAll('/', '.').replaceAll('~1', '/').replaceAll('~0', '~');
+
+/** Shows the values that a plan changes, in full and with their types. */
+export function ValueChanges({ documents }: { readonly documents: readonly DocumentDiff[] }): React.JSX.Element {
+  const rows = documents.flatMap((document) =>
+    document.values.filter(({ path }) => path !== '').map((change) => ({ ...change, id: idOf(document) })),
+  );
+  if (rows.length === 0) return <Text size="sm">No value changes.</Text>;
+  const cellOf = (value: unknown, color: string): React.JSX.Element =>
+    value === undefined ? (
+      <Table.Td c="dimmed" fs="italic">
+        not set here
+      </Table.Td>
+    ) : (
+      <Table.Td ff="monospace" bg={`var(--mantine-color-${color}-light)`}>
+        {JSON.stringify(value)}
+      </Table.Td>
+    );
+  return (
+    <Table aria-label="Changed values" layout="fixed" withTableBorder fz={13} style={{ overflowWrap: 'anywhere' }}>
+      {rows.length > SHOWN_MAX && <Table.Caption>and {rows.length - SHOWN_MAX} more</Table.Caption>}
+      <Table.Thead>
+        <Table.Tr>
+          <Table.Th w="40%">Key</Table.Th>
+          <Table.Th>Now</Table.Th>
+          <Table.Th>After the release</Table.Th>
+        </Table.Tr>
+      </Table.Thead>
+      <Table.Tbody>
+        {rows.slice(0, SHOWN_MAX).map(({ after, before, id, path }) => (
+          <Table.Tr key={`${id} ${path}`}>
+            <Table.Td>
+              <Text inherit ff="monospace">
+                {nameOf(path)}
+              </Text>
+              <Text size="xs" c="dimmed">
+                in {id}
+              </Text>
+            </Table.Td>
+            {cellOf(before, 'red')}
+            {cellOf(after, 'green')}
+          </Table.Tr>
+        ))}
+      </Table.Tbody>
+    </Table>
+  );
+}
