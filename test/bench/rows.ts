@@ -245,6 +245,7 @@ export const NEST_GOALS = {
 } as const satisfies Record<string, Goal>;
 
 export const PLAN_ROW_NAME = 'plan';
+export const KEY_SEARCH_ROW_NAME = 'key-search';
 
 export const KEYS_ROW_NAME = 'keys';
 

@@ -82,7 +82,7 @@ async function send(
   return answer.status;
 }
 
-async function withServer<T>(
+export async function withServer<T>(
   options: BenchOptions,
   nodeArguments: readonly string[],
   use: (platform: PlatformProcess) => Promise<T>,

@@ -27,6 +27,7 @@ import {
   MILLION_ROW_NAME,
   NEST_ROW_NAME,
   OVERLOAD_ROW_NAME,
+  KEY_SEARCH_ROW_NAME,
   PLAN_ROW_NAME,
   REGIONS_ROW_NAME,
   REGISTRY_ROW_NAME,
@@ -53,6 +54,7 @@ import { measureLoad } from './run-load.js';
 import { measureLocks } from './run-locks.js';
 import { measureMillion, type MillionFigures } from './run-million.js';
 import { measureNest } from './run-nest.js';
+import { measureKeySearch } from './run-key-search.js';
 import { measurePlan } from './run-plan.js';
 import { measureRegions } from './run-regions.js';
 import { measureRegistry } from './run-registry.js';
@@ -89,6 +91,7 @@ async function measureAll(options: BenchOptions, progress: (line: string) => voi
     if (options.rows.includes(LOCKS_ROW_NAME)) figures.push(...(await measureLocks(options, progress)));
     if (options.rows.includes(SHARDING_ROW_NAME)) figures.push(...(await measureSharding(options, progress)));
     if (options.rows.includes(RELEASE_ROW_NAME)) figures.push(...(await measureRelease(options, progress)));
+    if (options.rows.includes(KEY_SEARCH_ROW_NAME)) figures.push(...(await measureKeySearch(options, progress)));
     if (options.rows.includes(PLAN_ROW_NAME)) figures.push(...(await measurePlan(options, progress)));
     if (options.rows.includes(KEYS_ROW_NAME)) figures.push(...(await measureKeys(options, progress)));
     if (options.rows.includes(REGISTRY_ROW_NAME)) figures.push(...(await measureRegistry(options, progress)));

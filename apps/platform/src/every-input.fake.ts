@@ -208,6 +208,11 @@ export const everyInput: readonly InputCase[] = [
     inputClass: PublishDto,
     samples: [
       { ...publish, fence, ...origin, allowRefusals: true },
+      {
+        changes: publish.changes,
+        edits: [{ name: 'db.pool', text: '5' }],
+        promotedFrom: 'staging:shop/cart release 7',
+      },
       { changes: publish.changes, emergency: 'the database has moved' },
     ],
   },

@@ -3,7 +3,7 @@ import type { Page } from 'playwright-core';
 import { writeInto } from './browser.js';
 import type { ConsoleStage } from './console-stage.js';
 
-const PRICING = '/configuration/shop/pricing';
+const PRICING = '/configuration/shop/pricing?tab=documents';
 
 const DOCUMENT = /^Document /;
 
@@ -71,7 +71,7 @@ export function configurationSuite(stage: () => ConsoleStage): void {
     const limits = '/v1/config/namespaces/shop/applications/limits';
     await api.send('POST', `${limits}/releases`, { changes: [{ name: 'main', format: 'yaml', content: 'max: 5' }] });
     await api.send('PUT', `${limits}/schemas/main`, { schema });
-    await browser.on('/configuration/shop/limits', async (page) => {
+    await browser.on('/configuration/shop/limits?tab=documents', async (page) => {
       await writeInto(page, DOCUMENT, 'min: 1\nmax: 10');
       await page.locator('.cm-lintRange-error', { hasText: '10' }).waitFor();
     });
@@ -80,7 +80,7 @@ export function configurationSuite(stage: () => ConsoleStage): void {
   it.each([
     ['configuration', '/configuration', (page: Page) => page.getByRole('link', { name: 'pricing' })],
     ['documents', PRICING, (page: Page) => page.getByRole('textbox', { name: DOCUMENT })],
-    ['history', `${PRICING}?tab=history`, (page: Page) => page.getByText(', current')],
+    ['history', '/configuration/shop/pricing?tab=history', (page: Page) => page.getByText(', current')],
   ])('shows the %s page to everyone', async (name, path, landmark) => {
     const { browser, mesh } = stage();
     await mesh.publish({ percent: 15 });

@@ -7,6 +7,7 @@ import { configurationSuite } from './configuration.suite.js';
 import { ConsoleStage } from './console-stage.js';
 import { editingSuite } from './editing.suite.js';
 import { failoverSuite } from './failover.suite.js';
+import { keysSuite } from './keys.suite.js';
 import { meshSuite } from './mesh.suite.js';
 import { operationsSuite } from './operations.suite.js';
 import { overviewSuite } from './overview.suite.js';
@@ -29,6 +30,7 @@ describeWith('the console', [needsCorral, needsChromium], () => {
   servicesSuite(() => stage);
   configurationSuite(() => stage);
   editingSuite(() => stage);
+  keysSuite(() => stage);
   operationsSuite(() => stage);
   failoverSuite(() => stage);
   meshSuite(() => stage);

@@ -13,7 +13,7 @@ export function editingSuite(stage: () => ConsoleStage): void {
 
   it('does not let a draft undo a later release without a question', async () => {
     await publish('editing/web', 'percent: 20\nlabel: Sale\n');
-    await stage().browser.on('/configuration/editing/web', async (page) => {
+    await stage().browser.on('/configuration/editing/web?tab=documents', async (page) => {
       await writeInto(page, 'Document main', 'percent: 20\nlabel: Bob\n');
       await publish('editing/web', 'percent: 25\nlabel: Sale\n');
       await page.getByText('+percent: 25').waitFor();

@@ -92,7 +92,12 @@ beforeAll(async () => {
   ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
   const servers = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join(',');
   const { directory } = ensemble.server(1);
-  commands = new Commands(directory, { CORRAL_SERVER: servers, EDITOR: 'true', XDG_STATE_HOME: directory });
+  commands = new Commands(directory, {
+    CORRAL_SERVER: servers,
+    EDITOR: 'true',
+    XDG_CONFIG_HOME: directory,
+    XDG_STATE_HOME: directory,
+  });
   stage = await Stage.open(servers, directory);
   helps = await commands.helps();
 }, 120_000);

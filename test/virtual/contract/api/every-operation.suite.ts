@@ -62,6 +62,17 @@ describe.each(WAYS)('every operation, %s', (way) => {
     expect((await call('config.encryptDocument', marked)).content).toMatch(/^pin: .*aes-gcm/);
     expect(await call('config.reencrypt', cart)).toEqual({});
     expect(await call('config.revealValue', { ...cart, path: 'password' })).toEqual({ value: 's3cret' });
+    expect((await call('config.keys', cart)).keys).toMatchObject([{ name: 'n', value: 2 }, { text: '{encrypted}' }]);
+    expect(await call('config.revealKey', { ...cart, key: 'password' })).toEqual({ text: '{encrypt}s3cret' });
+    expect(await call('config.searchKeys', { text: 'password', namespace: 'shop' })).toMatchObject({ total: 1 });
+    expect(
+      (await call('config.compareKeys', { ...cart, source: [{ name: 'n', text: '3' }] })).differences,
+    ).toMatchObject([{ edit: { name: 'n', text: '3' } }, { heldBack: 'secret' }]);
+    expect(await call('config.releaseChoices', cart)).toMatchObject({
+      strategies: ['canary'],
+      emergencyRole: 'writer',
+    });
+    expect(await call('config.pendingApprovals', {})).toEqual({ approvals: [] });
     expect((await call('config.diff', { ...cart, from: 1, to: 2 })).documents[0].values[0]).toMatchObject({
       before: 1,
       after: 2,

@@ -95,12 +95,12 @@ export class CliStage {
   }
 
   /** Starts a command line on a new host. Double quotes keep words together. */
-  start(via: Via, line: string, token: Token = 'ada'): TestCommand {
+  start(via: Via | 'context', line: string, token: Token = 'ada'): TestCommand {
     const words = [...line.matchAll(/"([^"]*)"|\S+/g)].map(([word, quoted]) => quoted ?? word);
     const urls = this.platforms.map(({ url }) => url).join();
     const connection =
       via === 'ensemble' ? ['--server', 'test-ensemble:2181'] : ['--url', urls, '--token-file', this.file(token)];
-    words.splice(words.includes('--') ? words.indexOf('--') : words.length, 0, ...connection);
+    if (via !== 'context') words.splice(words.includes('--') ? words.indexOf('--') : words.length, 0, ...connection);
     const host = this.newHost();
     const guardHost = this.cluster.host({ monotonicOffsetMs: host.clock.nowMs() - this.ensemble.timers.nowMs() });
     this.#hosts.push(guardHost);
@@ -132,7 +132,7 @@ export class CliStage {
   }
 
   /** Runs a command line to its end. Resolves with the exit code and the output. */
-  async run(via: Via, line: string): Promise<[number, string]> {
+  async run(via: Via | 'context', line: string): Promise<[number, string]> {
     const command = this.start(via, line);
     return [await this.exitOf(command), command.stdout + command.stderr];
   }

@@ -6,6 +6,7 @@ import { failoverAgentSuite } from '../failover/agent.suite.js';
 import { failoverCommandSuite } from '../failover/command.suite.js';
 import { shardCommandSuite } from '../sharding/command.suite.js';
 import { useCliStage } from './cli-stage.js';
+import { environmentsSuite } from './environments.suite.js';
 import { heldCommandsSuite } from './held-commands.suite.js';
 import { platformClientSuite } from './platform-client.suite.js';
 import { platformStatusSuite } from './platform-status.suite.js';
@@ -15,6 +16,7 @@ const stage = useCliStage();
 
 describe('held commands', () => heldCommandsSuite(stage));
 describe('commands that wait', () => waitingSuite(stage));
+describe('environments', () => environmentsSuite(stage));
 describe('corral shard', () => shardCommandSuite(stage));
 describe('corral failover', () => failoverCommandSuite(stage));
 describe('the failover agent', () => failoverAgentSuite(stage));

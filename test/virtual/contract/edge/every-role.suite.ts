@@ -27,6 +27,8 @@ const LISTS = [
   'GET /v1/registry/summary/watch',
   'GET /v1/config/namespaces',
   'GET /v1/config/rollouts',
+  'GET /v1/config/approvals',
+  'GET /v1/config/search',
   'GET /v1/identity',
   'GET /v1/identity/bundle',
   'GET /v1/jobs',
@@ -54,7 +56,7 @@ const LISTS = [
  * The writes that a reader may send: acknowledgements of releases, requests to reveal a secret, and reads that are too long for a query.
  */
 const FOR_READERS =
-  /\/subscribers\/\{instance\}(\/acknowledgement|\/heartbeat)?$|\/process-heartbeat$|\/reveal$|\/plan$|\/callers\/\{id\}$/;
+  /\/subscribers\/\{instance\}(\/acknowledgement|\/heartbeat)?$|\/process-heartbeat$|\/reveal$|\/compare$|\/plan$|\/callers\/\{id\}$/;
 /**
  * These reads require the writer role, because they serve only a worker, a candidate, or a process that is listed as the user of a name.
  */
@@ -88,6 +90,8 @@ const BODIES: readonly (readonly [RegExp, object])[] = [
   [/\/drain$/, { graceMs: 0 }],
   [/\/(releases|check|preflight|release-plan)$/, { changes }],
   [/\{application\}\/reveal$/, { path: 'a' }],
+  [/\/keys\/reveal$/, { key: 'a' }],
+  [/\/compare$/, { source: [] }],
   [/\/encrypt$/, { format: 'yaml', content: 'x: 1' }],
   [/\{namespace\}\/plan$/, { scopes: [] }],
   [/\/policy$/, { requireApproval: false }],
@@ -114,6 +118,7 @@ const BODIES: readonly (readonly [RegExp, object])[] = [
 const QUERIES: readonly (readonly [RegExp, string])[] = [
   [/\{instance\}\/events$/, '?incarnation=a1'],
   [/\/users\/watch$/, '?kind=job&service=shop-web'],
+  [/\/config\/search$/, '?text=a'],
   [/\/diff$/, '?from=0&to=0'],
   [/\/owner$/, '?key=a'],
   [/^(GET|DELETE) \/v1\/znodes/, '?path=/a'],

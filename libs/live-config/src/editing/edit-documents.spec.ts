@@ -1,0 +1,64 @@
+import { expect, it } from '@jest/globals';
+import type { DocumentFormat } from '../documents.js';
+import { parseContent } from '../formats/parse.js';
+import type { KeyEdit } from '../keys/types.js';
+import { type EditableDocument, editDocuments, type EditedDocuments } from './edit-documents.js';
+
+const run = (documents: EditableDocument[], edits: KeyEdit[]): EditedDocuments =>
+  editDocuments({ kind: 'edit', documents, edits, schemas: new Map(), inherited: new Map() });
+const edit = (format: DocumentFormat, content: string, ...edits: KeyEdit[]): string =>
+  run([{ name: 'main', format, content }], edits).edited[0]!.content;
+
+it.each([
+  ['yaml', '# top\na:\n    b: 1 # old\n    # on c\n    c: 2\n', 'a.b', '# top\na:\n    # on c\n    c: 2\n'],
+  ['yaml', '\uFEFFa:\r\n  b: 1\r\n# on z\r\nz: 1\r\n', 'a.b', '\uFEFF# on z\r\nz: 1\r\n'],
+  ['yaml', 'a: |\n  text\nb:\nc:\n- 1\nz: 1', 'a', 'b:\nc:\n- 1\nz: 1'],
+  ['yaml', 'a:\nz: 1', 'a', 'z: 1'],
+  ['yaml', 'a.b: 1\nab: 2\na.c: 3', 'a', 'ab: 2\n'],
+  ['json', '{\n  "a": 1,\n  "b": [2]\n}', 'b', '{\n  "a": 1\n}'],
+  ['json', '{"a": {"b": 1}, "z": 1}', 'a.b', '{"z": 1}'],
+  ['properties', '# top\nl[0]=a\nl[1]=b\nz = 1\n', 'l', '# top\nz = 1\n'],
+] as const)('unsets only the key in %s %j', (format, content, name, expected) => {
+  expect(edit(format, content, { name, unset: true })).toBe(expected);
+});
+
+it.each([
+  ['yaml', 'l:\n  - a # first\n  - b\nz: 1\n', '["a", "on"]', 'l:\n  - a # first\n  - "on"\nz: 1\n'],
+  ['yaml', 'l:\n- a\nz: 1\n', '[]', 'l: []\nz: 1\n'],
+  ['json', '{"l": [1], "z": 1}', '[2]', '{"l": [2], "z": 1}'],
+  ['properties', 'l[0]=a\nl[1]=b\nz=1\n', '["c"]', 'l[0]=c\nz=1\n'],
+  ['yaml', 'l: "1.9" # tag\n', '2.1', 'l: "2.1" # tag\n'],
+] as const)('sets only the key in %s %j', (format, content, text, expected) => {
+  expect(edit(format, content, { name: 'l', text })).toBe(expected);
+});
+
+it.each([
+  ['yaml', '# top\nz: old # why\n', /^# top\nz: new # why\n/u],
+  ['json', '{"z": "old"}', /^\{\s+"z": "new"/u],
+  ['properties', '# top\nz=old\n', /^# top\nz=new\n/u],
+] as const)('sets many keys of %s, and keeps comments and order', (format, content, beginning) => {
+  const added = Array.from({ length: 50 }, (_, i) => ({ name: `a.b.k${i}`, text: `v${i}` }));
+  const edited = edit(format, content, ...added, { name: 'z', text: 'new' });
+  expect(edited).toMatch(beginning);
+  expect(parseContent(format, edited, 'main')).toHaveProperty('a.b.k49', 'v49');
+});
+
+it.each([
+  ['a: &x 1\nb: *x\n', 'a', /anchor/u],
+  ['l: [1, 2]\n', 'l[0]', /part of a list/u],
+  ['a: 1\n', 'b', /is not set in this scope/u],
+])('refuses to unset in %j the key %s', (content, name, message) => {
+  expect(() => edit('yaml', content, { name, unset: true })).toThrow(message);
+});
+
+it('writes a key into the document of its section, and warns of a profile that hides it', () => {
+  const documents: EditableDocument[] = [
+    { name: 'db', format: 'yaml', content: 'db:\n  host: a\n' },
+    { name: 'main', format: 'yaml', content: 'port: 1\n' },
+    { name: 'main', profile: 'eu', format: 'yaml', content: 'db.pool: 1\n' },
+  ];
+  expect(run(documents, [{ name: 'db.pool', text: '5' }])).toEqual({
+    edited: [{ name: 'db', format: 'yaml', content: 'db:\n  host: a\n  pool: 5\n' }],
+    warnings: ['the document eu/main overrides db.pool'],
+  });
+});

@@ -1,0 +1,104 @@
+import { beforeEach, expect, it } from '@jest/globals';
+import type { DocumentWrite } from '../documents.js';
+import { KeyRing } from '../encryption/key-ring.js';
+import { CALLER } from '../policy/identity.js';
+import type { ConfigStore } from '../store/config-store.js';
+import { client, stage } from '../store-stage.fake.js';
+import { restartReason, restartTestOf } from '../subscription/needs-restart.js';
+import { chooseDifferences } from './promotion.js';
+import type { KeyEdit } from './types.js';
+
+let store: ConfigStore;
+beforeEach(() => {
+  store = stage.store(client, { keys: KeyRing.parse(`k:${Buffer.alloc(32, 7).toString('base64')}`) });
+});
+
+const write = (scope: string, content: string, more: Partial<DocumentWrite> = {}): Promise<unknown> =>
+  stage.run(store.publish({ scope, changes: [{ name: 'main', format: 'yaml', content, ...more }] }));
+const edit = (scope: string, edits: KeyEdit[], author?: string): Promise<unknown> =>
+  stage.run(store.publish({ scope, changes: [], edits, author }));
+
+/** Promotes from a/web to b/web, and returns the values that subscribers then get there. */
+async function promote(patterns: string[], profiles: string[] = []): Promise<unknown> {
+  const { keys } = await stage.run(store.keys.list('a/web', { profiles }));
+  const { differences } = await stage.run(store.keys.compare('b/web', keys, { profiles }));
+  const edits: KeyEdit[] = [];
+  for (const { edit: one, name, needsReveal } of chooseDifferences(differences, keys, patterns))
+    edits.push(needsReveal ? { ...one, text: await stage.run(store.keys.reveal('a/web', name)) } : one);
+  await edit('b/web', edits);
+  return (await stage.run(store.effective('b/web', { profiles, decrypt: true }))).values;
+}
+
+it('lists each key with its origin and its last change, also after further releases', async () => {
+  await write('a', 'db: { host: h, pool: 5 }\ngone: 1');
+  await write('a/web', 'db.pool: 6\nn: 1\ngone: "{corral:remove}"\npw: "{encrypt}hunter2"');
+  await edit('a/web', [{ name: 'n', text: '2' }], 'ada');
+  await stage.run(store.keys.list('a/web'));
+  await edit('a/web', [{ name: 'db.pool', text: '7' }], 'bob');
+  expect((await stage.run(store.keys.list('a/web'))).keys).toMatchObject([
+    { name: 'db.host', isInherited: true },
+    { name: 'db.pool', value: 7, overrides: '5', changed: { release: 3, author: 'bob' } },
+    { name: 'n', changed: { release: 2, author: 'ada' } },
+    { name: 'pw', value: '{encrypted}', isSecret: true, changed: { release: 1 } },
+  ]);
+});
+
+it('promotes secrets, marked keys, inherited keys and removals only by their exact names', async () => {
+  await stage.run(store.setPolicy('a', { environmentKeys: ['db'] }));
+  await stage.run(store.setPolicy('b', { environmentKeys: ['*.url'] }));
+  await write('a', 'shared: a');
+  await write('b', 'old: inherited');
+  await write('a/web', 'dbx: a\ndb.host: a\napi.url: a\npw: a\nusers: [{ id: 1, pin: "{encrypt}hunter2" }]');
+  await write('b/web', 'dbx: b\ndb.host: b\napi.url: b\npw: "{encrypt}b"\nold: b');
+  expect(await promote(['*', 'db'])).toEqual({ dbx: 'a', 'db.host': 'b', 'api.url': 'b', pw: 'b', old: 'b' });
+  expect(await promote(['db.host', 'api.url', 'pw', 'old', 'users', 'shared'])).toEqual(
+    (await stage.run(store.effective('a/web', { decrypt: true }))).values,
+  );
+  expect((await stage.run(store.getDocument('b/web', { name: 'main' }))).content).not.toMatch(/hunter2|pw: a/u);
+  await expect(promote(['typo'])).rejects.toThrow('is a key of neither scope');
+});
+
+it('promotes values with their types, into the profile that is in force', async () => {
+  const values = { n: 2, s: '2', t: 'true', e: '', z: null, j: '{"a":1}', m: 'a\nb ', l: [{ a: 1 }] };
+  await write('a/web', JSON.stringify(values));
+  await write('b/web', 'n: "1"\ns: 1\nl: [x, y]', { profile: 'eu' });
+  expect(await promote(['*'], ['eu'])).toEqual(values);
+});
+
+it('searches names, values and plain texts, but no secret, not even after an edit', async () => {
+  await write('a/web', 'url: pg://DB-1\npw: "{encrypt}db-1"', { profile: 'eu' });
+  await write('a/whole', 'pw: x', { encrypted: true });
+  await edit('a/whole', [{ name: 'host', text: 'db-1' }]);
+  await write('b', 'listen 80;\n  server db-1;', { format: 'text' });
+  const scopes = await stage.run(store.listScopes());
+  const search = async (text: string): Promise<string[]> =>
+    (await stage.run(store.keys.search(text, scopes))).matches.map((match) => match.text);
+  expect(await search('db-1')).toEqual(['pg://DB-1', 'server db-1;']);
+  expect(await search('pw')).toEqual(['{encrypted}', '{encrypted}']);
+  expect([...(await search('aes')), ...(await search('encrypted'))]).toEqual([]);
+});
+
+it('shows the stages of a proposal, and keeps its source through the approval', async () => {
+  await write('b/web', 'n: 1');
+  await stage.run(store.setPolicy('b', { requireApproval: true }));
+  const as = (name: string): object => ({ [CALLER]: name });
+  const rollout = { stages: [{ select: { percent: 50 }, soakMs: 1000 }] };
+  const request = {
+    scope: 'b/web',
+    changes: [],
+    edits: [{ name: 'n', text: '2' }],
+    promotedFrom: 'a',
+    rollout,
+    ...as('ada'),
+  };
+  await expect(stage.run(store.publish(request))).rejects.toThrow('awaits approval');
+  const { id } = (await stage.run(store.approvals.pending()))[0]!;
+  expect(await stage.run(store.approvals.get('b', id, as('ada')))).toMatchObject({ ...rollout, isOwn: true });
+  await stage.run(store.approvals.approve('b', id, as('bob')));
+  expect(await stage.run(store.release('b/web', 2))).toMatchObject({ promotedFrom: 'a' });
+});
+
+it('recognizes a key that waits for a restart by its section or its variable', () => {
+  const waits = restartTestOf([restartReason(['DB_POOL_SIZE', 'server']), 'other is invalid']);
+  expect(['db.poolSize', 'server.port', 'db.host', 'other'].map(waits)).toEqual([true, true, false, false]);
+});

@@ -1,0 +1,67 @@
+/** Contexts, and the commands that work on single keys. */
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { ConfigStore, publish } from '@corral/live-config';
+import { statSync, writeFileSync } from 'node:fs';
+import type { CliStage } from './cli-stage.js';
+
+export function environmentsSuite(stage: CliStage): void {
+  const variables = process.env;
+  let name: string;
+  let url: string;
+  const run = async (line: string): Promise<string> => (await stage.run('context', line)).join(' ');
+
+  beforeEach(async () => {
+    [name, url] = [stage.newName(), stage.platforms[0]!.url];
+    process.env = { ...variables, XDG_CONFIG_HOME: stage.file(name) };
+    await run(`context set prod --url ${url} --token-file ${stage.file('team')}`);
+    await run('context set staging --server test-ensemble:2181');
+    await run('context use prod');
+  });
+  afterEach(() => void (process.env = variables));
+
+  it('keeps contexts private, and prints the target of a write', async () => {
+    expect(statSync(stage.file(`${name}/corral/contexts.json`)).mode & 0o777).toBe(0o600);
+    expect(await run(`config set shop/${name} a=1`)).toBe(`0 released shop/${name} 1\ncorral: target: prod (${url})\n`);
+    expect(await run('delete /a')).toMatch(/^2 .*the context prod has only a URL/);
+  });
+
+  it('sends the token of a context to no address that a flag, a file or a variable names', async () => {
+    const other = stage.platforms[1]!.url;
+    expect(await run(`config list --url ${other}`)).toContain('requires a token');
+    expect(await run(`config list --context prod --url ${other}`)).toMatch(/^2 .*not both/);
+    writeFileSync(stage.file('run.yaml'), `url: ${other}`);
+    expect(
+      await run(`run --options ${stage.file('run.yaml')} --config shop/web --once --file ${stage.file('a.json')}`),
+    ).toContain(`target: ${other} (no context)`);
+    expect(await run('run --mesh --mesh-platform 127.0.0.1:1')).toMatch(/^2 .*not sent to --mesh-platform/);
+    process.env['CORRAL_URL'] = other;
+    expect(await run('config list')).toContain('requires a token');
+  });
+
+  it('prefers a variable to the current context, and a named context to a variable', async () => {
+    process.env['CORRAL_TOKEN'] = 'of-another-environment';
+    expect(await run('config list')).toContain('rejected the token');
+    expect(await run('config list --context prod')).toMatch(/^0 /);
+  });
+
+  it('promotes only the chosen key between contexts, and records its source', async () => {
+    await stage.result(publish(stage.client, `${name}/web`, 'flag: true\nhost: a\n'));
+    await stage.result(publish(stage.client, `shop/${name}`, '# ours\nhost: b\nflag: false\nold: 1\n'));
+    expect(await run(`config diff staging:${name}/web shop/${name}`)).toMatch(/flag +true +false/);
+    expect(await run(`config promote-keys staging:${name}/web shop/${name} flag`)).toContain('flag: false -> true');
+    await run(`config unset shop/${name} old`);
+    expect(await run(`config get shop/${name} main`)).toBe('0 # ours\nhost: b\nflag: true\n');
+    expect(await run(`config history shop/${name}`)).toContain(`promoted from staging:${name}/web release 1`);
+    await stage.result(new ConfigStore(stage.client).setPolicy(name, { environmentKeys: ['host'] }));
+    expect(await run(`config copy ${name}/web shop/${name} --context staging`)).toContain(
+      'host belongs to its environment',
+    );
+  });
+
+  it('searches only what the token may read, and prints no control character', async () => {
+    for (const scope of [`${name}/web`, `shop/${name}`])
+      await stage.result(publish(stage.client, scope, { host: `db-${name}\u009b` }));
+    expect(await run(`config search db-${name}`)).toMatch(/^0 scope.*\nshop\/.*\?\n$/);
+    expect(await run(`config get shop/${name}`)).toBe(`0 host: "db-${name}\\u009b"\n`);
+  });
+}
