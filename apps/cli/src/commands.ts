@@ -16,6 +16,11 @@ const EVERYDAY: readonly Row[] = [
     'show what happened, in order',
     async () => (await import('./commands/monitoring/timeline.js')).timeline,
   ],
+  [
+    'context',
+    'name environments, and switch between them',
+    async () => (await import('./commands/tools/context.js')).context,
+  ],
 ];
 
 const WORK: readonly Row[] = [
@@ -36,11 +41,7 @@ const CLUSTER: readonly Row[] = [
     'set up a cluster, and replace its hosts',
     async () => (await import('./commands/cluster/cluster.js')).cluster,
   ],
-  [
-    'token',
-    'issue, rotate and revoke tokens',
-    async () => (await import('./commands/security/token.js')).token,
-  ],
+  ['token', 'issue, rotate and revoke tokens', async () => (await import('./commands/security/token.js')).token],
   [
     'status',
     'show the members and platforms of a cluster',
@@ -141,11 +142,6 @@ const ZNODES: readonly Row[] = [
 ];
 
 const TOOLS: readonly Row[] = [
-  [
-    'context',
-    'name environments, and switch between them',
-    async () => (await import('./commands/tools/context.js')).context,
-  ],
   ['shell', 'start an interactive shell', async () => (await import('./commands/tools/shell.js')).shell],
   [
     'completion',

@@ -220,7 +220,7 @@ const namespaces = (
   pendingApprovals: async (_request, { signal }) => ({
     approvals: await store.approvals.pending((namespace) => mayRead({ namespace }), { signal }),
   }),
-  approval: ({ id, namespace }, { signal }) => store.approvals.get(namespace, id, { signal }),
+  approval: ({ id, namespace }, call) => store.approvals.get(namespace, id, onBehalfOf(call)),
   approve: async ({ id, namespace }, call) =>
     recorded({ namespace }, call, `approved ${id}`, await store.approvals.approve(namespace, id, onBehalfOf(call))),
   reject: async ({ id, namespace, reason }, call) =>

@@ -2,7 +2,6 @@
 import type { DocumentFormat, DocumentWrite } from '../documents.js';
 import { inMergeOrder } from '../effective.js';
 import { InvalidInputError } from '../errors.js';
-import { parseContent } from '../formats/parse.js';
 import type { KeyEdit } from '../keys/types.js';
 import { documentId } from '../names.js';
 import { beginningsOf } from '../values/dotted-keys.js';
@@ -12,6 +11,7 @@ import type { ConfigValue } from '../values/tree.js';
 import { numberTypeFor } from './number-type.js';
 import { type Assignment, setKeys } from './set-keys.js';
 import { unsetKey } from './unset-key.js';
+import { parseEdited } from './parse-edited.js';
 
 const WARNINGS_MAX = 10;
 
@@ -43,7 +43,7 @@ interface Target extends EditableDocument {
 
 const targetOf = (document: EditableDocument): Target => ({
   ...document,
-  tree: parseContent(document.format, document.content, documentId(document)),
+  tree: parseEdited(document.format, document.content, documentId(document)),
   assignments: [],
   unsets: [],
 });

@@ -8,6 +8,7 @@ import { escapePropertyKey, escapePropertyValue, propertyLines } from '../format
 import { valueAt } from '../values/look-up.js';
 import type { ConfigTree, ConfigValue } from '../values/tree.js';
 import { type Step, yamlEdits } from './yaml-edits.js';
+import { parseEdited } from './parse-edited.js';
 
 export type SettableFormat = Exclude<DocumentFormat, 'text'>;
 
@@ -28,7 +29,7 @@ export function setValue(
   format: SettableFormat = 'yaml',
   type?: NumberType,
 ): string {
-  const before = parseContent(format, content, 'the document');
+  const before = parseEdited(format, content);
   if (!isBranch(before) || Array.isArray(before)) throw new RangeError('the document is no map of names and values');
   const steps = stepsOf(name, before);
   const old = valueAt(before, name);
@@ -117,7 +118,7 @@ function leavesWith(document: ConfigValue, steps: readonly Step[], value: Config
 
 function leavesIn(format: SettableFormat, text: string): Leaves | undefined {
   try {
-    return leavesOf(parseContent(format, text, 'the document'));
+    return leavesOf(parseEdited(format, text));
   } catch (error) {
     if (error instanceof LiveConfigError) return undefined;
     throw error;

@@ -2,10 +2,10 @@ import { propertyLines } from '../formats/properties-lines.js';
 import { readYaml } from '../formats/yaml.js';
 import { isWithin } from '../keys/key-names.js';
 import { valueAt } from '../values/look-up.js';
-import { parseContent } from '../formats/parse.js';
 import { editProperties } from './remove-values.js';
 import type { SettableFormat } from './set-value.js';
 import { endOfValue, hasExactly, keysIn, lineStartAt, type NamedPair, pairsOf } from './yaml-pairs.js';
+import { parseEdited } from './parse-edited.js';
 
 /**
  * Cuts a key or a section out of the text of a document. All other lines stay as they are.
@@ -14,7 +14,7 @@ import { endOfValue, hasExactly, keysIn, lineStartAt, type NamedPair, pairsOf } 
 export function unsetKey(content: string, name: string, format: SettableFormat): string {
   const expected = new Map([...keysIn(format, content)].filter(([each]) => !isWithin(each, name)));
   const edited = format === 'properties' ? withoutProperties(content, name) : withoutPairs(content, name);
-  if (hasExactly(expected, format, edited) && valueAt(parseContent(format, edited, name), name) === undefined)
+  if (hasExactly(expected, format, edited) && valueAt(parseEdited(format, edited, name), name) === undefined)
     return edited;
   throw new RangeError(`${name} is part of a list or shared through an anchor; edit the text of the document`);
 }

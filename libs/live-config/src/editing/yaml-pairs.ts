@@ -2,11 +2,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Pair, ParsedNode, YAMLMap } from 'yaml';
 import { LiveConfigError } from '../errors.js';
-import { parseContent } from '../formats/parse.js';
 import { yamlPackage } from '../formats/yaml-package.js';
 import { type FlatKeys, flatKeysOf } from '../keys/key-names.js';
 import type { ConfigValue } from '../values/tree.js';
 import type { SettableFormat } from './set-value.js';
+import { parseEdited } from './parse-edited.js';
 
 export interface NamedPair {
   /** The whole dotted name. */
@@ -32,7 +32,7 @@ export function* pairsOf(node: ParsedNode | null, parent?: NamedPair): Generator
 }
 
 export const keysIn = (format: SettableFormat, content: string): Map<string, ConfigValue> =>
-  flatKeysOf(parseContent(format, content, 'the document'));
+  flatKeysOf(parseEdited(format, content));
 
 /** An edited text is accepted only if it is valid and has exactly the expected values. */
 export function hasExactly(expected: FlatKeys, format: SettableFormat, content: string): boolean {

@@ -68,6 +68,7 @@ export class ConfigKeys {
     const documents = levels.flatMap(({ record }) => record.documents);
     return {
       release,
+      rollingOut: levels.at(-1)!.rollingOut,
       keys: keys.map(([key, layer]) => ({
         ...key,
         changed: changes.get(layer)!.get(key.name),

@@ -9,6 +9,7 @@ import { type KeyLayer, layerOf } from './key-layers.js';
 /** The current release of one scope, as a combination of profiles sees it. */
 export interface ScopeLayers {
   readonly record: ReleaseRecord;
+  readonly rollingOut: number | undefined;
   /** The layers are in the order of merging. */
   readonly layers: readonly KeyLayer[];
   readonly otherDocuments: readonly string[];
@@ -20,7 +21,7 @@ export async function readLayers(
   profiles: readonly string[],
   signal: AbortSignal | undefined,
 ): Promise<ScopeLayers> {
-  const { inline, stable } = (await reader.current(scope, signal)).current;
+  const { inline, rollout, stable } = (await reader.current(scope, signal)).current;
   const record = await reader.record(scope, stable, inline, signal);
   const layers: KeyLayer[] = [];
   const otherDocuments: string[] = [];
@@ -32,5 +33,5 @@ export async function readLayers(
     if (layer === undefined) otherDocuments.push(documentId(document));
     else layers.push(layer);
   }
-  return { record, layers, otherDocuments };
+  return { record, rollingOut: rollout?.state.release, layers, otherDocuments };
 }

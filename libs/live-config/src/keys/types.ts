@@ -57,6 +57,8 @@ export interface EffectiveKey extends PortableKey {
 /** The effective keys of a scope for one combination of profiles, sorted by name. */
 export interface KeyTable {
   readonly release: number;
+  /** The release that is being rolled out. Its values are listed only once all subscribers get them. */
+  readonly rollingOut?: number | undefined;
   readonly keys: readonly EffectiveKey[];
   /** All profiles that have a document in the scope or in its defaults. */
   readonly profiles: readonly string[];

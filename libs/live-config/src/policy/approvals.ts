@@ -22,6 +22,8 @@ export interface ApprovalDetails extends Approval, StagingPlan {
   /** The changes to the documents, with secrets masked. */
   readonly documents: readonly DocumentDiff[];
   readonly schemaDiffs: readonly DocumentDiff[];
+  /** Set if the caller has made the proposal, and therefore cannot approve it. */
+  readonly isOwn?: boolean | undefined;
 }
 
 export interface ApprovalsInputs {
@@ -62,9 +64,10 @@ export class Approvals {
   }
 
   /** @throws NotFoundError */
-  async get(namespace: string, id: string, { signal }: Call = {}): Promise<ApprovalDetails> {
+  async get(namespace: string, id: string, call: Call = {}): Promise<ApprovalDetails> {
+    const { signal } = call;
     const { proposals, reader } = this.#in;
-    const { approval } = await this.#find(namespace, id, signal);
+    const { approval, identities } = await this.#find(namespace, id, signal);
     if (approval.decision !== undefined) return { ...approval, documents: [], schemaDiffs: [] };
     const { base, scope } = approval;
     const change = await proposals.changeOf(approval, signal);
@@ -86,7 +89,14 @@ export class Approvals {
     );
     const documents = await diffInBackground(scope, before!.documents, after!.documents);
     const schemaDiffs = await diffInBackground(scope, before!.schemas, after!.schemas);
-    return { ...approval, documents, schemaDiffs, ...(await this.#rehearse(approval, change, signal)) };
+    const isOwn = (await identitiesOf(this.#in.client, call)).some((identity) => identities.includes(identity));
+    return {
+      ...approval,
+      documents,
+      schemaDiffs,
+      ...(isOwn && { isOwn }),
+      ...(await this.#rehearse(approval, change, signal)),
+    };
   }
 
   /** Returns the stages that an approval would start now. If it would be refused, there are none, and approving says why. */

@@ -29,7 +29,10 @@ export async function withStore<T>(
     const cause = problemIn(error) ?? configProblem(error);
     if (cause === undefined) throw error;
     const exitCode = cause.kind === 'approval-required' ? ExitCode.awaitsApproval : ExitCode.failure;
-    throw new CommandFailedError((error as Error).message, { cause, exitCode });
+    // That message ends with the command that approves, which must go to the same environment.
+    const where =
+      cause.kind === 'approval-required' && options.chosenContext ? ` --context ${options.chosenContext.name}` : '';
+    throw new CommandFailedError((error as Error).message + where, { cause, exitCode });
   }
 }
 

@@ -110,7 +110,7 @@ function ScopeTabs({
   // A link that names a document opens its editor.
   const [document] = useUrlState('document');
   const [tab, setTab] = useUrlState('tab', document === '' ? 'keys' : 'documents', Object.keys(TABS));
-  const revision = `${status.release} ${effective?.revision}`;
+  const revision = `${status.release} ${status.rollout?.release} ${effective?.revision}`;
   return (
     <>
       <Tabs value={tab} onChange={(next) => setTab(next ?? 'keys')} keepMounted={false}>

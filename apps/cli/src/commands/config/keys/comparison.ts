@@ -47,6 +47,9 @@ export function readKeys({ options, scope }: Side, profiles: readonly string[] |
       console.error(`corral: ${scope} also has values for ${others.join(', ')}; --profiles includes them`);
     printWarnings([
       ...(table.release === 0 ? [`${scope} has no release, so these are only the defaults of its namespace`] : []),
+      ...(table.rollingOut === undefined
+        ? []
+        : [`release ${table.rollingOut} of ${scope} is still being rolled out, so its values are left out`]),
       ...table.otherDocuments.map((id) => `the document ${id} of ${scope} has no readable keys, and is left out`),
     ]);
     return table;

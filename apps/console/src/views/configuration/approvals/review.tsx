@@ -36,17 +36,10 @@ function Review({ approval, onDone }: { readonly approval: Approval; readonly on
       showsProblem: true,
     },
   );
-  const { author, base, comment, kind, promotedFrom, status } = read.data ?? approval;
+  const { status } = read.data ?? approval;
   return (
     <Stack>
-      <Text size="sm">
-        {author} proposed {kind === 'removal' ? 'to delete the application' : 'this change'} on release {base}
-        {promotedFrom && `, promoted from ${promotedFrom}`}
-        {comment !== '' && `: ${comment}`}
-      </Text>
-      {status === 'outdated' && (
-        <Alert color="yellow">The application has changed since. Reject this proposal, and make a new one.</Alert>
-      )}
+      <Heading approval={read.data ?? approval} />
       {read.data === undefined ? (
         read.problem === undefined && <Skeleton h={120} />
       ) : (
@@ -59,6 +52,7 @@ function Review({ approval, onDone }: { readonly approval: Approval; readonly on
       )}
       {read.data && (read.data.stages ?? read.data.strategySkipped) && <PlanSummary plan={read.data} />}
       <ProblemNotice problem={problem ?? read.problem} />
+      {read.data?.isOwn && <Alert p="xs">This is your own proposal, so another person must approve it.</Alert>}
       {mayDecide && (
         <Group align="flex-end">
           <TextInput
@@ -71,7 +65,7 @@ function Review({ approval, onDone }: { readonly approval: Approval; readonly on
             Reject
           </Button>
           <Button
-            disabled={status !== 'pending' || read.data === undefined}
+            disabled={status !== 'pending' || read.data === undefined || read.data.isOwn === true}
             loading={isRunning}
             onClick={() => run('approve')}
           >
@@ -80,5 +74,22 @@ function Review({ approval, onDone }: { readonly approval: Approval; readonly on
         </Group>
       )}
     </Stack>
+  );
+}
+
+function Heading({ approval }: { readonly approval: Approval }): React.JSX.Element {
+  const { author, base, comment, kind, promotedFrom, status } = approval;
+  return (
+    <>
+      {' '}
+      <Text size="sm">
+        {author} proposed {kind === 'removal' ? 'to delete the application' : 'this change'} on release {base}
+        {promotedFrom && `, promoted from ${promotedFrom}`}
+        {comment !== '' && `: ${comment}`}
+      </Text>
+      {status === 'outdated' && (
+        <Alert color="yellow">The application has changed since. Reject this proposal, and make a new one.</Alert>
+      )}
+    </>
   );
 }

@@ -27,7 +27,8 @@ export function askToGoBack(scope: Scope): void {
 function GoBack({ scope, onDone }: { readonly scope: Scope; readonly onDone: () => void }): React.JSX.Element {
   const { data, problem } = usePosted<ReleasePlan>(`${apiOf(scope)}/release-plan`, { rollback: {} });
   if (data === undefined) return problem === undefined ? <Skeleton h={200} /> : <ProblemNotice problem={problem} />;
-  if (data.documents.length === 0) return <Text size="sm">There is no change to take back. To go further back, choose a release under History.</Text>;
+  if (data.documents.length === 0)
+    return <Text size="sm">There is no change to take back. To go further back, choose a release under History.</Text>;
   return <RollBackForm scope={scope} release={data.rollbackOf ?? 0} current={data.base} onDone={onDone} />;
 }
 

@@ -70,11 +70,21 @@ export function KeyTags({
   );
 }
 
-export function LastChange({ of: { changed } }: { readonly of: EffectiveKey }): React.JSX.Element | null {
+export function LastChange({
+  of: { changed },
+  isStacked,
+}: {
+  readonly of: EffectiveKey;
+  readonly isStacked?: boolean;
+}): React.JSX.Element | null {
   if (changed === undefined) return null;
   const { atMs, author, mayBeOlder, release } = changed;
   return (
-    <span className={classes['quiet']} title={mayBeOlder ? undefined : `${author} in release ${release}`}>
+    <span
+      className={classes['quiet']}
+      data-stacked={isStacked}
+      title={mayBeOlder ? undefined : `${author} in release ${release}`}
+    >
       <Ago atMs={atMs} /> {mayBeOlder ? 'or earlier' : `by ${author}`}
     </span>
   );

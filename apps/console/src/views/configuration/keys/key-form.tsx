@@ -1,4 +1,4 @@
-import type { EffectiveKey, KeyTable } from '@corral/live-config';
+import type { EffectiveKey, KeyEdit, KeyTable } from '@corral/live-config';
 import { Button, Checkbox, Group, Select, Stack, Text, Textarea, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
@@ -38,6 +38,21 @@ function editableTextOf(key: EffectiveKey | undefined): string {
   return Array.isArray(key.value) ? JSON.stringify(key.value, undefined, 2) : key.text;
 }
 
+/** Returns nothing if the form has changed nothing. */
+function draftOf(
+  edit: KeyEdit & { readonly text: string },
+  encrypts: boolean,
+  released: EffectiveKey | undefined,
+): KeyDraft | undefined {
+  if (released && !encrypts && edit.text === editableTextOf(released) && edit.profile === released.profile)
+    return undefined;
+  // The mark keeps a secret encrypted in any profile. Numbers and flags go without it, because it would make strings of them.
+  const isMarked =
+    encrypts || (released?.text === MASK && !/^(?:-?[\d.]+$|true$|false$|\{unencrypted\})/.test(edit.text));
+  const text = isMarked ? ENCRYPT_MARK + withoutMark(edit.text) : edit.text;
+  return { edit: { ...edit, text }, isSecret: released?.isSecret === true || text.includes(ENCRYPT_MARK) };
+}
+
 function KeyForm({
   scope,
   profiles,
@@ -59,24 +74,10 @@ function KeyForm({
     if (draft !== undefined) put(draft);
     onDone();
   };
-  const save = (): void => {
-    const isSame =
-      released !== undefined && text === editableTextOf(released) && profile === released.profile && !encrypts;
-    const edit = { name, profile, text: encrypts ? ENCRYPT_MARK + withoutMark(text) : text };
-    finish(isSame ? undefined : { edit, isSecret: released?.isSecret === true || edit.text.includes(ENCRYPT_MARK) });
-  };
+  const save = (): void => finish(draftOf({ name, profile, text }, encrypts, released));
   const fields = (
     <>
-      <TextInput
-        label="Name"
-        placeholder="server.port"
-        value={typedName}
-        onChange={(event) => setName(event.currentTarget.value)}
-        readOnly={row !== undefined}
-        variant={row ? 'filled' : 'default'}
-        styles={CODE}
-        data-autofocus={row ? undefined : true}
-      />
+      <NameInput name={typedName} onChange={row ? undefined : setName} />
       <ValueInput text={text} isHidden={released?.text === MASK} onChange={mayWrite ? setText : undefined} />
       {released?.isSecret && <RevealButton scope={scope} name={name} profiles={profiles} onRevealed={setText} />}
       {released && <Origin of={released} />}
@@ -88,7 +89,6 @@ function KeyForm({
     <Form
       submit="Add to draft"
       onSubmit={save}
-      onCancel={onDone}
       isValid={name !== '' && (text !== '' || !released?.isSecret)}
       aside={remove}
     >
@@ -102,6 +102,31 @@ function KeyForm({
         />
       )}
     </Form>
+  );
+}
+
+function NameInput({
+  name,
+  onChange,
+}: {
+  readonly name: string;
+  readonly onChange: ((name: string) => void) | undefined;
+}): React.JSX.Element {
+  if (onChange === undefined)
+    return (
+      <Text ff="monospace" fw={600} style={{ overflowWrap: 'anywhere' }}>
+        {name}
+      </Text>
+    );
+  return (
+    <TextInput
+      label="Name"
+      placeholder="server.port"
+      value={name}
+      onChange={(event) => onChange(event.currentTarget.value)}
+      styles={CODE}
+      data-autofocus
+    />
   );
 }
 

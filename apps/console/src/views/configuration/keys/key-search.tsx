@@ -24,7 +24,7 @@ function linkTo({ document, name, profile, scope: { application = DEFAULTS, name
 const COLUMNS: readonly Column<KeyMatch>[] = [
   {
     name: 'application',
-    title: 'Application',
+    title: 'Scope',
     width: '25%',
     sortBy: ({ scope }) => scopeNameOf(scope),
     cell: ({ scope }) => <KeyName name={scopeNameOf(scope)} />,

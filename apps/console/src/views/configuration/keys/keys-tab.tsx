@@ -101,7 +101,7 @@ function columnsOf(open: (row: KeyRow) => void, drafts: KeyDrafts | undefined): 
     {
       name: 'from',
       title: 'From',
-      width: '15%',
+      width: '14%',
       isExtra: true,
       sortBy: fromOf,
       cell: (row) => <Quiet>{fromOf(row)}</Quiet>,
@@ -109,10 +109,10 @@ function columnsOf(open: (row: KeyRow) => void, drafts: KeyDrafts | undefined): 
     {
       name: 'changed',
       title: 'Last change',
-      width: '17%',
+      width: '14%',
       isExtra: true,
       sortBy: ({ released }) => -(released?.changed?.atMs ?? 0),
-      cell: ({ released }) => released && <LastChange of={released} />,
+      cell: ({ released }) => released && <LastChange of={released} isStacked />,
     },
     {
       name: 'action',

@@ -1,5 +1,5 @@
 import type { KeyTable } from '@corral/live-config';
-import { MultiSelect } from '@mantine/core';
+import { MultiSelect, Text } from '@mantine/core';
 import { useMemo, useState } from 'react';
 import { request } from '../../../common/api/request.js';
 import { type Answer, useAnswer } from '../../../common/api/use-answer.js';
@@ -12,7 +12,7 @@ export const NO_PROFILES = '-';
 
 export interface KeysView extends Answer<KeyTable> {
   readonly profiles: readonly string[];
-  /** The control with which the user chooses other profiles. */
+  /** The control with which the user chooses other profiles, and a note while a rollout runs. */
   readonly picker: React.ReactNode;
 }
 
@@ -44,7 +44,21 @@ export function useKeys(scope: Scope, revision: string): KeysView {
       w={260}
     />
   );
-  return { ...answer, profiles, picker };
+  const note = answer.data?.rollingOut !== undefined && (
+    <Text size="sm" c="dimmed" w="100%" style={{ order: 1 }}>
+      These are the values of release {answer.data.release}, until the rollout has ended.
+    </Text>
+  );
+  return {
+    ...answer,
+    profiles,
+    picker: (
+      <>
+        {picker}
+        {note}
+      </>
+    ),
+  };
 }
 
 /** Returns the text of a key, with the mark for encryption before each secret. The platform audits the request. */

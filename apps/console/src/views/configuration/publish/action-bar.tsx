@@ -17,7 +17,7 @@ export function ActionBar({
       shadow="md"
       p="sm"
       pos="sticky"
-      bottom={12}
+      bottom={0}
       style={{ zIndex: 2 }}
     >
       <Group gap="sm">{children}</Group>

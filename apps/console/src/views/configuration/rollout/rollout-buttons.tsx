@@ -1,11 +1,12 @@
-import type { ScopeStatus } from '@corral/live-config';
+import type { ReleaseChoices, ScopeStatus } from '@corral/live-config';
 import { Button, Group, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
 import { request } from '../../../common/api/request.js';
 import { useAction } from '../../../common/api/use-action.js';
+import { useAnswer } from '../../../common/api/use-answer.js';
 import { Form, openForm } from '../../../common/ui/form.js';
-import { apiOf, type Scope } from '../scope.js';
+import { apiOf, type Scope, subjectOf } from '../scope.js';
 
 /** A gradual release that is on its way. */
 export type RolloutState = NonNullable<ScopeStatus['rollout']>;
@@ -24,7 +25,9 @@ export function RolloutButtons({ scope, rollout }: RolloutButtonsProps): React.J
     () => request(`${apiOf(scope)}/rollout/promote`, { method: 'POST', body: { release, stage } }),
     { done: () => (isLast ? `All instances get release ${release}` : 'The next stage has begun') },
   );
-  if (!may('writer', { namespace: scope.namespace })) return null;
+  const choices = useAnswer<ReleaseChoices>(`${apiOf(scope)}/release-choices`).data;
+  const mayPromote = rollout.status === 'awaiting-promotion' || (choices && choices.requiredStrategy === undefined);
+  if (!may('writer', subjectOf(scope))) return null;
   const abort = (): void =>
     openForm(`Abort release ${release}`, (close) => <AbortForm scope={scope} rollout={rollout} onDone={close} />);
   return (
@@ -32,9 +35,11 @@ export function RolloutButtons({ scope, rollout }: RolloutButtonsProps): React.J
       <Button size="xs" variant="default" onClick={abort}>
         Abort …
       </Button>
-      <Button size="xs" loading={promotion.isRunning} onClick={() => promotion.run(undefined)}>
-        {isLast ? 'Promote to all' : 'Promote to next stage'}
-      </Button>
+      {mayPromote && (
+        <Button size="xs" loading={promotion.isRunning} onClick={() => promotion.run(undefined)}>
+          {isLast ? 'Promote to all' : 'Promote to next stage'}
+        </Button>
+      )}
     </Group>
   );
 }

@@ -1,7 +1,10 @@
-import { Group, Paper, Progress, Stack, Text } from '@mantine/core';
+import type { ReleaseDiff } from '@corral/live-config/internal';
+import { Group, Paper, Progress, Spoiler, Stack, Text } from '@mantine/core';
 import { Ago, useNowMs } from '../../../common/ui/ago.js';
 import { describeDuration } from '../../../common/ui/time.js';
-import type { Scope } from '../scope.js';
+import { useAnswer } from '../../../common/api/use-answer.js';
+import { ValueChanges } from '../publish/value-changes.js';
+import { apiOf, type Scope } from '../scope.js';
 import { RequestComparison } from './request-comparison.js';
 import { RolloutButtons, type RolloutState } from './rollout-buttons.js';
 
@@ -15,6 +18,7 @@ export function Rollout({
 }): React.JSX.Element {
   const nowMs = useNowMs();
   const { base, release, seats = [], stage, stages, startedAtMs } = rollout;
+  const diff = useAnswer<ReleaseDiff>(`${apiOf(scope)}/diff?from=${base}&to=${release}`).data;
   return (
     <Paper withBorder p="md" component="section" aria-label="Rollout">
       <Stack gap="sm">
@@ -42,6 +46,11 @@ export function Rollout({
           <Text size="sm" lineClamp={3}>
             Canaries: {seats.map(({ name, state }) => `${name} (${state})`).join(', ')}
           </Text>
+        )}
+        {diff?.documents.some(({ values }) => values.length > 0) && (
+          <Spoiler maxHeight={150} showLabel="Show all changes" hideLabel="Show fewer">
+            <ValueChanges documents={diff.documents} />
+          </Spoiler>
         )}
         <RequestComparison rollout={rollout} />
       </Stack>
