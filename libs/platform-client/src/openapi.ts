@@ -800,6 +800,7 @@ export interface components {
       };
       readonly documents: readonly components['schemas']['DocumentDiff'][];
       readonly schemaDiffs: readonly components['schemas']['DocumentDiff'][];
+      readonly isOwn?: boolean;
     };
     readonly ApprovalList: { readonly approvals: readonly components['schemas']['Approval'][] };
     readonly AuthorityStatus: {
@@ -1326,6 +1327,7 @@ export interface components {
     };
     readonly KeyTable: {
       readonly release: number;
+      readonly rollingOut?: number;
       readonly keys: readonly components['schemas']['EffectiveKey'][];
       readonly profiles: readonly string[];
       readonly otherDocuments: readonly string[];

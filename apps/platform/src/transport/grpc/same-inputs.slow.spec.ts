@@ -33,7 +33,7 @@ const HTTP_ONLY: Readonly<Record<string, readonly string[]>> = {
   "it serves Corral's own commands and libraries": [
     ...of('Config.Get Config.Subscribe Config.Watch', 'secrets'),
     'Config.Get earlier',
-    'Config.Publish source',
+    ...of('Config.Publish', 'edits promotedFrom source'),
   ],
   'it is administration, which HTTP offers in full': [
     ...of('Config.Check Config.Preflight Config.Publish', 'schemas'),
