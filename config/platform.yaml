@@ -17,6 +17,14 @@ platform:
   # The region that this platform serves; see docs/integrations/regions.md.
   # region: eu
 
+  # The environment that every page of the console names; see docs/guide/environments.md.
+  # environment:
+  #   name: staging
+  #   # blue, gray, green, orange, red, violet or yellow.
+  #   color: blue
+  #   # The consoles to which keys can be promoted. The sign-in page shows these links too.
+  #   links: ['prod=https://corral.example.net']
+
   http:
     # To listen on any address but loopback, set auth.tokenFile, because the API is otherwise open to every caller.
     address: 127.0.0.1

@@ -284,6 +284,7 @@ export const ROW_GROUPS: Readonly<Record<string, readonly string[]>> = {
   platform: [
     RELEASE_ROW_NAME,
     PLAN_ROW_NAME,
+    KEY_SEARCH_ROW_NAME,
     KEYS_ROW_NAME,
     REGISTRY_ROW_NAME,
     REST_ROW_NAME,
