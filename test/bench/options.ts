@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import {
   ENSEMBLE_ROW_NAMES,
+  DEFAULT_FAILOVER_ROW_NAME,
   FAILOVER_ROW_NAME,
   FLEET_ROW_NAME,
   LEASES_ROW_NAME,
@@ -99,7 +100,7 @@ export const USAGE = `npm run bench -- [options]
 ${Object.entries(ROW_GROUPS)
   .map(([group, rows]) => `                       ${group.padEnd(9)} ${rows.join(' ')}`)
   .join('\n')}
-                       only if named: ${RUN_ROW_NAME} ${FAILOVER_ROW_NAME} ${FLEET_ROW_NAME} ${SILENT_LEADER_ROW_NAME} ${LOAD_ELECTIONS_ROW_NAME}
+                       only if named: ${RUN_ROW_NAME} ${FAILOVER_ROW_NAME} ${DEFAULT_FAILOVER_ROW_NAME} ${FLEET_ROW_NAME} ${SILENT_LEADER_ROW_NAME} ${LOAD_ELECTIONS_ROW_NAME}
                        ${PEERS_GROUP_NAME.padEnd(9)} ${PEERS_ROW_NAMES.join(' ')} (only if named)
   --server KIND      corral, apache or both (default both)
   --systems A[,B]    the servers of "${PEERS_GROUP_NAME}": ${PEER_SYSTEMS.join(', ')} (default all); without corral, "${FLEET_ROW_NAME}" skips this build
@@ -215,6 +216,7 @@ function rowsOf(only: string | undefined, members: 1 | 3): string[] {
           ...PEERS_ROW_NAMES,
           RUN_ROW_NAME,
           FAILOVER_ROW_NAME,
+          DEFAULT_FAILOVER_ROW_NAME,
           FLEET_ROW_NAME,
           SILENT_LEADER_ROW_NAME,
           LOAD_ELECTIONS_ROW_NAME,

@@ -103,6 +103,9 @@ export const ENSEMBLE_LOAD_ROWS: readonly LoadRow[] = LOAD_ROWS.filter(({ name }
 /** The name that `--only` takes for the time from the loss of the leader to the next acknowledged write. */
 export const FAILOVER_ROW_NAME = 'failover';
 
+/** This row has the outages of a database with the default timeouts of each system, where `failover` has the shortest. */
+export const DEFAULT_FAILOVER_ROW_NAME = 'failover-defaults';
+
 /** The longest failover that Corral may take, in milliseconds. */
 export const FAILOVER_GOAL: Goal = { kind: 'value-at-most', bound: 150 };
 

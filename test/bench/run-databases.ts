@@ -3,7 +3,11 @@ import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Cluster, FASTEST_SESSION_TIMEOUT_MS } from '../ecosystem/databases/harness/cluster.js';
+import {
+  Cluster,
+  DEFAULT_SESSION_TIMEOUT_MS,
+  FASTEST_SESSION_TIMEOUT_MS,
+} from '../ecosystem/databases/harness/cluster.js';
 import { type Database, production15, production18, redis, titleOf } from '../ecosystem/databases/harness/databases.js';
 import type { Deployment } from '../ecosystem/databases/harness/group.js';
 import { makeHome } from '../ecosystem/databases/harness/host.js';
@@ -18,6 +22,7 @@ import {
   runFaults,
   startForFaults,
 } from '../ecosystem/databases/harness/random-faults.js';
+import { DEFAULT_DOWN_AFTER_MS } from '../ecosystem/databases/harness/redis-situations.js';
 import { startSentinel } from '../ecosystem/databases/harness/sentinel.js';
 import { compareSituations } from '../ecosystem/databases/harness/situations.js';
 import { TestProcess } from '../harness/test-process.js';
@@ -30,33 +35,45 @@ type Progress = (line: string) => void;
 type Options = Pick<
   BenchOptions,
   'directory' | 'rounds' | 'faultCount' | 'contentionMinutes' | 'burnerCount' | 'outageMinutes' | 'pgbenchMinutes'
->;
+> & { readonly hasDefaultTimeouts?: boolean };
 
 const NONE: Goal = { kind: 'value-at-most', bound: 0 };
 const DATABASES = [production15, redis];
 
-const startAgents = (database: Database, { directory }: Options): Promise<Cluster> =>
+const startAgents = (database: Database, { directory, hasDefaultTimeouts = false }: Options): Promise<Cluster> =>
   Cluster.start({
     database,
-    sessionTimeoutMs: FASTEST_SESSION_TIMEOUT_MS,
+    sessionTimeoutMs: hasDefaultTimeouts ? DEFAULT_SESSION_TIMEOUT_MS : FASTEST_SESSION_TIMEOUT_MS,
     hasPaths: false,
     parentDirectory: directory,
     // Failsafe mode is off, as it is by default.
     settings: { failsafe: undefined },
   });
 
-export async function measureDatabases(options: Options, progress: Progress): Promise<Figure[]> {
+export const measureDatabases = (options: Options, progress: Progress): Promise<Figure[]> =>
+  withPatroni(options, progress, async (program) => [
+    ...(await compareOutages(program, options, progress)),
+    ...(await measureSituations(program, options, progress)),
+    ...(await countLosses(options, progress)),
+    ...(await countFalseFailovers(options, progress)),
+  ]);
+
+export const measureDefaultOutages = (options: Options, progress: Progress): Promise<Figure[]> =>
+  withPatroni(options, progress, (program) =>
+    compareOutages(program, { ...options, hasDefaultTimeouts: true }, progress),
+  );
+
+async function withPatroni(
+  options: Options,
+  progress: Progress,
+  measure: (program: string) => Promise<Figure[]>,
+): Promise<Figure[]> {
   cleanUpOnSignals();
   const tools = makeHome(options.directory);
   try {
     const program = findPatroni(tools);
     progress(execFileSync(program, ['--version'], { encoding: 'utf8' }).trim());
-    return [
-      ...(await compareOutages(program, options, progress)),
-      ...(await measureSituations(program, options, progress)),
-      ...(await countLosses(options, progress)),
-      ...(await countFalseFailovers(options, progress)),
-    ];
+    return await measure(program);
   } finally {
     rmSync(tools, { recursive: true, force: true });
   }
@@ -104,15 +121,18 @@ async function paired(
 }
 
 async function compareOutages(program: string, options: Options, progress: Progress): Promise<Figure[]> {
+  const { hasDefaultTimeouts = false } = options;
   const patroni = () =>
     Patroni.start({
       database: production15,
       hasPaths: false,
       program,
+      hasDefaultTimeouts,
       synchronousMode: 'quorum',
       parentDirectory: options.directory,
     });
-  const sentinel = () => startSentinel(FASTEST_SESSION_TIMEOUT_MS, options.directory);
+  const sentinel = () =>
+    startSentinel(hasDefaultTimeouts ? DEFAULT_DOWN_AFTER_MS : FASTEST_SESSION_TIMEOUT_MS, options.directory);
   const [crash, switchover] = await paired(
     [() => startAgents(production15, options), patroni],
     ['crash', 'switchover'],
@@ -121,12 +141,12 @@ async function compareOutages(program: string, options: Options, progress: Progr
   );
   const [ofRedis] = await paired([() => startAgents(redis, options), sentinel], ['crash'], options, progress);
   const figure = (title: string, [corral, rival]: number[] = [], bound = 1): Figure => ({
-    title,
+    title: hasDefaultTimeouts ? `${title}, with default timeouts` : title,
     unit: 'ms',
     corral,
     rival,
     apache: undefined,
-    goal: { kind: 'ratio-at-most', bound },
+    goal: { kind: 'ratio-at-most', bound: hasDefaultTimeouts ? 1 : bound },
   });
   return [
     figure("PostgreSQL: outage when the primary's host dies, against Patroni", crash, 1 / 3),

@@ -12,6 +12,7 @@ import {
   CATCH_UP_GOAL,
   CATCH_UP_ROW_NAME,
   CLIENT_ROW_NAME,
+  DEFAULT_FAILOVER_ROW_NAME,
   DEMO_ROW_NAME,
   DRAIN_ROW_NAME,
   ENSEMBLE_LOAD_ROWS,
@@ -43,7 +44,7 @@ import {
 } from './rows.js';
 import { compareWithBaseline, renderComparisons } from './run-baseline.js';
 import { measureClient } from './run-client.js';
-import { measureDatabases } from './run-databases.js';
+import { measureDatabases, measureDefaultOutages } from './run-databases.js';
 import { measureDemo } from './run-demo.js';
 import { measureDrain } from './run-drain.js';
 import { measureCatchUp, measureFailover } from './run-ensemble.js';
@@ -106,6 +107,8 @@ async function measureAll(options: BenchOptions, progress: (line: string) => voi
     if (options.rows.includes(GROWTH_ROW_NAME)) figures.push(...(await measureGrowth(options, progress)));
     if (options.rows.includes(RUN_ROW_NAME)) figures.push(...(await measureTemplates(options, progress)));
     if (options.rows.includes(DEMO_ROW_NAME)) figures.push(...(await measureDemo(progress)));
+    if (options.rows.includes(DEFAULT_FAILOVER_ROW_NAME))
+      figures.push(...(await measureDefaultOutages(options, progress)));
     if (options.rows.includes(FAILOVER_ROW_NAME) && options.members === 1) {
       figures.push(...(await measureDatabases(options, progress)));
     } else if (options.rows.includes(FAILOVER_ROW_NAME)) {

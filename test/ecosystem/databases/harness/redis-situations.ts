@@ -7,7 +7,7 @@ import { crashManager, type Disturbance, measureOutage, UNDISTURBED_GAP_MS_MAX }
 import { startSentinel } from './sentinel.js';
 import { compare, type Comparison, type Progress } from './situation.js';
 
-const DEFAULT_DOWN_AFTER_MS = 30_000;
+export const DEFAULT_DOWN_AFTER_MS = 30_000;
 
 /** The Sentinels are their own ensemble. */
 const stopEnsemble: Disturbance<Deployment> = async (group) => {
