@@ -112,6 +112,26 @@ describeWith('on a cluster of three hosts,', requirements, () => {
   }
 });
 
+const needsPrometheus: Requirement = () =>
+  spawnSync('prometheus', ['--version']).status === 0 ? undefined : 'Prometheus is missing';
+
+describeWith('with Prometheus,', [...requirements, needsPrometheus], () => {
+  itFollows('docs/operations/monitoring.md', (rehearsal, page) => {
+    const settings = /^admin: .*/m.exec(read(page))![0].replace('address: 0.0.0.0, ', '');
+    return rehearsal
+      .follow('docs/operations/set-up.md', 'Start three hosts')
+      .follow(page, 'Check a cluster')
+      .shell(`for host in shop/hosts/*; do echo '${settings}' > $host/settings.yaml; done`)
+      .follow('docs/operations/upgrade.md', 'Restart the hosts in turn')
+      .follow(page, 'Prometheus and Grafana')
+      .follow(page, 'Check a cluster')
+      .shell(`cp shop/clients/prometheus/{ca.pem,tls.pem,token} '${repositoryRoot()}/config/monitoring/alerts.yml' .`)
+      .shell("echo 'global: { scrape_interval: 5s }' >> prometheus.yml")
+      .shell('prometheus --config.file prometheus.yml --storage.tsdb.path tsdb --web.listen-address 127.0.0.1:9090 &')
+      .shell(`until curl -s '127.0.0.1:9090/api/v1/query?query=sum(up)' | grep '"6"'; do pause 1; done`);
+  });
+});
+
 describeWith('with services connected,', requirements, () => {
   itFollows('docs/reference/ensembles.md', (rehearsal, page) =>
     rehearsal.follow(page, 'Start three members').connectServices().followRest(page),
