@@ -54,8 +54,8 @@ export const limits = {
   sessionlessMax: 10_000,
   /** Milliseconds for which a subscriber behind a platform stays present without a connection. */
   presenceMs: 30_000,
-  /** Milliseconds between two heartbeats of a subscriber behind a platform. */
-  heartbeatMs: 5000,
+  /** Milliseconds between two heartbeats of a subscriber behind a platform, which is about a third of its time to live. */
+  heartbeatMs: 12_000,
   /** Issues listed in one `ValidationError`. */
   issuesMax: 100,
 } as const;

@@ -1,4 +1,5 @@
 import type { Schemas } from './api-types.js';
+import { TimeoutError } from './timers.js';
 
 type Problem = Schemas['Problem'];
 type KindOf<Type> = Type extends `urn:corral:problem:${infer Kind}` ? Kind : never;
@@ -42,6 +43,11 @@ export class PlatformUnreachableError extends PlatformError {
 
   constructor(readonly failures: readonly { readonly url: string; readonly cause: Error }[]) {
     super(`no platform is reachable: ${failures.map(({ cause, url }) => `${url} (${cause.message})`).join(', ')}`);
+  }
+
+  /** Whether a platform has failed to connect or to answer in time. It may be overloaded, so the caller should back off. */
+  get hasTimedOut(): boolean {
+    return this.failures.some(({ cause }) => cause instanceof TimeoutError || cause.cause instanceof TimeoutError);
   }
 
   /** Whether every platform has a certificate that no known CA has signed, or that names another host. */

@@ -1,4 +1,3 @@
-import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import type { IncomingMessage } from 'node:http';
 import { text as textOf } from 'node:stream/consumers';
 import type { EventOf, Method, PathWith, RequestInput, ResponseOf, Schemas } from './api-types.js';
@@ -7,6 +6,7 @@ import { finalResponse, PROGRESS } from './deferred-answer.js';
 import { PlatformProblemError, PlatformUnreachableError, UnknownOutcomeError } from './errors.js';
 import { checkOptions, checkToken, type PlatformClientOptions } from './options.js';
 import { requestTarget, type TargetInput } from './request-target.js';
+import { messagesIn } from './stream-messages.js';
 import { SYSTEM_TIMERS } from './system-timers.js';
 import { type PlatformTimers, sleep } from './timers.js';
 import { type Exchange, LateHeadError, NoAnswerError, NotSentError, Transport } from './transport.js';
@@ -56,9 +56,13 @@ export interface WatchOptions {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Called whenever the stream has been opened or resumed. */
   readonly onOpen?: (() => void) | undefined;
+  /** Called whenever the stream has ended, before it is resumed. */
+  readonly onClose?: (() => void) | undefined;
+  /** The id of the last event that an earlier call has yielded. The stream then begins after that event, instead of with the whole state. */
+  readonly lastEventId?: string | undefined;
   /**
-   * Called before each event, and when the platform loses or regains the ensemble. The argument says whether the last event may be out of
-   * date.
+   * Called before each event, when a stream has been resumed, and when the platform loses or regains the ensemble. The argument says whether
+   * the last event may be out of date.
    */
   readonly onStale?: ((isStale: boolean) => void) | undefined;
 }
@@ -157,6 +161,7 @@ export class PlatformClient {
     this.#watches.add(watch);
     const fixed = { method: 'GET', target, body: undefined, isIdempotent: true, timeoutMs: STREAM_SILENCE_MS, signal };
     const headers: Record<string, string> = { ...input.headers };
+    if (input.lastEventId !== undefined) headers['last-event-id'] = input.lastEventId;
     try {
       for (let replacement: IncomingMessage | undefined; ;) {
         const stream: IncomingMessage = replacement ?? (await this.#openStream({ ...fixed, headers }));
@@ -169,10 +174,12 @@ export class PlatformClient {
           noteStale(isStale);
           input.onStale?.(isStale);
         };
-        for await (const { data, event, id } of messagesIn(stream, () => this.#moveFrom(source), onStale)) {
+        const reading = { isResumed: 'last-event-id' in headers, onRebalance: () => this.#moveFrom(source), onStale };
+        for await (const { data, event, id } of messagesIn(stream, reading)) {
           if (id !== undefined) headers['last-event-id'] = id;
           yield { id, event, data: JSON.parse(data) as unknown } as EventOf<P>;
         }
+        input.onClose?.();
         if (replacement === undefined) await this.#pause(RETRY_PAUSE_MS, signal);
       }
     } catch (error) {
@@ -198,12 +205,14 @@ export class PlatformClient {
 
   async #openStream(exchange: Exchange): Promise<IncomingMessage> {
     const isInDoubt = this.#timers.nowMs() < this.#reconnectedAtMs + RECONNECT_EVERY_MS;
+    // A subscriber sends no heartbeats while its stream is closed, so it must leave a platform that hangs within its time to live.
+    const usualHeadMs = 'last-event-id' in exchange.headers ? ANSWER_MS : undefined;
     for (let quickLeft = isInDoubt ? QUICK_OPENING.attempts : 0; ; quickLeft -= 1) {
-      const headMs = quickLeft > 0 ? QUICK_OPENING.headMs : undefined;
+      const headMs = quickLeft > 0 ? QUICK_OPENING.headMs : usualHeadMs;
       try {
         return await this.#atAnyPlatform({ ...exchange, headMs }, this.#readStream);
       } catch (error) {
-        if (!(error instanceof PlatformUnreachableError && error.failures.some(isLate))) throw error;
+        if (!(quickLeft > 0 && error instanceof PlatformUnreachableError && error.failures.some(isLate))) throw error;
       }
     }
   }
@@ -418,32 +427,3 @@ const staleProblem = (url: string): Schemas['Problem'] => ({
   reason: 'stale',
   detail: `${url} cannot reach the ensemble, and has only the last known state`,
 });
-
-/** Yields the messages of a stream until it ends or breaks. */
-async function* messagesIn(
-  stream: IncomingMessage,
-  onRebalance: () => void,
-  onStale: WatchOptions['onStale'],
-): AsyncGenerator<EventSourceMessage> {
-  const messages: EventSourceMessage[] = [];
-  let isStale = false;
-  const parser = createParser({
-    onEvent: (message) => {
-      onStale?.(isStale);
-      messages.push(message);
-    },
-    onComment: (comment) => {
-      if (comment === 'rebalance') onRebalance();
-      if (comment === 'stale' || comment === 'current') isStale = comment === 'stale';
-      onStale?.(isStale);
-    },
-  });
-  try {
-    for await (const chunk of stream.setEncoding('utf8')) {
-      parser.feed(chunk as string);
-      yield* messages.splice(0);
-    }
-  } catch {
-    // The caller reconnects, and reports it if no platform is left.
-  }
-}

@@ -22,3 +22,6 @@ export async function sleep(timers: PlatformTimers, delayMs: number, signal: Abo
   });
   signal?.throwIfAborted();
 }
+
+/** A connection or an answer has not come in time. */
+export class TimeoutError extends Error {}

@@ -4,7 +4,7 @@ import https from 'node:https';
 import type { LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { PlatformClientOptions } from './options.js';
-import type { PlatformTimers } from './timers.js';
+import { type PlatformTimers, TimeoutError } from './timers.js';
 
 const CONNECT_MS_MAX = 5000;
 const KEEPALIVE_MS = 5000;
@@ -26,10 +26,10 @@ export interface Exchange {
 export class NotSentError extends Error {}
 
 /** The request was sent, and the platform has been silent for too long. */
-export class NoAnswerError extends Error {}
+export class NoAnswerError extends TimeoutError {}
 
 /** The head of the response has not arrived within `headMs`. */
-export class LateHeadError extends Error {}
+export class LateHeadError extends TimeoutError {}
 
 type Scheme = 'http' | 'https';
 type TransportOptions = Pick<PlatformClientOptions, 'createConnection' | 'tls'>;
@@ -64,7 +64,10 @@ export class Transport {
       let isConnected = false;
       const giveUp = (error: Error): void => void (response ?? request).destroy(error);
       const connectMs = Math.min(CONNECT_MS_MAX, timeoutMs);
-      const connecting = timers.setTimeout(() => giveUp(new Error(`no connection within ${connectMs} ms`)), connectMs);
+      const connecting = timers.setTimeout(
+        () => giveUp(new TimeoutError(`no connection within ${connectMs} ms`)),
+        connectMs,
+      );
       if (headMs !== undefined) {
         const late = timers.setTimeout(() => giveUp(new LateHeadError(`no answer within ${headMs} ms`)), headMs);
         const cancel = (): void => timers.clearTimeout(late);

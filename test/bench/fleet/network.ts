@@ -1,11 +1,14 @@
 /** What the simulated clients of one fleet share, and how each of them chooses its server. */
 import { connect, type Socket } from 'node:net';
+import { backoffMs } from '@corral/primitives';
+import { type ClientRules, PRESENT_RULES } from './corral/client-rules.js';
 
 /**
  * For this long after a refused connection, other clients count the port as closed without dialing it. A refusal costs the server
  * nothing, but during a restart 25,000 of them a second would make the generator take one of the servers' two cores.
  */
 const REFUSAL_MEMORY_MS = 100;
+const PAUSE_MS_MAX = 8000;
 
 /** What must not happen, by the names of the instances and locks that it happened to. */
 export interface Faults {
@@ -21,6 +24,8 @@ export class Network {
   readonly faults: Faults = { disappeared: [], expired: [], lostLocks: [] };
   /** HTTP responses with the status 429, and with a status of 500 or more. */
   readonly refusals = { tooManyRequests: 0, serverErrors: 0 };
+  /** The connections that the clients have established, and the requests that they have given up. */
+  readonly traffic = { connections: 0, timeouts: 0 };
   /** The last answer that a client retries although no outage explains it. It tells why a fleet does not converge. */
   lastRejection: string | undefined;
   /** Once this flag is set, no client sends anything. */
@@ -33,6 +38,7 @@ export class Network {
   constructor(
     readonly ports: readonly number[],
     readonly random: () => number,
+    readonly rules: ClientRules = PRESENT_RULES,
   ) {}
 
   /** New clients take the servers in turn. */
@@ -49,6 +55,7 @@ export class Network {
   connect(port: number, localAddress: string): Socket | undefined {
     if (performance.now() < (this.#refusedAtMs.get(port) ?? -Infinity) + REFUSAL_MEMORY_MS) return undefined;
     const socket = connect({ host: '127.0.0.1', port, localAddress, noDelay: true });
+    socket.once('connect', () => (this.traffic.connections += 1));
     return socket.on('error', ({ code, message }: NodeJS.ErrnoException) => {
       if (code === 'ECONNREFUSED') this.#refusedAtMs.set(port, performance.now());
       if (code === 'EMFILE') this.lastRejection = `${message}; raise the limit of open files`;
@@ -64,7 +71,9 @@ export class Network {
 /** The servers of one client. The client stays with the server that answered last. */
 export class Route {
   /** Called with a server that gave no answer to a request which another server then answered. */
-  onSilent: ((port: number) => void) | undefined;
+  readonly onSilent: ((port: number) => void)[] = [];
+  #timeoutsInARow = 0;
+  #hasTimedOut = false;
   readonly #index: number;
   #preferred = 0;
   #generation = -1;
@@ -88,7 +97,21 @@ export class Route {
     return this.network.connect(port, `127.0.1.${1 + (this.#index % 251)}`);
   }
 
+  noteTimeout(): void {
+    this.network.traffic.timeouts += 1;
+    this.#hasTimedOut = true;
+  }
+
+  /** The pause of a client of Corral after a failed attempt, as `RetryPauses` computes it. */
+  pauseMs(minMs: number): number {
+    const backsOff = this.#hasTimedOut && this.network.rules.sparesPlatforms;
+    const doublings = backsOff ? this.#timeoutsInARow++ : (this.#timeoutsInARow = 0);
+    this.#hasTimedOut = false;
+    return this.network.jitteredMs(backoffMs(doublings, { minMs, maxMs: PAUSE_MS_MAX }), 0.5, 1.5);
+  }
+
   prefer(port: number): void {
+    this.#timeoutsInARow = 0;
     this.#preferred = this.network.ports.indexOf(port);
     this.#generation = this.network.generation;
   }

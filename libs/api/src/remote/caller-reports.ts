@@ -1,8 +1,10 @@
 import { uuidFrom } from '@corral/client/internal';
+import { jitteredMs } from '@corral/primitives';
 import { CALLER_HEADER, type CallerProgress } from '../contract/registry/caller-progress.js';
 import { RELEASED_MAX } from '../contract/registry/inputs.js';
 import { INSTANCES } from '../contract/registry/instances.js';
 import type { Connection } from './connection.js';
+import { RetryPauses } from './retry-pauses.js';
 import { routesOf } from './routes.js';
 
 /** A report that only changes the revision is delayed by this time, so that it can include the next changes. */
@@ -17,6 +19,7 @@ export class CallerReports {
   readonly #id: string;
   readonly #stopListening: () => void;
   readonly #end = new AbortController();
+  readonly #pauses: RetryPauses;
   #sequence = 0;
   #sentReleased = '';
   #timer: unknown;
@@ -27,6 +30,7 @@ export class CallerReports {
     private readonly progress: CallerProgress,
   ) {
     this.#id = uuidFrom(connection.random);
+    this.#pauses = new RetryPauses({ minMs: REVISION_DELAY_MS, maxMs: REPEAT_MS }, connection.random);
     // A pool is a field and not a kind, because platforms of release 263d0b71 ignore an unknown field but reject an unknown kind.
     const pool = progress.pool && JSON.stringify(progress.pool);
     const fields = Object.entries({ ...progress.identity, kind: progress.kind, id: this.#id, pool });
@@ -37,12 +41,21 @@ export class CallerReports {
     };
     this.#stopListening = progress.onChange(() => {
       if (progress.state.released.join('/') === this.#sentReleased) this.#sendIn(REVISION_DELAY_MS);
-      else this.send();
+      else this.#send();
     });
   }
 
-  /** Sends the report now. Call it whenever the stream opens, because the platform of that stream may know nothing of this caller. */
-  readonly send = (): void => {
+  /**
+   * Call this whenever the stream opens, because its platform may know nothing of this caller. Streams resume by the thousand after a
+   * failure, so a report that no drain depends on is then spread over the next seconds.
+   */
+  readonly opened = (): void => {
+    const { confirms, released } = this.progress.state;
+    if (this.#sequence === 0 || released.length > 0 || confirms === false) this.#send();
+    else this.#sendIn(jitteredMs(REPEAT_MS, this.connection.random(), 0.5, 1.5));
+  };
+
+  readonly #send = (): void => {
     const { connection, progress, service } = this;
     const { released } = progress.state;
     connection.clock.clearTimeout(this.#timer);
@@ -54,9 +67,12 @@ export class CallerReports {
       { ...body, service, id: this.#id },
       { signal: this.#end.signal },
     );
-    sent.catch((error: unknown) => {
-      if (connection.reachability.isOutage(error)) this.#sendIn(REVISION_DELAY_MS);
-    });
+    sent.then(
+      () => this.#pauses.reset(),
+      (error: unknown) => {
+        if (connection.reachability.isOutage(error)) this.#sendIn(this.#pauses.after(error));
+      },
+    );
   };
 
   close(): void {
@@ -66,6 +82,6 @@ export class CallerReports {
   }
 
   #sendIn(delayMs: number): void {
-    if (!this.#end.signal.aborted) this.#timer ??= this.connection.clock.background.setTimeout(this.send, delayMs);
+    if (!this.#end.signal.aborted) this.#timer ??= this.connection.clock.background.setTimeout(this.#send, delayMs);
   }
 }

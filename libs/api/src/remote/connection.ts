@@ -6,15 +6,21 @@ import {
   PlatformUnreachableError,
   UnknownOutcomeError,
 } from '@corral/platform-client';
-import { jitteredMs, valueChecks } from '@corral/primitives';
+import { valueChecks } from '@corral/primitives';
 import type { WatchOptions } from '../contract/operation.js';
 import { invalidField, isTransient, ProblemError, type ProblemMembers } from '../contract/problem.js';
 import { OpenHandles } from '../open-handles.js';
 import { Reachability } from './reachability.js';
+import { PAUSE_MS_MAX, RetryPauses } from './retry-pauses.js';
 
 /** The pause before a watch that no platform serves is opened again. */
-const WATCH_RETRY_MS = 500;
+const WATCH_RETRY = { minMs: 500, maxMs: PAUSE_MS_MAX };
 const check = valueChecks(invalidField);
+
+interface StreamEvent {
+  readonly id?: string | undefined;
+  readonly data: object;
+}
 
 export interface Watched<Data> {
   readonly data: Data;
@@ -56,11 +62,11 @@ export class Connection {
 
   /**
    * Yields the events of a stream, and repeats the last one when it becomes stale or current. An outage before the first event is an error.
-   * After a later outage, the stream begins again with the whole state.
+   * After a later outage, the stream resumes after its last event.
    */
-  async *watch<Event extends { readonly data: object }>(
+  async *watch<Event extends StreamEvent>(
     { onStale, signal }: WatchOptions,
-    open: (options: Required<WatchOptions>) => AsyncIterable<Event>,
+    open: (options: Required<WatchOptions> & { readonly lastEventId: string | undefined }) => AsyncIterable<Event>,
   ): AsyncGenerator<Watched<Event['data']>> {
     const left = new AbortController();
     const ended = linkSignals(left.signal, this.handles.closed, signal).signal;
@@ -75,7 +81,7 @@ export class Connection {
       this.reachability.noteAnswer(isStale);
       mark(isStale);
     };
-    const events = this.#resumed(() => open({ signal: ended, onStale: heard }), ended, mark);
+    const events = this.#resumed((lastEventId) => open({ signal: ended, onStale: heard, lastEventId }), ended, mark);
     let last: Watched<Event['data']> | undefined;
     let arrived: IteratorResult<Event> | { readonly error: unknown } | undefined;
     const ask = (): void => {
@@ -101,15 +107,19 @@ export class Connection {
     }
   }
 
-  async *#resumed<Event>(
-    open: () => AsyncIterable<Event>,
+  async *#resumed<Event extends StreamEvent>(
+    open: (lastEventId: string | undefined) => AsyncIterable<Event>,
     signal: AbortSignal,
     mark: (isStale: boolean) => void,
   ): AsyncGenerator<Event> {
+    const pauses = new RetryPauses(WATCH_RETRY, this.random);
+    let lastEventId: string | undefined;
     for (let hasBegun = false; !signal.aborted;) {
       try {
-        for await (const event of open()) {
+        for await (const event of open(lastEventId)) {
           hasBegun = true;
+          lastEventId = event.id ?? lastEventId;
+          pauses.reset();
           yield event;
         }
       } catch (error) {
@@ -117,7 +127,7 @@ export class Connection {
         this.reachability.noteError(problem);
         if (!hasBegun || !isTransient(problem)) throw problem;
         mark(true);
-        await this.clock.sleep(jitteredMs(WATCH_RETRY_MS, this.random(), 0.5, 1.5), signal).catch(() => undefined);
+        await this.clock.sleep(pauses.after(error), signal).catch(() => undefined);
       }
     }
   }

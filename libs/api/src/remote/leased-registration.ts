@@ -13,6 +13,7 @@ import type { LeaseView } from '../contract/registry/responses.js';
 import type { Connection } from './connection.js';
 import { registerCompatibly } from './legacy/register-compatibly.js';
 import { ProcessHeartbeat } from './process-heartbeat.js';
+import { PAUSE_MS_MAX, RetryPauses } from './retry-pauses.js';
 import { type Routes, routesOf } from './routes.js';
 
 const RETRY_MS = 1000;
@@ -144,11 +145,12 @@ export class LeasedRegistration implements Registration {
   }
 
   async #renew(onError: RegisterOptions['onError']): Promise<void> {
-    const { clock } = this.#connection;
+    const { clock, random } = this.#connection;
     const { signal } = this.#left;
-    for (let isFailing = false; !signal.aborted;) {
+    const pauses = new RetryPauses({ minMs: RETRY_MS, maxMs: PAUSE_MS_MAX }, random);
+    for (let pauseMs: number | undefined; !signal.aborted;) {
       try {
-        if (isFailing) await clock.sleep(Math.min(this.#view.lease.heartbeatEveryMs, RETRY_MS), signal);
+        if (pauseMs !== undefined) await clock.sleep(Math.min(this.#view.lease.heartbeatEveryMs, pauseMs), signal);
         else if (await this.#renewWithProcess(signal)) continue;
         await this.#withLease({ signal }, async (lease, limit) => {
           const before = this.#view;
@@ -156,9 +158,10 @@ export class LeasedRegistration implements Registration {
           // The platform's view has the overrides and check results. An update that ended meanwhile is newer.
           if (this.#view === before) this.#setView(view);
         });
-        isFailing = false;
+        pauseMs = undefined;
+        pauses.reset();
       } catch (error) {
-        isFailing = true;
+        pauseMs = pauses.after(error);
         // The listener runs in a microtask, so that an error from it becomes an uncaught exception and does not end the renewals.
         if (!signal.aborted && onError) queueMicrotask(() => onError(error));
       }

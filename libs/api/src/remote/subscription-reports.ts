@@ -14,9 +14,12 @@ import { remoteProblem } from './connection.js';
 import { rejectsIncarnation } from './legacy/rejected-fields.js';
 import type { ProcessHeartbeat, Role } from './process-heartbeat.js';
 import type { SoakQuestion } from '../contract/config/responses.js';
+import { PAUSE_MS_MAX, RetryPauses } from './retry-pauses.js';
 
 const SUBSCRIBER = '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}';
-const RETRY_MS = 1000;
+const RETRY = { minMs: 1000, maxMs: PAUSE_MS_MAX };
+/** The timeout of a heartbeat at each platform. */
+const HEARTBEAT_MS_MAX = 5000;
 /** Leaving delays a process that stops by at most this time. If leaving fails, the subscriber's record ends with its time to live. */
 const LEAVE_MS_MAX = 2500;
 const LEAVE_RETRY_MS = 250;
@@ -83,21 +86,23 @@ export class SubscriptionReports {
 
   /** Sends heartbeats until the signal aborts, or until the platforms no longer know this process. It never rejects. */
   async keepPresent(heartbeat: ProcessHeartbeat, signal: AbortSignal): Promise<void> {
-    const { clock, process } = this.#settings;
+    const { clock, process, random } = this.#settings;
     const query = { profiles: this.#profiles, incarnation: process.incarnation };
-    const input = { path: this.#path, query, idempotent: true, signal, timeoutMs: limits.heartbeatMs };
+    const input = { path: this.#path, query, idempotent: true, signal, timeoutMs: HEARTBEAT_MS_MAX };
     const role: Role = { kind: 'subscribers', describe: () => ({ ...this.#path, ...query }) };
-    const beat = { intervalMs: limits.heartbeatMs, timeoutMs: limits.heartbeatMs, signal };
-    for (let isFailing = false; !signal.aborted;) {
+    const beat = { intervalMs: limits.heartbeatMs, timeoutMs: HEARTBEAT_MS_MAX, signal };
+    const pauses = new RetryPauses(RETRY, random);
+    for (let pauseMs: number | undefined; !signal.aborted;) {
       try {
-        if (isFailing) await clock.sleep(RETRY_MS, signal);
+        if (pauseMs !== undefined) await clock.sleep(pauseMs, signal);
         else if ((await heartbeat.next(role, beat)).isRenewed) continue;
         await this.#platform.request('post', `${SUBSCRIBER}/heartbeat`, input);
-        isFailing = false;
+        pauseMs = undefined;
+        pauses.reset();
       } catch (error) {
         // After a rotation of the token, the record belongs to the old one until a new stream has taken it over.
         if (isProblem(remoteProblem(error), 'not-found', 'forbidden')) return;
-        isFailing = true;
+        pauseMs = pauses.after(error);
       }
     }
   }
@@ -142,7 +147,8 @@ export class SubscriptionReports {
 
   /** Sends the status, and retries until a platform has received it. */
   async #keepReporting(): Promise<void> {
-    const { clock, logger } = this.#settings;
+    const { clock, logger, random } = this.#settings;
+    const pauses = new RetryPauses(RETRY, random);
     const signal = this.#subscriber.closed;
     let isFailing = false;
     this.#isReporting = true;
@@ -153,7 +159,7 @@ export class SubscriptionReports {
       } catch (error) {
         if (!isFailing && !signal.aborted) logger('warn', 'failed to report the release', { error });
         isFailing = this.#isDue = true;
-        await pauseUnlessAborted(clock, RETRY_MS, signal);
+        await pauseUnlessAborted(clock, pauses.after(error), signal);
       }
     }
     this.#isReporting = false;

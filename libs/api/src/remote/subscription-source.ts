@@ -16,17 +16,17 @@ import {
   withoutEncrypted,
 } from '@corral/live-config/internal';
 import type { PlatformClient } from '@corral/platform-client';
-import { jitteredMs } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
 import type { CallOptions } from '../contract/operation.js';
 import { isTransient } from '../contract/problem.js';
 import { remoteProblem } from './connection.js';
 import { earlierProtocol, type Protocol } from './legacy/subscription-protocols.js';
 import type { ProcessHeartbeat } from './process-heartbeat.js';
+import { PAUSE_MS_MAX, RetryPauses } from './retry-pauses.js';
 import { SubscriptionReports } from './subscription-reports.js';
 
 const APPLICATION = '/v1/config/namespaces/{namespace}/applications/{application}';
-const RETRY_MS = 1000;
+const RETRY = { minMs: 1000, maxMs: PAUSE_MS_MAX };
 /** The timeout of a read at each platform. It is short, because a process may be down until these reads have ended. */
 const READ_MS_MAX = 5000;
 const MASKED = 'the platform masked a secret; use a token with the reader role';
@@ -52,6 +52,8 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   /** The configuration of the instances outside of a rollout, if it has been read since `wanted` last changed. */
   #stable: EffectiveState | undefined;
   #isPlatformStale = false;
+  /** The stream resumes after this event through any outage, so that a platform neither repeats the release nor gets its acknowledgement again. */
+  #lastEventId: string | undefined;
   /** An older release than `wanted`, from a platform without the ensemble. It counts only if that platform becomes current. */
   #outdated: EffectiveState | undefined;
   /** A subscriber that follows only the stable release sends no reports. */
@@ -149,12 +151,17 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     const { acknowledge, clock, logger, random } = this.#parts.settings;
     const signal = this.#subscriber.closed;
     const newest = acknowledge ? 'heartbeats' : 'watch';
+    const pauses = new RetryPauses(RETRY, random);
     for (let protocol: Protocol = newest; !signal.aborted;) {
       try {
         await this.#follow(protocol);
+        this.#lastEventId = undefined;
         protocol = newest;
       } catch (cause) {
         const error = remoteProblem(cause) ?? cause;
+        // With another token or protocol, the same revision may have other content.
+        if (!isTransient(error)) this.#lastEventId = undefined;
+        if (this.outage === undefined) pauses.reset();
         const earlier: Protocol | undefined = earlierProtocol(protocol, error);
         protocol = earlier ?? newest;
         if (earlier !== undefined) continue;
@@ -163,7 +170,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
         if (this.outage === undefined) logger('warn', 'failed to watch the configuration', { error });
         this.outage = errorText(error);
         this.#parts.onStale?.(true);
-        await pauseUnlessAborted(clock, jitteredMs(RETRY_MS, random(), 0.5, 1.5), signal);
+        await pauseUnlessAborted(clock, pauses.after(error), signal);
       }
     }
   }
@@ -172,34 +179,43 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   async #follow(protocol: Protocol): Promise<void> {
     const over = new AbortController();
     const stopListening = onAbort(this.#subscriber.closed, () => over.abort());
-    if (protocol === 'heartbeats')
-      void this.#reports!.keepPresent(this.#parts.heartbeat, over.signal).then(() => over.abort());
+    // A stream that resumes may have reached an upgraded platform, so it begins again with the newest protocol.
+    const isFallback = protocol !== 'heartbeats' && this.#reports !== undefined;
+    let opening: AbortController | undefined;
+    // Heartbeats are sent only while the stream is open. Opening it is a sign of life too, and they would compete with that.
+    const onOpen = (): void => {
+      this.#outdated = undefined;
+      if (isFallback && opening !== undefined) over.abort();
+      const { signal } = (opening = new AbortController());
+      if (protocol !== 'heartbeats') return;
+      void this.#reports!.keepPresent(this.#parts.heartbeat, signal).then(() => signal.aborted || over.abort());
+    };
+    const onClose = (): void => opening?.abort();
     try {
-      // A stream that resumes may have reached an upgraded platform, so it begins again with the newest protocol.
-      const isFallback = protocol !== 'heartbeats' && this.#reports !== undefined;
-      let openings = 0;
-      await this.#readEvents(protocol, over.signal, () => void ((openings += 1) > 1 && isFallback && over.abort()));
+      await this.#readEvents(protocol, { signal: over.signal, onOpen, onClose });
     } catch (error) {
       if (!over.signal.aborted) throw error;
     } finally {
       stopListening();
+      onClose();
       over.abort();
     }
   }
 
-  async #readEvents(protocol: Protocol, signal: AbortSignal, onOpen: () => void): Promise<void> {
+  async #readEvents(
+    protocol: Protocol,
+    stream: { readonly signal: AbortSignal; readonly onOpen: () => void; readonly onClose: () => void },
+  ): Promise<void> {
     const { platform, settings } = this.#parts;
     const { instance, labels } = this.#identity;
     const onStale = (isStale: boolean): void => {
       this.#isPlatformStale = isStale;
+      // A stream that has resumed brings no configuration unless there is a new one.
+      if (this.#lastEventId !== undefined) this.outage = undefined;
       if (!isStale && this.#outdated !== undefined) this.#received(this.#outdated);
       this.#parts.onStale?.(isStale);
     };
-    const opened = (): void => {
-      this.#outdated = undefined;
-      onOpen();
-    };
-    const options = { signal, onOpen: opened, onStale };
+    const options = { ...stream, onStale, lastEventId: this.#lastEventId };
     const query = { profiles: this.#profiles, labels };
     const events =
       protocol !== 'watch'
@@ -214,6 +230,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
             query: { ...query, instance, acknowledge: settings.acknowledge || undefined },
           });
     for await (const message of events) {
+      this.#lastEventId = message.id;
       if (message.event === 'config') this.#received(message.data as EffectiveState);
       if (message.event === 'soak') this.#reports?.asked(message.data);
       if (message.event === 'soak' && this.#subscriber.requests.ask(message.data.counts ?? [])) this.report();

@@ -13,8 +13,12 @@ import type { RecordReads } from './record-reads.js';
 
 const RETRY_MS = 1000;
 
-/** The time to live of a subscriber that sends heartbeats counts from when the next one was due. */
-export const SILENCE_MS = limits.presenceMs + limits.heartbeatMs;
+/** How often the open connection of a subscriber without heartbeats renews its lease. */
+const ROUND_MS = 5000;
+/** The time to live of a connected subscriber. */
+export const SILENCE_MS = limits.presenceMs + ROUND_MS;
+/** A subscriber that has been silent for this long has missed a heartbeat. */
+const MISSED_HEARTBEAT_MS = limits.heartbeatMs + 3000;
 
 /** The subscriber that a lease keeps present. */
 export interface Leaseholder {
@@ -33,7 +37,7 @@ export interface Connections {
   evidenceOf(subscriber: Leaseholder, mayHaveMoved: boolean): Omit<HowEnded, 'ending'> | undefined;
   /** Called when the record of the subscriber no longer exists. */
   onEnded(subscriber: Leaseholder): void;
-  /** Called once in each heartbeat interval, while this platform works. */
+  /** Called once in `ROUND_MS`, while this platform works. */
   onRound(): void;
 }
 
@@ -90,12 +94,12 @@ export class SubscriberLeases {
   }
 
   /**
-   * Whether no platform has heard from the subscriber for three heartbeats. Finding that out takes a roll call, so a caller must ask again
+   * Whether no platform has received the subscriber's last heartbeat. Finding that out takes a roll call, so a caller must ask again
    * later.
    */
   isSilent(lease: string, subscriber: Leaseholder): boolean {
     if (!this.#timed.has(lease)) this.#timed.set(lease, subscriber);
-    return this.#presence?.isSilentFor(lease, SILENCE_MS, 3 * limits.heartbeatMs) === true;
+    return this.#presence?.isSilentFor(lease, SILENCE_MS, MISSED_HEARTBEAT_MS) === true;
   }
 
   isTimed(lease: string): boolean {
@@ -177,7 +181,7 @@ export class SubscriberLeases {
   }
 
   #tick(nowMs: number): void {
-    if (nowMs < this.#roundAtMs + limits.heartbeatMs) return;
+    if (nowMs < this.#roundAtMs + ROUND_MS) return;
     this.#roundAtMs = nowMs;
     // Leases that `Presence` no longer times are forgotten, because other platforms have vouched for them.
     for (const lease of this.#timed.keys()) if (!this.isTimed(lease)) this.#timed.delete(lease);

@@ -46,7 +46,7 @@ export async function atAnyPlatform(
 }
 
 function succeeded(route: Route, response: Response, silent: readonly number[]): Response {
-  for (const port of silent) route.onSilent?.(port);
+  for (const port of silent) for (const listener of route.onSilent) listener(port);
   if (response.asksToMove) route.moveFrom(response.port);
   else route.prefer(response.port);
   return response;
@@ -101,7 +101,7 @@ export class Caller {
           throw new Error(`${request.slice(0, request.indexOf('\r'))}: ${status} ${body}`);
         }
       }
-      await delay(REPEAT_MS);
+      await delay(this.route.pauseMs(REPEAT_MS));
     }
     return new Promise(() => undefined);
   }

@@ -7,6 +7,7 @@ import type { Host } from '../host.js';
 import { Network } from '../network.js';
 import type { Service } from '../service.js';
 import { Caller } from './caller.js';
+import type { ClientRules } from './client-rules.js';
 import type { CorralCluster } from './cluster.js';
 import { BatchingHost, type HostContext, SingleHeartbeatHost } from './hosts.js';
 import { ConnectionPool, requestOf } from './http.js';
@@ -26,6 +27,7 @@ export interface CorralFleetOptions {
   readonly heartbeats: Heartbeats;
   readonly times: LeaseTimes & { readonly sessionTimeoutMs: number };
   readonly random?: () => number;
+  readonly rules?: ClientRules;
 }
 
 /** A fleet that has no clients until it is built. */
@@ -45,9 +47,12 @@ export class CorralClients implements Clients {
   readonly #sharedConnections: ConnectionPool | undefined;
   #turn = 0;
 
-  constructor(cluster: CorralCluster, { heartbeats, instances, random = Math.random, times }: CorralFleetOptions) {
+  constructor(
+    cluster: CorralCluster,
+    { heartbeats, instances, random = Math.random, rules, times }: CorralFleetOptions,
+  ) {
     const ports = cluster.platforms.map(({ port }) => port);
-    const network = new Network(ports, random);
+    const network = new Network(ports, random, rules);
     this.network = network;
     this.times = times;
     this.locks = new LockHolders(network, cluster.connect, times);

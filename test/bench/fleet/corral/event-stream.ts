@@ -6,14 +6,19 @@ import { atAnyPlatform, isSuccess, RETRY_PAUSE_MS } from './caller.js';
 import { parseResponse, type Response } from './http.js';
 
 const OPEN_MS_MAX = 60_000;
+const RESUME_MS_MAX = 20_000;
 const EVENT = /^(?:id: (.*)\n)?event: (.*)\ndata: /m;
 const COMMENT = /^: ?(rebalance|stale|current)$/gm;
 
 export class EventStream {
-  /** The id of the last event of the present call of `follow`. */
+  /** The id of the event after which the stream resumes. */
   lastEventId: string | undefined;
   /** The port of its platform, while the stream is open. */
   port: number | undefined;
+  onOpen: (() => void) | undefined;
+  onClose: (() => void) | undefined;
+  /** Further lines for the head of the request. */
+  headers = '';
   readonly #route: Route;
   readonly #onEvent: (kind: string, data: string) => void;
   #socket: Socket | undefined;
@@ -24,7 +29,7 @@ export class EventStream {
   constructor(route: Route, onEvent: (kind: string, data: string) => void) {
     this.#route = route;
     this.#onEvent = onEvent;
-    route.onSilent = (port) => void (this.port === port && this.#socket?.destroy());
+    route.onSilent.push((port) => void (this.port === port && this.#socket?.destroy()));
   }
 
   /** Whether the stream is open, has had an event, and its platform has not said that the last event may be out of date. */
@@ -33,16 +38,18 @@ export class EventStream {
   }
 
   /**
-   * Opens the stream, which begins with the whole state, and resumes it after its last event whenever it breaks.
+   * Opens the stream, and resumes it after its last event whenever it breaks.
    * @returns the problem with which it could not be opened; `undefined` if no platform answered, or after `interrupt`
    */
   async follow(path: string): Promise<Response | undefined> {
-    this.lastEventId = undefined;
+    if (this.#isInterrupted || !this.#route.network.rules.sparesPlatforms) this.lastEventId = undefined;
     this.#isInterrupted = false;
     for (;;) {
       const response = await atAnyPlatform(this.#route, (port) => this.#open(port, path));
       if (!isSuccess(response)) return response;
+      this.onOpen?.();
       await this.#ended;
+      this.onClose?.();
       if (this.#isInterrupted) return undefined;
       await delay(this.#route.network.jitteredMs(RETRY_PAUSE_MS, 1, 1.25));
     }
@@ -65,11 +72,16 @@ export class EventStream {
     const socket = this.#isInterrupted ? undefined : this.#route.connect(port)?.setEncoding('latin1');
     if (socket === undefined) return Promise.resolve(undefined);
     const resume = this.lastEventId === undefined ? '' : `Last-Event-ID: ${this.lastEventId}\r\n`;
-    socket.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\n${resume}\r\n`);
+    socket.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\n${this.headers}${resume}\r\n`);
     this.#socket = socket;
     this.#ended = new Promise((resolve) => socket.once('close', resolve));
     return new Promise((resolve) => {
-      const [sentAtMs, timer] = [performance.now(), setTimeout(() => socket.destroy(), OPEN_MS_MAX)];
+      const sentAtMs = performance.now();
+      const timeoutMs = resume !== '' && this.#route.network.rules.sparesPlatforms ? RESUME_MS_MAX : OPEN_MS_MAX;
+      const timer = setTimeout(() => {
+        this.#route.noteTimeout();
+        socket.destroy();
+      }, timeoutMs);
       let [received, isOpen] = ['', false];
       socket.on('data', (text: string) => {
         received += text;

@@ -63,15 +63,21 @@ abstract class CorralHost extends Host<CorralLease> {
   }
 
   /**
-   * Calls `renew` one interval after each success, and a second after each failure. The first call comes at a random time, because the
+   * Calls `renew` one interval after each success, and after a pause if it has failed. The first call comes at a random time, because the
    * processes of a real fleet have not all started together.
    */
-  protected async keepRenewing(isWanted: () => boolean, renew: (timeoutMs: number) => Promise<boolean>): Promise<void> {
+  protected async keepRenewing(
+    { route }: Caller,
+    isWanted: () => boolean,
+    renew: (timeoutMs: number) => Promise<boolean>,
+  ): Promise<void> {
     const { network, times } = this.context;
     for (let delayMs = network.random() * times.heartbeatMs; ;) {
       await delay(delayMs, undefined, { ref: false });
       if (network.isClosed || !isWanted()) return;
-      delayMs = (await renew(times.heartbeatMs * TIMEOUT_INTERVALS)) ? times.heartbeatMs : REPEAT_MS;
+      delayMs = (await renew(times.heartbeatMs * TIMEOUT_INTERVALS))
+        ? times.heartbeatMs
+        : Math.min(times.heartbeatMs, route.pauseMs(REPEAT_MS));
     }
   }
 
@@ -124,6 +130,7 @@ export class SingleHeartbeatHost extends CorralHost {
   protected leaseChanged(lease: CorralLease): void {
     if (!this.holds(lease)) return;
     void this.keepRenewing(
+      lease.caller,
       () => this.holds(lease),
       (timeoutMs) => this.#renew(lease, timeoutMs),
     );
@@ -153,6 +160,7 @@ export class BatchingHost extends CorralHost {
   ) {
     super(name, context);
     void this.keepRenewing(
+      caller,
       () => true,
       (timeoutMs) => this.#renew(timeoutMs),
     );

@@ -60,7 +60,10 @@ class Connection {
     const socket = (this.#socket ??= this.#open(route));
     if (socket === undefined) return Promise.resolve(undefined);
     return new Promise((resolve) => {
-      const timer = setTimeout(() => this.close(), timeoutMs);
+      const timer = setTimeout(() => {
+        route.noteTimeout();
+        this.close();
+      }, timeoutMs);
       this.#sentAtMs = performance.now();
       this.#settle = (response) => {
         clearTimeout(timer);

@@ -8,8 +8,7 @@ import { EventStream } from './event-stream.js';
 import { requestOf } from './http.js';
 import { applicationPath } from './paths.js';
 
-/** The interval of a subscriber's heartbeats, and their timeout. */
-const HEARTBEAT_MS = 5000;
+const HEARTBEAT_TIMEOUT_MS = 5000;
 
 export class CorralSubscriber implements Subscriber {
   release = 0;
@@ -60,26 +59,34 @@ export class CorralSubscriber implements Subscriber {
 
   /** Platforms of release 263d0b71 reject `heartbeats`. A subscriber asks for them again after each outage, as the real one does. */
   async #watch(path: string): Promise<void> {
+    const { route } = this.#caller;
+    const { sparesPlatforms } = route.network.rules;
+    if (sparesPlatforms) {
+      this.#stream.onOpen = () => void this.#keepPresent(this.#openings);
+      this.#stream.onClose = () => (this.#openings += 1);
+    }
     for (let sendsHeartbeats = true; !this.#isClosed;) {
       this.#isUnknown = false;
-      if (sendsHeartbeats) void this.#keepPresent(this.#openings);
+      if (sendsHeartbeats && !sparesPlatforms) void this.#keepPresent(this.#openings);
       const refusal = await this.#stream.follow(sendsHeartbeats ? `${path}&heartbeats=true` : path);
       this.#openings += 1;
       if (this.#isUnknown || this.#isClosed) continue;
       sendsHeartbeats = !(sendsHeartbeats && refusal?.problem === 'invalid-input');
-      if (sendsHeartbeats) await delay(this.#caller.route.network.jitteredMs(REPEAT_MS, 0.5, 1.5));
+      if (sendsHeartbeats) await delay(route.pauseMs(REPEAT_MS));
     }
   }
 
   async #keepPresent(opening: number): Promise<void> {
     const heartbeat = requestOf('POST', `${this.#path}/heartbeat?incarnation=${this.#incarnation}`);
-    for (let delayMs = HEARTBEAT_MS; ;) {
+    const { route } = this.#caller;
+    const intervalMs = route.network.rules.subscriberHeartbeatMs;
+    for (let delayMs = intervalMs; ;) {
       await delay(delayMs, undefined, { ref: false });
       if (opening !== this.#openings) return;
-      const response = await this.#caller.attempt(heartbeat, HEARTBEAT_MS);
+      const response = await this.#caller.attempt(heartbeat, HEARTBEAT_TIMEOUT_MS);
       if (opening !== this.#openings) return;
       if (response?.problem === 'not-found') break;
-      delayMs = isSuccess(response) ? HEARTBEAT_MS : REPEAT_MS;
+      delayMs = isSuccess(response) ? intervalMs : route.pauseMs(REPEAT_MS);
     }
     this.#isUnknown = true;
     this.#stream.interrupt();
@@ -100,7 +107,7 @@ export class CorralSubscriber implements Subscriber {
       const body = { revision: this.#revision, incarnation: this.#incarnation };
       if (isSuccess(await this.#caller.attempt(requestOf('POST', `${this.#path}/acknowledgement`, body)))) continue;
       this.#isReportDue = true;
-      await delay(REPEAT_MS);
+      await delay(this.#caller.route.pauseMs(REPEAT_MS));
     }
     this.#isReporting = false;
   }

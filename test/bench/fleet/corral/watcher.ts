@@ -46,10 +46,10 @@ export class CorralWatcher implements Consumer {
     this.#stream.interrupt();
   }
 
-  async #watch(path: string, { network }: Route): Promise<void> {
+  async #watch(path: string, route: Route): Promise<void> {
     while (!this.#isClosed) {
       await this.#stream.follow(path);
-      if (!this.#isClosed) await delay(network.jitteredMs(WATCH_RETRY_MS, 0.5, 1.5));
+      if (!this.#isClosed) await delay(route.pauseMs(WATCH_RETRY_MS));
     }
   }
 }

@@ -1,11 +1,12 @@
 import { pauseUnlessAborted } from '@corral/client/internal';
 import { Backoff, describeError, jitteredMs, type LogFields, type Logger } from '@corral/primitives';
 import type { Connection } from '../connection.js';
+import { PAUSE_MS_MAX, RetryPauses } from '../retry-pauses.js';
 
 const RETRY_LIMITS = { minMs: 100, maxMs: 2000 };
 /** This pause follows an error that only an operator can correct, such as a missing grant. */
 export const REFUSED_RETRY_MS = 5000;
-const REOPEN_MS = 500;
+const REOPEN = { minMs: 500, maxMs: PAUSE_MS_MAX };
 
 /** What all roles of a process share. */
 export interface RoleContext {
@@ -83,11 +84,13 @@ export async function* follow<Item>(
   following: FollowedStream<Item>,
 ): AsyncGenerator<Item> {
   const { signal, subject } = following;
+  const pauses = new RetryPauses(REOPEN, connection.random);
   for (let hasWarned = false; !signal.aborted;) {
-    let pauseMs = REOPEN_MS;
+    let pauseMs = REOPEN.minMs;
     try {
       for await (const item of following.open()) {
         hasWarned = false;
+        pauses.reset();
         yield item;
       }
     } catch (error) {
@@ -95,9 +98,9 @@ export async function* follow<Item>(
       if (following.onError?.(error) !== true && !connection.reachability.isOutage(error)) {
         if (!hasWarned) logger('warn', 'failed to watch, will retry', { ...subject, cause: describeError(error) });
         hasWarned = true;
-        pauseMs = REFUSED_RETRY_MS;
-      }
+        pauseMs = jitteredMs(REFUSED_RETRY_MS, connection.random(), 0.5, 1.5);
+      } else pauseMs = pauses.after(error);
     }
-    await pauseUnlessAborted(connection.clock, jitteredMs(pauseMs, connection.random(), 0.5, 1.5), signal);
+    await pauseUnlessAborted(connection.clock, pauseMs, signal);
   }
 }
