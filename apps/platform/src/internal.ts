@@ -17,9 +17,8 @@ export type { Host } from './core/host/host.js';
 export type { UnservedVersion } from './protocols/xds/status/unserved-versions.js';
 export type { Listeners } from './listeners.js';
 
-/** Starts a platform on any host, for `TestPlatform`. The first call loads NestJS. */
-export const startPlatformOn: typeof start = async (...args) =>
-  (await import('./platform.js')).startPlatformOn(...args);
+/** Loads NestJS, and the function that starts a platform on any host, for `TestPlatform`. */
+export const loadPlatformStart = async (): Promise<typeof start> => (await import('./platform.js')).startPlatformOn;
 
 /** Loads the event recorder, for the simulation of the timeline. */
 export const loadRecorder = (): Promise<typeof recorder> => import('./features/events/recorder/index.js');

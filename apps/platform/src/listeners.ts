@@ -5,6 +5,9 @@ import type { AddressInfo } from 'node:net';
 import type { ListenDns } from './protocols/dns/start-dns.js';
 import { GRPC_ON_SOCKETS, type GrpcListener } from './transport/grpc/grpc-transport.js';
 
+/** The system drops a connection beyond this many that wait, and its client tries again only after a second or more. */
+const BACKLOG = 4096;
+
 /** How the servers of a platform get their connections. Each resolves with its port. */
 export interface Listeners {
   readonly http: (application: NestFastifyApplication, address: string, port: number) => Promise<number>;
@@ -15,8 +18,7 @@ export interface Listeners {
 
 export const SOCKET_LISTENERS: Listeners = {
   http: async (application, address, port) => {
-    // Node's backlog of 511 stays: in a longer one, connections of a reconnecting fleet wait until their clients have given up.
-    await application.listen(port, address);
+    await application.getHttpAdapter().getInstance().listen({ port, host: address, backlog: BACKLOG });
     return (application.getHttpServer().address() as AddressInfo).port;
   },
   grpc: GRPC_ON_SOCKETS,

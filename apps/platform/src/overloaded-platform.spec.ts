@@ -3,11 +3,11 @@ import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { Client, credentials, status } from '@grpc/grpc-js';
 import { once } from 'node:events';
 import { Agent, get } from 'node:http';
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { type AddressInfo, createServer } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pino } from 'pino';
 import { tooManyRequests } from './core/errors/edge-problems.js';
-import { ConnectionBacklog } from './core/limits/connection-backlog.js';
+import { InitialLoad } from './core/initial-load.js';
 import { EarlyReturns } from './core/limits/early-returns.js';
 import { RequestQueue } from './core/limits/request-queue.js';
 import { loadPlatformConfiguration } from './core/settings/load-platform-configuration.js';
@@ -21,7 +21,8 @@ const member = createServer((socket) =>
     .resume()
     .write(Buffer.alloc(1)),
 );
-const turns = jest.spyOn(ConnectionBacklog.prototype, 'turns', 'get');
+// No ensemble will answer, so the start need not wait for one.
+jest.spyOn(InitialLoad.prototype, 'run').mockResolvedValue();
 let platform: RunningPlatform;
 let closing: Promise<void> | undefined;
 
@@ -45,19 +46,6 @@ afterAll(async () => {
 async function until(isMet: () => boolean): Promise<void> {
   while (!isMet()) await nextTurn();
 }
-
-it("the ensemble's replies yield to the backlog that both ports report to", async () => {
-  // No request has come, so only the ensemble's transport reads it.
-  await until(() => turns.mock.contexts.length > 0);
-  const backlog = turns.mock.contexts[0] as ConnectionBacklog;
-  for (const port of [platform.httpPort, platform.grpcPort!]) {
-    await until(() => backlog.turns === 0);
-    const socket = connect(port, '127.0.0.1');
-    await until(() => backlog.turns > 0);
-    expect(backlog.turns).toBe(1);
-    socket.destroy();
-  }
-}, 120_000);
 
 it('both ports hold the rejection of a caller that returns early, until the platform stops', async () => {
   jest.spyOn(RequestQueue.prototype, 'tryStart').mockReturnValue(false);

@@ -1,5 +1,6 @@
-import { formatHost } from '@corral/client/internal';
+import { formatHost, offLoop } from '@corral/client/internal';
 import { isLoopback } from '@corral/primitives';
+import { LeaseKeeper } from '@corral/registry/internal';
 import type { INestApplication } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { Server } from 'node:http';
@@ -7,6 +8,7 @@ import type { Server as HttpsServer } from 'node:https';
 import type { Logger } from 'pino';
 import type { Host } from './core/host/host.js';
 import { SYSTEM_HOST } from './core/host/system-host.js';
+import { InitialLoad } from './core/initial-load.js';
 import { ConnectionBacklog } from './core/limits/connection-backlog.js';
 import { OpenConnections } from './core/limits/open-connections.js';
 import { PlatformMetrics } from './core/metrics/platform-metrics.js';
@@ -14,6 +16,7 @@ import { PortTls } from './core/security/port-tls.js';
 import { servesDns } from './core/settings/serves-dns.js';
 import type { PlatformConfig } from './core/settings/load-platform-configuration.js';
 import { createApplication } from './create-application.js';
+import { EnsembleAccess } from './features/admin/ensemble-access.js';
 import { ProbeGuard } from './features/workers/probe-guard.js';
 import { type Listeners, SOCKET_LISTENERS } from './listeners.js';
 import { PlatformModule } from './platform.module.js';
@@ -39,7 +42,10 @@ export interface RunningPlatform {
   close(): Promise<void>;
 }
 
-/** Starts a platform. The ensemble need not be reachable yet: until it is, requests are answered with 503. @throws PlatformStartError */
+/**
+ * Starts a platform, which listens once it has loaded the fleet. If the ensemble is unreachable, it listens after five seconds, and answers
+ * requests with 503. @throws PlatformStartError
+ */
 export function startPlatform(settings: PlatformConfig, log: Logger): Promise<RunningPlatform> {
   return startPlatformOn(SYSTEM_HOST, SOCKET_LISTENERS, settings, log);
 }
@@ -51,35 +57,71 @@ export async function startPlatformOn(
   settings: PlatformConfig,
   log: Logger,
 ): Promise<RunningPlatform> {
-  const config = await withTracing(settings, log);
   try {
-    const tls = PortTls.open(config, log);
-    const consul = config.consulEnabled ? await import('./protocols/consul/consul.module.js') : undefined;
-    const root = PlatformModule.forRoot(config, log, host, consul && [consul.ConsulModule]);
-    const application = await createApplication(root, config, log, tls);
+    // Loading modules and reading files take real time, in which the clock of a simulated host must stand still.
+    const built = await offLoop(build(host, settings, log));
+    const { application } = built;
     try {
-      const grpcPort = config.grpcEnabled ? await connectGrpc(application, config, tls, listeners.grpc) : undefined;
-      const httpPort = await listenHttp(application, config, listeners);
-      useCertificates(application, tls);
-      const consulServer = consul && application.get(consul.ConsulServer).create(tls);
-      const consulPort = consulServer && (await listenConsul(consulServer, application, config, log, listeners));
-      const dns = await openDns(application, config, log, listeners);
-      const guard = application.get(ProbeGuard);
-      for (const port of [httpPort, grpcPort, consulPort, dns?.port]) if (port !== undefined) guard.addOwnPort(port);
-      logAddresses(config, { httpPort, grpcPort }, log);
-      const close = async (): Promise<void> => {
-        await dns?.close();
-        await application.close().finally(() => tls?.close());
-        await config.tracing?.close();
-      };
-      return { httpPort, grpcPort, dnsPort: dns?.port, consulPort, close };
+      await offLoop(application.init());
+      await application.get(InitialLoad).run(() => loadFleet(application));
+      return await offLoop(openPorts(built, listeners, log));
     } catch (error) {
       await application.close();
       throw error;
     }
   } catch (error) {
-    throw platformStartFailureOf(error, config);
+    throw platformStartFailureOf(error, settings);
   }
+}
+
+interface BuiltPlatform {
+  readonly application: NestFastifyApplication;
+  readonly config: PlatformConfig;
+  readonly tls: PortTls | undefined;
+  readonly createConsulServer: (() => Server) | undefined;
+}
+
+async function build(host: Host, settings: PlatformConfig, log: Logger): Promise<BuiltPlatform> {
+  const config = await withTracing(settings, log);
+  const tls = PortTls.open(config, log);
+  const consul = config.consulEnabled ? await import('./protocols/consul/consul.module.js') : undefined;
+  const root = PlatformModule.forRoot(config, log, host, consul && [consul.ConsulModule]);
+  const application = await createApplication(root, config, log, tls);
+  return {
+    application,
+    config,
+    tls,
+    createConsulServer: consul && (() => application.get(consul.ConsulServer).create(tls)),
+  };
+}
+
+/** Resolves when heartbeats and streams that resume can be answered from memory. */
+async function loadFleet(application: INestApplication): Promise<void> {
+  if ((await application.get(EnsembleAccess).check()) === 'denied')
+    throw new Error('the ensemble denies this platform access');
+  await application.get(LeaseKeeper).loaded();
+}
+
+async function openPorts(
+  { application, config, createConsulServer, tls }: BuiltPlatform,
+  listeners: Listeners,
+  log: Logger,
+): Promise<RunningPlatform> {
+  const grpcPort = config.grpcEnabled ? await connectGrpc(application, config, tls, listeners.grpc) : undefined;
+  const httpPort = await listenHttp(application, config, listeners);
+  useCertificates(application, tls);
+  const consulServer = createConsulServer?.();
+  const consulPort = consulServer && (await listenConsul(consulServer, application, config, log, listeners));
+  const dns = await openDns(application, config, log, listeners);
+  const guard = application.get(ProbeGuard);
+  for (const port of [httpPort, grpcPort, consulPort, dns?.port]) if (port !== undefined) guard.addOwnPort(port);
+  logAddresses(config, { httpPort, grpcPort }, log);
+  const close = async (): Promise<void> => {
+    await dns?.close();
+    await application.close().finally(() => tls?.close());
+    await config.tracing?.close();
+  };
+  return { httpPort, grpcPort, dnsPort: dns?.port, consulPort, close };
 }
 
 /** Adds tracing to the configuration. OpenTelemetry is loaded only if an endpoint is set. */

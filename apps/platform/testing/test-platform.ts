@@ -1,7 +1,7 @@
 import { offLoop } from '@corral/client/internal';
 import type { TestHost, TestHostOptions } from '@corral/client/testing';
 import type { PlatformConfig, RunningPlatform } from '@corral/platform';
-import { loadPlatformConfiguration, startPlatformOn } from '@corral/platform/internal';
+import { loadPlatformConfiguration, loadPlatformStart } from '@corral/platform/internal';
 import { formatLogLine, type LogFields, type LogLevel } from '@corral/primitives';
 import { type Logger, pino } from 'pino';
 import { type DnsResponder, simulatedHost, simulatedListeners } from './simulated-host.js';
@@ -54,13 +54,12 @@ export class TestPlatform {
     return this.#output;
   }
 
-  /** Starts a new run with nothing in memory, at the same address. It connects to the ensemble if it can, without time passing. */
+  /** Starts a new run with nothing in memory, at the same address. Time passes only while it waits for the ensemble. */
   async start(): Promise<void> {
     if (this.#running !== undefined)
       throw new Error(`the platform at ${this.address} is running; stop or crash it first`);
     this.#host = this.#cluster.host(this.#options);
-    // Loading modules and reading files take real time.
-    this.#running = await offLoop(this.#open(this.#host));
+    this.#running = await this.#cluster.wait(this.#open(this.#host));
     await this.#cluster.sleep(0);
   }
 
@@ -113,8 +112,12 @@ export class TestPlatform {
     const { config, environment = {}, file } = this.#options;
     const { address } = this;
     const { network } = this.#cluster;
+    // Loading modules and reading files take real time.
+    const [startPlatformOn, loaded] = await offLoop(
+      Promise.all([loadPlatformStart(), loadPlatformConfiguration({ file, environment })]),
+    );
     const settings: PlatformConfig = {
-      ...(await loadPlatformConfiguration({ file, environment })),
+      ...loaded,
       httpAddress: address,
       httpPort: HTTP_PORT,
       grpcAddress: address,

@@ -1,5 +1,5 @@
 import type { AuthInfo } from '@corral/client';
-import { HostClock, socketTransport } from '@corral/client/internal';
+import { HostClock } from '@corral/client/internal';
 import { Journal } from '@corral/recipes/internal';
 import {
   type DynamicModule,
@@ -16,6 +16,7 @@ import { ensembleTls } from './ensemble/ensemble-tls.js';
 import { DEFAULT_CONNECT, Ensemble } from './ensemble/ensemble.js';
 import { readCredentials } from './ensemble/read-credentials.js';
 import { Host } from './host/host.js';
+import { InitialLoad } from './initial-load.js';
 import { ConnectionBacklog } from './limits/connection-backlog.js';
 import { EarlyReturns } from './limits/early-returns.js';
 import { LoadMetrics } from './limits/load-metrics.js';
@@ -25,7 +26,6 @@ import { Overload } from './limits/overload.js';
 import { RateLimits } from './limits/rate-limiter.js';
 import { RequestQueue } from './limits/request-queue.js';
 import { UnreadBytes } from './limits/unread-bytes.js';
-import { YieldingTransport } from './limits/yielding-transport.js';
 import { libraryLogger } from './logging/log.js';
 import { PlatformMetrics } from './metrics/platform-metrics.js';
 import { AuditTrail } from './security/audit-trail.js';
@@ -43,7 +43,7 @@ function connectTo(
   config: PlatformConfig,
   log: Logger,
   auth: readonly AuthInfo[],
-  backlog: ConnectionBacklog,
+
   host: Host,
 ): Ensemble {
   const { connect = DEFAULT_CONNECT, sessionTimeoutMs, tracing } = config;
@@ -60,7 +60,6 @@ function connectTo(
     tracer: tracing?.tracer,
     timers: host.clock,
     ...host.ensemble,
-    transport: new YieldingTransport(host.ensemble?.transport ?? socketTransport(secure), backlog, host.clock),
     ...secure,
   });
 }
@@ -92,15 +91,20 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
     const { clock } = host;
     const secrets = await openSecrets(config, log, clock);
     const auth = readCredentials(config);
-    const backlog = new ConnectionBacklog(clock);
+
     const shared = [
       { provide: PLATFORM_CONFIG, useValue: config },
       { provide: LOG, useValue: log },
       { provide: Host, useValue: host },
       { provide: HostClock, useValue: clock },
       { provide: SECRETS, useValue: secrets },
-      { provide: ConnectionBacklog, useValue: backlog },
-      { provide: Ensemble, useFactory: () => connectTo(config, log, auth, backlog, host) },
+      { provide: InitialLoad, inject: [Ensemble], useFactory: (ensemble: Ensemble) => new InitialLoad(ensemble, log) },
+      {
+        provide: ConnectionBacklog,
+        inject: [InitialLoad],
+        useFactory: (load: InitialLoad) => new ConnectionBacklog(clock, load),
+      },
+      { provide: Ensemble, useFactory: () => connectTo(config, log, auth, host) },
       {
         provide: Authenticator,
         inject: [SECRETS],
@@ -109,8 +113,8 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
       { provide: Overload, inject: [Ensemble], useFactory: (ensemble: Ensemble) => new Overload(ensemble, log) },
       {
         provide: RequestQueue,
-        inject: [Overload],
-        useFactory: ({ reject }: Overload) => {
+        inject: [Overload, ConnectionBacklog],
+        useFactory: ({ reject }: Overload, backlog: ConnectionBacklog) => {
           const { queuedMax, queuedMsMax } = config;
           return new RequestQueue({ queuedMax, queuedMsMax, queuedBytesMax: QUEUED_BYTES_MAX }, reject, backlog, clock);
         },
@@ -131,8 +135,8 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
       },
       {
         provide: OpenConnections,
-        inject: [OpenStreams],
-        useFactory: (streams: OpenStreams) => new OpenConnections(streams),
+        inject: [OpenStreams, ConnectionBacklog],
+        useFactory: (streams: OpenStreams, backlog: ConnectionBacklog) => new OpenConnections(streams, backlog),
       },
       {
         provide: UnreadBytes,

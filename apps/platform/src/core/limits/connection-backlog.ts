@@ -1,4 +1,5 @@
 import type { HostClock } from '@corral/client/internal';
+import type { InitialLoad } from '../initial-load.js';
 
 /** So many turns in a row with a new connection show that many more are waiting. */
 const BACKLOG_TURNS_MIN = 16;
@@ -7,32 +8,30 @@ const BACKLOG_AFTERMATH_MS = 10_000;
 
 /**
  * Whether connections wait to be accepted. Node accepts one per turn of the event loop, and does not tell how many are left: only a turn
- * without a new connection shows that none is. Any of them may carry a renewal, so other work keeps the turns short meanwhile.
+ * without a new connection shows that none is. Any of them may carry a renewal, so no lease ends meanwhile.
  */
 export class ConnectionBacklog {
   readonly #clock: HostClock;
+  readonly #load: Pick<InitialLoad, 'delaysClients'>;
+  /** How many turns in a row have accepted a connection. */
   #turns = 0;
   #hasAccepted = false;
   #isTurnScheduled = false;
   #backlogAtMs = -Infinity;
 
-  constructor(clock: HostClock) {
+  constructor(clock: HostClock, load: Pick<InitialLoad, 'delaysClients'>) {
     this.#clock = clock;
+    this.#load = load;
   }
 
-  /** How many turns in a row have accepted a connection. */
-  get turns(): number {
-    return this.#turns + Number(this.#hasAccepted);
-  }
-
-  /** Whether many connections wait. */
+  /** Whether many connections wait, or clients are still returning after the ports were closed. */
   get isAccepting(): boolean {
-    return this.#turns >= BACKLOG_TURNS_MIN;
+    return this.#turns >= BACKLOG_TURNS_MIN || this.#load.delaysClients;
   }
 
   /** Whether a renewal may still be on its way because connections had to wait. */
   get hasDelayedConnections(): boolean {
-    return this.#clock.nowMs() - this.#backlogAtMs < BACKLOG_AFTERMATH_MS;
+    return this.isAccepting || this.#clock.nowMs() - this.#backlogAtMs < BACKLOG_AFTERMATH_MS;
   }
 
   readonly accepted = (): void => {
@@ -45,7 +44,7 @@ export class ConnectionBacklog {
     this.#turns = this.#hasAccepted ? this.#turns + 1 : 0;
     this.#isTurnScheduled = this.#hasAccepted;
     this.#hasAccepted = false;
-    if (this.isAccepting) this.#backlogAtMs = this.#clock.nowMs();
+    if (this.#turns >= BACKLOG_TURNS_MIN) this.#backlogAtMs = this.#clock.nowMs();
     if (this.#isTurnScheduled) this.#clock.defer(this.#endTurn);
   };
 }

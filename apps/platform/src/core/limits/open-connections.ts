@@ -1,3 +1,4 @@
+import type { ConnectionBacklog } from './connection-backlog.js';
 import type { OpenStreams } from './open-streams.js';
 
 /** The HTTP and gRPC connections of callers, with a way to ask each to reconnect. */
@@ -6,8 +7,16 @@ export class OpenConnections {
   /** Oldest first. Those that have been asked to move are no longer here. */
   readonly #open = new Map<object, () => void>();
 
-  constructor(streams: OpenStreams) {
+  constructor(
+    streams: OpenStreams,
+    private readonly backlog?: Pick<ConnectionBacklog, 'isAccepting'>,
+  ) {
     this.#streams = streams;
+  }
+
+  /** Whether the platform is starting, or clients are arriving in a wave. `count` then says nothing about its share. */
+  get isSettling(): boolean {
+    return this.backlog?.isAccepting === true;
   }
 
   get count(): number {

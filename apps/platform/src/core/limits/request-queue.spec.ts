@@ -11,7 +11,7 @@ afterEach(() => void jest.useRealTimers());
 
 function stage(limits: Partial<QueueLimits> = {}) {
   const all = { queuedMax: 1_000, queuedBytesMax: 1_000, queuedMsMax: 5_000, ...limits };
-  const backlog = new ConnectionBacklog(HostClock.system);
+  const backlog = new ConnectionBacklog(HostClock.system, { delaysClients: false });
   const queue = new RequestQueue(all, () => tooManyRequests('overloaded', 1), backlog, HostClock.system);
   const started: string[] = [];
   const rejected: string[] = [];
@@ -114,17 +114,14 @@ it('spends no room on callers that have hung up', () => {
   expect(started.slice(16)).toEqual(['waiting']);
 });
 
-it('starts few requests while connections wait to be accepted, and resumes afterwards', () => {
-  const { backlog, flood, started } = stage();
-  flood('reads', 200);
-  let turns = 0;
+it('is busy while each turn accepts a connection, because renewals may wait behind those', () => {
+  const { backlog, queue } = stage();
+  const wasBusy: boolean[] = [];
   const accept = () => {
     backlog.accepted();
-    turns += 1;
-    if (turns < 40) setImmediate(accept);
-    else expect(started.length).toBeLessThan(50);
+    if (wasBusy.push(queue.isBusy) < 40) setImmediate(accept);
   };
   accept();
   jest.advanceTimersByTime(200);
-  expect([turns, started.length]).toEqual([40, 200]);
+  expect([wasBusy[1], wasBusy[39], queue.isBusy]).toEqual([false, true, false]);
 });

@@ -10,8 +10,6 @@ import { WriteWindow } from './write-window.js';
  * One turn of the event loop starts at most this many reads, and as many writes, so that renewals, session pings and timers run in between.
  */
 const STARTS_PER_TURN = 16;
-/** While connections wait to be accepted, one in this many turns starts a request. */
-const ACCEPTS_PER_START = 4;
 /** Once a request has waited this long, its lane is congested until it is empty. */
 const CONGESTED_MS = 1_000;
 const SWEEP_MS = 100;
@@ -122,13 +120,8 @@ export class RequestQueue {
 
   readonly #nextTurn = (): void => {
     this.#isTurnScheduled = false;
-    const { turns } = this.#backlog;
-    const isBehind = turns > 1;
-    const starts = isBehind ? Number(turns % ACCEPTS_PER_START === 0) : STARTS_PER_TURN;
-    // This turn allows few starts or none, so another turn must follow to restore the allowance.
-    if (isBehind) this.#scheduleTurn();
     for (const name of LANES) {
-      this.#lanes[name].startsLeft = starts;
+      this.#lanes[name].startsLeft = STARTS_PER_TURN;
       this.#startWaiting(name);
     }
   };

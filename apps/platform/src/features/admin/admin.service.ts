@@ -3,6 +3,7 @@ import { anyGrant, everything, type Feature, type Nothing, type Operation } from
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { InitialLoad } from '../../core/initial-load.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import { ANONYMOUS, mayDo } from '../../core/security/access.js';
@@ -52,6 +53,7 @@ export class AdminService extends ApiService<CallerOperations> {
     ensemble: Ensemble,
     private readonly access: EnsembleAccess,
     private readonly streams: OpenStreams,
+    private readonly load: InitialLoad,
     @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
   ) {
     super(CALLER, ensemble);
@@ -68,6 +70,9 @@ export class AdminService extends ApiService<CallerOperations> {
     }
     if (access === 'unknown' && this.ensemble.isConnected) {
       throw new ProblemError('ensemble-away', 'the ensemble has not answered a read yet');
+    }
+    if (this.load.isRunning && this.ensemble.isConnected) {
+      throw new ProblemError('ensemble-away', 'the platform is still loading the fleet from the ensemble');
     }
     // All platforms of a region are cut off together, and a load balancer must not remove them all.
     const hasRegion = this.config.region !== undefined;

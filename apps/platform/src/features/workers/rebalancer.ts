@@ -66,7 +66,7 @@ export class Rebalancer {
       steps += 1;
       if (steps > STEPS_PER_ROUND) this.#endRound();
       // At the first step, the reports of the others are still those of an earlier round.
-      else if (this.#membership.isCurrent) this.#step(steps > 1 ? round : undefined);
+      else if (this.#membership.isCurrent && !this.#connections.isSettling) this.#step(steps > 1 ? round : undefined);
     });
   }
 

@@ -1,0 +1,72 @@
+import type { Logger } from 'pino';
+import type { Ensemble } from './ensemble/ensemble.js';
+
+/** A platform waits this long for its first connection, which is enough for members that start at the same time to elect a leader. */
+const CONNECT_MS_MAX = 5_000;
+/** A load that takes longer goes on behind open ports, so that neither a supervisor nor an operator waits for ever. */
+const LOAD_MS_MAX = 30_000;
+
+/**
+ * Keeps clients away until the platform has read the fleet. A refused connection costs nothing, and its client tries the next platform. An
+ * accepted one would wait, time out and return, and so take the CPU time that the load needs.
+ */
+export class InitialLoad {
+  #isRunning = false;
+  #delaysClientsUntilMs = -Infinity;
+
+  constructor(
+    private readonly ensemble: Ensemble,
+    private readonly log: Logger,
+  ) {}
+
+  /** Whether the load is under way, or still waits for the ensemble. */
+  get isRunning(): boolean {
+    return this.#isRunning;
+  }
+
+  /**
+   * Whether renewals may be late because of the load. The time of leases runs behind the closed ports too, so their holders afterwards get
+   * as long to arrive as they were kept away.
+   */
+  get delaysClients(): boolean {
+    return this.ensemble.clock.nowMs() < this.#delaysClientsUntilMs;
+  }
+
+  /** Resolves when the ports should open: after the load, or without an ensemble, so that the platform can say why it cannot serve. */
+  async run(load: () => Promise<unknown>): Promise<void> {
+    const { ensemble, log } = this;
+    this.#isRunning = true;
+    const connected = ensemble.client.connected();
+    const loaded = connected.then(() => this.#load(load)).catch(() => undefined);
+    try {
+      await ensemble.within(connected, CONNECT_MS_MAX);
+    } catch {
+      return log.warn('the ensemble is unreachable; requests are answered with 503 until it is reached');
+    }
+    await loaded;
+  }
+
+  async #load(load: () => Promise<unknown>): Promise<void> {
+    const { ensemble, log } = this;
+    const startMs = ensemble.clock.nowMs();
+    this.#delaysClientsUntilMs = Infinity;
+    let stopListening = (): void => undefined;
+    // The load resumes by itself after an outage, and the ports must not stay closed for that long.
+    const interrupted = new Promise((_, reject) => {
+      stopListening = ensemble.client.onState(() => {
+        if (!ensemble.isConnected) ensemble.connected(CONNECT_MS_MAX)?.catch(reject);
+      });
+    });
+    try {
+      await ensemble.within(Promise.race([load(), interrupted]), LOAD_MS_MAX);
+      log.info({ durationMs: Math.round(ensemble.clock.nowMs() - startMs) }, 'loaded the fleet');
+    } catch (error) {
+      log.warn({ cause: String(error) }, 'failed to load the fleet before accepting clients');
+    } finally {
+      stopListening();
+      const nowMs = ensemble.clock.nowMs();
+      this.#delaysClientsUntilMs = nowMs + (nowMs - startMs);
+      this.#isRunning = false;
+    }
+  }
+}
