@@ -62,8 +62,9 @@ export async function startPlatformOn(
     const built = await offLoop(build(host, settings, log));
     const { application } = built;
     try {
-      await offLoop(application.init());
-      await application.get(InitialLoad).run(() => loadFleet(application));
+      const initialized = offLoop(application.init());
+      const load = (): Promise<void> => initialized.then(() => loadFleet(application));
+      await Promise.all([initialized, application.get(InitialLoad).run(load)]);
       return await offLoop(openPorts(built, listeners, log));
     } catch (error) {
       await application.close();

@@ -135,12 +135,8 @@ export { needsRestart, type Reservations, restartReason } from './subscription/n
 export type { CountQuestion } from './rollout/requests/records.js';
 export { comparisonInWords } from './rollout/requests/requests-gate.js';
 export { surveyOf } from './rollout/requests/survey.js';
-export {
-  type Candidates,
-  choiceFor,
-  type CurrentReleases,
-  type InstanceChoice,
-  type SharedView,
-} from './subscription/candidates.js';
+export { type Candidates, choiceFor, type CurrentReleases, type InstanceChoice } from './subscription/candidates.js';
+export { ConfigTable } from './served/config-table.js';
+export type { ConfigListener, ServedConfig } from './served/served-config.js';
 export { startTimedOut } from './subscription/not-ready.js';
 export { checkMs } from './subscription/subscription-settings.js';

@@ -135,7 +135,7 @@ export class Registry {
       timers: this.#timers,
       logger,
       localCopy: options.localCopy === undefined ? undefined : this.#localCopy(options.localCopy, logger),
-      onInstanceRead: (instance, znode) => this.onInstanceRead?.(instance, znode),
+      onInstanceRead: (instance, znode, path) => this.onInstanceRead?.(instance, znode, path),
       onBadInstance:
         options.onBadInstance ??
         (({ service, id, error }) => {

@@ -12,6 +12,7 @@ const LOAD_MS_MAX = 30_000;
  */
 export class InitialLoad {
   #isRunning = false;
+  #loaded: Promise<void> | undefined;
   #delaysClientsUntilMs = -Infinity;
 
   constructor(
@@ -32,18 +33,25 @@ export class InitialLoad {
     return this.ensemble.clock.nowMs() < this.#delaysClientsUntilMs;
   }
 
+  /** Resolves when `delaysClients` has ended, for background work that would compete with the load and with the returning clients. */
+  async clientsReturned(): Promise<void> {
+    const { background } = this.ensemble.clock;
+    await this.#loaded;
+    if (this.delaysClients) await background.sleep(this.#delaysClientsUntilMs - background.nowMs());
+  }
+
   /** Resolves when the ports should open: after the load, or without an ensemble, so that the platform can say why it cannot serve. */
   async run(load: () => Promise<unknown>): Promise<void> {
     const { ensemble, log } = this;
     this.#isRunning = true;
     const connected = ensemble.client.connected();
-    const loaded = connected.then(() => this.#load(load)).catch(() => undefined);
+    this.#loaded = connected.then(() => this.#load(load)).catch(() => undefined);
     try {
       await ensemble.within(connected, CONNECT_MS_MAX);
     } catch {
       return log.warn('the ensemble is unreachable; requests are answered with 503 until it is reached');
     }
-    await loaded;
+    await this.#loaded;
   }
 
   async #load(load: () => Promise<unknown>): Promise<void> {

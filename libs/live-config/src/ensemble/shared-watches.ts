@@ -83,6 +83,14 @@ export class SharedWatches {
     return this.#follow(this.#reader.paths(scope).current, decode, follower);
   }
 
+  /** Reads the current release of a scope, in one request with the other reads of the moment. */
+  async readCurrent(scope: Scope): Promise<CurrentZnode> {
+    return this.#reader.pointerIn(
+      scope,
+      await this.#reads.get(this.#reader.paths(scope).current, 'as-the-member-has-it'),
+    );
+  }
+
   /** Follows the preflight request of a scope. Returns a function that stops following it. */
   followPreflight(scope: Scope, follower: Follower<PreflightRequest | undefined>): () => void {
     return this.#follow(this.#reader.paths(scope).preflight, decodePreflight, follower);
@@ -227,7 +235,7 @@ export class SharedWatches {
     if (followed.isOutdated) {
       followed.isOutdated = false;
       const znode = await this.#reads.get(followed.path, 'as-the-member-has-it');
-      const identity = `${znode?.stat.czxid} ${znode?.stat.mzxid} ${znode?.stat.mtimeMs}`;
+      const identity = znode === undefined ? '' : [znode.stat.czxid, znode.stat.mzxid, znode.stat.mtimeMs].join();
       if (identity !== followed.last?.identity) followed.last = { identity, value: await followed.decode(znode) };
     }
     // If the znode has changed again, a new follower waits for one more read. This happens only once, because constant changes would

@@ -281,7 +281,10 @@ export class SubscriberRecords {
 
   async #checkApplication({ entries }: Application): Promise<void> {
     const { client, reader } = this.#parts;
-    const claimed = [...entries].filter(({ record }) => record.isClaimed);
+    // A record that is followed is known to exist.
+    const claimed = [...entries].filter(
+      ({ record }) => record.isClaimed && this.#watches.currentRecord(record.tenant.path) === undefined,
+    );
     if (claimed[0] === undefined) return;
     const { acks } = reader.paths(claimed[0].record.tenant.scope);
     const names = new Set(await childrenOf(client, acks));

@@ -13,14 +13,6 @@ export interface CurrentReleases {
 /** For each level, the number of the candidate that is shown instead of the stable release. */
 export type Candidates = { readonly [Level in keyof CurrentReleases]?: number | undefined };
 
-/** What a platform adds to the `SubscriptionView` of a subscription that its readers share. */
-export interface SharedView {
-  /** These candidates are shown for as long as they are being rolled out, whichever instances their stages select. */
-  readonly candidates?: Candidates | undefined;
-  /** It is called with the current releases each time that one of them has been read. */
-  readonly onCurrent?: ((current: CurrentReleases) => void) | undefined;
-}
-
 /** What an instance is to see. */
 export interface InstanceChoice {
   readonly candidates: Candidates;

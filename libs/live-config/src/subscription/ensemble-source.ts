@@ -1,10 +1,9 @@
 import { isConnected } from '@corral/client';
-import { isCurrent, onAbort, pauseUnlessAborted } from '@corral/client/internal';
+import { isCurrent, pauseUnlessAborted } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
 import { maskSecrets } from '../encryption/mask-secrets.js';
 import { type ConfigClient, hasCode, isConnectionLost } from '../ensemble/client-port.js';
 import { type CurrentZnode, ScopeReader } from '../ensemble/scope-reader.js';
-import { SharedWatches } from '../ensemble/shared-watches.js';
 import { type AckDetails, cutError } from '../layout/ack.js';
 import { ackName } from '../layout/paths.js';
 import type { Scope } from '../names.js';
@@ -13,7 +12,6 @@ import { countQuestionsOf, soakOf, trialKey, trialsOf } from '../rollout/trials.
 import type { Removal } from '../store/types.js';
 import { AckWriter } from './ack-writer.js';
 import { CanaryOffer } from './canary-offer.js';
-import { candidateOrStable, type SharedView } from './candidates.js';
 import { CatchUp } from './catch-up.js';
 import { secretsOf } from './conceal.js';
 import { DamageTracker } from './damage-tracker.js';
@@ -45,7 +43,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   readonly #client: ConfigClient;
   readonly #subscriber: Subscriber;
   readonly #settings: SubscriptionSettings;
-  readonly #view: (SubscriptionView & SharedView) | undefined;
+  readonly #view: SubscriptionView | undefined;
   readonly #reader: ScopeReader;
   /** The znodes of the two current releases. */
   readonly #paths: Readonly<Record<Which, string>>;
@@ -105,9 +103,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   get wanted(): Releases | undefined {
     const { defaults, own } = this.#currentReleases;
     if (defaults === undefined || own === undefined || this.#offer?.isOpen === true) return undefined;
-    const candidates = this.#view?.candidates;
-    if (candidates === undefined) return releasesFor({ defaults, own }, this.#selectable);
-    return { defaults: candidateOrStable(defaults, candidates.defaults), own: candidateOrStable(own, candidates.own) };
+    return releasesFor({ defaults, own }, this.#selectable);
   }
 
   get isStale(): boolean {
@@ -134,10 +130,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   start(): void {
     this.#acks?.start();
     void this.#useReadOnlyMember();
-    for (const which of ['defaults', 'own'] as const) {
-      if (this.#view === undefined) void this.#follow(which);
-      else this.#followShared(which);
-    }
+    for (const which of ['defaults', 'own'] as const) void this.#follow(which);
     if (this.#acks !== undefined) void this.#answerPreflights();
     this.#stopListening = this.#client.onState((state) => {
       this.#catchUp.stateChanged(state);
@@ -274,18 +267,6 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     }
   }
 
-  /**
-   * Follows a current release through the shared watches, because a platform has thousands of views. The platform checks its own access as
-   * part of its readiness.
-   */
-  #followShared(which: Which): void {
-    const stop = SharedWatches.of(this.#client, this.#reader.root).followCurrent(this.#scopeOf(which), {
-      onValue: (read) => this.#followed(which, read),
-      onError: (error) => this.#followingFailed(which, error),
-    });
-    onAbort(this.#subscriber.closed, stop);
-  }
-
   #followed(which: Which, read: CurrentZnode): void {
     this.#currentReleaseRead(which, read);
     this.#denied.delete(which);
@@ -319,11 +300,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     // The ensemble has lost what this subscriber follows.
     if (current === undefined) return this.#subscriber.unreadable();
     const { defaults, own } = (this.#currentReleases = { ...this.#currentReleases, [which]: current });
-    if (defaults !== undefined && own !== undefined) {
-      this.#offer?.follow({ defaults, own });
-      this.#view?.onCurrent?.({ defaults, own });
-    }
-    // The listener may have had no further use for this subscription.
+    if (defaults !== undefined && own !== undefined) this.#offer?.follow({ defaults, own });
     if (this.#subscriber.closed.aborted) return;
     this.#followSoaks();
     if (this.#subscriber.requests.ask(countQuestionsOf(this.#currentReleases, this.#settings.identity))) this.report();

@@ -23,6 +23,10 @@ export class ReloadSchedule {
     this.#clock = clock;
   }
 
+  get isReloading(): boolean {
+    return this.#isReloading;
+  }
+
   /** Requests a reload after a change. The reload waits for the debounce time, but not for a pending retry. */
   want(): void {
     this.#isWanted = true;

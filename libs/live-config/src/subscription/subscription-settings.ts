@@ -11,7 +11,7 @@ import type { LocalCopyOptions, SubscribeOptions, SubscriptionOptions } from './
 import { clockOf } from '../clock.js';
 import { toHostClock } from '../legacy/clock-option.js';
 
-const DEBOUNCE_MS = 50;
+export const DEBOUNCE_MS = 50;
 const ACK_SPREAD_MS = 250;
 
 /** The names of the options, for `checkOptionNames`. */

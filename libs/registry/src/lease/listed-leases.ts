@@ -47,8 +47,8 @@ export class ListedLeases {
 
   /** The listed instance, if it has the lease that is meant. */
   find({ id, leaseId, service }: RegistrationRef): LeasedInstance | undefined {
-    const listedId = this.#leaseIds.get(service)?.get(id);
-    return listedId === undefined || listedId !== (leaseId ?? listedId) ? undefined : this.#byLease.get(listedId);
+    const listed = this.#byLease.get(leaseId ?? this.#leaseIds.get(service)?.get(id) ?? '');
+    return listed?.id === id && listed.service === service ? listed : undefined;
   }
 
   all(): Iterable<LeasedInstance> {

@@ -25,7 +25,7 @@ export interface CacheParts {
   readonly renewals: SessionRenewals;
   readonly timers: Timers;
   readonly logger: Logger;
-  readonly onInstanceRead?: (instance: RegisteredInstance, znode: Znode) => void;
+  readonly onInstanceRead?: (instance: RegisteredInstance, znode: Znode, path?: string) => void;
   readonly onBadInstance: (bad: BadInstance) => void;
   /** The local copy. `waitMs` returns how long a new cache waits for the ensemble before it shows the copy. */
   readonly localCopy?: { readonly copies: InstanceCopies; waitMs(): number } | undefined;
@@ -234,7 +234,7 @@ export class ServiceCache {
     const id = nodeName(change.path);
     if (this.#deleted.has(id)) this.#unregister(id);
     if (change.type === 'removed') this.#znodeDeleted(id, change.previous.stat);
-    else this.#readInstance(id, change.node);
+    else this.#readInstance(id, change.node, change.path);
     this.#flushLater();
   }
 
@@ -275,11 +275,10 @@ export class ServiceCache {
   }
 
   /** A damaged znode is reported. An instance that was known before stays as it was; one that was not is left out. */
-  #readInstance(id: string, znode: Znode): void {
+  #readInstance(id: string, znode: Znode, path: string): void {
     try {
-      const instance = decodeInstance(this.service, id, znode.data);
-      this.#state.registered(instance);
-      this.#parts.onInstanceRead?.(instance, znode);
+      const instance = this.#state.registered(decodeInstance(this.service, id, znode.data));
+      this.#parts.onInstanceRead?.(instance, znode, path);
     } catch (error) {
       const fault = error instanceof Error ? error : new Error(String(error));
       this.#callListener(this.#parts.onBadInstance, { service: this.service, id, error: fault });

@@ -69,11 +69,14 @@ export class ServiceState {
     for (const id of this.#grace.rejoined(nowMs)) this.#touched.add(id);
   }
 
-  registered(instance: RegisteredInstance): void {
-    this.#registered.set(instance.id, withHealth(instance, 'unknown'));
+  /** @returns the object that is kept, so that others can refer to it instead of keeping a copy */
+  registered(instance: RegisteredInstance): ServiceInstance {
+    const kept = withHealth(instance, 'unknown');
+    this.#registered.set(instance.id, kept);
     this.#touched.add(instance.id);
     this.#foundDead.delete(instance.id);
     this.#settlePreserved(instance.id);
+    return kept;
   }
 
   /** With `isLeftToPlatforms`, the loss does not count for self-preservation here. The instance is then kept only if platforms have a record of it. */

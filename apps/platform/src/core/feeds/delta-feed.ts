@@ -5,12 +5,27 @@ import type { Feed, FeedEvent } from './feed.js';
 const CHANGES_MAX = 256;
 const ENCODED_CHANGES = 2;
 
+/** A change whose text is made when a transport encodes it, so that it holds no copy of what the feed's state has anyway. */
+class Delta implements FeedEvent {
+  readonly kind = 'delta';
+
+  constructor(
+    readonly revision: string,
+    readonly change: object | string,
+  ) {}
+
+  get text(): string {
+    return typeof this.change === 'string' ? this.change : JSON.stringify(this.change);
+  }
+}
+
 /** A feed that tells what has changed, and the whole state to watchers that are too far behind. */
 export abstract class DeltaFeed implements Feed {
-  readonly #changes: FeedEvent[] = [];
+  readonly #changes: Delta[] = [];
   readonly #signal = new ChangeSignal();
   #revision: string | undefined;
-  #full: FeedEvent | undefined;
+  /** Watchers that arrive together share this copy of the state, and the garbage collector frees it afterwards. */
+  #full: WeakRef<FeedEvent> | undefined;
   /** The revision before the first of the changes. */
   #changesFrom = '';
 
@@ -48,18 +63,19 @@ export abstract class DeltaFeed implements Feed {
     this.#signal.end(reason);
   }
 
-  /** There is a new state. `change` gives what differs from the last one, as JSON; without it, all watchers get the whole state. */
-  protected put(revision: string, change?: () => string): void {
+  /** There is a new state. `change` gives what differs from the last one, as JSON or as an immutable object; without it, all watchers get the whole state. */
+  protected put(revision: string, change?: () => object | string): void {
     const before = this.#revision;
     if (change === undefined) {
       this.#changes.length = 0;
       this.#changesFrom = revision;
     } else if (revision !== before) {
       if (this.#changes.length === 0) this.#changesFrom = before ?? '';
-      this.#changes.push({ revision, kind: 'delta', text: change() });
+      this.#changes.push(new Delta(revision, change()));
       // Transports keep an event's encoded bytes as long as its object lives. Few watchers ask for an older one again.
       const older = this.#changes.length - 1 - ENCODED_CHANGES;
-      if (older >= 0) this.#changes[older] = { ...this.#changes[older]! };
+      const encoded = this.#changes[older];
+      if (encoded !== undefined) this.#changes[older] = new Delta(encoded.revision, encoded.change);
       while (this.#changes.length > this.changesMax) this.#changesFrom = this.#changes.shift()?.revision ?? '';
     }
     if (revision === before) return;
@@ -69,7 +85,8 @@ export abstract class DeltaFeed implements Feed {
   }
 
   #fullEvent(revision: string): FeedEvent {
-    this.#full ??= { revision, kind: 'full', text: this.textOf(revision) };
-    return this.#full;
+    let full = this.#full?.deref();
+    if (full === undefined) this.#full = new WeakRef((full = { revision, kind: 'full', text: this.textOf(revision) }));
+    return full;
   }
 }

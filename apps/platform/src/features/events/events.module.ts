@@ -5,6 +5,7 @@ import { Module } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { InitialLoad } from '../../core/initial-load.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
@@ -19,9 +20,18 @@ import { TimelineSignals } from './timeline-signals.js';
 
 const RECORDER = Symbol('EventRecorder');
 
-type Dependencies = [Ensemble, Registry, EnsembleSurvey, PlatformConfig, Logger, PlatformMetrics, TimelineSignals];
+type Dependencies = [
+  Ensemble,
+  Registry,
+  EnsembleSurvey,
+  PlatformConfig,
+  Logger,
+  PlatformMetrics,
+  TimelineSignals,
+  InitialLoad,
+];
 
-function recorderWorkers(...[ensemble, registry, survey, config, log, metrics, signals]: Dependencies): Workers {
+function recorderWorkers(...[ensemble, registry, survey, config, log, metrics, signals, load]: Dependencies): Workers {
   const host = ownHostName();
   const recorder = config.eventsEnabled
     ? createRecorder(ensemble.client, registry, {
@@ -29,6 +39,7 @@ function recorderWorkers(...[ensemble, registry, survey, config, log, metrics, s
         retention: { ageMs: config.eventsRetentionMs, sizeBytes: config.eventsSizeBytesMax },
         platform: { name: `${host}:${config.httpPort}`, host },
         askMembers: () => survey.ask(),
+        beforeScan: () => load.clientsReturned(),
         logger: libraryLogger(log, 'events'),
         signals,
       })
@@ -49,7 +60,7 @@ function recorderWorkers(...[ensemble, registry, survey, config, log, metrics, s
     { provide: EventLog, inject: [Ensemble], useFactory: ({ client }: Ensemble) => new EventLog(client) },
     {
       provide: RECORDER,
-      inject: [Ensemble, Registry, EnsembleSurvey, PLATFORM_CONFIG, LOG, PlatformMetrics, TimelineSignals],
+      inject: [Ensemble, Registry, EnsembleSurvey, PLATFORM_CONFIG, LOG, PlatformMetrics, TimelineSignals, InitialLoad],
       useFactory: recorderWorkers,
     },
     EventsService,

@@ -78,7 +78,7 @@ export class ServiceFeed extends DeltaFeed {
       updated,
       removed,
     };
-    this.put(revision, () => JSON.stringify(changes));
+    this.put(revision, () => changes);
   }
 
   #remove(id: string): void {

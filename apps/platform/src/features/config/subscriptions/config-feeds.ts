@@ -1,11 +1,5 @@
 import type { KeyRing, Scope } from '@corral/live-config';
-import {
-  type Candidates,
-  checkLabels,
-  checkName,
-  ConfigSubscription,
-  type SharedView,
-} from '@corral/live-config/internal';
+import { type Candidates, checkLabels, checkName, ConfigTable } from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { unknownIfUnanswered } from '../../../core/errors/problem-of.js';
@@ -38,19 +32,19 @@ interface FeedOptions {
 
 /**
  * The configurations that clients of this platform read or watch. All readers with the same application and profiles share one
- * subscription, and the canaries of a rollout share another, so a further subscriber costs no request to the ensemble.
+ * row of the table, and the canaries of a rollout share another, so a further subscriber costs no request to the ensemble.
  */
 export class ConfigFeeds {
   readonly #pool: FeedPool<SubscriberFeed>;
   readonly #shared = new Map<string, { readonly feed: SubscribedFeed; users: number }>();
   readonly #ensemble: Ensemble;
-  readonly #options: FeedOptions;
+  readonly #table: ConfigTable;
   #writes = 0;
   #isClosed = false;
 
   constructor(ensemble: Ensemble, options: FeedOptions, streamsMax = 0) {
     this.#ensemble = ensemble;
-    this.#options = options;
+    this.#table = new ConfigTable(ensemble.client, options);
     this.#pool = new FeedPool(
       (key) => {
         const { instanceId, labels, ...view } = JSON.parse(key) as FeedTarget;
@@ -69,13 +63,8 @@ export class ConfigFeeds {
     const key = JSON.stringify([namespace, application, profiles, masksSecrets, candidates.own, candidates.defaults]);
     let entry = this.#shared.get(key);
     if (entry === undefined) {
-      const feed = new SubscribedFeed(this.#writes);
-      // A watcher over HTTP has not applied a configuration when it is sent, so the subscription acknowledges nothing.
-      const options = { ...this.#options, profiles, acknowledge: false };
-      const onCurrent = feed.noteCurrent.bind(feed);
-      const sharing: SharedView = { candidates, onCurrent };
-      const reading = { isStableOnly: true, masksSecrets, ...sharing };
-      feed.drive(new ConfigSubscription(this.#ensemble.client, { namespace, application }, options, reading).start());
+      const selection = { namespace, application, profiles, masksSecrets, candidates };
+      const feed = new SubscribedFeed(this.#writes, (listener) => this.#table.open(selection, listener));
       this.#shared.set(key, (entry = { feed, users: 0 }));
     }
     const shared = entry;

@@ -1,15 +1,13 @@
-import type { ConfigSubscription } from '@corral/live-config/internal';
+import type { ServedConfig } from '@corral/live-config/internal';
 import { describe, expect, it } from '@jest/globals';
 import { SubscribedFeed } from './subscribed-feed.js';
 
 function stage() {
   const reads: { resolve: () => void; reject: (error: Error) => void }[] = [];
-  const feed = new SubscribedFeed(0);
-  feed.drive({
-    onChange: () => () => undefined,
-    ready: () => new Promise(() => undefined),
+  const config = {
     caughtUp: () => new Promise<void>((resolve, reject) => reads.push({ resolve, reject })),
-  } as unknown as ConfigSubscription);
+  } as ServedConfig;
+  const feed = new SubscribedFeed(0, () => config);
   return { feed, reads };
 }
 

@@ -1,35 +1,41 @@
 import { ProblemError } from '@corral/api';
-import { ServerError } from '@corral/client';
+import { unlessAborted } from '@corral/client/internal';
+import type { ConfigSnapshot } from '@corral/live-config';
 import {
   choiceFor,
-  type ConfigSubscription,
+  type ConfigListener,
   type CurrentReleases,
   type InstanceChoice,
   type InstanceIdentity,
   isKeyMissingText,
+  type ServedConfig,
 } from '@corral/live-config/internal';
 import { Listeners } from '@corral/primitives';
 import type { FeedEvent } from '../../../core/feeds/feed.js';
 import { ConfigFeed } from './config-feed.js';
 
-/** A feed with the subscription that drives it. All readers who are to see the same releases share one. */
-export class SubscribedFeed extends ConfigFeed {
-  #subscription: ConfigSubscription | undefined;
+/** A feed with the row of the `ConfigTable` that drives it. All readers who are to see the same releases share one. */
+export class SubscribedFeed extends ConfigFeed implements ConfigListener {
+  readonly #config: ServedConfig;
+  #isUnservable = false;
+  /** The calls of `started` that wait. */
+  #waiting: (() => void)[] | undefined;
   /** How many of this platform's writes the feed is known to reflect. */
   #shownWrites: number;
-  /** The first state of the feed, if the subscription had to start on an earlier release. */
+  /** The first state of the feed, if it had to start on an earlier release. */
   #fallback: FeedEvent | undefined;
   #catchingUp: { readonly writes: number; readonly done: Promise<void> } | undefined;
   #current: CurrentReleases | undefined;
   readonly #rolloutListeners = new Listeners();
 
-  constructor(writes: number) {
+  constructor(writes: number, open: (listener: ConfigListener) => ServedConfig) {
     super();
+    this.#config = open(this);
     this.#shownWrites = writes;
   }
 
-  /** Records the current releases when the subscription has read their numbers, before it has loaded their content. */
-  noteCurrent(current: CurrentReleases): void {
+  /** Records the current releases when their numbers have been read, before their content is loaded. */
+  onCurrent(current: CurrentReleases): void {
     const before = this.#current;
     this.#current = current;
     const isRolling = (each?: CurrentReleases): boolean => (each?.own.rollout ?? each?.defaults.rollout) !== undefined;
@@ -67,7 +73,7 @@ export class SubscribedFeed extends ConfigFeed {
 
   /** Resolves when the feed shows the releases that the platform's member has now. */
   async reread(): Promise<void> {
-    await this.#subscription?.caughtUp();
+    await this.#config.caughtUp();
   }
 
   async #read(writes: number): Promise<void> {
@@ -76,29 +82,29 @@ export class SubscribedFeed extends ConfigFeed {
   }
 
   override get isStale(): boolean {
-    return this.#subscription?.isStale ?? false;
+    return this.#config.isStale;
   }
 
   /** Whether a znode of the configuration is damaged. */
   get isDamaged(): boolean {
-    return this.#subscription?.damage !== undefined;
+    return this.#config.damage !== undefined;
   }
 
   /** Whether the first state can still be expected, because neither reading nor parsing has failed. */
   get isLoading(): boolean {
-    return !this.isDamaged && this.#subscription?.lastFailure === undefined;
+    return !this.isDamaged && this.#config.failure === undefined;
   }
 
   /**
    * Waits for the first state. If every release has failed, it throws at once with the cause, instead of timing out. @throws ProblemError
    */
   async started(signal: AbortSignal): Promise<void> {
-    try {
-      await this.#subscription?.started({ signal });
-    } catch (error) {
-      const cause = error instanceof ServerError ? error : this.#problem();
-      if (cause !== undefined) throw cause;
+    if (this.event === undefined && !this.#isUnservable) {
+      const settled = new Promise<void>((resolve) => (this.#waiting ??= []).push(resolve));
+      await unlessAborted(settled, signal).catch(() => undefined);
     }
+    const problem = this.event === undefined ? this.#problem() : undefined;
+    if (problem !== undefined) throw problem;
     await this.ready(signal);
   }
 
@@ -112,7 +118,7 @@ export class SubscribedFeed extends ConfigFeed {
   }
 
   #problem(): ProblemError | undefined {
-    const reason = this.#subscription?.lastFailure?.error ?? this.#subscription?.damage;
+    const reason = this.#config.failure ?? this.#config.damage;
     if (reason === undefined) return undefined;
     if (!isKeyMissingText(reason))
       return new ProblemError('ensemble-refused', `the configuration cannot be read: ${reason}`);
@@ -120,20 +126,29 @@ export class SubscribedFeed extends ConfigFeed {
     return new ProblemError('key-missing', `the configuration cannot be decrypted: ${reason}; ${remedy}`);
   }
 
-  drive(subscription: ConfigSubscription): void {
-    this.#subscription = subscription;
-    subscription.onChange((snapshot) => this.accept(snapshot));
-    subscription.ready().then(
-      (snapshot) => {
-        if (this.event === undefined) this.accept(snapshot);
-        if (subscription.lastFailure !== undefined) this.#fallback = this.event;
-      },
-      (error: unknown) => this.end(error),
-    );
+  onSnapshot(snapshot: ConfigSnapshot): void {
+    const isFallback = this.event === undefined && this.#config.failure !== undefined;
+    this.accept(snapshot);
+    if (isFallback) this.#fallback = this.event;
+    this.#wake();
+  }
+
+  onUnservable(): void {
+    this.#isUnservable = true;
+    this.#wake();
+  }
+
+  onClosed(): void {
+    this.end(new DOMException('the watch has ended', 'AbortError'));
+    this.onUnservable();
   }
 
   close(): void {
-    this.end(new DOMException('the watch has ended', 'AbortError'));
-    void this.#subscription?.close();
+    this.#config.close();
+  }
+
+  #wake(): void {
+    for (const resolve of this.#waiting ?? []) resolve();
+    this.#waiting = undefined;
   }
 }

@@ -11,11 +11,21 @@ export interface Observation extends Omit<SourcePath, 'source'> {
   readonly source: Pick<Source, 'describe' | 'describeFlapping'>;
   /** The fact as JSON, or `undefined` if there is none. */
   readonly fact: string | undefined;
+  /** An observation that derives its fact on demand says here that it has one. */
+  readonly hasFact?: true;
   readonly zxid: number;
   readonly atMs: number;
   /** When the observation was made, on the monotonic clock. */
   readonly seenAtMs: number;
   readonly isWitnessed: boolean;
+}
+
+export const hasFact = (observation: Observation | undefined): boolean =>
+  observation?.hasFact ?? observation?.fact !== undefined;
+
+/** Returns a plain copy. A spread would omit the fields that an observation derives. */
+export function copyOf({ atMs, fact, isWitnessed, names, path, seenAtMs, source, zxid }: Observation): Observation {
+  return { path, names, source, fact, zxid, atMs, seenAtMs, isWitnessed };
 }
 
 const OBSERVATIONS_MAX = 200_000;
@@ -37,14 +47,15 @@ export class Backlog {
 
   /** Reads and notifications overtake each other, so an observation may be older than the latest of its path. */
   add(observation: Observation, isNews = false): void {
-    const { fact, path, zxid } = observation;
+    const { path, zxid } = observation;
     const known = this.latest.get(path);
-    if (known?.fact === fact && !isNews) return;
+    const isSame = known === undefined ? !hasFact(observation) : known.fact === observation.fact;
+    if (isSame && !isNews) return;
     // One transaction may delete a znode and create it again.
-    const isReplaced = isNews && known?.fact !== undefined && known.zxid === zxid;
+    const isReplaced = isNews && known?.zxid === zxid && hasFact(known);
     if (isReplaced) return;
     if (known === undefined || zxid >= known.zxid) this.latest.set(path, observation);
-    if (fact === undefined) this.#deletions.push(observation);
+    if (!hasFact(observation)) this.#deletions.push(observation);
     this.#pending.push(observation);
   }
 
@@ -57,7 +68,10 @@ export class Backlog {
     const isReplaced = (each: Observation, next: Observation | undefined): boolean =>
       next?.path === each.path && next.zxid === each.zxid;
     return {
-      changes: [...taken].sort((a, b) => a.zxid - b.zxid).filter((each, at, all) => !isReplaced(each, all[at + 1])),
+      changes: [...taken]
+        .sort((a, b) => a.zxid - b.zxid)
+        .filter((each, at, all) => !isReplaced(each, all[at + 1]))
+        .map(copyOf),
       done: () => (this.#pending = this.#pending.filter((each) => !taken.has(each))),
     };
   }

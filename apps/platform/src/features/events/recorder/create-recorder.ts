@@ -5,7 +5,6 @@ import type { Registry } from '@corral/registry';
 import { rejectionSource, releaseSource } from '../sources/config-sources.js';
 import { Departures } from '../sources/departures.js';
 import { GROUP_ROOTS, GROUP_SOURCES, transitionSource } from '../sources/group-sources.js';
-import { instanceFactOf } from '../sources/instance-facts.js';
 import { jobSource } from '../sources/job-source.js';
 import { inboxSource, journalSource } from '../sources/journal-sources.js';
 import { RegistrySources } from '../sources/registry-sources.js';
@@ -13,6 +12,7 @@ import { platformSource } from '../sources/server-sources.js';
 import type { TimelineSignals } from '../timeline-signals.js';
 import { EventRecorder, type EventRecorderDependencies } from './event-recorder.js';
 import { FactReader } from './fact-reader.js';
+import { InstanceObservation } from './instance-observation.js';
 import { SourcePaths } from './source-paths.js';
 import { type TreeObserverDependencies, TreeObserver } from './tree-observer.js';
 
@@ -20,12 +20,13 @@ export interface RecorderOptions extends Pick<EventRecorderDependencies, 'askMem
   readonly configRoot: string;
   readonly platform: TreeObserverDependencies['platform'];
   readonly logger: Logger;
+  readonly beforeScan?: TreeObserverDependencies['beforeScan'];
   readonly signals?: TimelineSignals | undefined;
 }
 
 /** Creates a recorder for all sources. It does not watch leases, so heartbeats cost it nothing. */
 export function createRecorder(client: Client, registry: Registry, options: RecorderOptions): EventRecorder {
-  const { askMembers, configRoot, logger, platform, retention, signals } = options;
+  const { askMembers, beforeScan, configRoot, logger, platform, retention, signals } = options;
   const { layout } = registry;
   const departures = new Departures(layout);
   const { all, instances } = new RegistrySources(registry, departures);
@@ -35,11 +36,8 @@ export function createRecorder(client: Client, registry: Registry, options: Reco
     ...[journalSource, inboxSource, platformSource, jobSource],
   ];
   const reader = new FactReader(client, sources, departures, logger);
-  registry.onInstanceRead = (instance, znode) => {
-    const { id, service } = instance;
-    const sourcePath = { path: layout.instance(service, id), names: [service, id], source: instances };
-    reader.offer(sourcePath, znode, instanceFactOf(instance, znode));
-  };
+  registry.onInstanceRead = (instance, { stat }, path = layout.instance(instance.service, instance.id)) =>
+    reader.offer(new InstanceObservation(path, instances, instance, stat));
   const roots = [
     ...[layout.root, `${layout.stateRoot}/records`, layout.availabilities],
     ...[configRoot, ...GROUP_ROOTS, JOBS_PATH, EVENT_PATHS.journal],
@@ -51,7 +49,7 @@ export function createRecorder(client: Client, registry: Registry, options: Reco
     if (path === undefined || path.startsWith(approvals) || histories.resolve(path) !== undefined)
       signals?.emit('history');
   };
-  const observer = new TreeObserver({ client, reader, departures, roots, platform, logger, onChange });
+  const observer = new TreeObserver({ client, reader, departures, roots, platform, logger, onChange, beforeScan });
   signals?.attach(observer);
   return new EventRecorder({ client, observer, reader, askMembers, retention, logger });
 }

@@ -4,7 +4,8 @@ import { describeError, type Logger } from '@corral/primitives';
 import { inBatches } from '../../../core/in-batches.js';
 import type { Departures } from '../sources/departures.js';
 import type { Source } from '../sources/source.js';
-import { Backlog, type Observation, type SourcePath } from './backlog.js';
+import { Backlog, copyOf, hasFact, type Observation, type SourcePath } from './backlog.js';
+import type { InstanceObservation } from './instance-observation.js';
 import { SourcePaths } from './source-paths.js';
 
 /** The number of immediate reads that `budgeted` sources may cause between two calls of `refill`. A large znode counts as several reads. */
@@ -62,7 +63,7 @@ export class FactReader {
     }
     if (zxid !== undefined) {
       const known = this.backlog.latest.get(path);
-      if (known?.fact !== undefined && known.zxid >= zxid) return;
+      if (known !== undefined && hasFact(known) && known.zxid >= zxid) return;
       if (type === 'created' && source.unread !== undefined) this.#unread.set(path, zxid);
       if (type === 'changed' && source.lastChange !== undefined) this.#unreadChanges.set(path, zxid);
     }
@@ -71,16 +72,27 @@ export class FactReader {
     else void this.#track(sourcePath, this.#read(sourcePath));
   }
 
-  /** Adds a znode that has been read, with its fact, to the backlog. */
-  offer(sourcePath: SourcePath, { stat }: Znode, fact: unknown): void {
-    const { path, source } = sourcePath;
+  /** Adds an instance that the registry's cache has read to the backlog. */
+  offer(observation: InstanceObservation): void {
+    observation.seenAtMs = this.#clock.nowMs();
+    observation.isWitnessed = this.isWitness;
+    this.#addRead(observation);
+  }
+
+  #addZnode(sourcePath: SourcePath, { stat }: Znode, fact: unknown): void {
+    const { source } = sourcePath;
     const [zxid, atMs] = source.reading === 'once' ? [stat.czxid, stat.ctimeMs] : [stat.mzxid, stat.mtimeMs];
+    this.#addRead(this.#observation(sourcePath, fact, zxid, this.isWitness, atMs));
+  }
+
+  #addRead(observation: Observation): void {
+    const { path, zxid } = observation;
     this.#highestReadZxid = Math.max(this.#highestReadZxid, zxid);
     this.highestZxid = Math.max(this.highestZxid, zxid);
     if (zxid >= (this.#deferred.get(path) ?? Infinity)) this.#deferred.delete(path);
     if (zxid >= (this.#unreadChanges.get(path) ?? Infinity)) this.#unreadChanges.delete(path);
     this.#unread.delete(path);
-    this.backlog.add(this.#observation(sourcePath, fact, zxid, this.isWitness, atMs));
+    this.backlog.add(observation);
   }
 
   /** Finds what changed while no notifications arrived. */
@@ -94,7 +106,7 @@ export class FactReader {
       const { names, source } = sourcePath;
       const isLazy = source.isShared !== undefined || source.reading === 'budgeted';
       if (!isLazy || !listed.has(path)) await this.#verify(sourcePath, false);
-      else if (latest.get(path)?.fact === undefined || source.isShared?.(names) !== true) this.#deferred.set(path, 0);
+      else if (!hasFact(latest.get(path)) || source.isShared?.(names) !== true) this.#deferred.set(path, 0);
     });
   }
 
@@ -127,7 +139,7 @@ export class FactReader {
     for (const sourcePath of sourcePaths) {
       if (pending.has(sourcePath.path) || !differs(sourcePath.path)) continue;
       const known = latest.get(sourcePath.path);
-      if (known !== undefined) this.backlog.requeue({ ...known, seenAtMs: this.#clock.nowMs() });
+      if (known !== undefined) this.backlog.requeue({ ...copyOf(known), seenAtMs: this.#clock.nowMs() });
       else if (!sourcePath.source.outlivesZnode)
         this.backlog.requeue(this.#observation(sourcePath, undefined, throughZxid, false));
     }
@@ -178,7 +190,7 @@ export class FactReader {
       znode = await this.client.getOrUndefined(path);
       if (znode === undefined) return false;
       if (source.reading === 'budgeted') this.#budget -= Math.floor(znode.data.length / BYTES_PER_READ);
-      this.offer(sourcePath, znode, source.factOf(znode, names));
+      this.#addZnode(sourcePath, znode, source.factOf(znode, names));
     } catch (error) {
       if (znode === undefined && !(error instanceof NoAuthError)) throw error;
       this.#unread.delete(path);

@@ -20,6 +20,8 @@ export interface TreeObserverDependencies {
   readonly roots: readonly string[];
   readonly platform: Omit<PlatformFact, 'state'>;
   readonly logger: Logger;
+  /** A scan reads the whole tree, so it waits for this. Changes are noticed meanwhile, and recorded afterwards. */
+  readonly beforeScan?: (() => Promise<void>) | undefined;
   /** The observer calls this function with the path of each change, and without a path when changes may have been missed. */
   readonly onChange?: ((path?: string) => void) | undefined;
 }
@@ -123,6 +125,7 @@ export class TreeObserver {
     try {
       await prepareEvents(client);
       const zxid = await this.#announce();
+      await this.#dependencies.beforeScan?.();
       if (!reader.isWitness) await reader.scan();
       if (count !== this.#interruptionCount) return;
       reader.isWitness = true;

@@ -33,7 +33,7 @@ export interface InstanceFact extends Partial<
 const SEVERITY = { unknown: 0, passing: 1, warning: 2, failing: 3 } as const;
 const UNKNOWN: Health = { health: 'unknown' };
 
-export function instanceFactOf(instance: RegisteredInstance, { stat }: Znode): InstanceFact {
+export function instanceFactOf(instance: RegisteredInstance, { stat }: Pick<Znode, 'stat'>): InstanceFact {
   const { address, checks, host, incarnation, lease, port, status, version } = instance;
   const own = checks && withRecord(instance, undefined);
   return {
