@@ -14,6 +14,7 @@ import {
   PEERS_GROUP_NAME,
   PEERS_ROW_NAMES,
   type PeerSystem,
+  PROCESSES_ROW_NAME,
   ROW_GROUPS,
   ROW_NAMES,
   RUN_ROW_NAME,
@@ -55,6 +56,7 @@ export interface BenchOptions {
   readonly znodeCount: number;
   /** The one size of the fleet row; by default it runs two. */
   readonly instanceCount: number | undefined;
+  readonly processCount: number;
   /** The storms of the fleet row, which then measures only the steady state besides them. */
   readonly storms: readonly (typeof STORM_NAMES)[number][] | undefined;
   /** How the fleet renews its leases; by default that depends on its size. */
@@ -100,7 +102,7 @@ export const USAGE = `npm run bench -- [options]
 ${Object.entries(ROW_GROUPS)
   .map(([group, rows]) => `                       ${group.padEnd(9)} ${rows.join(' ')}`)
   .join('\n')}
-                       only if named: ${RUN_ROW_NAME} ${FAILOVER_ROW_NAME} ${DEFAULT_FAILOVER_ROW_NAME} ${FLEET_ROW_NAME} ${SILENT_LEADER_ROW_NAME} ${LOAD_ELECTIONS_ROW_NAME}
+                       only if named: ${RUN_ROW_NAME} ${FAILOVER_ROW_NAME} ${DEFAULT_FAILOVER_ROW_NAME} ${FLEET_ROW_NAME} ${PROCESSES_ROW_NAME} ${SILENT_LEADER_ROW_NAME} ${LOAD_ELECTIONS_ROW_NAME}
                        ${PEERS_GROUP_NAME.padEnd(9)} ${PEERS_ROW_NAMES.join(' ')} (only if named)
   --server KIND      corral, apache or both (default both)
   --systems A[,B]    the servers of "${PEERS_GROUP_NAME}": ${PEER_SYSTEMS.join(', ')} (default all); without corral, "${FLEET_ROW_NAME}" skips this build
@@ -114,6 +116,7 @@ ${Object.entries(ROW_GROUPS)
   --node PROGRAM     the Node.js that runs Corral's servers in that row (default the one that runs the benchmark)
   --etcd PROGRAM     also run that row against three members of this etcd
   --etcd-leases KIND one lease in etcd for each instance, or for each host (default instance)
+  --processes N      the size of the row "${PROCESSES_ROW_NAME}" (default 5000); it takes --storm, --node, --etcd and --baseline too
   --load NAME        only this load in the row "overload": ${OVERLOAD_LOADS.join(', ')}
   --faults N         random faults per database in the row "failover" of one member (default 100)
   --contention N     its minutes of CPU contention (default 20)
@@ -148,6 +151,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
       instances: { type: 'string' },
       storm: { type: 'string' },
       heartbeats: { type: 'string' },
+      processes: { type: 'string', default: '5000' },
       node: { type: 'string', default: process.execPath },
       etcd: { type: 'string' },
       'etcd-leases': { type: 'string' },
@@ -176,7 +180,8 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
     warmupSeconds: positive('--warmup', values.warmup),
     rounds: positive('--rounds', values.rounds),
     znodeCount: positive('--znodes', values.znodes),
-    instanceCount: values.instances === undefined ? undefined : fleetSize(values.instances),
+    instanceCount: values.instances === undefined ? undefined : fleetSize('--instances', values.instances),
+    processCount: fleetSize('--processes', values.processes),
     storms: values.storm?.split(',').flatMap((name) => oneOf('--storm', STORM_NAMES, name) ?? []),
     heartbeats: oneOf('--heartbeats', HEARTBEATS, values.heartbeats),
     node: programOf(values.node),
@@ -218,6 +223,7 @@ function rowsOf(only: string | undefined, members: 1 | 3): string[] {
           FAILOVER_ROW_NAME,
           DEFAULT_FAILOVER_ROW_NAME,
           FLEET_ROW_NAME,
+          PROCESSES_ROW_NAME,
           SILENT_LEADER_ROW_NAME,
           LOAD_ELECTIONS_ROW_NAME,
         ];
@@ -257,9 +263,9 @@ function whole(name: string, text: string): number {
   return Number(text);
 }
 
-function fleetSize(text: string): number {
-  const size = positive('--instances', text);
-  if (size % 500 !== 0) throw new BenchUsageError(`--instances: "${text}" is not a multiple of 500`);
+function fleetSize(option: string, text: string): number {
+  const size = positive(option, text);
+  if (size % 500 !== 0) throw new BenchUsageError(`${option}: "${text}" is not a multiple of 500`);
   return size;
 }
 

@@ -266,6 +266,9 @@ export const OVERLOAD_ROW_NAME = 'overload';
 /** Three members and two platforms under 10,000 and 100,000 instances. */
 export const FLEET_ROW_NAME = 'fleet';
 
+/** Three members and three platforms under 5,000 processes that behave as the SDK does. */
+export const PROCESSES_ROW_NAME = 'processes';
+
 /** A release across three regions. */
 export const REGIONS_ROW_NAME = 'regions';
 export const REGIONS_GOALS = {

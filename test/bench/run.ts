@@ -30,6 +30,7 @@ import {
   OVERLOAD_ROW_NAME,
   KEY_SEARCH_ROW_NAME,
   PLAN_ROW_NAME,
+  PROCESSES_ROW_NAME,
   REGIONS_ROW_NAME,
   REGISTRY_ROW_NAME,
   RELEASE_ROW_NAME,
@@ -181,8 +182,9 @@ async function main(): Promise<number> {
   }
   const environment = describeEnvironment(options.javaArguments);
   const progress = (line: string): unknown => process.stderr.write(`${line}\n`);
-  const rows = options.rows.some((name) => name !== FLEET_ROW_NAME) ? await measureRows(options, progress) : undefined;
-  const fleet = options.rows.includes(FLEET_ROW_NAME) ? await measureFleet(options, progress) : undefined;
+  const isFleet = (name: string): boolean => name === FLEET_ROW_NAME || name === PROCESSES_ROW_NAME;
+  const rows = !options.rows.every(isFleet) ? await measureRows(options, progress) : undefined;
+  const fleet = options.rows.some(isFleet) ? await measureFleet(options, progress) : undefined;
   if (options.json) {
     process.stdout.write(`${JSON.stringify({ environment, options, ...rows?.json, fleet }, null, 2)}\n`);
   } else {

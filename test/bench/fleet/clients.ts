@@ -42,6 +42,8 @@ export interface Clients {
   /** Whether one instance can die while the others of its host live on. */
   readonly hasLeasePerInstance: boolean;
   readonly locks: Locks | undefined;
+  /** The clients of one process, which share their choice of a server, and in etcd their connection. Subscribe before registering. */
+  newProcess(): ProcessClients;
   newHost(name: string): Host;
   /** The watcher tells `service` what it sees. */
   watch(service: Service): Consumer;
@@ -53,3 +55,5 @@ export interface Clients {
   /** Closes what the hosts and consumers do not own. */
   close(): Promise<void>;
 }
+
+export type ProcessClients = Pick<Clients, 'network' | 'newHost' | 'subscribe' | 'watch'>;

@@ -1,11 +1,11 @@
 /** A machine with leased instances. Its subclasses register them, and renew their leases, with one system. */
 import { createHash } from 'node:crypto';
-import type { Service } from './service.js';
+import type { LiveService } from './service.js';
 
 /** The lease of one live instance. */
 export interface Lease {
   readonly id: string;
-  readonly service: Service;
+  readonly service: LiveService;
   /** When the last registration or renewal that succeeded was sent. For a keep-alive of etcd, it is the time of the answer. */
   renewedAtMs: number;
   /** The port of the server that confirmed it. */
@@ -18,7 +18,7 @@ export abstract class Host<OwnLease extends Lease = Lease> {
 
   constructor(readonly name: string) {}
 
-  async register(service: Service, id: string): Promise<void> {
+  async register(service: LiveService, id: string): Promise<void> {
     const lease = await this.acquire(service, id);
     service.live.add(id);
     this.leases.set(id, lease);
@@ -71,7 +71,7 @@ export abstract class Host<OwnLease extends Lease = Lease> {
   }
 
   /** Registers an instance, however many attempts that takes. */
-  protected abstract acquire(service: Service, id: string): Promise<OwnLease>;
+  protected abstract acquire(service: LiveService, id: string): Promise<OwnLease>;
 
   protected abstract release(lease: OwnLease): Promise<void>;
 

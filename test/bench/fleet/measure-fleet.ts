@@ -3,13 +3,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { FleetStorm } from '../options.js';
 import { cpuTimeUs, peakMemoryMb } from '../process-stats.js';
 import type { Fleet } from './fleet.js';
-import { GOALS, type Report } from './measurement.js';
-import { startAll } from './server.js';
-import { observe, recover, STORMS } from './storms.js';
+import { GOALS, type Measurement, type Report } from './measurement.js';
+import type { NetworkCounts } from './network.js';
+import { type Cluster, type Server, startAll } from './server.js';
+import { observe, recover, type Recovery, STORMS } from './storms.js';
 import { measureUsage, type Role, type Usage, usageOf } from './usage.js';
 
-/** A multiple of the periods of heartbeats (5 s) and of the platforms' reviews (10 s). */
-export const STEADY_SECONDS = 20;
+/** About a multiple of the periods of heartbeats, which are 5 s and 12 s. */
+export const STEADY_SECONDS = 24;
 const CALM_SAMPLE_SECONDS = 2;
 const CALM_SECONDS_MAX = 30;
 
@@ -31,7 +32,8 @@ export async function measureSteadyState(
       ['memoryMb', 'memory', 'MB'],
     ] as const) {
       const value = usage[key];
-      const baselineRatioMax = role === 'platform' && key === 'memoryMb' ? GOALS.platformMemoryToBaseline : undefined;
+      const goal = key === 'memoryMb' ? GOALS.platformMemoryToBaseline : GOALS.platformCpuToBaseline;
+      const baselineRatioMax = role === 'platform' ? goal : undefined;
       report({ title: `${role}, ${what}`, value, unit, growthMax, baselineRatioMax });
       const idleValue = idle?.get(role)?.[key];
       if (idleValue === undefined) continue;
@@ -73,59 +75,76 @@ async function untilCalm(fleet: Fleet, steadyPercent: number): Promise<void> {
 }
 
 async function measureStorm(fleet: Fleet, storm: FleetStorm, report: Report): Promise<void> {
-  const { locks, times } = fleet.clients;
-  const before = countsOf(fleet);
+  const { locks, network, times } = fleet.clients;
+  const before = network.counts;
   if (locks !== undefined) locks.longestGapMs = 0;
-  const cpuBefore = cpuUsByProcess(fleet);
+  const readCpu = startCpuMeter(fleet.cluster, [process.pid]);
   const damage = await STORMS[storm].strike(fleet);
   const recovery = await recover(fleet, damage);
-  const cpuUs = [...cpuUsByProcess(fleet)].reduce((sum, [pid, us]) => sum + us - (cpuBefore.get(pid) ?? 0), 0);
+  const goals = storm === 'platform' || storm === 'restart' ? { baselineRatioMax: GOALS.recoveryToBaseline } : {};
+  reportRecovery(storm, { ...recovery, ...readCpu() }, goals, report);
   const dead = await observe(fleet, damage, recovery);
-  const after = countsOf(fleet);
-  const added = (count: keyof typeof after): { value: number; unit: string } => ({
-    value: after[count] - before[count],
-    unit: '',
-  });
-  const goals = storm !== 'redeploy' && {
-    baselineRatioMax: GOALS.recoveryToBaseline,
-    etcdRatioMax: GOALS.recoveryToEtcd,
-  };
-  report({ title: 'consumers current after', value: recovery.consumersMs / 1000, unit: 's' });
-  report({ title: 'converged after', value: recovery.convergedMs / 1000, unit: 's', ...goals });
-  report({ title: 'CPU time until then, with the generator', value: cpuUs / 1e6, unit: 's' });
-  report({ title: 'live instances lost by watchers', ...added('disappeared'), valueMax: 0 });
-  report({ title: 'live leases expired', ...added('expired'), valueMax: 0 });
+  reportTraffic(fleet.cluster, storm, [before, network.counts], report);
   if (dead !== undefined) {
     const valueMax = (GOALS.deadListedTtls * times.ttlMs) / 1000;
     const value = dead.listedMs / 1000;
     report({ title: 'a dead instance is listed for', value, unit: 's', isLowerBound: !dead.hasLeft, valueMax });
   }
   if (locks !== undefined) {
-    report({ title: 'locks lost', ...added('lostLocks'), valueMax: 0 });
+    report({ title: 'locks lost', value: network.counts.lostLocks - before.lostLocks, unit: '', valueMax: 0 });
     report({ title: 'longest gap between renewals of a lock', value: locks.longestGapMs / 1000, unit: 's' });
   }
-  const platforms = fleet.cluster.platforms.filter(({ isRunning }) => isRunning);
+}
+
+export function reportRecovery(
+  storm: FleetStorm,
+  { allUs, consumersMs, convergedMs, platformsUs }: Recovery & CpuTimes,
+  goals: Partial<Measurement>,
+  report: Report,
+): void {
+  report({ title: 'consumers current after', value: consumersMs / 1000, unit: 's' });
+  report({ title: 'converged after', value: convergedMs / 1000, unit: 's', ...goals });
+  report({ title: 'CPU time until then, with the generator', value: allUs / 1e6, unit: 's' });
+  const baselineRatioMax = storm === 'restart' ? GOALS.platformCpuToBaseline : undefined;
+  if (platformsUs > 0)
+    report({ title: 'CPU time of the platforms', value: platformsUs / 1e6, unit: 's', baselineRatioMax });
+}
+
+export function reportTraffic(
+  cluster: Cluster,
+  storm: FleetStorm,
+  [before, after]: readonly [NetworkCounts, NetworkCounts],
+  report: Report,
+): void {
+  const added = (count: keyof NetworkCounts): { value: number; unit: string } => ({
+    value: after[count] - before[count],
+    unit: '',
+  });
+  const baselineRatioMax = storm === 'restart' ? GOALS.restartConnectionsToBaseline : undefined;
+  report({ title: 'connections opened', ...added('connections'), baselineRatioMax });
+  report({ title: 'live instances lost by watchers', ...added('disappeared'), valueMax: 0 });
+  report({ title: 'live leases expired', ...added('expired'), valueMax: 0 });
+  const platforms = cluster.platforms.filter(({ isRunning }) => isRunning);
   if (platforms.length === 0) return;
+  report({ title: 'requests timed out', ...added('timeouts') });
   report({ title: 'responses with 5xx', ...added('serverErrors'), valueMax: 0 });
   report({ title: 'responses with 429', ...added('tooManyRequests') });
   const peakMb = Math.max(...platforms.map(({ pid }) => peakMemoryMb(pid)));
   report({ title: 'peak memory of a platform', value: peakMb, unit: 'MB' });
 }
 
-/** The CPU time so far of each running server and of the generator, by process id. */
-function cpuUsByProcess({ cluster }: Fleet): Map<number, number> {
-  const pids = [process.pid, ...cluster.servers.filter(({ isRunning }) => isRunning).map(({ pid }) => pid)];
-  return new Map(pids.map((pid) => [pid, cpuTimeUs(pid)]));
+interface CpuTimes {
+  readonly allUs: number;
+  readonly platformsUs: number;
 }
 
-function countsOf({
-  clients,
-  faults,
-}: Fleet): Record<keyof Fleet['faults'] | 'serverErrors' | 'tooManyRequests', number> {
-  return {
-    ...clients.network.refusals,
-    disappeared: faults.disappeared.length,
-    expired: faults.expired.length,
-    lostLocks: faults.lostLocks.length,
-  };
+/** The returned function reads the CPU time that the running servers and the generators have used since this call. */
+export function startCpuMeter(cluster: Cluster, generatorPids: readonly number[]): () => CpuTimes {
+  const pidsOf = (servers: readonly Server[]): number[] =>
+    servers.filter(({ isRunning }) => isRunning).map(({ pid }) => pid);
+  const allPids = (): number[] => [...generatorPids, ...pidsOf(cluster.servers)];
+  const before = new Map(allPids().map((pid) => [pid, cpuTimeUs(pid)]));
+  const usedUs = (pids: readonly number[]): number =>
+    pids.reduce((sum, pid) => sum + cpuTimeUs(pid) - (before.get(pid) ?? 0), 0);
+  return () => ({ allUs: usedUs(allPids()), platformsUs: usedUs(pidsOf(cluster.platforms)) });
 }

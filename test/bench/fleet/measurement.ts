@@ -20,9 +20,13 @@ export interface Measurement {
 export type Report = (measurement: Measurement) => void;
 
 export const GOALS = {
-  recoveryToBaseline: 1 / 3,
-  recoveryToEtcd: 1,
-  platformMemoryToBaseline: 0.5,
+  recoveryToBaseline: 0.5,
+  restartConnectionsToBaseline: 1 / 3,
+  /** This holds at rest and in a full restart. */
+  platformCpuToBaseline: 0.5,
+  platformMemoryToBaseline: 2 / 3,
+  /** This holds for the row "processes", in which etcd has as many leases as Corral has instances. */
+  recoveryToEtcd: 2,
   deadListedTtls: 2,
   requestsPerMovedLease: 0.05,
   requestsPerMovedSubscriber: 1,

@@ -8,7 +8,7 @@ import { type ClientRules, PRESENT_RULES } from './corral/client-rules.js';
  * nothing, but during a restart 25,000 of them a second would make the generator take one of the servers' two cores.
  */
 const REFUSAL_MEMORY_MS = 100;
-const PAUSE_MS_MAX = 8000;
+const PAUSE_MS_MAX = 4000;
 
 /** What must not happen, by the names of the instances and locks that it happened to. */
 export interface Faults {
@@ -18,6 +18,8 @@ export interface Faults {
   readonly expired: string[];
   readonly lostLocks: string[];
 }
+
+export type NetworkCounts = Record<keyof Faults | keyof Network['refusals'] | keyof Network['traffic'], number>;
 
 /** The clients' view of the servers, and the counts of what they were answered. */
 export class Network {
@@ -40,6 +42,17 @@ export class Network {
     readonly random: () => number,
     readonly rules: ClientRules = PRESENT_RULES,
   ) {}
+
+  get counts(): NetworkCounts {
+    const { disappeared, expired, lostLocks } = this.faults;
+    return {
+      ...this.refusals,
+      ...this.traffic,
+      disappeared: disappeared.length,
+      expired: expired.length,
+      lostLocks: lostLocks.length,
+    };
+  }
 
   /** New clients take the servers in turn. */
   route(): Route {

@@ -4,11 +4,16 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { corralProgram } from '../corral-program.js';
 import { type BenchOptions, BenchUsageError, FLEET_COUNTS, FLEET_STORMS, type Heartbeats } from '../options.js';
+import { FLEET_ROW_NAME, PROCESSES_ROW_NAME } from '../rows.js';
+import { type ClientRules, PRESENT_RULES, rulesOfCheckout } from './corral/client-rules.js';
+import { CorralCluster } from './corral/cluster.js';
 import { measureCounts } from './corral/counts.js';
 import { type CorralRun, measureCorral } from './corral/measure-corral.js';
+import { EtcdCluster } from './etcd/cluster.js';
 import { measureEtcd } from './etcd/measure-etcd.js';
 import { type FleetLine, type FleetResults, type FleetSystem, show } from './fleet-table.js';
 import type { Measurement, Report } from './measurement.js';
+import { measureProcesses } from './processes/measure-processes.js';
 
 const SIZES = [10_000, 100_000];
 /** Up to this size, two cores have room for one request for each instance every 5 s, beside the recovery that is measured. */
@@ -24,21 +29,60 @@ const HEARTBEAT_TITLES: Readonly<Record<Heartbeats, string>> = {
 /** Below this, a figure is noise and has no meaningful growth. Members use no more CPU for a quiet fleet than when idle, for example. */
 const SIGNIFICANT = 0.5;
 
+type Build = readonly [system: FleetSystem, program: string, rules: ClientRules];
 type Progress = (line: string) => void;
 /** The directory and the callbacks that a system gets for one measurement. */
 type Place = Pick<CorralRun, 'directory' | 'progress' | 'report'>;
 
 /** A system that fails keeps the figures that it has so far, and the run goes on with the next one. */
 export async function measureFleet(options: BenchOptions, progress: Progress): Promise<FleetResults> {
-  const { etcd, etcdLeases, node, nodeArguments } = options;
+  const { etcd, node } = options;
   const notes = [`Corral's servers run on Node.js ${versionOf('--node', node)}.`];
-  if (etcd !== undefined) notes.push(`${versionOf('--etcd', etcd)}, with one lease for each ${etcdLeases}.`);
+  if (etcd !== undefined)
+    notes.push(
+      `${versionOf('--etcd', etcd)}, with one lease for each process, and in the row "fleet" for each ${options.etcdLeases}.`,
+    );
   const builds = buildsOf(options, notes);
   if (builds.length === 0 && etcd === undefined) {
     throw new BenchUsageError('--systems leaves out corral, so the row "fleet" needs --baseline or --etcd');
   }
   for (const note of notes) progress(note);
   const results = new Results(options.directory, progress);
+  if (options.rows.includes(FLEET_ROW_NAME)) await addFleets(options, builds, results);
+  if (options.rows.includes(PROCESSES_ROW_NAME)) await addProcesses(options, builds, results);
+  return { notes, lines: [...results.lines.values()], failures: results.failures };
+}
+
+async function addProcesses(options: BenchOptions, builds: readonly Build[], results: Results): Promise<void> {
+  const { etcd, node, nodeArguments, processCount: processes } = options;
+  const title = `fleet of ${processes.toLocaleString('en-US')} processes`;
+  const run = {
+    processes,
+    times: TIMES,
+    storms: FLEET_STORMS.filter((storm) => options.storms?.includes(storm) ?? true),
+  };
+  for (const [system, program, rules] of builds) {
+    await results.add(title, system, async ({ directory, report }) => {
+      const cluster = await CorralCluster.start({
+        ...TIMES,
+        directory,
+        node,
+        nodeArguments,
+        program,
+        platformCount: 3,
+      });
+      await cluster.saveCompiledCode();
+      await measureProcesses(cluster, { ...run, report, rules });
+    });
+  }
+  if (etcd === undefined) return;
+  await results.add(title, 'etcd', async ({ directory, report }) =>
+    measureProcesses(await EtcdCluster.start(etcd, directory), { ...run, report, rules: undefined }),
+  );
+}
+
+async function addFleets(options: BenchOptions, builds: readonly Build[], results: Results): Promise<void> {
+  const { etcd, etcdLeases, node, nodeArguments } = options;
   const sizes = options.instanceCount === undefined ? SIZES : [options.instanceCount];
   const storms = FLEET_STORMS.filter((storm) => options.storms?.includes(storm) ?? true);
   const runOf = (instances: number): Omit<CorralRun, keyof Place | 'program'> => ({
@@ -51,8 +95,8 @@ export async function measureFleet(options: BenchOptions, progress: Progress): P
 
   for (const run of storms.length > 0 ? sizes.map(runOf) : []) {
     const parts = { storms, isComplete: options.storms === undefined };
-    for (const [system, program] of builds) {
-      await results.add(titleOf(run), system, (place) => measureCorral({ ...run, ...place, program }, parts));
+    for (const [system, program, rules] of builds) {
+      await results.add(titleOf(run), system, (place) => measureCorral({ ...run, ...place, program, rules }, parts));
     }
     if (etcd === undefined) continue;
     await results.add(titleOf(run), 'etcd', (place) =>
@@ -63,11 +107,10 @@ export async function measureFleet(options: BenchOptions, progress: Progress): P
   if (large !== undefined && large.heartbeats === small!.heartbeats) results.addGrowth(titleOf(small!), titleOf(large));
   if (options.storms?.includes(FLEET_COUNTS) ?? true) {
     const run = runOf(Math.min(sizes[0]!, COUNTED_INSTANCES_MAX));
-    for (const [system, program] of builds) {
-      await results.add(titleOf(run), system, (place) => measureCounts({ ...run, ...place, program }));
+    for (const [system, program, rules] of builds) {
+      await results.add(titleOf(run), system, (place) => measureCounts({ ...run, ...place, program, rules }));
     }
   }
-  return { notes, lines: [...results.lines.values()], failures: results.failures };
 }
 
 function titleOf({ heartbeats, instances }: Pick<CorralRun, 'heartbeats' | 'instances'>): string {
@@ -82,8 +125,8 @@ function versionOf(option: string, program: string): string {
 }
 
 /** The `corral` command of each build that is measured. */
-function buildsOf({ baseline, systems }: BenchOptions, notes: string[]): [FleetSystem, string][] {
-  const builds: [FleetSystem, string][] = systems.includes('corral') ? [['corral', corralProgram()]] : [];
+function buildsOf({ baseline, systems }: BenchOptions, notes: string[]): Build[] {
+  const builds: Build[] = systems.includes('corral') ? [['corral', corralProgram(), PRESENT_RULES]] : [];
   if (baseline === undefined) return builds;
   const bundle = resolve(baseline, 'apps/cli/dist/bundle/corral.cjs');
   const program = existsSync(bundle) ? bundle : resolve(baseline, 'apps/cli/dist/main.js');
@@ -92,7 +135,7 @@ function buildsOf({ baseline, systems }: BenchOptions, notes: string[]): [FleetS
   if (program !== bundle) {
     notes.push('It has no bundle, so it starts more slowly and uses more memory than when it is installed.');
   }
-  return [...builds, ['baseline', program]];
+  return [...builds, ['baseline', program, rulesOfCheckout(baseline)]];
 }
 
 /** Collects the figures of all systems by their titles. */

@@ -2,9 +2,13 @@
 import type { Clients, Consumer } from './clients.js';
 import type { Faults } from './network.js';
 
-export class Service {
+export interface LiveService {
+  readonly name: string;
   /** Instances whose registration was acknowledged, and that have not begun to leave. */
-  readonly live = new Set<string>();
+  readonly live: Set<string>;
+}
+
+export class Service implements LiveService {
   readonly watcher: Consumer;
   readonly #seen = new Set<string>();
   readonly #faults: Faults;
@@ -13,7 +17,8 @@ export class Service {
 
   constructor(
     readonly name: string,
-    clients: Clients,
+    clients: Pick<Clients, 'network' | 'watch'>,
+    readonly live = new Set<string>(),
   ) {
     this.#faults = clients.network.faults;
     this.watcher = clients.watch(this);

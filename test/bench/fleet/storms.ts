@@ -115,7 +115,9 @@ function killInstanceAt(fleet: Fleet, { port }: Server): DeadInstance | undefine
   const { host, lease } = candidates.reduce((a, b) => (b.lease.renewedAtMs > a.lease.renewedAtMs ? b : a));
   const dead: DeadInstance = { unlistedAtMs: undefined };
   host.abandon(lease.id);
-  lease.service.expectExpiry(lease.id, () => (dead.unlistedAtMs = performance.now()));
+  fleet.services
+    .find((each) => each === lease.service)!
+    .expectExpiry(lease.id, () => (dead.unlistedAtMs = performance.now()));
   return dead;
 }
 
@@ -129,7 +131,7 @@ async function restartAll({ clients, cluster }: Fleet): Promise<Damage> {
 }
 
 async function redeploy(fleet: Fleet): Promise<Damage> {
-  const redeployed = new Set(fleet.services.filter((_, index) => index % 5 === 0));
+  const redeployed = new Set<object>(fleet.services.filter((_, index) => index % 5 === 0));
   const old = leasesOf(fleet)
     .filter(({ lease }) => redeployed.has(lease.service))
     .map((each) => ({ ...each, order: fleet.clients.network.random() }))

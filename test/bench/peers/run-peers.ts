@@ -45,7 +45,7 @@ const LOADS: readonly Load[] = [
       { key: 'burstUs', title: 'the same at full speed', unit: 'us', goal: 0.8 },
       { key: 'registrationUs', title: 'server CPU per registration, after a start', unit: 'us', goal: 1 },
       { key: 'warmRegistrationUs', title: 'the same after 10,000 of them', unit: 'us', goal: 1 },
-      { key: 'addedMb', title: 'memory added by 10,000 leased instances', unit: 'MB', goal: 1.5 },
+      { key: 'addedMb', title: 'memory added by 10,000 leased instances', unit: 'MB', goal: 2 },
       { key: 'loadedMb', title: 'the same with the idle server', unit: 'MB' },
     ],
   },

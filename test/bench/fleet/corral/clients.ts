@@ -1,7 +1,7 @@
 /** The clients of a fleet on Corral. They send what the published ones send, over sockets that cost the generator little. */
 import type { Heartbeats } from '../../options.js';
 import type { Application } from '../application.js';
-import type { Clients, Consumer, LeaseTimes, Subscriber } from '../clients.js';
+import type { Clients, Consumer, LeaseTimes, ProcessClients, Subscriber } from '../clients.js';
 import { BUILDERS, Fleet, INSTANCES_PER } from '../fleet.js';
 import type { Host } from '../host.js';
 import { Network } from '../network.js';
@@ -19,6 +19,8 @@ import { CorralWatcher } from './watcher.js';
 /** A platform takes 20,000 connections, and the generator may have as many open files. */
 const OWN_CONNECTIONS_MAX = 16_000;
 const SHARED_CONNECTIONS_PER_PLATFORM = 1000;
+/** A process sends at most a heartbeat and the reports of three pools at once. */
+const REQUESTS_OF_A_PROCESS_MAX = 4;
 
 export type CorralFleet = Fleet<CorralCluster, CorralClients>;
 
@@ -48,7 +50,7 @@ export class CorralClients implements Clients {
   #turn = 0;
 
   constructor(
-    cluster: CorralCluster,
+    cluster: { readonly platforms: readonly { readonly port: number }[]; readonly connect: string },
     { heartbeats, instances, random = Math.random, rules, times }: CorralFleetOptions,
   ) {
     const ports = cluster.platforms.map(({ port }) => port);
@@ -69,6 +71,17 @@ export class CorralClients implements Clients {
   /** One of the callers that publish releases, in turn. */
   get publisher(): Caller {
     return this.#publishers[this.#turn++ % this.#publishers.length]!;
+  }
+
+  newProcess(): ProcessClients {
+    const caller = new Caller(this.network.route(), new ConnectionPool(REQUESTS_OF_A_PROCESS_MAX));
+    let subscriber: CorralSubscriber | undefined;
+    return {
+      network: this.network,
+      subscribe: (application, name) => (subscriber = new CorralSubscriber(application, name, caller, true)),
+      newHost: (name) => new SingleHeartbeatHost(name, this.#hosts, () => caller, subscriber),
+      watch: (service) => new CorralWatcher(service, caller.route, caller),
+    };
   }
 
   newHost(name: string): Host {

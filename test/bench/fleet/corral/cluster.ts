@@ -1,4 +1,4 @@
-/** Three members and two platforms of one build of Corral. */
+/** Three members and the platforms of one build of Corral. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DEFAULT_PORT_RANGE, fourLetterWord, returnPorts, takeFreePorts } from '../../../harness/index.js';
@@ -16,6 +16,8 @@ export interface CorralClusterOptions {
   readonly program: string;
   /** Further lines for each member's zoo.cfg. */
   readonly memberSettings?: readonly string[];
+  /** Default: 2. */
+  readonly platformCount?: number;
 }
 
 export class CorralCluster implements Cluster {
@@ -58,7 +60,10 @@ export class CorralCluster implements Cluster {
   }
 
   static async start(options: CorralClusterOptions): Promise<CorralCluster> {
-    const cluster = new CorralCluster(options, await takeFreePorts(DEFAULT_PORT_RANGE, 11));
+    const cluster = new CorralCluster(
+      options,
+      await takeFreePorts(DEFAULT_PORT_RANGE, 9 + (options.platformCount ?? 2)),
+    );
     try {
       await startAll(cluster.servers);
       return cluster;
@@ -116,6 +121,7 @@ function platformSettings(port: number, sessionTimeoutMs: number): Record<string
     CORRAL_PLATFORM_GRPC_PORT: '0',
     CORRAL_PLATFORM_DNS_PORT: '0',
     CORRAL_PLATFORM_SESSION_TIMEOUT_MS: String(sessionTimeoutMs),
+    CORRAL_PLATFORM_LIMITS_CONNECTIONS_MAX: '19500',
     CORRAL_PLATFORM_LIMITS_STREAMS_MAX: '15000',
     CORRAL_PLATFORM_LIMITS_STREAMS_PER_CALLER_MAX: '15000',
     CORRAL_PLATFORM_LIMITS_READS_PER_SECOND_MAX: '0',

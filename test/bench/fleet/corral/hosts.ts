@@ -3,10 +3,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { LeaseTimes } from '../clients.js';
 import { Host, type Lease } from '../host.js';
 import type { Network } from '../network.js';
-import type { Service } from '../service.js';
+import type { LiveService } from '../service.js';
 import { type Caller, isSuccess, REPEAT_MS } from './caller.js';
 import { requestOf, type Response } from './http.js';
 import { servicePath } from './paths.js';
+import type { CorralSubscriber } from './subscriber.js';
 
 /** The timeout of a heartbeat, in intervals, as in `LeasedRegistration`. */
 const TIMEOUT_INTERVALS = 1.3;
@@ -39,7 +40,7 @@ abstract class CorralHost extends Host<CorralLease> {
     super(name);
   }
 
-  protected async acquire(service: Service, id: string): Promise<CorralLease> {
+  protected async acquire(service: LiveService, id: string): Promise<CorralLease> {
     const lease = { id, service, caller: this.callerOfInstance(), leaseId: '', port: 0, renewedAtMs: 0 };
     await this.#post(lease);
     return lease;
@@ -106,6 +107,7 @@ export class SingleHeartbeatHost extends CorralHost {
     name: string,
     context: HostContext,
     private readonly newCaller: () => Caller,
+    private readonly subscriber?: CorralSubscriber,
   ) {
     super(name, context);
   }
@@ -137,6 +139,22 @@ export class SingleHeartbeatHost extends CorralHost {
   }
 
   async #renew(lease: CorralLease, timeoutMs: number): Promise<boolean> {
+    const subscriber = this.subscriber?.takeHeartbeat();
+    if (subscriber !== undefined) {
+      const roles = {
+        instances: [{ service: lease.service.name, id: lease.id, leaseId: lease.leaseId }],
+        subscribers: [subscriber],
+      };
+      const shared = await lease.caller.attempt(
+        requestOf('POST', '/v1/process-heartbeat', roles),
+        this.context.times.heartbeatMs,
+      );
+      if (!isSuccess(shared)) return false;
+      if (shared.body.startsWith('{"instances":[{"isRenewed":true')) {
+        confirm(lease, shared);
+        return true;
+      }
+    }
     const heartbeat = requestOf('PUT', `${pathOf(lease)}/heartbeat?leaseId=${lease.leaseId}`);
     const response = await lease.caller.attempt(heartbeat, timeoutMs);
     if (response?.problem === 'not-found') {

@@ -12,7 +12,7 @@ import { CorralCluster, type CorralClusterOptions } from './cluster.js';
 
 /** A server compiles code and collects garbage for a while after its start. */
 const STARTUP_MS = 25_000;
-/** One interval of the subscribers' heartbeats. */
+
 const SUBSCRIBERS_SECONDS = 5;
 
 export interface CorralRun extends CorralFleetOptions, Omit<CorralClusterOptions, 'sessionTimeoutMs'> {

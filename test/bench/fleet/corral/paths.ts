@@ -1,8 +1,8 @@
 /** The URL paths at which a platform serves the resources of a fleet. */
 import type { Application } from '../application.js';
-import type { Service } from '../service.js';
+import type { LiveService } from '../service.js';
 
-export function servicePath({ name }: Service): string {
+export function servicePath({ name }: LiveService): string {
   return `/v1/registry/services/${name}`;
 }
 

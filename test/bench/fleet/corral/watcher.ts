@@ -3,8 +3,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Consumer } from '../clients.js';
 import type { Route } from '../network.js';
 import type { Service } from '../service.js';
+import type { Caller } from './caller.js';
 import { EventStream } from './event-stream.js';
 import { servicePath } from './paths.js';
+import { PoolReports } from './pool-reports.js';
 
 const WATCH_RETRY_MS = 500;
 
@@ -24,8 +26,13 @@ export class CorralWatcher implements Consumer {
   readonly #stream: EventStream;
   #isClosed = false;
 
-  constructor(service: Service, route: Route) {
-    this.#stream = new EventStream(route, (_kind, data) => apply(service, JSON.parse(data) as Update));
+  /** With a `reporter`, the watcher is a pool, which reports what it has applied. */
+  constructor(service: Service, route: Route, reporter?: Caller) {
+    this.#stream = new EventStream(route, (_kind, data) => {
+      apply(service, JSON.parse(data) as Update);
+      reports?.applied(this.#stream.lastEventId);
+    });
+    const reports: PoolReports | undefined = reporter && new PoolReports(reporter, this.#stream, servicePath(service));
     void this.#watch(`${servicePath(service)}/watch`, route);
   }
 

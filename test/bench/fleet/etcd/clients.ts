@@ -4,11 +4,10 @@
  */
 import type { EtcdLeases } from '../../options.js';
 import type { Application } from '../application.js';
-import type { Clients, Consumer, LeaseTimes, Subscriber } from '../clients.js';
+import type { Clients, Consumer, LeaseTimes, ProcessClients, Subscriber } from '../clients.js';
 import { BUILDERS } from '../fleet.js';
 import type { Host } from '../host.js';
 import { Network } from '../network.js';
-import type { Cluster } from '../server.js';
 import type { Service } from '../service.js';
 import { Channel } from './channel.js';
 import { EtcdHost, type EtcdHostContext, prefixOf } from './host.js';
@@ -35,10 +34,11 @@ export class EtcdClients implements Clients, EtcdHostContext {
   readonly #publishers: readonly Channel[];
   readonly #watches: EtcdWatch[] = [];
   #turn = 0;
-  #lastLeaseId = 0;
+  /** The generators of one fleet must choose different ids. */
+  #lastLeaseId = (process.pid % 1000) * 1e6;
 
   constructor(
-    { members }: Cluster,
+    { members }: { readonly members: readonly { readonly port: number }[] },
     readonly times: LeaseTimes,
     leases: EtcdLeases,
   ) {
@@ -52,13 +52,23 @@ export class EtcdClients implements Clients, EtcdHostContext {
     return ++this.#lastLeaseId;
   }
 
-  newHost(name: string): Host {
-    return new EtcdHost(name, this, this.#newChannel());
+  newProcess(): ProcessClients {
+    const channel = this.#newChannel();
+    return {
+      network: this.network,
+      newHost: (name) => this.newHost(name, channel),
+      watch: (service) => this.watch(service, channel),
+      subscribe: (application, name) => this.subscribe(application, name, channel),
+    };
   }
 
-  watch(service: Service): Consumer {
+  newHost(name: string, channel = this.#newChannel()): Host {
+    return new EtcdHost(name, this, channel);
+  }
+
+  watch(service: Service, channel = this.#newChannel()): Consumer {
     const prefix = prefixOf(service);
-    const watch = new EtcdWatch(this.#newChannel(), { key: prefix, isPrefix: true }, ({ isDeleted, key }) => {
+    const watch = new EtcdWatch(channel, { key: prefix, isPrefix: true }, ({ isDeleted, key }) => {
       if (isDeleted) service.unlisted(key.slice(prefix.length));
       else service.listed(key.slice(prefix.length));
     });
@@ -66,8 +76,8 @@ export class EtcdClients implements Clients, EtcdHostContext {
     return watch;
   }
 
-  subscribe(application: Application): Subscriber {
-    const subscriber = new EtcdSubscriber(application, this.#newChannel());
+  subscribe(application: Application, _name: string, channel = this.#newChannel()): Subscriber {
+    const subscriber = new EtcdSubscriber(application, channel);
     this.#watches.push(subscriber);
     return subscriber;
   }

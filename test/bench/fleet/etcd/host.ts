@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { LeaseTimes } from '../clients.js';
 import { Host, type Lease } from '../host.js';
-import type { Service } from '../service.js';
+import type { LiveService } from '../service.js';
 import type { Channel, Stream } from './channel.js';
 import {
   deleteRequest,
@@ -33,7 +33,7 @@ interface EtcdLease extends Lease {
   leaseId: number;
 }
 
-export function prefixOf({ name }: Service): string {
+export function prefixOf({ name }: LiveService): string {
   return `services/${name}/`;
 }
 
@@ -64,7 +64,7 @@ export class EtcdHost extends Host<EtcdLease> {
     this.channel.disconnect();
   }
 
-  protected async acquire(service: Service, id: string): Promise<EtcdLease> {
+  protected async acquire(service: LiveService, id: string): Promise<EtcdLease> {
     const lease = { id, service, leaseId: 0, port: 0, renewedAtMs: 0 };
     await this.#put(lease);
     return lease;
