@@ -4,7 +4,7 @@ import { CALLER_HEADER, type CallerProgress } from '../contract/registry/caller-
 import { RELEASED_MAX } from '../contract/registry/inputs.js';
 import { INSTANCES } from '../contract/registry/instances.js';
 import type { Connection } from './connection.js';
-import { RetryPauses } from './retry-pauses.js';
+import { PAUSE_MS_MAX, RetryPauses } from './retry-pauses.js';
 import { routesOf } from './routes.js';
 
 /** A report that only changes the revision is delayed by this time, so that it can include the next changes. */
@@ -30,7 +30,7 @@ export class CallerReports {
     private readonly progress: CallerProgress,
   ) {
     this.#id = uuidFrom(connection.random);
-    this.#pauses = new RetryPauses({ minMs: REVISION_DELAY_MS, maxMs: REPEAT_MS }, connection.random);
+    this.#pauses = new RetryPauses({ minMs: REVISION_DELAY_MS, maxMs: PAUSE_MS_MAX }, connection.random);
     // A pool is a field and not a kind, because platforms of release 263d0b71 ignore an unknown field but reject an unknown kind.
     const pool = progress.pool && JSON.stringify(progress.pool);
     const fields = Object.entries({ ...progress.identity, kind: progress.kind, id: this.#id, pool });

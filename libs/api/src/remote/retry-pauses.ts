@@ -2,7 +2,7 @@ import { PlatformUnreachableError } from '@corral/platform-client';
 import { backoffMs, type BackoffLimits, jitteredMs } from '@corral/primitives';
 
 /** The longest pause, before its jitter. A subscriber that pauses for this long still has most of its time to live. */
-export const PAUSE_MS_MAX = 8000;
+export const PAUSE_MS_MAX = 4000;
 
 /**
  * The pauses between the attempts of a heartbeat, a report or a stream. Each timeout in a row doubles the pause, because a platform that

@@ -15,8 +15,8 @@ const RETRY_MS = 1000;
 
 /** How often the open connection of a subscriber without heartbeats renews its lease. */
 const ROUND_MS = 5000;
-/** The time to live of a connected subscriber. */
-export const SILENCE_MS = limits.presenceMs + ROUND_MS;
+/** The time to live of a subscriber that sends heartbeats counts from when the next one was due. */
+export const SILENCE_MS = limits.presenceMs + limits.heartbeatMs;
 /** A subscriber that has been silent for this long has missed a heartbeat. */
 const MISSED_HEARTBEAT_MS = limits.heartbeatMs + 3000;
 

@@ -5,6 +5,7 @@ import './leaks.suite.js';
 import './nest.suite.js';
 import './plain-clients.suite.js';
 import './processes.suite.js';
+import './recovery.suite.js';
 import './secrets.suite.js';
 import './spring.suite.js';
 import './stages.suite.js';

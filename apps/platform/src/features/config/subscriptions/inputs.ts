@@ -74,7 +74,7 @@ export class EffectiveQuery extends LongPollQuery {
   @FromWord()
   @FlagField({
     description:
-      'true: the subscriber calls POST …/subscribers/{instance}/heartbeat every 5 s, and is lost without that',
+      'true: the subscriber calls POST …/subscribers/{instance}/heartbeat every 12 s, and is lost without that',
     optional: true,
   })
   readonly heartbeats?: boolean;
@@ -104,7 +104,7 @@ export class SubscriptionQuery {
   @FromWord()
   @FlagField({
     description:
-      'true: the subscriber calls POST …/subscribers/{instance}/heartbeat every 5 s, and is lost without that',
+      'true: the subscriber calls POST …/subscribers/{instance}/heartbeat every 12 s, and is lost without that',
     optional: true,
   })
   readonly heartbeats?: boolean;
