@@ -22,7 +22,7 @@ const member = createServer((socket) =>
     .write(Buffer.alloc(1)),
 );
 // No ensemble will answer, so the start need not wait for one.
-jest.spyOn(InitialLoad.prototype, 'run').mockResolvedValue();
+jest.spyOn(InitialLoad.prototype, 'run').mockImplementation((_load, openPorts) => openPorts());
 let platform: RunningPlatform;
 let closing: Promise<void> | undefined;
 

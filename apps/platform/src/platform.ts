@@ -64,8 +64,9 @@ export async function startPlatformOn(
     try {
       const initialized = offLoop(application.init());
       const load = (): Promise<void> => initialized.then(() => loadFleet(application));
-      await Promise.all([initialized, application.get(InitialLoad).run(load)]);
-      return await offLoop(openPorts(built, listeners, log));
+      const open = (): Promise<RunningPlatform> => initialized.then(() => offLoop(openPorts(built, listeners, log)));
+      const [running] = await Promise.all([application.get(InitialLoad).run(load, open), initialized]);
+      return running;
     } catch (error) {
       await application.close();
       throw error;

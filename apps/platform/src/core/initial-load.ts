@@ -12,7 +12,7 @@ const LOAD_MS_MAX = 30_000;
  */
 export class InitialLoad {
   #isRunning = false;
-  #loaded: Promise<void> | undefined;
+  #served: Promise<void> | undefined;
   #delaysClientsUntilMs = -Infinity;
 
   constructor(
@@ -36,25 +36,35 @@ export class InitialLoad {
   /** Resolves when `delaysClients` has ended, for background work that would compete with the load and with the returning clients. */
   async clientsReturned(): Promise<void> {
     const { background } = this.ensemble.clock;
-    await this.#loaded;
+    await this.#served;
     if (this.delaysClients) await background.sleep(this.#delaysClientsUntilMs - background.nowMs());
   }
 
-  /** Resolves when the ports should open: after the load, or without an ensemble, so that the platform can say why it cannot serve. */
-  async run(load: () => Promise<unknown>): Promise<void> {
+  /** Calls `openPorts` after the load, or without an ensemble, so that the platform can say why it cannot serve. */
+  async run<T>(load: () => Promise<unknown>, openPorts: () => Promise<T>): Promise<T> {
     const { ensemble, log } = this;
     this.#isRunning = true;
     const connected = ensemble.client.connected();
-    this.#loaded = connected.then(() => this.#load(load)).catch(() => undefined);
-    try {
-      await ensemble.within(connected, CONNECT_MS_MAX);
-    } catch {
-      return log.warn('the ensemble is unreachable; requests are answered with 503 until it is reached');
-    }
-    await this.#loaded;
+    const loaded = connected.then(() => this.#load(load));
+    const warn = (): void =>
+      log.warn('the ensemble is unreachable; requests are answered with 503 until it is reached');
+    const opened = ensemble
+      .within(connected, CONNECT_MS_MAX)
+      .then(() => loaded, warn)
+      .then(openPorts);
+    this.#served = Promise.all([loaded, opened]).then(
+      ([startMs]) => {
+        const nowMs = ensemble.clock.nowMs();
+        this.#delaysClientsUntilMs = nowMs + (nowMs - startMs);
+      },
+      // The platform has stopped, or has failed to start.
+      () => void (this.#delaysClientsUntilMs = -Infinity),
+    );
+    return opened;
   }
 
-  async #load(load: () => Promise<unknown>): Promise<void> {
+  /** Resolves with the time at which the load began, whether or not it has succeeded. */
+  async #load(load: () => Promise<unknown>): Promise<number> {
     const { ensemble, log } = this;
     const startMs = ensemble.clock.nowMs();
     this.#delaysClientsUntilMs = Infinity;
@@ -69,12 +79,12 @@ export class InitialLoad {
       await ensemble.within(Promise.race([load(), interrupted]), LOAD_MS_MAX);
       log.info({ durationMs: Math.round(ensemble.clock.nowMs() - startMs) }, 'loaded the fleet');
     } catch (error) {
-      log.warn({ cause: String(error) }, 'failed to load the fleet before accepting clients');
+      if (ensemble.state !== 'closed')
+        log.warn({ cause: String(error) }, 'failed to load the fleet before accepting clients');
     } finally {
       stopListening();
-      const nowMs = ensemble.clock.nowMs();
-      this.#delaysClientsUntilMs = nowMs + (nowMs - startMs);
       this.#isRunning = false;
     }
+    return startMs;
   }
 }
