@@ -13,7 +13,7 @@ const CHART_MEMORY_MB = 1073;
 const SIMULTANEOUS_COUNT = 190;
 /** This many files come within 2 % of the 8 MiB that a scope may have. */
 const FILES_AT_LIMIT = 1220;
-const KEYS_PER_TRANSACTION = 40;
+const KEYS_PER_TRANSACTION = 55;
 
 const setting = (): string => randomBytes(12).toString('hex');
 const file = (): string => Array.from({ length: 170 }, (_, at) => `setting_${at} = ${setting()}`).join('\n');
@@ -48,9 +48,9 @@ async function measure(api: string, pid: number): Promise<Figure[]> {
     for (let each = 0; each < count; each += 1) await put(`${keys}/flag`, String(each));
     return (cpuTimeUs(pid) - beforeUs) / 1000 / count;
   };
-  await writeMs(await fill(api, 200, setting), 300);
+  await writeMs(await fill(api, 200, setting), 100);
   const figures: Figure[] = [];
-  for (const [value, few, writes] of [[setting, 100, 200] as const, [file, 30, 40] as const]) {
+  for (const [value, few, writes] of [[setting, 100, 50] as const, [file, 30, 20] as const]) {
     const fewMs = await writeMs(await fill(api, few, value), writes);
     const manyMs = await writeMs(await fill(api, 10 * few, value), writes);
     figures.push(
@@ -60,7 +60,7 @@ async function measure(api: string, pid: number): Promise<Figure[]> {
     );
   }
   const full = await fill(api, FILES_AT_LIMIT, file);
-  figures.push(figure('CPU of a write at the limit of 8 MiB', 'ms', await writeMs(full, 20)));
+  figures.push(figure('CPU of a write at the limit of 8 MiB', 'ms', await writeMs(full, 10)));
   const startMs = performance.now();
   await Promise.all(Array.from({ length: SIMULTANEOUS_COUNT }, (_, at) => put(`${full}/new/k${at}`, '1')));
   return [

@@ -9,7 +9,10 @@ import { limits } from '../limits.js';
 const COMPRESS_BYTES_MIN = 512;
 /** Compressing more blocks the event loop for over 10 ms. */
 const INLINE_CHARACTERS_MAX = 262_144;
-const BROTLI_QUALITY = 6;
+const BROTLI_QUALITY = { usual: 6, quick: 1 } as const;
+
+/** `quick` compresses less well, and suits a content that is soon replaced. */
+type Effort = keyof typeof BROTLI_QUALITY;
 
 /** How to find a content and how to read it. Stands in a release's record. */
 export interface ContentRef {
@@ -29,17 +32,29 @@ export interface EncodedContent {
   readonly bytes: Buffer;
 }
 
-/** Compresses where that helps, and names by hash. The same text always gives the same znodes. */
-export function encodeContent(text: string): EncodedContent {
+/** Compresses where that helps, and names by hash. The same text and effort always give the same znodes. */
+export function encodeContent(text: string, effort: Effort = 'usual'): EncodedContent {
   const plain = Buffer.from(text, 'utf8');
-  return encoded(plain, plain.length >= COMPRESS_BYTES_MIN ? brotliCompressSync(plain, optionsFor(plain)) : plain);
+  return encoded(
+    plain,
+    plain.length >= COMPRESS_BYTES_MIN ? brotliCompressSync(plain, optionsFor(plain, effort)) : plain,
+  );
 }
 
 /** The same, compressing a large text off the event loop. */
-export async function encodeLargeContent(text: string): Promise<EncodedContent> {
-  if (text.length <= INLINE_CHARACTERS_MAX) return encodeContent(text);
+export async function encodeLargeContent(text: string, effort: Effort = 'usual'): Promise<EncodedContent> {
+  if (text.length <= INLINE_CHARACTERS_MAX) return encodeContent(text, effort);
   const plain = Buffer.from(text, 'utf8');
-  return encoded(plain, await offLoop(promisify(brotliCompress)(plain, optionsFor(plain))));
+  return encoded(plain, await offLoop(promisify(brotliCompress)(plain, optionsFor(plain, effort))));
+}
+
+/** Returns the stored bytes of a known text, or `undefined` if the program that stored it has compressed it differently. */
+export async function reencodeContent(ref: ContentRef, text: string): Promise<EncodedContent | undefined> {
+  for (const effort of ['quick', 'usual'] as const) {
+    const content = await encodeLargeContent(text, effort);
+    if (content.ref.hash === ref.hash) return content;
+  }
+  return undefined;
 }
 
 function encoded(plain: Buffer, packed: Buffer): EncodedContent {
@@ -75,8 +90,11 @@ export function sha256(bytes: Uint8Array): string {
   return hash('sha256', bytes, 'hex');
 }
 
-function optionsFor(bytes: Buffer): BrotliOptions {
+function optionsFor(bytes: Buffer, effort: Effort): BrotliOptions {
   return {
-    params: { [constants.BROTLI_PARAM_QUALITY]: BROTLI_QUALITY, [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length },
+    params: {
+      [constants.BROTLI_PARAM_QUALITY]: BROTLI_QUALITY[effort],
+      [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length,
+    },
   };
 }

@@ -6,7 +6,7 @@ import { ensureScope } from '../../ensemble/ensure-znodes.js';
 import { currentReleaseWrites } from '../../ensemble/current-release-recovery.js';
 import type { ScopeReader, CurrentZnode } from '../../ensemble/scope-reader.js';
 import { IntegrityError } from '../../errors.js';
-import { type ContentRef, encodeContent } from '../../layout/content.js';
+import { type ContentRef, reencodeContent } from '../../layout/content.js';
 import { releasePath, removedPath, rolloutsPath } from '../../layout/paths.js';
 import { decodeCurrentRelease, encodeCurrentReleaseBackup, type CurrentRelease } from '../../layout/current-release.js';
 import {
@@ -132,8 +132,8 @@ export class Repairer {
     // Contents are written once, so any other version was written by hand.
     if (stat?.version === 0 && (ref.parts === 1 || stat.numChildren === ref.parts)) return;
     try {
-      const encoded = encodeContent(await this.#reader.content(scope, ref, inline, signal));
-      if (encoded.ref.hash !== ref.hash) return;
+      const encoded = await reencodeContent(ref, await this.#reader.content(scope, ref, inline, signal));
+      if (encoded === undefined) return;
       await writeContents(this.#client, paths, [encoded], signal);
       repaired.push(path);
     } catch (error) {

@@ -2,12 +2,13 @@ import { convertInBackground, rewriteSecrets, rewriteWorkOf } from '../../backgr
 import { Pace } from '../../background/pace.js';
 import type { TimeBudget } from '../../background/run-in-background.js';
 import { checkFlag, checkOneOf } from '../../check-value.js';
+import { KEY_TABLE, PROPERTIES_DOCUMENT } from '../../consul/key-table.js';
 import { type DocumentChange, type DocumentWrite, SOURCE_FORMATS } from '../../documents.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import { ENCRYPT_MARK, type EncryptableDocument } from '../../encryption/encrypted-document.js';
 import { isEncrypted, MASK } from '../../encryption/encrypted-value.js';
 import { InvalidInputError, NotFoundError, TooLargeError } from '../../errors.js';
-import { isLarge, parseInBackground, valueCache } from '../../ensemble/content-cache.js';
+import { isLarge, parseInBackground, textCache, valueCache } from '../../ensemble/content-cache.js';
 import type { CurrentZnode } from '../../ensemble/scope-reader.js';
 import { parseNewContent } from '../../formats/parse.js';
 import { type EncodedContent, encodeLargeContent } from '../../layout/content.js';
@@ -23,6 +24,8 @@ import type { DocumentChangeInfo } from '../types.js';
 
 /** For each document. */
 const WARNINGS_MAX = 10;
+/** A shorter document costs little to compress well. */
+const QUICK_CHARACTERS_MIN = 32_768;
 
 /** What a new release is to hold. */
 export interface Draft {
@@ -130,7 +133,11 @@ export async function prepareWrite(
   }
   const stored = await rewriteSecrets('encrypt', given, scope, keys, budget);
   const clear = encrypted ? (await rewriteSecrets('decrypt', stored, scope, keys, budget)).content : stored.content;
-  const encoded = await encodeLargeContent(stored.content);
+  // Every write of one of Consul's keys stores these documents again, and the next write reads them back.
+  const holdsKeys =
+    [KEY_TABLE, PROPERTIES_DOCUMENT].includes(given.name) && stored.content.length > QUICK_CHARACTERS_MIN;
+  const encoded = await encodeLargeContent(stored.content, holdsKeys ? 'quick' : 'usual');
+  if (holdsKeys) textCache.set(encoded.ref.hash, stored.content);
   const value = isLarge(format, clear)
     ? await parseInBackground({ how: 'new', format, content: clear, document: id }, budget)
     : parseNewContent(format, clear, id);

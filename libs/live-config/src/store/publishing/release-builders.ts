@@ -4,7 +4,7 @@ import type { TimeBudget } from '../../background/run-in-background.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { NotFoundError, TooLargeError } from '../../errors.js';
-import { type ContentRef, encodeContent, type EncodedContent, encodeLargeContent } from '../../layout/content.js';
+import { encodeContent, type EncodedContent, encodeLargeContent, reencodeContent } from '../../layout/content.js';
 import type { DocumentEntry, ReleaseRecord } from '../../layout/record.js';
 import { limits } from '../../limits.js';
 import { checkName, documentId, type Scope } from '../../names.js';
@@ -26,17 +26,11 @@ export function repeatRelease(
     const changed = new Set(changesBetween(base.documents, documents).map(documentId));
     const entries = documents.filter((entry) => changed.has(documentId(entry)));
     const contents = await Promise.all(
-      entries.map(async ({ content }) => reencoded(content, await reader.content(scope, content, {}, signal))),
+      entries.map(async ({ content }) => reencodeContent(content, await reader.content(scope, content, {}, signal))),
     );
     const draft = { documents, schemas, contents: contents.flatMap((content) => content ?? []) };
     return release === 0 ? draft : { ...draft, rollbackOf: release, sources: [release] };
   };
-}
-
-/** An old content ready to ride along again. Nothing when this program compresses it to other bytes than the one that stored it. */
-async function reencoded(ref: ContentRef, text: string): Promise<EncodedContent | undefined> {
-  const encoded = await encodeLargeContent(text);
-  return encoded.ref.hash === ref.hash ? encoded : undefined;
 }
 
 /** Checks what a schema is bound to: the name of a document, or `*`. @throws InvalidInputError | TooLargeError */
