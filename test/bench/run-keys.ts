@@ -62,10 +62,18 @@ async function measure(api: string, pid: number): Promise<Figure[]> {
   const full = await fill(api, FILES_AT_LIMIT, file);
   figures.push(figure('CPU of a write at the limit of 8 MiB', 'ms', await writeMs(full, 10)));
   const startMs = performance.now();
-  await Promise.all(Array.from({ length: SIMULTANEOUS_COUNT }, (_, at) => put(`${full}/new/k${at}`, '1')));
+  const burst = await Promise.allSettled(
+    Array.from({ length: SIMULTANEOUS_COUNT }, (_, at) => put(`${full}/new/k${at}`, '1')),
+  );
   return [
     ...figures,
-    figure(`${SIMULTANEOUS_COUNT} simultaneous writes at the limit, all accepted`, 'ms', performance.now() - startMs),
+    figure(`${SIMULTANEOUS_COUNT} simultaneous writes at the limit`, 'ms', performance.now() - startMs),
+    figure(
+      'share of those that failed',
+      '%',
+      (100 * burst.filter(({ status }) => status === 'rejected').length) / burst.length,
+      0,
+    ),
     figure('peak memory at the limit', 'MB', peakMemoryMb(pid), CHART_MEMORY_MB),
   ];
 }

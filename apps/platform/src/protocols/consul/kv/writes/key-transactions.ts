@@ -20,6 +20,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../../../core/core.tokens.js';
 import { Ensemble } from '../../../../core/ensemble/ensemble.js';
 import { unknownIfUnanswered } from '../../../../core/errors/problem-of.js';
+import { RequestQueue } from '../../../../core/limits/request-queue.js';
 import { type Caller, mayDo } from '../../../../core/security/access.js';
 import { actorOf } from '../../../../core/security/author.js';
 import { authorize } from '../../../../core/security/authorize.js';
@@ -59,6 +60,7 @@ export class KeyTransactions {
   @Inject(ConfigFeeds) private readonly feeds!: ConfigFeeds;
   @Inject(ReleaseLoader) private readonly loader!: ReleaseLoader;
   @Inject(ScopeTree) private readonly tree!: ScopeTree;
+  @Inject(RequestQueue) private readonly requests!: RequestQueue;
   readonly #joint: JointPublisher;
   readonly #queue = new WriteQueue((transaction) => this.#repeat(transaction));
 
@@ -81,8 +83,10 @@ export class KeyTransactions {
       const namespace = isOnTree(operation) ? namespaceOfKey(operation.key) : scopeOfKey(operation.key).namespace;
       if (namespace !== undefined) authorize(caller, isWrite(operation) ? 'writer' : 'reader', subjectOf(namespace));
     }
+    // A merged write gives up its place among the running writes, because it would keep out others that could join too.
+    const request = { checkWanted: () => call.checkConnected(), onMerged: () => this.requests.finished(call) };
     return this.ensemble.allowingWork({ deadline: this.ensemble.deadline() }, (signal) =>
-      this.#queue.run({ caller, operations, needsResults, signal }, () => call.checkConnected()),
+      this.#queue.run({ caller, operations, needsResults, signal }, request),
     );
   }
 

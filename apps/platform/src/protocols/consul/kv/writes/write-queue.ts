@@ -6,6 +6,7 @@ import { isOnTree, isWrite, type KeyOperation, type Outcome } from './key-operat
 
 /** A merged write is no larger than a transaction may be. */
 const MERGED_MAX = 128;
+const MERGED_LENGTH_MAX = 512 * 1024;
 /** These statuses blame a key or a value, and mean that nothing was stored. Any other failure holds for all writes of a release. */
 const REFUSALS: readonly number[] = [400, 413, 422];
 
@@ -17,9 +18,15 @@ export interface Transaction {
   readonly signal: AbortSignal;
 }
 
-interface Waiting extends Transaction {
+/** The request behind a transaction. */
+export interface WriteRequest {
   /** Throws if the caller has gone, whose write could otherwise replace a later one. */
   readonly checkWanted: () => void;
+  /** Called if the write has joined another, and so causes no release of its own. */
+  readonly onMerged: () => void;
+}
+
+interface Waiting extends Transaction, WriteRequest {
   readonly resolve: (outcome: Outcome) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -30,6 +37,8 @@ const isSingleWrite = ({ needsResults, operations }: Transaction): boolean =>
 /** A release has one author. The keys must differ, so that every value is validated and appears in the history. */
 const mayJoin = (batch: readonly Waiting[], { caller, operations }: Transaction): boolean =>
   batch.length < MERGED_MAX &&
+  batch.reduce((sum, each) => sum + each.operations[0]!.value.length, operations[0]!.value.length) <=
+    MERGED_LENGTH_MAX &&
   isDeepStrictEqual(batch[0]!.caller, caller) &&
   batch.every((each) => each.operations[0]!.key !== operations[0]!.key);
 
@@ -45,14 +54,17 @@ export class WriteQueue {
 
   constructor(private readonly commit: (transaction: Transaction) => Promise<Outcome>) {}
 
-  run(transaction: Transaction, checkWanted: () => void): Promise<Outcome> {
+  run(transaction: Transaction, request: WriteRequest): Promise<Outcome> {
     const scopes = transaction.operations.filter(isWrite).map(({ key }) => describeScope(scopeOfKey(key)));
     return new Promise((resolve, reject) => {
-      const waiting = { ...transaction, checkWanted, resolve, reject };
+      const waiting = { ...transaction, ...request, resolve, reject };
       const own = [waiting];
       if (isSingleWrite(transaction)) {
-        for (const [batch, scope] of this.#open)
-          if (scope === scopes[0] && mayJoin(batch, transaction)) return void batch.push(waiting);
+        for (const [batch, scope] of this.#open) {
+          if (scope !== scopes[0] || !mayJoin(batch, transaction)) continue;
+          batch.push(waiting);
+          return request.onMerged();
+        }
         this.#open.set(own, scopes[0]!);
       }
       void this.#inTurn(scopes, own);
