@@ -12,7 +12,6 @@ import {
   writeContexts,
 } from '../../contexts/context-file.js';
 import { outputOption, show } from '../../output/output-option.js';
-import { printLines } from '../../print-lines.js';
 import { tableOf } from '../../table.js';
 
 /** `corral context set|use|list|delete` */
@@ -23,13 +22,14 @@ export const context: DefineCommand = (group) => {
     .summary('choose the context for later commands')
     .argument('[name]', 'as "corral context list" shows it')
     .option('--none', 'use no context')
+    .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral context use --none'] }))
-    .action(async (name, { none = false }) => {
+    .action(async (name, { none = false, output }) => {
       if (none === (name !== undefined)) throw new UsageError('give either the name of a context or --none');
       const stored = readContexts();
       const line = name === undefined ? 'using no context' : `using ${name} (${addressOf(contextNamed(stored, name))})`;
       writeContexts({ ...stored, current: name });
-      await printLines([line]);
+      await show({ output }, { current: name }, () => [line]);
       if (name !== undefined) warnOfVariables();
     });
   group
@@ -56,13 +56,14 @@ export const context: DefineCommand = (group) => {
     .command('delete')
     .summary('forget a context and its credentials')
     .argument('<name>', 'as "corral context list" shows it')
+    .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral context delete staging'] }))
-    .action(async (name) => {
+    .action(async (name, options) => {
       const stored = readContexts();
       contextNamed(stored, name);
       const { [name]: _deleted, ...contexts } = stored.contexts;
       writeContexts({ contexts, current: stored.current === name ? undefined : stored.current });
-      await printLines([`deleted the context ${name}`]);
+      await show(options, { name }, () => [`deleted the context ${name}`]);
     });
 };
 
@@ -81,8 +82,9 @@ function defineSet(group: Command): void {
     .option('-s, --server <hosts>', 'the ensemble, for the commands that need it')
     .option('--auth-file <file>', 'credentials for the ensemble')
     .addOption(new Option('--from-env', 'save the CORRAL_ variables of this shell').conflicts(['url', 'server']))
+    .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral context set staging --url http://127.0.0.1:8181'] }))
-    .action(async (name, { authFile, caFile, certFile, fromEnv, server, tokenFile, url }) => {
+    .action(async (name, { authFile, caFile, certFile, fromEnv, output, server, tokenFile, url }) => {
       if (!/^[A-Za-z0-9][\w.-]{0,63}$/u.test(name))
         throw new UsageError('the name of a context must have only letters, digits, ".", "_" and "-"');
       const flags: NodeJS.ProcessEnv = {
@@ -97,7 +99,7 @@ function defineSet(group: Command): void {
       const saved = contextOf((variable) => flags[variable] ?? (fromEnv && process.env[variable]));
       const stored = readContexts();
       writeContexts({ ...stored, contexts: { ...stored.contexts, [name]: saved } });
-      await printLines([`saved the context ${name} (${addressOf(saved)})`]);
+      await show({ output }, { name, address: addressOf(saved) }, () => [`saved the context ${name} (${addressOf(saved)})`]);
     });
 }
 
