@@ -36,7 +36,7 @@ export class Commands {
   /** Collects the help of every command, by following the subcommands from `corral --help` as a user would. */
   async helps(path: readonly string[] = []): Promise<CommandHelp[]> {
     const { output: text } = await this.run([...path, '--help']);
-    const [, commands = ''] = /^(?:Commands|Services, .*):\n([^]*)/m.exec(text) ?? [];
+    const [, commands = ''] = /^(?:Commands|Everyday commands):\n([^]*)/m.exec(text) ?? [];
     const names = Array.from(commands.matchAll(/^ {2}([a-z][a-z-]*) /gm), ([, name = '']) => name);
     if (names.length === 0) {
       const [, examples = ''] = /^Examples:\n((?: {2}.*\n)*)/m.exec(text) ?? [];

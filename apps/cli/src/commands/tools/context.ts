@@ -99,7 +99,9 @@ function defineSet(group: Command): void {
       const saved = contextOf((variable) => flags[variable] ?? (fromEnv && process.env[variable]));
       const stored = readContexts();
       writeContexts({ ...stored, contexts: { ...stored.contexts, [name]: saved } });
-      await show({ output }, { name, address: addressOf(saved) }, () => [`saved the context ${name} (${addressOf(saved)})`]);
+      await show({ output }, { name, address: addressOf(saved) }, () => [
+        `saved the context ${name} (${addressOf(saved)})`,
+      ]);
     });
 }
 
