@@ -23,7 +23,7 @@ export interface ProfiledScope extends Scope {
   readonly profiles: readonly string[];
 }
 
-/** A scope that carries its profiles, as release 4de507f takes it. */
+/** A scope that carries its profiles, as release 0.1.0a takes it. */
 export interface Target {
   readonly namespace: string;
   readonly application: string;

@@ -27,7 +27,7 @@ export class Layout {
     return `${this.records(service)}/${kind}/${id}`;
   }
 
-  /** Where release 4de507f keeps the records of a service. Platforms keep a copy there for its libraries. */
+  /** Where release 0.1.0a keeps the records of a service. Platforms keep a copy there for its libraries. */
   legacyRecords(service: string): string {
     return `${this.stateRoot}/notes/${service}`;
   }

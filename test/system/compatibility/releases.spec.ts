@@ -28,7 +28,7 @@ import { rolloutsSuite } from './rollouts.suite.js';
 const PORTS = { first: 28_500, last: 28_599 };
 const NAME = 'shop';
 const { CORRAL_PLATFORM_DNS_PORT: _dns, ...PORTS_WITHOUT_DNS } = ANY_PORTS;
-/** Release d3729813 could store these oversized values. Later releases reject new ones. */
+/** Release 0.1.0b could store these oversized values. Later releases reject new ones. */
 const OVERSIZED = {
   scope: 'config/namespaces/oversized/applications/web',
   schema: {

@@ -19,7 +19,7 @@ import type { PresentScope } from './consul-scope.js';
 import type { ImportedDocument } from './imported-document.js';
 import { PRECEDENCE } from './preserve-values.js';
 
-/** An import by release 263d0b71 made these documents without a table of keys, so they only look like published ones. */
+/** An import by release 0.2.0 made these documents without a table of keys, so they only look like published ones. */
 const IMPORTED_DOCUMENTS = [PROPERTIES_DOCUMENT, PRECEDENCE];
 
 /**

@@ -1,4 +1,4 @@
-/** Spellings of release 4de507f and later ones keep working, but help and completion leave them out. A renamed command uses commander's `alias`. */
+/** Spellings of release 0.1.0a and later ones keep working, but help and completion leave them out. A renamed command uses commander's `alias`. */
 import { type Argument, type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 
 /** Adds a hidden flag that sets the value of another. */

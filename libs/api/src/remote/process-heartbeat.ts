@@ -11,7 +11,7 @@ import type { HeartbeatDto } from '../contract/registry/leases.js';
 import type { Connection } from './connection.js';
 import { routesOf } from './routes.js';
 
-/** Platforms of release 263d0b71 lack the route. It is tried again after this time, because they may have been upgraded. */
+/** Platforms of release 0.2.0 lack the route. It is tried again after this time, because they may have been upgraded. */
 const UNSUPPORTED_MS = 600_000;
 const NOT_RENEWED: RoleRenewal = { isRenewed: false };
 

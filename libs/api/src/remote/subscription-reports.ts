@@ -196,7 +196,7 @@ export class SubscriptionReports {
         preflight: this.#preflight,
       });
     } catch (error) {
-      // A platform of release 263d0b71 takes no counts, and must still learn what the process runs.
+      // A platform of release 0.2.0 takes no counts, and must still learn what the process runs.
       if (isProblem(remoteProblem(error), 'invalid-input')) {
         if (!this.#takesAbilities) this.#subscriber.requests.ask([]);
         this.#takesAbilities = false;

@@ -79,7 +79,7 @@ export interface ReplicaReport extends ReplicaState {
   readonly received?: { readonly token: number; readonly position: ReportedPosition };
   /** This field is set in maintenance mode, while the candidate only watches its database. */
   readonly watched?: WatchedDatabase;
-  /** What the candidate supports. The field is absent in the reports of release 263d0b71 and earlier, which support none of it. */
+  /** What the candidate supports. The field is absent in the reports of release 0.2.0 and earlier, which support none of it. */
   readonly abilities?: {
     readonly honorsReservations: boolean;
     readonly canWatch: boolean;

@@ -24,7 +24,7 @@ export interface ReleaseRecord extends ReleaseOrigin {
   readonly rollbackOf?: number | undefined;
   /** Released in stages: whether all subscribers got to see it is written in the current release alone. */
   readonly isGradual?: true;
-  /** The release that was in force until a removal, if this is the first one after it. `parent` is 0 then. Absent up to 14f5a8b7. */
+  /** The release that was in force until a removal, if this is the first one after it. `parent` is 0 then. Absent up to 0.1.0. */
   readonly removedRelease?: number;
   /** How the rollout of the release before ended, unless it was completed. The current release keeps only the last outcome. */
   readonly unfinishedBefore?: RolloutOutcome;

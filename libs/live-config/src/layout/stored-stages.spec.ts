@@ -14,7 +14,7 @@ const FLEET = Array.from({ length: 40 }, (_, i) => ({
   labels: { track: i % 2 === 0 ? 'canary' : 'stable' },
 }));
 
-/** The rule of every release up to 14f5a8b7. */
+/** The rule of every release up to 0.1.0. */
 function releasedSelects(stored: StageSelector, { instanceId, labels }: InstanceIdentity): boolean {
   if ('percent' in stored) return bucketOf(2, instanceId) < stored.percent;
   return Object.entries(stored.labels).every(([key, values]) => [values].flat().includes(labels[key]!));

@@ -1,5 +1,5 @@
 /**
- * Platforms of release 263d0b71 and earlier know no election for the jobs of this package. The one that has created an ephemeral znode
+ * Platforms of release 0.2.0 and earlier know no election for the jobs of this package. The one that has created an ephemeral znode
  * runs the job. The elected platform therefore takes that znode too, and waits while an earlier platform has it.
  */
 import { ErrorCode } from '@corral/model';

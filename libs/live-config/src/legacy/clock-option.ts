@@ -1,5 +1,5 @@
 /**
- * The `clock` options have had these shapes since release 4de507f. In them, `nowMs` is the wall clock, while everywhere else in Corral it
+ * The `clock` options have had these shapes since release 0.1.0a. In them, `nowMs` is the wall clock, while everywhere else in Corral it
  * is monotonic. They are therefore converted where an option is read, and no other code sees them.
  */
 import { systemTimers } from '@corral/client';
@@ -15,7 +15,7 @@ export interface Clock {
   after(ms: number, callback: () => void): () => void;
 }
 
-/** The clock of a store in release 4de507f. */
+/** The clock of a store in release 0.1.0a. */
 export interface WallClock {
   nowMs(): number;
   /** Resolves after `ms`, or rejects when the signal aborts. */

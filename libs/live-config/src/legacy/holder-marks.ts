@@ -1,5 +1,5 @@
 /**
- * Platforms of release 263d0b71 know no roll calls. Each names its session as the holder of the records of its subscribers, and marks that
+ * Platforms of release 0.2.0 know no roll calls. Each names its session as the holder of the records of its subscribers, and marks that
  * holder with a persistent and an ephemeral znode. When the ephemeral has been missing for 30 s, another of them ends the holder's records.
  *
  * Later platforms all name one common holder, and one of them keeps its marks. Earlier platforms therefore leave those records alone while

@@ -1,4 +1,4 @@
-/** Release 4de507f has exported this rule, so it stays. The controller no longer uses it: `StageJudge` decides by the evidence of canaries. */
+/** Release 0.1.0a has exported this rule, so it stays. The controller no longer uses it: `StageJudge` decides by the evidence of canaries. */
 import { GATE_TIMEOUT_MS_DEFAULT } from '../rollout/spec.js';
 import {
   type GateVerdict,

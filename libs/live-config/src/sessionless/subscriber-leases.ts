@@ -258,7 +258,7 @@ export class SubscriberLeases {
 
   async #isTimedAs(lease: string, { incarnation, path }: Leaseholder, known: Ack): Promise<boolean> {
     const { hosting } = known;
-    // Platforms before release 263d0b71 drop `hosting` when they write an acknowledgement.
+    // Platforms before release 0.2.0 drop `hosting` when they write an acknowledgement.
     if (hosting === undefined) return (known.incarnation ?? incarnation) === incarnation;
     if (this.#timedIdOf(path, known) !== lease) return false;
     return hosting.holder === this.#parts.holder || !(await this.#marks.otherLiveHolders()).has(hosting.holder);

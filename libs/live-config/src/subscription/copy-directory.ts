@@ -10,7 +10,7 @@ import type { EffectiveState } from './effective-snapshot.js';
 import { encodeCopy } from './local-copy.js';
 import type { LocalCopyStore } from './types.js';
 
-/** The file of a scope in a directory of local copies. Release 14f5a8b7 wrote what came from a platform to a `.json` file beside it. */
+/** The file of a scope in a directory of local copies. Release 0.1.0 wrote what came from a platform to a `.json` file beside it. */
 export function copyIn(directory: string, scope: ProfiledScope): LocalCopyStore {
   const name = join(directory, [scope.namespace, scope.application, ...scope.profiles].join('+'));
   const file = new FileCopy(`${name}.copy`);

@@ -27,7 +27,7 @@ describe('a local copy', () => {
     expect(decodeCopy(encodeCopy(copy, scope, keys), scope, ring, 'file')).toEqual(copy);
   });
 
-  // Written by release 4de507f: plain, and encrypted.
+  // Written by release 0.1.0a: plain, and encrypted.
   it.each([
     'Y29ycmFsLWNvbmZpZyAxIHBsYWluIGI1YjQ1MjczMzYwOTlmNzA4N2ZjNjc4MTk5ZjRjOGNiNDVmMTNkMWYzOTAzMTNmNjYzNzU0ZDZlNDljYzM0MGMKeyJ0YXJnZXQiOnsibmFtZXNwYWNlIjoic2hvcCIsImFwcGxpY2F0aW9uIjoiY2FydCIsInByb2ZpbGVzIjpbImRldiJdfSwic2F2ZWRBdE1zIjoxMjM0LCJzdGF0ZSI6eyJpc0NhbmRpZGF0ZSI6ZmFsc2UsImRlZmF1bHRzIjp7InJlbGVhc2UiOjEsImRvY3VtZW50cyI6W119LCJvd24iOnsicmVsZWFzZSI6NywiZG9jdW1lbnRzIjpbeyJuYW1lIjoibWFpbiIsImZvcm1hdCI6InRleHQiLCJjb250ZW50IjoiaGVsbG8iLCJoYXNoIjoiaCIsInNpemVCeXRlcyI6NSwiZW5jcnlwdGVkIjpmYWxzZX1dfX19',
     'Y29ycmFsLWNvbmZpZyAxIGFlcy1nY206azEgLQpjGBMKqZAu8ELO7VzopK7VDufwLCetkp+ReJFicPLxqwmOkR2xpviKSttHu6hYPqnCv7SP/MnqNrHdMChz+uer1LvrQK4yEPbJrVea2hj3FzNRoLT01rCjY44g2xrpVs0o7VPg7fY4+hxFtD0U5oB+6OD7V3Zyw5YCX8j2Q2jLCv8DTg27FCAkKZheN732g85DxR0Kjj/ZjCiurXghokjjhSJzcDCYjmqJtIUyksIqZAN4SLoWkyukpQlNV0XH4IT4yyRRA3IWZZnkzy0GL8AaUwhNubqtKsQqs9gidknuLDc4Z4+Q9Nukax2HUPITVu9Jhi6qp1P1HDF6u0Q9sZzMjsmWWoGn4Njsk+iKJyPq86MyVJNyaZoRlS4w0j1LcQJaAm0c2YSQ4JtPUhsiNDC5P4+Hr8DxS2oZ',

@@ -43,7 +43,7 @@ export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationSh
   /** @throws InvalidOptionError; ConfigUsageError if two methods are for the same group */
   onApplicationBootstrap(): void {
     const { connection, discovery, registrar } = this;
-    // Programs of release 263d0b71 that create the runner themselves pass a client.
+    // Programs of release 0.2.0 that create the runner themselves pass a client.
     const coordination = 'inTurn' in connection ? connection : new DirectCoordination(connection);
     const { host, incarnation, name } = this.identity ?? processOf(this.options);
     const role = { id: registrar.instanceId ?? name, incarnation, host };

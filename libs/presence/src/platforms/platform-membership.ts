@@ -6,7 +6,7 @@ import { hash32, whileConnected } from '@corral/recipes/internal';
 
 const RETRY_MS = 5000;
 
-/** Platforms of release 263d0b71 and earlier lack this mark. They know no roll calls, and each keeps the leases that name it. */
+/** Platforms of release 0.2.0 and earlier lack this mark. They know no roll calls, and each keeps the leases that name it. */
 const MARK = { knowsRollCalls: true };
 
 export interface PlatformDescription {

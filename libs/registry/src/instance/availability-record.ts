@@ -11,7 +11,7 @@ export interface AvailabilityRecord extends OperatorChange {
   readonly process: string;
   /** Who made the last change, for the timeline. */
   readonly by?: string;
-  /** Release 263d0b71 also stores the drains of evacuations here, so only a status with this mark is known to be an operator's. */
+  /** Release 0.2.0 also stores the drains of evacuations here, so only a status with this mark is known to be an operator's. */
   readonly isOperators?: true | undefined;
 }
 

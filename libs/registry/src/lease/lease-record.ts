@@ -12,7 +12,7 @@ import { encodeInstance, instanceFrom, type RegisteredInstance, withHealth } fro
 export interface LeaseRecord {
   readonly instance: RegisteredInstance;
   readonly ttlMs: number;
-  /** The platform that has granted or renewed the lease. Only release 263d0b71 and earlier ones read it; see `legacy/earlier-keepers.ts`. */
+  /** The platform that has granted or renewed the lease. Only release 0.2.0 and earlier ones read it; see `legacy/earlier-keepers.ts`. */
   readonly keeper: string;
   /** The grace of a drain in progress. The lease ends this long after a platform first sees the field. */
   readonly drainGraceMs?: number | undefined;
@@ -26,7 +26,7 @@ export interface LeaseRecord {
   readonly source?: string | undefined;
   /** Set if a request that named the lease has set the single status. An enable then leaves it alone, because the process has spoken. */
   readonly isStatusFromHolder?: true | undefined;
-  /** Release 263d0b71 sets this when half of the time has passed without a renewal. The next renewal removes it. */
+  /** Release 0.2.0 sets this when half of the time has passed without a renewal. The next renewal removes it. */
   readonly isSilent?: true | undefined;
 }
 

@@ -24,7 +24,7 @@ export function kill({ ensemble }: RegistryStage, { client }: Actor): void {
   ensemble.expire(client);
 }
 
-/** Lists a client as a platform of release 263d0b71, under the id `earlier`. */
+/** Lists a client as a platform of release 0.2.0, under the id `earlier`. */
 export async function listAsEarlierPlatform(stage: RegistryStage, client: Client): Promise<void> {
   await stage.result(client.create('/corral/registry/platforms/earlier', '{}', { mode: 'ephemeral' }));
   await stage.ensemble.settle();

@@ -1,4 +1,4 @@
-/** Writes the records of platforms about instances. Each has a copy where the libraries of release 4de507f read it. */
+/** Writes the records of platforms about instances. Each has a copy where the libraries of release 0.1.0a read it. */
 import { type Client, MultiError, NoNodeError, ops } from '@corral/client';
 import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
 import type { Layout, RecordKey } from '../layout.js';

@@ -32,7 +32,7 @@ export interface StaggerOptions {
  * Limits how many replicas restart at once. Replicas are the instances of the service, or else the subscribers of the application.
  *
  * Each restarting replica holds either the lock `restart.GROUP` or a permit of the semaphore with that name, which has one permit less
- * than the limit. Agents of release 14f5a8b7 hold that lock for their whole restart, so they count towards the limit too.
+ * than the limit. Agents of release 0.1.0 hold that lock for their whole restart, so they count towards the limit too.
  */
 export class Stagger {
   readonly #options: StaggerOptions;

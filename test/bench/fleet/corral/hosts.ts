@@ -11,7 +11,7 @@ import type { CorralSubscriber } from './subscriber.js';
 
 /** The timeout of a heartbeat, in intervals, as in `LeasedRegistration`. */
 const TIMEOUT_INTERVALS = 1.3;
-/** The drain settings with which `corral run` registers. Platforms of release 263d0b71 reject them. */
+/** The drain settings with which `corral run` registers. Platforms of release 0.2.0 reject them. */
 const DRAIN = { minMs: 5000, activity: 'unknown' };
 
 /** What the hosts of one fleet share. */

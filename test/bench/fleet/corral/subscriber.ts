@@ -70,7 +70,7 @@ export class CorralSubscriber implements Subscriber {
     this.#caller.close();
   }
 
-  /** Platforms of release 263d0b71 reject `heartbeats`. A subscriber asks for them again after each outage, as the real one does. */
+  /** Platforms of release 0.2.0 reject `heartbeats`. A subscriber asks for them again after each outage, as the real one does. */
   async #watch(path: string): Promise<void> {
     const { route } = this.#caller;
     const { sparesPlatforms } = route.network.rules;

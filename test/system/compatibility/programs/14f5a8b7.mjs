@@ -1,5 +1,5 @@
 /**
- * A service as it is written against release 14f5a8b7: `14f5a8b7.mjs HOSTS NAME COPY-FILE`. It stores data under NAME, and then prints what it
+ * A service as it is written against release 0.1.0: `14f5a8b7.mjs HOSTS NAME COPY-FILE`. It stores data under NAME, and then prints what it
  * sees. Never adapt it to a later API.
  */
 import { once } from 'node:events';

@@ -1,5 +1,5 @@
 /**
- * A service as it is written against release 263d0b71: `263d0b71.mjs HOSTS NAME COPY-FILE`. It stores data under NAME, and then prints what it
+ * A service as it is written against release 0.2.0: `263d0b71.mjs HOSTS NAME COPY-FILE`. It stores data under NAME, and then prints what it
  * sees. Never adapt it to a later API.
  */
 import { once } from 'node:events';

@@ -1,5 +1,5 @@
 /**
- * A service as it is written against release 4de507f: `4de507f.mjs HOSTS NAME COPY-FILE`. It stores data under NAME, and then prints what it
+ * A service as it is written against release 0.1.0a: `4de507f.mjs HOSTS NAME COPY-FILE`. It stores data under NAME, and then prints what it
  * sees. Never adapt it to a later API.
  */
 import { stdout } from 'node:process';

@@ -1,5 +1,5 @@
 /**
- * A service as it is written against release d1a46699: `d1a46699.mjs HOSTS NAME COPY-FILE`. It stores data under NAME, and then prints what it
+ * A service as it is written against release 0.3.0: `d1a46699.mjs HOSTS NAME COPY-FILE`. It stores data under NAME, and then prints what it
  * sees. Never adapt it to a later API.
  */
 import { once } from 'node:events';

@@ -42,7 +42,7 @@ const REFUSED_OF_CHECK = {
   AliasNode: 'other',
   AliasService: 'other',
 };
-/** Release 263d0b71 accepted these, although Corral cannot honour them. */
+/** Release 0.2.0 accepted these, although Corral cannot honour them. */
 const IGNORED_OF_SERVICE = {
   Proxy: { Expose: { Checks: true } },
   Namespace: 'team',
@@ -117,7 +117,7 @@ describe("a field of Consul's definitions", () => {
       await caller.register({ Check: { ...TTL, ID: 'own', OutputMaxSize: 131_072 } });
       await caller.put('agent/check/warn/own?note=overloaded');
       expect(await checks()).toMatchObject([{ CheckID: 'own', Status: 'warning', Output: 'overloaded' }]);
-      // A program that was written against release 263d0b71 reports to the default id, and may give several checks the same ID.
+      // A program that was written against release 0.2.0 reports to the default id, and may give several checks the same ID.
       expect(await caller.register({ ID: 'web-2', Check: { ...TTL, ID: 'own' } })).toBe(200);
       await caller.put('agent/service/deregister/web-2');
       await caller.put('agent/check/pass/service:web');

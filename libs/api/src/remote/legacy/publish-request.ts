@@ -1,7 +1,7 @@
 import { checkWait } from '@corral/live-config/internal';
 import type { PublishDto } from '../../contract/config/release-inputs.js';
 
-/** Platforms of release 14f5a8b7 have no defaults for `wait`, and require the admin role for empty `schemas` too. */
+/** Platforms of release 0.1.0 have no defaults for `wait`, and require the admin role for empty `schemas` too. */
 export function forEarlierPlatforms({ schemas, wait, ...input }: Pick<PublishDto, 'schemas' | 'wait'>): object {
   return {
     ...input,

@@ -3,7 +3,7 @@ import type { RegisterDto } from '../../contract/registry/inputs.js';
 import { rejectsIncarnation } from './rejected-fields.js';
 
 /**
- * Platforms reject fields that they do not know. Release 263d0b71 rejects `drain` and `hostAddresses`, and release 14f5a8b7 also rejects
+ * Platforms reject fields that they do not know. Release 0.2.0 rejects `drain` and `hostAddresses`, and release 0.1.0 also rejects
  * `host` and `incarnation`. The registration is then repeated without those fields.
  */
 export async function registerCompatibly<Result>(

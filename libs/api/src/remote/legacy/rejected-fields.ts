@@ -1,6 +1,6 @@
 import { isProblem } from '../../contract/problem.js';
 
-/** Platforms of release 14f5a8b7 reject the fields that they do not know. The request must be repeated without them. */
+/** Platforms of release 0.1.0 reject the fields that they do not know. The request must be repeated without them. */
 export function rejectsIncarnation(error: unknown): boolean {
   return (
     isProblem(error, 'invalid-input') &&

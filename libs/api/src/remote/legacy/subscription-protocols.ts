@@ -1,6 +1,6 @@
 import { isProblem } from '../../contract/problem.js';
 
-/** Platforms of release 263d0b71 take no heartbeats, and those of 14f5a8b7 have only the watch. */
+/** Platforms of release 0.2.0 take no heartbeats, and those of 0.1.0 have only the watch. */
 export type Protocol = 'heartbeats' | 'events' | 'watch';
 
 /** Returns the protocol to fall back to, if the error shows that the platform is of an earlier release. */

@@ -156,7 +156,7 @@ export class RemoteRoles {
       signal,
       open: () => watchUsers({ kind, name, ...user }, { signal }),
       onError: (error) => {
-        // Platforms of release 263d0b71 lack the route.
+        // Platforms of release 0.2.0 lack the route.
         if (isProblem(error, 'not-found')) unsupported.abort();
         return unsupported.signal.aborted;
       },

@@ -1,5 +1,5 @@
 /**
- * This class supports platforms of release 263d0b71 and earlier, which have no roll calls. There, the platform that a record names as its
+ * This class supports platforms of release 0.2.0 and earlier, which have no roll calls. There, the platform that a record names as its
  * keeper ends the lease, and learns of renewals elsewhere only from writes of that record. While such a platform runs, a renewal is
  * therefore confirmed from memory only if the record names a platform that takes part in roll calls.
  */

@@ -6,7 +6,7 @@ import { onceForEach } from '../../../core/feeds/once-for-each.js';
 export interface AgentCheck {
   readonly id: string;
   /**
-   * The `ID` of a check within a service's registration, under which the check is shown. Release 263d0b71 ignored that field, so programs
+   * The `ID` of a check within a service's registration, under which the check is shown. Release 0.2.0 ignored that field, so programs
    * that were written against it report to the default `id`. Both ids therefore refer to the check.
    */
   readonly alias?: string | undefined;

@@ -13,7 +13,7 @@ export interface Notes {
   readonly timelineMax: number;
   /** See `Configuration.clientRulesHash`. Agents of earlier releases do not send it. */
   readonly clientRulesHash?: string;
-  /** Agents of release 263d0b71 and earlier do not send these hashes. */
+  /** Agents of release 0.2.0 and earlier do not send these hashes. */
   readonly settingHashes?: SettingHashes;
 }
 

@@ -6,7 +6,7 @@ import type { ArchiveProgress } from './archive-progress.js';
 export interface DriverState {
   /** The role that the agent last gave the server. */
   readonly role?: 'primary' | 'standby';
-  /** The database system that `archive` and `timelineMax` are about. Release 263d0b71 does not record it. */
+  /** The database system that `archive` and `timelineMax` are about. Release 0.2.0 does not record it. */
   readonly system?: string;
   /** Whether something other than the agent has promoted this standby. */
   readonly isStray?: boolean;

@@ -1,5 +1,5 @@
 /**
- * The controllers of releases up to 263d0b71 store why a rollout ended only as a sentence, which includes a subscriber's error. That error
+ * The controllers of releases up to 0.2.0 store why a rollout ended only as a sentence, which includes a subscriber's error. That error
  * may quote a value, and the timeline must hold none.
  */
 export function withoutError(reason: string): string {

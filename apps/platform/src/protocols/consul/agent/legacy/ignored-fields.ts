@@ -5,7 +5,7 @@ import type { Fields } from '../fields.js';
 const FIELDS_MAX = 16;
 
 /**
- * Release 263d0b71 accepted many fields without reading them, and programs that send those must keep working. This class collects the ones
+ * Release 0.2.0 accepted many fields without reading them, and programs that send those must keep working. This class collects the ones
  * of a request that Corral cannot honour, so that the platform can warn of them instead of refusing the request.
  */
 export class IgnoredFields {

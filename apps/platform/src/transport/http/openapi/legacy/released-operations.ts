@@ -1,5 +1,5 @@
 /**
- * The OpenAPI document of release 263d0b71, as far as generators turn it into the signatures of a client. They
+ * The OpenAPI document of release 0.2.0, as far as generators turn it into the signatures of a client. They
  * give a method its arguments in the order of the parameters. Most parameters are strings, so a program would still compile after two of
  * them had changed places, and then call the wrong service.
  */
