@@ -26,6 +26,15 @@ it('reads an escaped character of two code units', () => {
   expect([...linesOf('\\😀=\\😀x')]).toEqual([['😀', '😀x']]);
 });
 
+it('reads a long value as it reads a short one', () => {
+  const pieces = ['\\', '"', 'b', 'n', 'u0041', '/', ' ', '\t', '\n', '\r', '😀'];
+  const pairs = pieces.flatMap((one) => pieces.map((other) => one + other));
+  const padding = 'x'.repeat(600);
+  const read = (start: string, end: string): string => JSON.stringify([...linesOf(`a=${start}${end}\nnext=1\n`)]);
+  const ends = pairs.flatMap((pair) => pieces.map((piece) => pair + piece));
+  expect(ends.filter((end) => read(padding, end).replace(padding, 'x') !== read('x', end))).toEqual([]);
+});
+
 it('finds the stored bytes of a text again, with either effort', async () => {
   const text = Array.from({ length: 500 }, (_, at) => `key${at}=${at * at}`).join('\n');
   const both = [encodeContent(text), encodeContent(text, 'quick')];

@@ -46,8 +46,7 @@ export function encryptDocument(
     decryptText(document.content, place, ring());
     return document;
   }
-  const secrets = document.format === 'properties' ? MAY_HAVE_SECRETS_IN_PROPERTIES : MAY_HAVE_SECRETS;
-  if (!secrets.test(document.content)) return document;
+  if (!mayHaveSecrets(document)) return document;
   const content = rewriteStrings(document.format, document.content, documentId(document), (text, pointer) => {
     if (text.startsWith(ENCRYPT_MARK)) return encryptText(text.slice(ENCRYPT_MARK.length), place + pointer, ring());
     if (isEncrypted(text) && keys !== undefined) decryptText(text, place + pointer, keys);
@@ -123,5 +122,7 @@ export function placeOf(scope: Scope, document: DocumentKey): string {
 
 /** Whether encrypting or decrypting the document has anything to do. */
 export function mayHaveSecrets({ format, content, encrypted }: EncryptableDocument): boolean {
-  return encrypted || (format === 'properties' ? MAY_HAVE_SECRETS_IN_PROPERTIES : MAY_HAVE_SECRETS).test(content);
+  if (encrypted || format !== 'properties') return encrypted || MAY_HAVE_SECRETS.test(content);
+  // A search for a fixed text is far faster than the pattern, and rules out most large documents.
+  return (content.includes('{') || content.includes('u007')) && MAY_HAVE_SECRETS_IN_PROPERTIES.test(content);
 }

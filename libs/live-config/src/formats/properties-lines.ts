@@ -11,6 +11,9 @@ export interface PropertyLine {
   readonly valueEnd: number;
 }
 
+const LONG_VALUE_LENGTH = 512;
+const LONG_VALUE_LENGTH_MAX = 1024 * 1024;
+
 const BLANK = /[ \t\f]*/uy;
 // These two have no flag `u`, with which a pattern would move back into a surrogate pair that follows a backslash.
 const PLAIN_IN_KEY = /[^\\\r\n=: \t\f]*/y;
@@ -41,8 +44,41 @@ function readLine(text: string, offset: number, document: string): PropertyLine 
   const key = readText(text, offset, document, true);
   let at = skipBlankAndContinuation(text, key.end);
   if (text[at] === '=' || text[at] === ':') at = skipBlankAndContinuation(text, at + 1);
+  const long = longValueAt(text, at);
+  if (long !== undefined) {
+    // An edit needs only the keys of the other lines, so a long value is decoded when it is read.
+    return {
+      key: key.text,
+      get value(): string {
+        return decodeAsJson(long) ?? readText(text, at, document, false).text;
+      },
+      offset,
+      valueStart: at,
+      valueEnd: at + long.length,
+    };
+  }
   const value = readText(text, at, document, false);
   return { key: key.text, value: value.text, offset, valueStart: at, valueEnd: value.end };
+}
+
+/** Returns the characters of a value if it is long, and plainly ends at the next line feed. */
+function longValueAt(text: string, at: number): string | undefined {
+  // The search is bounded, because a file with other line endings would be searched to its end for every line.
+  const start = text.slice(at, at + LONG_VALUE_LENGTH);
+  if (start.includes('\n') || start.includes('\r') || start.length < LONG_VALUE_LENGTH) return undefined;
+  const rest = text.slice(at, at + LONG_VALUE_LENGTH_MAX);
+  const written = rest.slice(0, Math.max(0, rest.indexOf('\n')));
+  return written === '' || written.includes('\r') || written.endsWith('\\') ? undefined : written;
+}
+
+/** The parser of JSON is several times faster, and agrees on every escape that it accepts except `\b`. */
+function decodeAsJson(written: string): string | undefined {
+  if (written.includes('\\b')) return undefined;
+  try {
+    return JSON.parse(`"${written.replaceAll('"', '\\"')}"`) as string;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Reads up to the end of the line, or, for a key, up to what ends a key. */

@@ -9,7 +9,7 @@ import { limits } from '../limits.js';
 const COMPRESS_BYTES_MIN = 512;
 /** Compressing more blocks the event loop for over 10 ms. */
 const INLINE_CHARACTERS_MAX = 262_144;
-const BROTLI_QUALITY = { usual: 6, quick: 1 } as const;
+const BROTLI_QUALITY = { usual: 6, quick: 0 } as const;
 
 /** `quick` compresses less well, and suits a content that is soon replaced. */
 type Effort = keyof typeof BROTLI_QUALITY;

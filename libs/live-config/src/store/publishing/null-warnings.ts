@@ -18,7 +18,8 @@ export async function nullWarnings(
   inherited: readonly EncryptableDocument[],
   context: SecretsContext,
 ): Promise<string[]> {
-  const names = /null|~/iu.test(document.content) ? namesWith(null, treeOf(document)) : [];
+  const names =
+    document.format !== 'properties' && /null|~/iu.test(document.content) ? namesWith(null, treeOf(document)) : [];
   if (names.length === 0) return [];
   const weaker = base.documents.filter(({ name, profile }) =>
     profile === document.profile ? name < document.name : profile === undefined,
