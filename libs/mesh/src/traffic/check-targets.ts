@@ -1,5 +1,5 @@
-import { policiesIn, routeTargets } from './targets.js';
-import type { TrafficConfig } from './traffic.js';
+import { escaped, isSameJson, policiesIn, routeTargets } from './targets.js';
+import type { Route, TrafficConfig } from './traffic.js';
 
 /** A mistake in the documents. */
 export interface TrafficIssue {
@@ -19,19 +19,38 @@ export type VersionsOf = (service: string) => ReadonlySet<string> | undefined;
 export function checkTargets(
   config: TrafficConfig,
   versionsOf: VersionsOf,
-  before?: TrafficConfig,
+  before: TrafficConfig = {},
 ): readonly TrafficIssue[] {
   const issues: TrafficIssue[] = emptyShares(config);
+  const covered = coveredShares(config, before, versionsOf);
   for (const { path, service, version } of routeTargets(config, before)) {
     const versions = versionsOf(service);
     if (versions === undefined) {
       issues.push({ path, message: `must lead to a registered service, and there is no "${service}"` });
-    } else if (version !== undefined && !versions.has(version)) {
+    } else if (version !== undefined && !versions.has(version) && !covered.includes(path)) {
       const known = [...versions].sort().join(', ') || 'none';
       issues.push({ path, message: `must be a version that instances of "${service}" run: ${known}` });
     }
   }
   return issues;
+}
+
+/**
+ * Returns the paths of the shares that need no instance. A version that the route has called before is no misspelling, and a running one
+ * takes its calls. So a rollback can lower the share of a version that has crashed.
+ */
+function coveredShares(config: TrafficConfig, before: TrafficConfig, versionsOf: VersionsOf): string[] {
+  const earlier = policiesIn(before);
+  const withShare = ({ versions = {} }: Partial<Route>): string[] =>
+    Object.keys(versions).filter((name) => versions[name]! > 0);
+  const identityOf = ({ match, service }: Partial<Route>): object => ({ match, service });
+  return policiesIn(config).flatMap(({ path, policy, service }) => {
+    if (!withShare(policy).some((name) => versionsOf(policy.service ?? service)?.has(name))) return [];
+    const old = earlier.find(
+      (each) => each.service === service && isSameJson(identityOf(each.policy), identityOf(policy)),
+    );
+    return withShare(old?.policy ?? {}).map((name) => `${path}/versions/${escaped(name)}`);
+  });
 }
 
 function emptyShares(config: TrafficConfig): TrafficIssue[] {

@@ -56,7 +56,7 @@ export function routeTargets(config: TrafficConfig, before: TrafficConfig = {}):
 }
 
 /** Compares two values, whatever the order of their keys. */
-function isSameJson(one: unknown, other: unknown): boolean {
+export function isSameJson(one: unknown, other: unknown): boolean {
   if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null) return one === other;
   return Object.keys({ ...one, ...other }).every((key) => isSameJson(Reflect.get(one, key), Reflect.get(other, key)));
 }

@@ -79,6 +79,14 @@ describe('a traffic policy', () => {
     expect(answers.map(({ status }) => status)).toEqual([201, 201, 201, 422, 422, 422]);
   });
 
+  it('can be rolled back to a smaller share for a version that has crashed', async () => {
+    await startCanary('shop-tea');
+    await publish(policy('shop-tea', { versions: { v1: 50, v2: 50 } }));
+    await two.apis[0].send('DELETE', `${instances('shop-tea')}/v2`);
+    const answer = await two.apis[0].send('POST', `${NAMESPACE}/applications/mesh/releases/1/rollback`, {});
+    expect(answer.body).toMatchObject({ release: { rollbackOf: 1 } });
+  });
+
   it('names the callers that will not follow it, in its plan and in its release', async () => {
     for (const service of ['shop-tea', 'shop-till']) await startCanary(service);
     const headers = { authorization: 'Bearer team', 'corral-caller': 'id=a&name=web-1&service=shop-web&pool={}' };
