@@ -25,14 +25,9 @@ describe("simultaneous writes to keys of Consul's API", () => {
 
   it('fail only if they are at fault themselves', async () => {
     await publish([yaml('port: 80')], 'till', { schemas: { main: { properties: { port: { type: 'integer' } } } } });
-    const writes = [
-      ...many(3),
-      put('port', 'none'),
-      put('stale?cas=7', 'x'),
-      put('lock?cas=0', 'a'),
-      put('lock?cas=0', 'b'),
-    ];
-    expect(await answersOf(writes)).toEqual(['true', 'true', 'true', 422, 'false', 'true', 'false']);
+    expect(await answersOf([...many(2), put('port', 'none')])).toEqual(['true', 'true', 422]);
+    const writes = [...many(3), put('stale?cas=7', 'x'), put('lock?cas=0', 'a'), put('lock?cas=0', 'b')];
+    expect(await answersOf(writes)).toEqual(['true', 'true', 'true', 'false', 'true', 'false']);
     expect(Object.values(await values('shop/till/'))).toEqual(['0', '1', '2', 'a', '80']);
   });
 });
