@@ -31,7 +31,7 @@ export function definePromoteKeys(parent: Command): void {
     .addHelpText(
       'after',
       notes({
-        examples: ['corral config promote-keys shop/web outlet/web name'],
+        examples: ['corral config promote-keys shop/web outlet/web port'],
         exitCodes: { [ExitCode.awaitsApproval]: 'the change waits for approval' },
       }),
     )
