@@ -1,6 +1,6 @@
 /** Stores the user's contexts. A context is a named set of the variables with which commands connect. */
 import { errorCodeOf } from '@corral/primitives';
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { CommandFailedError, UsageError } from '../command.js';
@@ -46,12 +46,13 @@ export function readContexts(): Contexts {
 }
 
 /** Replaces the file at once, with one that only its owner can read. */
-export function writeContexts(contexts: Contexts): void {
-  const [file, next] = [fileOf(), `${fileOf()}.${process.pid}`];
+export async function writeContexts(contexts: Contexts): Promise<void> {
+  // Every command reads the contexts, and none should wait for this package to load.
+  const { replaceFile } = await import('@corral/storage');
+  const file = fileOf();
   try {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-    writeFileSync(next, `${JSON.stringify(contexts, undefined, 2)}\n`, { mode: 0o600, flush: true });
-    renameSync(next, file);
+    replaceFile(file, Buffer.from(`${JSON.stringify(contexts, undefined, 2)}\n`), 0o600);
   } catch (error) {
     throw new CommandFailedError(`failed to write ${file}: ${(error as Error).message}`);
   }

@@ -28,7 +28,7 @@ export const context: DefineCommand = (group) => {
       if (none === (name !== undefined)) throw new UsageError('give either the name of a context or --none');
       const stored = readContexts();
       const line = name === undefined ? 'using no context' : `using ${name} (${addressOf(contextNamed(stored, name))})`;
-      writeContexts({ ...stored, current: name });
+      await writeContexts({ ...stored, current: name });
       await show({ output }, { current: name }, () => [line]);
       if (name !== undefined) warnOfVariables();
     });
@@ -62,7 +62,7 @@ export const context: DefineCommand = (group) => {
       const stored = readContexts();
       contextNamed(stored, name);
       const { [name]: _deleted, ...contexts } = stored.contexts;
-      writeContexts({ contexts, current: stored.current === name ? undefined : stored.current });
+      await writeContexts({ contexts, current: stored.current === name ? undefined : stored.current });
       await show(options, { name }, () => [`deleted the context ${name}`]);
     });
 };
@@ -98,7 +98,7 @@ function defineSet(group: Command): void {
       };
       const saved = contextOf((variable) => flags[variable] ?? (fromEnv && process.env[variable]));
       const stored = readContexts();
-      writeContexts({ ...stored, contexts: { ...stored.contexts, [name]: saved } });
+      await writeContexts({ ...stored, contexts: { ...stored.contexts, [name]: saved } });
       await show({ output }, { name, address: addressOf(saved) }, () => [
         `saved the context ${name} (${addressOf(saved)})`,
       ]);
