@@ -51,7 +51,7 @@ describe('a service over gRPC', () => {
             total: 200,
             failed: workers === 13 ? 100 : 0,
           }));
-        } else [applied.revision, workers] = [revision, JSON.parse(valuesJson).workers];
+        } else [applied.revision, workers] = [revision, JSON.parse(String(valuesJson)).workers];
         stream.write({ applied });
       });
     }

@@ -5,10 +5,10 @@ import { createConfig, lintFromString } from '@redocly/openapi-core';
 import type { Body } from '../support/http-api.js';
 import { VirtualStage } from '../support/virtual-stage.js';
 
-const objectsIn = (node: unknown): Body[] =>
-  typeof node === 'object' && node !== null
-    ? [node, ...Object.values({ ...node, example: undefined }).flatMap(objectsIn)]
-    : [];
+function objectsIn(node: unknown): Record<string, Body>[] {
+  if (typeof node !== 'object' || node === null) return [];
+  return [node, ...Object.values({ ...node, example: undefined }).flatMap(objectsIn)];
+}
 
 describe('the OpenAPI document', () => {
   let document: Body;

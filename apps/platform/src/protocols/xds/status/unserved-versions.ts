@@ -49,7 +49,7 @@ const clustersOf = ({ services = {} }: TrafficConfig): ReadonlySet<string> =>
 async function readPolicies(store: ConfigStore, namespace: string, signal: AbortSignal): Promise<TrafficConfig> {
   try {
     const { values } = await store.effective({ namespace, application: TRAFFIC_APPLICATION }, { signal });
-    return 'services' in values && (await loadTrafficCheck())(values).length === 0 ? (values as TrafficConfig) : {};
+    return 'services' in values && (await loadTrafficCheck())(values).length === 0 ? values : {};
   } catch (error) {
     if (error instanceof LiveConfigError) return {};
     throw error;
