@@ -17,6 +17,11 @@ import { PAUSE_MS_MAX, RetryPauses } from './retry-pauses.js';
 const WATCH_RETRY = { minMs: 500, maxMs: PAUSE_MS_MAX };
 const check = valueChecks(invalidField);
 
+export interface ResumeOptions extends WatchOptions {
+  /** Resume after the last event through any outage. This requires revisions that identify their content, even in a rebuilt cluster. */
+  readonly keepsRevision?: true;
+}
+
 interface StreamEvent {
   readonly id?: string | undefined;
   readonly data: object;
@@ -62,10 +67,10 @@ export class Connection {
 
   /**
    * Yields the events of a stream, and repeats the last one when it becomes stale or current. An outage before the first event is an error.
-   * After a later outage, the stream resumes after its last event.
+   * After a later outage, the stream begins again with the whole state, unless it `keepsRevision`.
    */
   async *watch<Event extends StreamEvent>(
-    { onStale, signal }: WatchOptions,
+    { keepsRevision, onStale, signal }: ResumeOptions,
     open: (options: Required<WatchOptions> & { readonly lastEventId: string | undefined }) => AsyncIterable<Event>,
   ): AsyncGenerator<Watched<Event['data']>> {
     const left = new AbortController();
@@ -81,7 +86,11 @@ export class Connection {
       this.reachability.noteAnswer(isStale);
       mark(isStale);
     };
-    const events = this.#resumed((lastEventId) => open({ signal: ended, onStale: heard, lastEventId }), ended, mark);
+    const events = this.#resumed(
+      (lastEventId) => open({ signal: ended, onStale: heard, lastEventId: keepsRevision ? lastEventId : undefined }),
+      ended,
+      mark,
+    );
     let last: Watched<Event['data']> | undefined;
     let arrived: IteratorResult<Event> | { readonly error: unknown } | undefined;
     const ask = (): void => {

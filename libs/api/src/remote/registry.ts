@@ -20,7 +20,12 @@ export function remoteRegistry(connection: Connection): RegistryApi {
     async *watch(request, { progress, ...options } = {}) {
       const selection = selectionOf(request);
       const reports = progress && new CallerReports(connection, request.service, progress);
-      const updates = instances.watch(selection, { ...options, headers: reports?.headers, onOpen: reports?.opened });
+      const updates = instances.watch(selection, {
+        ...options,
+        headers: reports?.headers,
+        onOpen: reports?.opened,
+        keepsRevision: true,
+      });
       try {
         for await (const { data, isRepeated, stale } of updates) {
           const { guarded, preserved, revision, service } = data;

@@ -9,11 +9,11 @@ import {
   type Stream,
   type WatchOptions,
 } from '../contract/operation.js';
-import type { Connection, Watched } from './connection.js';
+import type { Connection, ResumeOptions, Watched } from './connection.js';
 
 type Fields = Record<string, unknown>;
 
-interface StreamOptions extends WatchOptions, Pick<RequestOptions, 'headers'> {
+interface StreamOptions extends ResumeOptions, Pick<RequestOptions, 'headers'> {
   /** This function is called whenever the stream has been opened or resumed. */
   readonly onOpen?: (() => void) | undefined;
 }

@@ -230,7 +230,8 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
             query: { ...query, instance, acknowledge: settings.acknowledge || undefined },
           });
     for await (const message of events) {
-      this.#lastEventId = message.id;
+      // A rebuilt cluster repeats the numbers of releases, and only the subscriber's record shows that the history is the same.
+      if (this.#reports !== undefined) this.#lastEventId = message.id;
       if (message.event === 'config') this.#received(message.data as EffectiveState);
       if (message.event === 'soak') this.#reports?.asked(message.data);
       if (message.event === 'soak' && this.#subscriber.requests.ask(message.data.counts ?? [])) this.report();

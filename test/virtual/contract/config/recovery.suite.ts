@@ -62,6 +62,17 @@ describe('the recovery of a fleet', () => {
     expect([seen, await listed()]).toMatchObject([[1, 2], { ended: [], subscribers: [{ release: 2 }] }]);
   });
 
+  it('sends the whole configuration to a reader without a record, because the cluster may have been rebuilt', async () => {
+    await two.stage.wait(
+      two.stage.cluster.hold(connect().config.subscribe('shop/cart', { stableOnly: true, logger: silentLogger })),
+    );
+    await sleep(1000);
+    const { mock } = jest.spyOn(PlatformClient.prototype, 'events');
+    crashAll();
+    await sleep(5000);
+    expect(new Set(mock.calls.map(([, { lastEventId }]) => lastEventId))).toEqual(new Set([undefined]));
+  });
+
   it('does not send a watcher the instances that it has, and tells it that they are current', async () => {
     const api = connect();
     await two.stage.wait(api.registry.register(INSTANCE));

@@ -83,7 +83,9 @@ export class AdminService extends ApiService<CallerOperations> {
     const { state } = this.ensemble;
     const isInGrace = hasRegion && this.ensemble.clock.nowMs() - this.#answeredAtMs < READY_GRACE_MS;
     if (!this.ensemble.isConnected && !isInGrace) {
-      throw new ProblemError('ensemble-away', `the ensemble is not reached: the connection is ${state}`);
+      // Anyone may ask, so the answer names no address.
+      const remedy = 'check platform.connect and the members; the log names each failed attempt';
+      throw new ProblemError('ensemble-away', `the ensemble is not reached: the connection is ${state}; ${remedy}`);
     }
     return { status: 'ready', ensemble: state };
   }
