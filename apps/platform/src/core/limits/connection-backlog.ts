@@ -13,7 +13,6 @@ const BACKLOG_AFTERMATH_MS = 10_000;
 export class ConnectionBacklog {
   readonly #clock: HostClock;
   readonly #load: Pick<InitialLoad, 'delaysClients'>;
-  /** How many turns in a row have accepted a connection. */
   #turns = 0;
   #hasAccepted = false;
   #isTurnScheduled = false;
@@ -22,6 +21,11 @@ export class ConnectionBacklog {
   constructor(clock: HostClock, load: Pick<InitialLoad, 'delaysClients'>) {
     this.#clock = clock;
     this.#load = load;
+  }
+
+  /** How many turns in a row have accepted a connection. */
+  get turns(): number {
+    return this.#turns + Number(this.#hasAccepted);
   }
 
   /** Whether many connections wait, or clients are still returning after the ports were closed. */

@@ -114,14 +114,31 @@ it('spends no room on callers that have hung up', () => {
   expect(started.slice(16)).toEqual(['waiting']);
 });
 
-it('is busy while each turn accepts a connection, because renewals may wait behind those', () => {
-  const { backlog, queue } = stage();
-  const wasBusy: boolean[] = [];
+it('starts few requests while connections wait to be accepted, and resumes afterwards', () => {
+  const { backlog, flood, started } = stage();
+  flood('reads', 200);
+  let turns = 0;
   const accept = () => {
     backlog.accepted();
-    if (wasBusy.push(queue.isBusy) < 40) setImmediate(accept);
+    turns += 1;
+    if (turns < 40) setImmediate(accept);
+    else expect(started.length).toBeLessThan(50);
   };
   accept();
   jest.advanceTimersByTime(200);
-  expect([wasBusy[1], wasBusy[39], queue.isBusy]).toEqual([false, true, false]);
+  expect([turns, started.length]).toEqual([40, 200]);
+});
+
+it.each([
+  [false, 5000],
+  [true, 15_000],
+])('rejects a read that cannot start (wave of connections: %s) after %i ms', (isWave, waitMs) => {
+  const { backlog, flood, rejected } = stage();
+  jest.spyOn(backlog, 'hasDelayedConnections', 'get').mockReturnValue(isWave);
+  jest.spyOn(backlog, 'turns', 'get').mockReturnValue(2);
+  flood('reads', 17);
+  jest.advanceTimersByTime(waitMs - 200);
+  expect(rejected).toEqual([]);
+  jest.advanceTimersByTime(400);
+  expect(rejected).toEqual(['16']);
 });

@@ -10,6 +10,10 @@ import { WriteWindow } from './write-window.js';
  * One turn of the event loop starts at most this many reads, and as many writes, so that renewals, session pings and timers run in between.
  */
 const STARTS_PER_TURN = 16;
+/** While connections wait to be accepted, requests start only once in this many turns. */
+const ACCEPTS_PER_START = 64;
+/** A rejected stream returns on a new connection, so during a wave of connections, reads may wait this many times as long. */
+const WAVE_PATIENCE = 3;
 /** Once a request has waited this long, its lane is congested until it is empty. */
 const CONGESTED_MS = 1_000;
 const SWEEP_MS = 100;
@@ -120,8 +124,12 @@ export class RequestQueue {
 
   readonly #nextTurn = (): void => {
     this.#isTurnScheduled = false;
+    const { turns } = this.#backlog;
+    // Node.js accepts one connection in each turn, and any may carry a renewal. Requests that start together also share their reads.
+    const isPaused = turns > 1 && turns % ACCEPTS_PER_START !== 0;
+    if (isPaused) this.#scheduleTurn();
     for (const name of LANES) {
-      this.#lanes[name].startsLeft = STARTS_PER_TURN;
+      this.#lanes[name].startsLeft = isPaused ? 0 : STARTS_PER_TURN;
       this.#startWaiting(name);
     }
   };
@@ -139,8 +147,9 @@ export class RequestQueue {
 
   readonly #rejectLate = (): void => {
     const nowMs = this.#clock.nowMs();
-    const lateMs = nowMs - this.#limits.queuedMsMax;
     for (const lane of Object.values(this.#lanes)) {
+      const isWave = lane === this.#lanes.reads && this.#backlog.hasDelayedConnections;
+      const lateMs = nowMs - this.#limits.queuedMsMax * (isWave ? WAVE_PATIENCE : 1);
       lane.isCongested ||= lane.waiting.someOldest(({ sinceMs }) => nowMs - sinceMs >= CONGESTED_MS);
       for (const late of lane.waiting.takeWhile(({ sinceMs }) => sinceMs <= lateMs)) this.#reject(lane, late);
     }

@@ -69,8 +69,9 @@ describe("a service's feed", () => {
   });
 
   it.each([
-    [1, 32],
-    [1000, 256],
+    [1, 8],
+    [100, 25],
+    [2000, 256],
   ])('of %i instances keeps %i changes', (size, kept) => {
     const feed = feedWith(full('0', 'a', ...Array.from({ length: size - 1 }, (_, index) => `other-${index}`)));
     for (let i = 1; i <= 300; i += 1) feed.accept(delta(String(i), { updated: [instance('a')] }));

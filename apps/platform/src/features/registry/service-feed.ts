@@ -6,10 +6,12 @@ import { withHiddenHeaders } from './hidden-headers.js';
 /** The leases of at most this many removed instances are remembered. */
 const GONE_MAX = 1000;
 /**
- * A small service keeps this many changes and removed instances, and a larger one more in proportion. The number is low because there may
+ * A small service keeps this many removed instances, and a larger one more in proportion. The number is low because there may
  * be thousands of services.
  */
 const KEPT_MIN = 32;
+/** A watcher that has missed more changes than this, and than a quarter of the instances, gets the whole list, which costs little more. */
+const CHANGES_MIN = 8;
 
 /** The current state of a service. */
 export interface ServiceState {
@@ -93,7 +95,7 @@ export class ServiceFeed extends DeltaFeed {
   }
 
   protected override get changesMax(): number {
-    return Math.min(super.changesMax, Math.max(KEPT_MIN, this.#instances.size / 2));
+    return Math.min(super.changesMax, Math.max(CHANGES_MIN, this.#instances.size / 4));
   }
 
   protected textOf(revision: string): string {
