@@ -50,3 +50,7 @@ export function inMergeOrder<Document extends DocumentKey>(
     documents.filter((document) => document.profile === profile).sort((a, b) => (a.name < b.name ? -1 : 1)),
   );
 }
+
+/** Whether the values of one document hide those of another in the same scope, for every subscriber that sees both. */
+export const overridesDocument = (one: DocumentKey, other: DocumentKey): boolean =>
+  one.profile === other.profile ? one.name > other.name : other.profile === undefined;

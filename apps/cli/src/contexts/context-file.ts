@@ -1,8 +1,8 @@
 /** Stores the user's contexts. A context is a named set of the variables with which commands connect. */
 import { errorCodeOf } from '@corral/primitives';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { CommandFailedError, UsageError } from '../command.js';
 
 export const CONTEXT_VARIABLES = [
@@ -23,7 +23,8 @@ export interface Contexts {
   readonly contexts: Readonly<Record<string, Context>>;
 }
 
-const fileOf = (): string => join(process.env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'corral/contexts.json');
+export const fileOf = (): string =>
+  join(process.env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'corral/contexts.json');
 
 /** @throws CommandFailedError if the file is damaged, because a command must not guess its target */
 export function readContexts(): Contexts {
@@ -43,19 +44,6 @@ export function readContexts(): Contexts {
     // The message of the parser is left out, because it may quote a token.
   }
   throw new CommandFailedError(`${fileOf()} is not a valid file of contexts; correct it, or delete it`);
-}
-
-/** Replaces the file at once, with one that only its owner can read. */
-export async function writeContexts(contexts: Contexts): Promise<void> {
-  // Every command reads the contexts, and none should wait for this package to load.
-  const { replaceFile } = await import('@corral/storage');
-  const file = fileOf();
-  try {
-    mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-    replaceFile(file, Buffer.from(`${JSON.stringify(contexts, undefined, 2)}\n`), 0o600);
-  } catch (error) {
-    throw new CommandFailedError(`failed to write ${file}: ${(error as Error).message}`);
-  }
 }
 
 /** @throws UsageError */

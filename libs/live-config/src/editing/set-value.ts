@@ -42,7 +42,9 @@ export function setValue(
     format === 'properties' ? propertyEdits(content, steps, value as string) : yamlEdits(content, steps, json);
   const edit = edits.find((text) => isDeepStrictEqual(leavesIn(format, text), expected));
   if (edit !== undefined) return edit;
-  throw new RangeError(`${name} cannot be set without changing other values or leaving a gap in a list; ${EDIT}`);
+  throw new RangeError(
+    `${name} cannot be set without changing other values or leaving a gap in a list (a YAML alias may share it); ${EDIT}`,
+  );
 }
 
 const isBranch = (value: ConfigValue | undefined): value is ConfigValue & object =>

@@ -95,7 +95,7 @@ it('shows the stages of a proposal, and keeps its source through the approval', 
   const { id } = (await stage.run(store.approvals.pending()))[0]!;
   expect(await stage.run(store.approvals.get('b', id, as('ada')))).toMatchObject({ ...rollout, isOwn: true });
   await stage.run(store.approvals.approve('b', id, as('bob')));
-  expect(await stage.run(store.release('b/web', 2))).toMatchObject({ promotedFrom: 'a' });
+  expect(await stage.run(store.release('b/web', 2))).toMatchObject({ promotedFrom: 'a', comment: 'changed n' });
 });
 
 it('recognizes a key that waits for a restart by its section or its variable', () => {

@@ -30,6 +30,8 @@ export interface ResolvedEdits {
   readonly changes: readonly DocumentChange[];
   /** The release whose documents were edited. Publishing on any other would undo what that one has changed. */
   readonly expectedRelease: number;
+  /** Names the keys, for a release that has no comment. */
+  readonly summary: string;
   readonly warnings: readonly string[];
 }
 
@@ -52,10 +54,12 @@ export async function resolveEdits(
   const work = PARSES_PER_EDIT * edits.length * texts.reduce((sum, text) => sum + workOf('yaml', text), 0);
   const { edited, warnings } =
     work <= 1 ? editDocuments(task) : ((await runWithin(task, budget, 'edits')) as EditedDocuments);
+  const others = edits.length + changes.length - 1;
   const ids = new Set(edited.map(documentId));
   return {
     changes: [...changes.filter((each) => !ids.has(documentId(each))), ...edited],
     expectedRelease: base.release,
+    summary: `changed ${edits[0]?.name}${others > 0 ? ` and ${others} more` : ''}`,
     warnings,
   };
 }

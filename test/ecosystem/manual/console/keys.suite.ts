@@ -20,7 +20,10 @@ export function keysSuite(stage: () => ConsoleStage): void {
       .content;
 
   it('finds a key, keeps its draft through a reload, and stores a secret only encrypted', async () => {
-    await publish('keys/_defaults', 'account: "{encrypt}old"\n');
+    await publish(
+      'keys/_defaults',
+      'account: "{encrypt}old"\nmanagement.endpoints.web.exposure.include: health,info,metrics,prometheus,loggers,threaddump\n',
+    );
     await publish('keys/web', 'host: db-17 # why\n');
     await stage().browser.on('/configuration?search=db-17', async (page) => {
       await page.getByRole('link', { name: 'host', exact: true }).click();

@@ -1,5 +1,5 @@
 /** Contexts, and the commands that work on single keys. */
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { ConfigStore, publish } from '@corral/live-config';
 import { statSync, writeFileSync } from 'node:fs';
 import type { CliStage } from './cli-stage.js';
@@ -56,6 +56,13 @@ export function environmentsSuite(stage: CliStage): void {
     expect(await run(`config copy ${name}/web shop/${name} --context staging`)).toContain(
       'host belongs to its environment',
     );
+  });
+
+  it('warns that a profile hides a value that is set', async () => {
+    await run(`config set shop/${name} a=1 --profile eu`);
+    const warn = jest.spyOn(console, 'error').mockImplementation(() => undefined);
+    await run(`config set shop/${name} a=2`);
+    expect(warn).toHaveBeenCalledWith(expect.stringMatching(/eu\/main overrides a; .*--profile eu/));
   });
 
   it('searches only what the token may read, and prints no control character', async () => {

@@ -1,8 +1,8 @@
 import type { ConfigApi } from '@corral/api';
 import type { DocumentKey } from '@corral/live-config';
-import { checkScope, parseContent, propertiesOf } from '@corral/live-config/internal';
+import { checkScope, documentId, overridesDocument, parseContent, propertiesOf } from '@corral/live-config/internal';
 
-/** The documents of one profile merge in the order of their names, so a value that a later one has too reaches no subscriber. */
+/** A value that a later document or a profile has too does not reach the subscribers that see that one. */
 export async function warnIfOverridden(
   store: ConfigApi,
   scope: string,
@@ -11,12 +11,12 @@ export async function warnIfOverridden(
 ): Promise<void> {
   const { documents } = await store.documents(checkScope(scope));
   for (const { encrypted, format, name, profile } of documents) {
-    if (profile !== key.profile || name <= key.name || encrypted || format === 'text') continue;
-    const { content } = await store.document({ ...checkScope(scope), ...key, name });
+    if (!overridesDocument({ name, profile }, key) || encrypted || format === 'text') continue;
+    const { content } = await store.document({ ...checkScope(scope), name, profile });
     const properties = new Map(propertiesOf(parseContent(format, content, name)));
     for (const overridden of names.filter((each) => properties.has(each))) {
       console.error(
-        `corral: the document ${name} overrides ${overridden}; to change its value, add --document ${name}`,
+        `corral: the document ${documentId({ name, profile })} overrides ${overridden}; to change its value, add --document ${name}${profile === key.profile ? '' : ` --profile ${profile}`}`,
       );
     }
   }

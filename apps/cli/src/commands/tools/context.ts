@@ -4,13 +4,8 @@ import { UsageError } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
 import { readTextFile } from '../../config-import/read-text-file.js';
-import {
-  type Context,
-  CONTEXT_VARIABLES,
-  contextNamed,
-  readContexts,
-  writeContexts,
-} from '../../contexts/context-file.js';
+import { type Context, CONTEXT_VARIABLES, contextNamed, readContexts } from '../../contexts/context-file.js';
+import { writeContexts } from '../../contexts/write-contexts.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
 
@@ -28,7 +23,7 @@ export const context: DefineCommand = (group) => {
       if (none === (name !== undefined)) throw new UsageError('give either the name of a context or --none');
       const stored = readContexts();
       const line = name === undefined ? 'using no context' : `using ${name} (${addressOf(contextNamed(stored, name))})`;
-      await writeContexts({ ...stored, current: name });
+      writeContexts({ ...stored, current: name });
       await show({ output }, { current: name }, () => [line]);
       if (name !== undefined) warnOfVariables();
     });
@@ -62,7 +57,7 @@ export const context: DefineCommand = (group) => {
       const stored = readContexts();
       contextNamed(stored, name);
       const { [name]: _deleted, ...contexts } = stored.contexts;
-      await writeContexts({ contexts, current: stored.current === name ? undefined : stored.current });
+      writeContexts({ contexts, current: stored.current === name ? undefined : stored.current });
       await show(options, { name }, () => [`deleted the context ${name}`]);
     });
 };
@@ -98,7 +93,7 @@ function defineSet(group: Command): void {
       };
       const saved = contextOf((variable) => flags[variable] ?? (fromEnv && process.env[variable]));
       const stored = readContexts();
-      await writeContexts({ ...stored, contexts: { ...stored.contexts, [name]: saved } });
+      writeContexts({ ...stored, contexts: { ...stored.contexts, [name]: saved } });
       await show({ output }, { name, address: addressOf(saved) }, () => [
         `saved the context ${name} (${addressOf(saved)})`,
       ]);

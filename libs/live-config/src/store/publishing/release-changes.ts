@@ -68,7 +68,7 @@ export async function releaseChanges(
     onPlanned,
     signal,
     wait,
-    comment: request.comment ?? '',
+    comment: request.comment === '' || request.comment === undefined ? (edited?.summary ?? '') : request.comment,
     ...emergencyOf(request),
   };
   let warnings: string[] = [];

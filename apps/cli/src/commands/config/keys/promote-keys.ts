@@ -56,12 +56,13 @@ export function definePromoteKeys(parent: Command): void {
           expectedRelease: release,
           ...rolloutOf(options),
         };
-        if (options.dryRun !== true && options.output === 'table') {
-          await printRelease(options, labelOf(to!), await publishOrPlan(store, { dryRun: true }, request));
-          if ((await ask('Release it? (y)es, (n)o: ', ['y', 'n'])) === 'n')
-            throw new CommandFailedError('nothing was released');
-        }
-        return publishOrPlan(store, options, request);
+        if (options.dryRun === true || options.output !== 'table') return publishOrPlan(store, options, request);
+        const plan = await publishOrPlan(store, { dryRun: true }, request);
+        await printRelease(options, labelOf(to!), plan);
+        if ((await ask('Release it? (y)es, (n)o: ', ['y', 'n'])) === 'n')
+          throw new CommandFailedError('nothing was released');
+        const made = await store.publish(request);
+        return { ...made, warnings: made.warnings?.filter((each) => plan.warnings?.includes(each) !== true) };
       });
       await (result === undefined
         ? show(options, {}, () => ['nothing to promote'])

@@ -5,13 +5,23 @@ import { Ago } from '../../../common/ui/ago.js';
 import { MASK } from '../leaves.js';
 import classes from './cells.module.css';
 
+const SHORT_NAME_LENGTH = 12;
 const SHOWN_LENGTH_MAX = 500;
 
-export const KeyName = ({ name }: { readonly name: string }): React.JSX.Element => (
-  <span className={`${classes['code']} ${classes['name']}`} title={name}>
-    <bdi>{name}</bdi>
-  </span>
-);
+/** A phone shows a long name in two lines, and marks what it cuts from the middle. */
+export function KeyName({ name }: { readonly name: string }): React.JSX.Element {
+  const middle = name.length > SHORT_NAME_LENGTH ? name.lastIndexOf('.', name.length * 0.6) + 1 || name.length >> 1 : 0;
+  return (
+    <span className={`${classes['code']} ${classes['name']}`} title={name}>
+      <bdi dir="ltr">
+        <span>{name.slice(0, middle)}</span>
+        <span>
+          <bdi>{name.slice(middle)}</bdi>
+        </span>
+      </bdi>
+    </span>
+  );
+}
 
 export const Quiet = ({ children }: { readonly children: ReactNode }): React.JSX.Element => (
   <span className={classes['quiet']}>{children}</span>

@@ -10,6 +10,8 @@ export const REMOVE_MARK = '{corral:remove}';
 export interface KeyDraft {
   readonly edit: KeyEdit;
   readonly isSecret: boolean;
+  /** The release on which the user has made the edit. */
+  readonly base?: number;
 }
 
 export interface KeyDrafts extends DraftList<KeyDraft> {

@@ -71,7 +71,7 @@ function KeyForm({
   const [encrypts, setEncrypts] = useState(earlier?.text?.startsWith(ENCRYPT_MARK) === true);
   const finish = (draft: KeyDraft | undefined): void => {
     if (earlier !== undefined) discard(earlier);
-    if (draft !== undefined) put(draft);
+    if (draft !== undefined) put({ ...draft, base: table.release });
     onDone();
   };
   const save = (): void => finish(draftOf({ name, profile, text }, encrypts, released));

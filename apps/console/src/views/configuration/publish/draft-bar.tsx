@@ -31,7 +31,14 @@ export function DraftBar({
       <Button
         disabled={overtaken?.length !== 0}
         onClick={() =>
-          openPublishForm({ scope, release, documents: [...texts.drafts.values()], edits, onDone: discard })
+          openPublishForm({
+            scope,
+            release,
+            documents: [...texts.drafts.values()],
+            edits,
+            isBehind: [...keys.entries.values()].some(({ base }) => base !== release),
+            onDone: discard,
+          })
         }
       >
         Publish {count === 1 ? 'the change' : `${count} changes`} …
@@ -43,7 +50,7 @@ export function DraftBar({
         {(texts.isVolatile || keys.isVolatile) && 'A reload loses secrets and very large documents. '}
         {overtaken?.length
           ? `To publish, first review the newer changes of ${overtaken.join(', ')} under Documents.`
-          : `Not released yet: ${names.join(', ')}`}
+          : `Not published yet: ${names.join(', ')}`}
       </Text>
     </ActionBar>
   );

@@ -1,5 +1,5 @@
 import type { KeyEdit, ReleaseChoices, ReleasePlan } from '@corral/live-config';
-import { Checkbox, Skeleton, Text, TextInput } from '@mantine/core';
+import { Alert, Checkbox, Skeleton, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useIdentity, useMay } from '../../../common/access/identity.js';
 import { useAction } from '../../../common/api/use-action.js';
@@ -20,6 +20,8 @@ interface PublishFormProps {
   readonly release: number;
   readonly documents: readonly Draft[];
   readonly edits: readonly KeyEdit[];
+  /** Whether another release has come since one of the edits was made. */
+  readonly isBehind?: boolean;
   readonly promotedFrom?: string;
   readonly onDone: () => void;
 }
@@ -27,15 +29,22 @@ interface PublishFormProps {
 /** Shows the platform's plan for a change, and asks why and how fast. */
 export function openPublishForm(props: PublishFormProps): void {
   const form = (close: () => void): React.JSX.Element => (
-    <PublishForm
-      {...props}
-      onDone={() => {
-        close();
-        props.onDone();
-        // The progress of the release appears at the top of the page.
-        scrollTo({ top: 0 });
-      }}
-    />
+    <>
+      {props.isBehind && (
+        <Alert color="yellow" mb="md">
+          There has been another release since you began this draft. Check the values under Now, which yours replace.
+        </Alert>
+      )}
+      <PublishForm
+        {...props}
+        onDone={() => {
+          close();
+          props.onDone();
+          // The progress of the release appears at the top of the page.
+          scrollTo({ top: 0 });
+        }}
+      />
+    </>
   );
   openForm(`Publish ${nameOf(props.scope)}`, form, 'xl');
 }

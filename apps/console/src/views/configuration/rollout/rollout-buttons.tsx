@@ -37,7 +37,7 @@ export function RolloutButtons({ scope, rollout }: RolloutButtonsProps): React.J
       </Button>
       {mayPromote && (
         <Button size="xs" loading={promotion.isRunning} onClick={() => promotion.run(undefined)}>
-          {isLast ? 'Promote to all' : 'Promote to next stage'}
+          {isLast ? 'Promote to all instances' : 'Promote to next stage'}
         </Button>
       )}
     </Group>
