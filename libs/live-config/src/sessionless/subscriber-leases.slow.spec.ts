@@ -81,7 +81,7 @@ describe('the lease of a hosted subscriber', () => {
       await stage.run(b.host.heartbeat(SCOPE, processNamed('one')));
     }
     expect(await version()).toBe(before);
-    await stage.pass(34_000);
+    await stage.pass(41_000);
     expect(await present()).toEqual(['one']);
     await stage.pass(2000);
     expect(await present()).toEqual([]);
@@ -91,9 +91,9 @@ describe('the lease of a hosted subscriber', () => {
   it('is saved by a heartbeat that reaches one platform just before the other would end it', async () => {
     const { stage, a, b, present } = await open();
     await stage.run(a.host.host(SCOPE, beating('late')));
-    await stage.pass(34_000);
+    await stage.pass(41_000);
     await stage.run(b.host.heartbeat(SCOPE, processNamed('late')));
-    await stage.pass(34_000);
+    await stage.pass(41_000);
     expect(await present()).toEqual(['late']);
     await stage.pass(2000);
     expect(await present()).toEqual([]);
@@ -178,7 +178,7 @@ describe('the lease of a hosted subscriber', () => {
     await stage.publish(stage.store(operator), 'a: 2', { rollout: ROLLOUT });
     await stage.pass(5000);
     await stage.run(a.host.heartbeat(SCOPE, processNamed('moved')));
-    await stage.pass(40_000);
+    await stage.pass(47_000);
     const { data } = await stage.run(operator.get('/corral/config/shop/cart/endings/:moved@run-moved'));
     expect(JSON.parse(String(data))).toMatchObject({ ending: 'lost', trials: ['own:2'], given: { release: 2 } });
   });
@@ -271,7 +271,7 @@ describe('the lease of a hosted subscriber', () => {
     third.host.close();
     await stage.pass(100);
     stage.ensemble.resume(a.client);
-    await stage.pass(40_000);
+    await stage.pass(47_000);
     const { data } = await stage.run(operator.get('/corral/config/shop/cart/endings/:moved@run-moved'));
     expect(JSON.parse(String(data))).toMatchObject({ trials: ['own:2'], given: { release: 2 } });
   });
@@ -279,7 +279,7 @@ describe('the lease of a hosted subscriber', () => {
   it('is not kept by a platform that keeps crashing before it serves', async () => {
     const { stage, a, platform, present } = await open();
     await stage.run(a.host.host(SCOPE, beating('dead')));
-    for (let start = 0; start < 4; start += 1) {
+    for (let start = 0; start < 5; start += 1) {
       const { client } = await platform();
       await stage.pass(100);
       stage.ensemble.crash(client);
