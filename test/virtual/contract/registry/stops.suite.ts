@@ -13,15 +13,12 @@ describe("the may-stop route of a service's instance", () => {
   it("neither names nor reserves another team's instance with the same id", async () => {
     for (const id of ['shared', 'own']) await register('shop-web', id);
     await register('bank', 'shared');
-    expect(await ask('team', 'shop-web', 'shared')).toMatchObject({
-      status: 403,
-      body: { detail: expect.not.stringContaining('bank') },
-    });
+    expect(await ask('team', 'shop-web', 'shared')).toMatchObject({ status: 200 });
     await register('bank', 'other');
     await ask('team', 'shop-web', 'shared');
     expect([await ask('root', 'bank', 'other'), await ask('team', 'shop-web', 'own')]).toMatchObject([
       { status: 200 },
-      { status: 200 },
+      { status: 409, body: { detail: expect.stringContaining('last healthy instance of service shop-web') } },
     ]);
   });
 });

@@ -21,6 +21,5 @@ import { HostsService } from './hosts.service.js';
     EvacuationKeeper,
     HostsService,
   ],
-  exports: [HostsService],
 })
 export class HostsModule {}

@@ -2,12 +2,14 @@ import { ProblemError, type StopAnswer } from '@corral/api';
 import {
   DurationField,
   type Feature,
+  guardedMayStop,
   INSTANCE_NAME,
   type InstanceRef,
   NAME,
   type Operation,
   SERVICE_PATH,
   type ShardGroupRef,
+  type StopGuard,
   theService,
   theShardGroup,
 } from '@corral/api/internal';
@@ -17,7 +19,7 @@ import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
-import { HostsService } from '../hosts/hosts.service.js';
+import { type Caller, mayDo } from '../../core/security/access.js';
 
 const ASK_AGAIN_MS = 1000;
 
@@ -84,7 +86,6 @@ export class StopsService extends ApiService<StopOperations> {
   constructor(
     ensemble: Ensemble,
     private readonly registry: Registry,
-    private readonly hosts: HostsService,
   ) {
     super(STOPS, ensemble);
   }
@@ -93,7 +94,8 @@ export class StopsService extends ApiService<StopOperations> {
     const endsAtMs = this.ensemble.clock.nowMs() + waitMs;
     return call.whileConnected(async (signal) => {
       for (;;) {
-        const answer = await this.hosts.mayStop(call.caller, id, { signal: this.ensemble.deadline() });
+        const options = { registry: this.registry, signal: this.ensemble.deadline() };
+        const answer = await guardedMayStop(this.ensemble.client, id, options, withoutOtherTeams(call.caller));
         if (answer.mayStop) return answer;
         if (this.ensemble.clock.nowMs() + ASK_AGAIN_MS >= endsAtMs) {
           throw new ProblemError('conflict', `${id} may not stop: ${answer.reasons.join('; ')}`);
@@ -102,4 +104,14 @@ export class StopsService extends ApiService<StopOperations> {
       }
     });
   }
+}
+
+/** The route has said whose process is meant, so an equal id in another team's service must not make its hook fail. */
+function withoutOtherTeams(caller: Caller): StopGuard {
+  return (roles) => ({
+    isReserving: true,
+    foreignServices: roles
+      .filter(({ kind, name }) => kind === 'service' && !mayDo(caller, 'writer', { kind, service: name }))
+      .map(({ name }) => name),
+  });
 }

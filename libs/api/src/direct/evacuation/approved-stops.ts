@@ -8,6 +8,9 @@ import type { EnsembleClock } from './ensemble-clock.js';
 /** This znode maps each instance id to the end of its approval, in milliseconds since 1970 by the ensemble's clock. */
 const PATH = '/corral/stops';
 
+/** An approval under this key holds in one service only. No id contains a slash, because an id is the name of a znode. */
+export const idInService = (service: string, id: string): string => `${service}/${id}`;
+
 export interface ApprovedStops {
   /** When the approval of each id ends. Those that have ended are left out. */
   readonly untilMs: ReadonlyMap<string, number>;

@@ -2,7 +2,7 @@ import type { CallOptions, Client } from '@corral/client';
 import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import type { StopAnswer } from '../../contract/hosts/responses.js';
-import { prepareApprovedStops, writeOfApprovedStops } from './approved-stops.js';
+import { idInService, prepareApprovedStops, writeOfApprovedStops } from './approved-stops.js';
 import { EnsembleClock } from './ensemble-clock.js';
 import { readFacts } from './read-facts.js';
 import { reasonsToStay, type StopFacts } from './reasons-to-stay.js';
@@ -19,17 +19,20 @@ export interface MayStopOptions extends CallOptions {
 }
 
 /**
- * Receives the services and groups that have the id. It throws to reject the request, and otherwise returns whether an approval is to be
- * reserved.
+ * Receives the services and groups that have the id. It throws to reject the request.
  */
-export type StopGuard = (roles: StopFacts['roles']) => boolean;
+export type StopGuard = (roles: StopFacts['roles']) => {
+  readonly isReserving: boolean;
+  /** In these services, the id is taken for another team's process, which is neither judged nor reserved. */
+  readonly foreignServices?: readonly string[];
+};
 
 /**
  * Decides whether an instance may stop, and reserves the stop. If only one of two instances can be spared, the second to ask is therefore
  * refused. Evacuated hosts count as stopped. The instance must have the same id in the registry, in failover groups and as a shard worker.
  */
 export function mayStop(client: Client, instance: string, options: MayStopOptions = {}): Promise<StopAnswer> {
-  return guardedMayStop(client, instance, options, () => true);
+  return guardedMayStop(client, instance, options, () => ({ isReserving: true }));
 }
 
 /** Works like `mayStop`, for a caller whose permissions depend on the services and groups that have the id. */
@@ -45,13 +48,19 @@ export async function guardedMayStop(
   const attempt = async (): Promise<StopAnswer> => {
     const stored = await records.read(call);
     const facts = await readFacts(client, registry, instance, departuresOf(stored), call);
-    const isReserving = guard(facts.roles) && reserveMs > 0;
-    const reasons = reasonsToStay(instance, facts);
+    const { foreignServices = [], isReserving } = guard(facts.roles);
+    const services = new Map([...facts.services].filter(([name]) => !foreignServices.includes(name)));
+    const reasons = reasonsToStay(instance, { ...facts, services });
     const isKnown = facts.roles.length > 0;
-    if (reasons.length > 0 || !isReserving) return { mayStop: reasons.length === 0, isKnown, reasons };
+    if (reasons.length > 0 || !isReserving || reserveMs <= 0)
+      return { mayStop: reasons.length === 0, isKnown, reasons };
     await clock.compare(call);
     const reservedUntilMs = Math.round(client.lifetime.host.clock.wallClockMs() + reserveMs);
-    const untilMs = new Map(stored.stops.untilMs).set(instance, clock.nowMs() + reserveMs);
+    // Groups know an approval only by the bare id.
+    const isScoped = foreignServices.length > 0 && facts.roles.every(({ kind }) => kind === 'service');
+    const ids = isScoped ? [...services.keys()].map((service) => idInService(service, instance)) : [instance];
+    const untilMs = new Map(stored.stops.untilMs);
+    for (const id of ids) untilMs.set(id, clock.nowMs() + reserveMs);
     await prepareApprovedStops(client, call);
     await client.multi([writeOfApprovedStops({ ...stored.stops, untilMs })], call);
     return { mayStop: true, isKnown, reasons, reservedUntilMs };

@@ -122,8 +122,8 @@ function serviceStep(
 }
 
 /** Names the instances whose stop is approved, because an operator would wonder why they look healthy and are not counted. */
-function approvedAmong(instances: readonly ServiceInstance[], { approved, leaving }: Scope): string {
-  const ids = idsOf(instances.filter((each) => approved.has(each.id) && !leaving.has(each)));
+function approvedAmong(instances: readonly ServiceInstance[], { isLeaving, leaving }: Scope): string {
+  const ids = idsOf(instances.filter((each) => isLeaving(each) && !leaving.has(each)));
   return ids.length === 0 ? '' : `; may-stop has approved the stop of ${ids.join(', ')}`;
 }
 

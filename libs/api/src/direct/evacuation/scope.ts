@@ -2,6 +2,7 @@
  * Describes what is about to leave the fleet. Such a process counts towards no minimum, even if it still works. These functions do no I/O.
  */
 import { type Located, Place } from '@corral/registry/internal';
+import { idInService } from './approved-stops.js';
 import type { EvacuationRecord, StoredEvacuations } from './records.js';
 
 /** All evacuations, and all stops that `may-stop` has approved. */
@@ -9,10 +10,8 @@ export interface Departures {
   /** The evacuated hosts. */
   readonly leaving: Place;
   readonly all: readonly { readonly place: Place; readonly minHealthy: number }[];
-  /** The ids whose stop is approved. */
-  readonly approved: ReadonlySet<string>;
   /** Whether an instance, a candidate or a worker is on an evacuated host, or may stop. */
-  readonly isLeaving: (role: Located & { readonly id: string }) => boolean;
+  readonly isLeaving: (role: Located & { readonly id: string; readonly service?: string }) => boolean;
 }
 
 /** The departures as one evacuation sees them. They include that evacuation, whose record is `own` and whose host is `here`. */
@@ -34,9 +33,9 @@ export function departuresOf({ records, stops }: Pick<StoredEvacuations, 'record
   const approved = new Set(stops.untilMs.keys());
   return {
     leaving,
-    approved,
     all: records.map((record) => ({ minHealthy: record.minHealthy, place: placeOf(record) })),
-    isLeaving: (role) => leaving.has(role) || approved.has(role.id),
+    isLeaving: (role) =>
+      leaving.has(role) || approved.has(role.id) || approved.has(idInService(role.service ?? '', role.id)),
   };
 }
 
