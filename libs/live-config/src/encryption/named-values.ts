@@ -32,6 +32,14 @@ export function namedValuesOf(document: EncryptableDocument): NamedValue[] {
   return values;
 }
 
+/** Returns the keys of the objects and lists in which the document has written a value. */
+export function enclosingNamesOf({ pointer }: NamedValue): string[] {
+  const names: string[] = [];
+  for (let end = pointer.lastIndexOf('/'); end > 0; end = pointer.lastIndexOf('/', end - 1))
+    names.push(nameOf(pointer.slice(0, end)));
+  return names;
+}
+
 /** `/db/hosts/0` and `/db.hosts[0]` are the same key, because a dot in a key nests the value. */
 function nameOf(pointer: string): string {
   return pointer

@@ -9,7 +9,7 @@ import { ENCRYPT_MARK, type EncryptableDocument, placeOf, UNENCRYPTED_MARK } fro
 import { decryptText, isEncrypted, keyIdOf, MASK } from './encrypted-value.js';
 import type { KeyRing } from './key-ring.js';
 import { type ListItems, listItemsOf, mayHaveMoved, shapeOf } from './list-items.js';
-import type { NamedValue } from './named-values.js';
+import { enclosingNamesOf, type NamedValue } from './named-values.js';
 import { REMOVE_MARK } from '../values/removals.js';
 
 export const KEYS_REMEDY = 'set the option keys, --key-file or CORRAL_CONFIG_KEYS';
@@ -125,7 +125,7 @@ function contextOf(input: SecretRuleInput): Context {
 }
 
 function judge(value: NamedValue, input: Context): Verdict {
-  const { document, holders, keys, others, plainShapes, previous, shapes } = input;
+  const { document, holders, keys, plainShapes, previous, shapes } = input;
   const { kind, names, text } = value;
   // A restored document is a stored one, in which a mask or this mark is ordinary text.
   if (isMask(text) && !input.isRestored) return unmask(value, findSecret(holders, value), input);
@@ -143,10 +143,7 @@ function judge(value: NamedValue, input: Context): Verdict {
   const binding = holders.filter((holder) => holder !== previous || !holder.document.encrypted);
   const exact = findSecret(binding, value, 'string');
   const secret = exact ?? names.flatMap((name) => shapes.get(shapeOf(name)) ?? [])[0];
-  if (secret === undefined) {
-    const elsewhere = text === '' ? undefined : findSecret(others, value, 'string');
-    return elsewhere === undefined ? {} : staysPlain(elsewhere);
-  }
+  if (secret === undefined) return text === '' ? {} : judgeOtherKey(value, input);
   // A list may mix secrets with plain values, which keep their types, and which a publisher without keys may go on adding.
   const isMixed = names.some((name) => secret.holder.plainShapes.has(shapeOf(name)));
   if (isMixed && exact === undefined && !repeatsSecret(value, secret.holder, keys)) return staysPlain(secret);
@@ -160,6 +157,15 @@ function judge(value: NamedValue, input: Context): Verdict {
     documentId(document) + value.pointer,
     `is encrypted in ${describe(secret)}, and there is no key ring for its new value: ${KEYS_REMEDY}, or put ${UNENCRYPTED_MARK} before a value that viewers may read`,
   );
+}
+
+/** Judges a value whose own key is no secret. A secret that holds JSON, such as a service account, becomes an object if it is not quoted. */
+function judgeOtherKey(value: NamedValue, input: Context): Verdict {
+  const [enclosing] = enclosingNamesOf(value).flatMap((name) => input.shapes.get(shapeOf(name)) ?? []);
+  if (enclosing !== undefined && input.keys !== undefined && value.kind === 'string')
+    return encrypt(value, enclosing, input);
+  const related = enclosing ?? findSecret(input.others, value, 'string');
+  return related === undefined ? {} : staysPlain(related);
 }
 
 /** Whether the value is one of the holder's secrets that has moved to another position of its list. */

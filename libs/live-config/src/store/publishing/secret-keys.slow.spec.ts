@@ -323,3 +323,26 @@ describe('a rollback to a release in which a secret key was plain text', () => {
     expect([warnings, subscription.current.release]).toEqual([warned, 3]);
   });
 });
+
+describe('an object in place of a secret', () => {
+  const OBJECT = 'db: { password: { privateKey: second, version: 2 } }';
+
+  it.each([SCOPE, DEFAULTS])('of %j has its strings encrypted', async (scope) => {
+    await write(keyed, SECRET, { scope });
+    await write(keyed, OBJECT);
+    expect(await stored()).toMatch(/privateKey: .\{aes-gcm:k\}.*version: 2/);
+    const { values } = await stage.run(keyed.effective(SCOPE, { decrypt: true }));
+    expect(valueAt(values, 'db.password.privateKey')).toBe('second');
+  });
+
+  it('gets a warning if its publisher has no keys', async () => {
+    await write(keyed, SECRET);
+    expect((await write(store, OBJECT)).warnings).toContainEqual(expect.stringContaining('stored as plain text'));
+  });
+
+  it('is not a dotted key that only begins with the name of the secret', async () => {
+    await write(keyed, SECRET, { scope: DEFAULTS });
+    await write(keyed, 'db.password.encoder=bcrypt\n', { format: 'properties' });
+    expect(await stored()).toContain('bcrypt');
+  });
+});
