@@ -188,7 +188,8 @@ describe.each(['direct', 'remote'] as const)('among processes that subscribe (%s
       subscribers: [],
       ended: [{ ending: 'revoked' }],
     });
-    await sleep(10_000);
+    // It learns of its removal with its next heartbeat, within 12 s.
+    await sleep(15_000);
     expect(await fleet.names()).toEqual(['a']);
   });
 });
