@@ -44,7 +44,7 @@ export async function surveyPlatform(config: PlatformConfig, file = 'defaults'):
         ...secretFile(config.tlsKeyFile ?? config.tlsCertFile, 'the private key of the platform'),
         ...secretFile(config.tlsPasswordFile, 'the password of the private key'),
       ],
-      adminTokens: tokenFile === undefined ? [] : adminTokensIn(tokenFile),
+      adminTokens: tokenFile === undefined ? [] : adminTokensIn(tokenFile, config.hasStoredTokens),
     },
   ];
 }
@@ -75,8 +75,10 @@ async function surveyPort({ address, ask, configured, kind, port }: PlatformPort
   };
 }
 
-function adminTokensIn(file: string): AdminTokenFacts[] {
+/** A cluster that stores its tokens needs the operator's in a file, as the way back in after a mistake. */
+function adminTokensIn(file: string, hasStoredTokens: boolean): AdminTokenFacts[] {
   return (ifUsable(() => readTokenFile(file))?.entries ?? [])
     .filter(({ grants }) => grants.some(({ role, ...on }) => role === 'admin' && Object.values(on).includes('*')))
+    .filter(({ name }) => !hasStoredTokens || name !== 'operator')
     .map(({ name }) => ({ file, name }));
 }

@@ -3,8 +3,9 @@ import type { PlatformConfig } from '@corral/platform';
 import { loadPlatformConfiguration } from '@corral/platform/internal';
 import { parseCredentials } from '@corral/client/internal';
 import { loadTlsFiles, loadTrustedCertificates } from '@corral/net';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { extname } from 'node:path';
+import { CommandFailedError } from '../../command.js';
 import { settingsFileOf } from '../../start/program.js';
 import { groupsIn } from '../../start/settings-groups.js';
 import { type Facts, joinFacts, type PartialFacts } from '../facts.js';
@@ -20,6 +21,8 @@ import { surveySpringMirror } from './spring-mirror.js';
 /** Surveys the installation that a configuration file describes. For an invalid file, only its faults are reported. */
 export async function surveyFile(path: string, own: Credentials): Promise<Facts> {
   const file = settingsFileOf(path);
+  if (file !== path && !existsSync(file))
+    throw new CommandFailedError(`no host has run in ${path}; run this on the host's machine, with its own directory`);
   const isYaml = ['.yaml', '.yml'].includes(extname(file).toLowerCase());
   const parts = await (isYaml ? surveyYaml(file, own) : surveyZooCfg(file, own)).catch((error: unknown) => [
     { faults: faultsIn(error, file) },
