@@ -54,5 +54,7 @@ export function pagesAmong(files: readonly string[], read: (file: string) => str
 export function runPage(page: string, examples: readonly Example[]): Promise<string | undefined> {
   // The guide to `corral run` starts nginx, which cannot switch to its workers' user in a user namespace.
   const isolation = OWN_NETWORK.filter((word) => word !== '--map-root-user' || basename(page) !== 'run.md');
-  return runExamples(examples, { startsServer: true, isolation });
+  const serverVariables =
+    page === 'docs/guide/secrets.md' ? 'CORRAL_CONFIG_KEYS="key-1:$(openssl rand -base64 32)"' : '';
+  return runExamples(examples, { startsServer: true, serverVariables, isolation });
 }

@@ -24,8 +24,8 @@ pause() { [ $SECONDS -lt $deadline ] || exit 124; sleep $1; }
 running() { kill -0 $1 2> /dev/null; }
 declare -A programs`;
 
-const START_SERVER = `begin 0
-corral serve > 0.log 2>&1 &
+const serverStart = (variables: string): string => `begin 0
+${variables} corral serve > 0.log 2>&1 &
 until grep -q 'platform at http' 0.log && curl -fs 127.0.0.1:8181/health/ready > /dev/null; do pause 0.2; done`;
 
 /** A program may fail after it has printed what was expected. */
@@ -33,6 +33,8 @@ const CHECK_PROGRAMS = 'for line in "${!programs[@]}"; do running ${programs[$li
 
 interface RunOptions {
   readonly startsServer: boolean;
+  /** Assignments of variables that only the server gets. */
+  readonly serverVariables?: string;
   readonly timeoutMs?: number;
   /** The command that gives the page its own network and processes. */
   readonly isolation?: readonly string[];
@@ -41,7 +43,7 @@ interface RunOptions {
 /** Resolves with a description of the first failure, or with `undefined`. Every process ends with the shell. */
 export async function runExamples(
   examples: readonly Example[],
-  { startsServer, timeoutMs = PAGE_MS_MAX, isolation = OWN_NETWORK }: RunOptions,
+  { startsServer, serverVariables = '', timeoutMs = PAGE_MS_MAX, isolation = OWN_NETWORK }: RunOptions,
 ): Promise<string | undefined> {
   const directory = mkdtempSync(join(tmpdir(), 'corral-manual-'));
   try {
@@ -49,7 +51,7 @@ export async function runExamples(
     mkdirSync(join(directory, 'bin'));
     symlinkSync(join(repositoryRoot(), 'apps/cli/bin/corral.js'), join(directory, 'bin/corral'));
     const steps = examples.map((example) => prepare(example, directory));
-    const script = [PRELUDE, startsServer ? START_SERVER : '', ...steps, CHECK_PROGRAMS].join('\n');
+    const script = [PRELUDE, startsServer ? serverStart(serverVariables) : '', ...steps, CHECK_PROGRAMS].join('\n');
     writeFileSync(join(directory, 'page.sh'), script);
     return await runScript(directory, timeoutMs, isolation);
   } finally {

@@ -2,7 +2,7 @@ import type { DocumentFormat } from '../documents.js';
 import { InvalidInputError } from '../errors.js';
 import { rewriteStrings } from '../formats/rewrite.js';
 import { describeScope, type DocumentKey, documentId, type Scope } from '../names.js';
-import type { KeyRing } from './key-ring.js';
+import { type KeyRing, KEYS_REMEDY } from './key-ring.js';
 import { isEncrypted, encryptText, keyIdOf, decryptText } from './encrypted-value.js';
 
 /** What a value begins with that is to be encrypted. */
@@ -37,7 +37,7 @@ export function encryptDocument(
     if (keys !== undefined) return keys;
     throw new InvalidInputError(
       documentId(document),
-      'has values to encrypt, and there is no key ring: set the option keys, --key-file or CORRAL_CONFIG_KEYS',
+      `has values to encrypt, and there is no key ring: ${KEYS_REMEDY}`,
     );
   };
   if (document.encrypted) {

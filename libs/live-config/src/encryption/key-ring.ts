@@ -158,3 +158,6 @@ function stampOf(path: string): string {
     return '';
   }
 }
+
+export const KEYS_REMEDY =
+  'start the server with CORRAL_CONFIG_KEYS or platform.config.keyFile, and publish with CORRAL_URL (docs/guide/secrets.md); on a direct connection, set the option keys, --key-file or CORRAL_CONFIG_KEYS';

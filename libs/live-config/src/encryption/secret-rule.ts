@@ -7,12 +7,11 @@ import { literalOf, replaceScalars } from '../formats/rewrite.js';
 import { describeScope, documentId, type Scope } from '../names.js';
 import { ENCRYPT_MARK, type EncryptableDocument, placeOf, UNENCRYPTED_MARK } from './encrypted-document.js';
 import { decryptText, isEncrypted, keyIdOf, MASK } from './encrypted-value.js';
-import type { KeyRing } from './key-ring.js';
+import { type KeyRing, KEYS_REMEDY } from './key-ring.js';
 import { type ListItems, listItemsOf, mayHaveMoved, shapeOf } from './list-items.js';
 import { enclosingNamesOf, type NamedValue } from './named-values.js';
 import { REMOVE_MARK } from '../values/removals.js';
 
-export const KEYS_REMEDY = 'set the option keys, --key-file or CORRAL_CONFIG_KEYS';
 /** The limit is for each document. */
 const WARNINGS_MAX = 10;
 

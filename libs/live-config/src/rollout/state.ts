@@ -42,7 +42,7 @@ export interface RolloutState {
   readonly canaries?: readonly string[] | undefined;
   /** Whether the release is meant to refuse more requests, so that the gates compare only failures. */
   readonly allowRefusals?: boolean | undefined;
-  /** Only releases up to 0.3.0 write this field, `untracedGroups` and `lapsedInStage`. The seats now hold these facts. */
+  /** Only a rollout without seats has this field, `untracedGroups` and `lapsedInStage`, because seats hold the same facts. */
   readonly untraced?: readonly string[] | undefined;
   readonly untracedGroups?: readonly string[] | undefined;
   readonly lapsedInStage?: number | undefined;

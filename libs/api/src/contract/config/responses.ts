@@ -37,7 +37,7 @@ export interface SoakQuestion {
   readonly soaks: readonly Soak[];
   /** The request counts that the gate `requests` asks this subscriber for. The field is absent while the gate asks for none. */
   readonly counts?: readonly CountQuestion[] | undefined;
-  /** Whether an acknowledgement may have `abilities`, `restartPending`, and `refused` in its counts. Platforms up to 0.3.0 reject them. */
+  /** Whether an acknowledgement may have `abilities`, `restartPending`, and `refused` in its counts. Otherwise the platform rejects them. */
   readonly takesAbilities?: boolean | undefined;
 }
 
