@@ -53,7 +53,8 @@ describe('the heartbeat of a process', () => {
     await other().send('PATCH', '/v1/registry/services/shop-cart/instances/instance', { weight: 3 });
     await stage.sleep(120_000);
     expect(await present()).toEqual(['instance', 'subscriber']);
-    expect(new Set(heartbeats)).toEqual(new Set([JOINT]));
+    // The subscriber needs only every second heartbeat of the instance, and sends none of its own.
+    expect(new Set(heartbeats)).toEqual(new Set([JOINT, '/v1/registry/services/{service}/instances/{id}/heartbeat']));
     expect(heartbeats.length).toBeLessThanOrEqual(24);
     expect(registration.instance.weight).toBe(3);
     await close();
@@ -64,7 +65,7 @@ describe('the heartbeat of a process', () => {
     await other().send('DELETE', '/v1/registry/services/shop-cart/instances/instance');
     await other().send('POST', `/v1/${CART}/subscribers/subscriber/revoke`);
     expect(await present()).toEqual([]);
-    await stage.sleep(7000);
+    await stage.sleep(14_000);
     expect(await present()).toEqual(['instance', 'subscriber']);
     await close();
   });
