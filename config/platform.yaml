@@ -126,7 +126,7 @@ platform:
     streamsPerCallerMax: 5000
     connectionsMax: 20000
     # How many reads may wait while the platform is busy; as many writes may wait in a second queue. Beyond that, requests get
-    # status 429. Heartbeats are not queued. See docs/operations/overload.md.
+    # status 429. Heartbeats are not queued. See docs/reference/overload.md.
     queuedMax: 10000
     # How long a request may wait in its queue before it is rejected.
     queuedMsMax: 5000
