@@ -10,6 +10,7 @@ interface Schema {
   readonly oneOf?: readonly Schema[];
   readonly anyOf?: readonly Schema[];
   readonly enum?: readonly unknown[];
+  readonly 'x-const'?: boolean;
 }
 
 interface Body {
@@ -37,7 +38,8 @@ export function readOpenApi({ paths, components }: OpenApiDocument): Surface {
     }
     const values = typeof additionalProperties === 'object' ? additionalProperties : undefined;
     for (const part of [items, values, ...allOf, ...oneOf, ...anyOf]) visit(owner, part, open);
-    surface.add(owner, [...Object.keys(properties), ...(schema.enum ?? []).map((value) => `'${String(value)}'`)]);
+    const literals = schema['x-const'] === undefined ? (schema.enum ?? []) : [schema['x-const']];
+    surface.add(owner, [...Object.keys(properties), ...literals.map((value) => `'${String(value)}'`)]);
     for (const [name, property] of Object.entries(properties)) visit(`${owner} ${name}`, property, open);
   };
   const visitBody = (owner: string, body: Body | undefined): void => {

@@ -7,6 +7,8 @@ interface Schema {
   readonly nullable?: boolean;
   readonly format?: string;
   readonly enum?: readonly unknown[] | undefined;
+  /** The only value of a flag that is absent unless it is set. */
+  readonly 'x-const'?: unknown;
   readonly required?: readonly string[];
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly additionalProperties?: Schema | boolean;
@@ -41,7 +43,8 @@ export function forGenerators(document: OpenAPIObject, responseNames: readonly s
 function withSafeScalar(schema: Schema): Schema {
   if (schema.type === 'integer') return { ...schema, format: 'int64' };
   if (schema.type === 'number') return { ...schema, format: 'double' };
-  return schema.type === 'boolean' ? { ...schema, enum: undefined } : schema;
+  if (schema.type !== 'boolean') return schema;
+  return { ...schema, enum: undefined, ...(schema.enum?.length === 1 && { 'x-const': schema.enum[0] }) };
 }
 
 /** Java sends an unset list or map as an empty one unless it may be null, so a change of an instance's weight would remove its tags. */
