@@ -10,7 +10,7 @@ interface Example {
   readonly text: string;
 }
 
-/** The blocks of TypeScript. One that begins with an import is a new module; others go on where the one before ended. */
+/** The blocks of TypeScript. One that begins with an import or a file's name is a new module; others continue the one before. */
 function examplesOf(readme: string): Example[] {
   const modules: string[][] = [];
   let isInside = false;
@@ -21,7 +21,7 @@ function examplesOf(readme: string): Example[] {
       isInside = false;
     } else if (isInside) {
       const isFirst = modules.at(-1)?.[at - 1] === undefined;
-      if (modules.length === 0 || (isFirst && line.startsWith('import '))) modules.push([]);
+      if (modules.length === 0 || (isFirst && /^(import |\/\/ \S+\.mjs$)/.test(line))) modules.push([]);
       modules.at(-1)![at] = line;
     }
   }

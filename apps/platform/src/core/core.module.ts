@@ -91,7 +91,6 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
     const { clock } = host;
     const secrets = await openSecrets(config, log, clock);
     const auth = readCredentials(config);
-
     const shared = [
       { provide: PLATFORM_CONFIG, useValue: config },
       { provide: LOG, useValue: log },

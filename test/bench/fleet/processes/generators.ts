@@ -1,5 +1,6 @@
-import { type ChildProcess, fork } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { TestProcess } from '../../../harness/test-process.js';
 import type { NetworkCounts } from '../network.js';
 import type { GeneratorAnswer, GeneratorCommand, GeneratorSetup } from './generator-protocol.js';
 
@@ -18,7 +19,9 @@ export class Generators {
         team: `team-${this.#children.length}`,
         processes: Math.min(left, PROCESSES_PER_GENERATOR),
       };
-      this.#children.push(fork(program, [JSON.stringify(part)], { execArgv: ['--max-semi-space-size=32'] }));
+      const args = ['--max-semi-space-size=32', program, JSON.stringify(part)];
+      const { child } = new TestProcess(process.execPath, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+      this.#children.push(child);
     }
   }
 

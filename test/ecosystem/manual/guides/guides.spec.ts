@@ -121,7 +121,8 @@ describeWith('with Prometheus,', [...requirements, needsPrometheus], () => {
     return rehearsal
       .follow('docs/operations/set-up.md', 'Start three hosts')
       .follow(page, 'Check a cluster')
-      .shell(`test "$(corral doctor shop/hosts/127.0.0.11 | grep -c 'role admin')" = 0`)
+      .shell('corral doctor shop/hosts/127.0.0.11 > findings.txt')
+      .shell(`test "$(grep -c 'role admin' findings.txt)" = 0`)
       .shell('corral cluster init idle --hosts 127.0.0.21,127.0.0.22,127.0.0.23')
       .shell('corral doctor idle/hosts/127.0.0.21 || true', ['no host has run in'])
       .shell(`for host in shop/hosts/*; do echo '${settings}' > $host/settings.yaml; done`)
