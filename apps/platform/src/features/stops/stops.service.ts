@@ -106,8 +106,15 @@ export class StopsService extends ApiService<StopOperations> {
   }
 }
 
-/** The route has said whose process is meant, so an equal id in another team's service must not make its hook fail. */
+/**
+ * The route has said whose process is meant, so an equal id in another team's service must not make its hook fail. A token that may write no
+ * service does not tell which ones are its team's, so all are judged.
+ */
 function withoutOtherTeams(caller: Caller): StopGuard {
+  const writesServices = caller.grants.some(
+    ({ services }) => services !== undefined && mayDo(caller, 'writer', { kind: 'service', service: services }),
+  );
+  if (!writesServices) return () => ({ isReserving: true });
   return (roles) => ({
     isReserving: true,
     foreignServices: roles

@@ -8,13 +8,37 @@ import type { EnsembleClock } from './ensemble-clock.js';
 /** This znode maps each instance id to the end of its approval, in milliseconds since 1970 by the ensemble's clock. */
 const PATH = '/corral/stops';
 
-/** An approval under this key holds in one service only. No id contains a slash, because an id is the name of a znode. */
-export const idInService = (service: string, id: string): string => `${service}/${id}`;
+/** An approval is also stored for each service that it has judged. No id contains a slash, because an id is the name of a znode. */
+const idInService = (service: string, id: string): string => `${service}/${id}`;
+/** While this key has the same end as the id, the approval holds in no other service. Version 0.3.0 ignores that, and so reserves more. */
+const limitOf = (id: string): string => `/${id}`;
 
 export interface ApprovedStops {
   /** When the approval of each id ends. Those that have ended are left out. */
   readonly untilMs: ReadonlyMap<string, number>;
   readonly version: number;
+}
+
+interface Approval {
+  readonly id: string;
+  readonly untilMs: number;
+  readonly services: readonly string[];
+  /** Whether the id belongs to other processes in the other services. */
+  readonly isLimited: boolean;
+}
+
+/** Returns the stops with one more approval. */
+export function withApproval(stops: ApprovedStops, { id, isLimited, services, untilMs }: Approval): ApprovedStops {
+  const ends = new Map(stops.untilMs).set(id, untilMs);
+  for (const service of services) ends.set(idInService(service, id), untilMs);
+  if (isLimited) ends.set(limitOf(id), untilMs);
+  return { ...stops, untilMs: ends };
+}
+
+/** Whether the stop of an instance is approved. Candidates and workers have no `service`. */
+export function isApproved({ untilMs }: ApprovedStops, id: string, service: string | undefined): boolean {
+  if (service === undefined) return untilMs.has(id);
+  return untilMs.has(idInService(service, id)) || (untilMs.has(id) && untilMs.get(id) !== untilMs.get(limitOf(id)));
 }
 
 /** Reads the approved stops. Call it after a `sync`, and before reading the facts that a decision rests on. */

@@ -2,7 +2,7 @@ import type { CallOptions, Client } from '@corral/client';
 import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import type { StopAnswer } from '../../contract/hosts/responses.js';
-import { idInService, prepareApprovedStops, writeOfApprovedStops } from './approved-stops.js';
+import { prepareApprovedStops, withApproval, writeOfApprovedStops } from './approved-stops.js';
 import { EnsembleClock } from './ensemble-clock.js';
 import { readFacts } from './read-facts.js';
 import { reasonsToStay, type StopFacts } from './reasons-to-stay.js';
@@ -56,13 +56,14 @@ export async function guardedMayStop(
       return { mayStop: reasons.length === 0, isKnown, reasons };
     await clock.compare(call);
     const reservedUntilMs = Math.round(client.lifetime.host.clock.wallClockMs() + reserveMs);
-    // Groups know an approval only by the bare id.
-    const isScoped = foreignServices.length > 0 && facts.roles.every(({ kind }) => kind === 'service');
-    const ids = isScoped ? [...services.keys()].map((service) => idInService(service, instance)) : [instance];
-    const untilMs = new Map(stored.stops.untilMs);
-    for (const id of ids) untilMs.set(id, clock.nowMs() + reserveMs);
+    const stops = withApproval(stored.stops, {
+      id: instance,
+      untilMs: clock.nowMs() + reserveMs,
+      services: [...services.keys()],
+      isLimited: foreignServices.length > 0,
+    });
     await prepareApprovedStops(client, call);
-    await client.multi([writeOfApprovedStops({ ...stored.stops, untilMs })], call);
+    await client.multi([writeOfApprovedStops(stops)], call);
     return { mayStop: true, isKnown, reasons, reservedUntilMs };
   };
   return compareAndSet(attempt, { shouldRetry: isOvertaken });

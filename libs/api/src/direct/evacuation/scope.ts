@@ -2,7 +2,7 @@
  * Describes what is about to leave the fleet. Such a process counts towards no minimum, even if it still works. These functions do no I/O.
  */
 import { type Located, Place } from '@corral/registry/internal';
-import { idInService } from './approved-stops.js';
+import { isApproved } from './approved-stops.js';
 import type { EvacuationRecord, StoredEvacuations } from './records.js';
 
 /** All evacuations, and all stops that `may-stop` has approved. */
@@ -30,12 +30,10 @@ export function placeOf(...records: readonly Pick<EvacuationRecord, 'names' | 'u
 
 export function departuresOf({ records, stops }: Pick<StoredEvacuations, 'records' | 'stops'>): Departures {
   const leaving = placeOf(...records);
-  const approved = new Set(stops.untilMs.keys());
   return {
     leaving,
     all: records.map((record) => ({ minHealthy: record.minHealthy, place: placeOf(record) })),
-    isLeaving: (role) =>
-      leaving.has(role) || approved.has(role.id) || approved.has(idInService(role.service ?? '', role.id)),
+    isLeaving: (role) => leaving.has(role) || isApproved(stops, role.id, role.service),
   };
 }
 
