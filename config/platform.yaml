@@ -130,6 +130,8 @@ platform:
     queuedMax: 10000
     # How long a request may wait in its queue before it is rejected.
     queuedMsMax: 5000
+    # How long a starting platform may keep its ports closed while it loads the instances. Your liveness probe must allow that time.
+    closedAtStartMsMax: 10000
 
   # Records the timeline. Any platform may become the recorder, so give all of them the same limits.
   events:

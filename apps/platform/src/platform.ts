@@ -43,8 +43,8 @@ export interface RunningPlatform {
 }
 
 /**
- * Starts a platform, which listens once it has loaded the fleet. If the ensemble is unreachable, it listens after five seconds, and answers
- * requests with 503. @throws PlatformStartError
+ * Starts a platform, which listens once it has loaded the fleet, or after `closedAtStartMsMax`. If the ensemble is unreachable, it listens
+ * after five seconds, and answers requests with 503. @throws PlatformStartError
  */
 export function startPlatform(settings: PlatformConfig, log: Logger): Promise<RunningPlatform> {
   return startPlatformOn(SYSTEM_HOST, SOCKET_LISTENERS, settings, log);
@@ -65,7 +65,8 @@ export async function startPlatformOn(
       const initialized = offLoop(application.init());
       const load = (): Promise<void> => initialized.then(() => loadFleet(application));
       const open = (): Promise<RunningPlatform> => initialized.then(() => offLoop(openPorts(built, listeners, log)));
-      const [running] = await Promise.all([application.get(InitialLoad).run(load, open), initialized]);
+      const opened = application.get(InitialLoad).run(load, open, settings.closedAtStartMsMax);
+      const [running] = await Promise.all([opened, initialized]);
       return running;
     } catch (error) {
       await application.close();

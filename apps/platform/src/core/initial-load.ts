@@ -3,8 +3,8 @@ import type { Ensemble } from './ensemble/ensemble.js';
 
 /** A platform waits this long for its first connection, which is enough for members that start at the same time to elect a leader. */
 const CONNECT_MS_MAX = 5_000;
-/** A load that takes longer goes on behind open ports, so that neither a supervisor nor an operator waits for ever. */
-const LOAD_MS_MAX = 30_000;
+/** After this time the platform reports ready without its load, so that neither a supervisor nor an operator waits for ever. */
+const LOAD_MS_MAX = 60_000;
 
 /**
  * Keeps clients away until the platform has read the fleet. A refused connection costs nothing, and its client tries the next platform. An
@@ -40,17 +40,21 @@ export class InitialLoad {
     if (this.delaysClients) await background.sleep(this.#delaysClientsUntilMs - background.nowMs());
   }
 
-  /** Calls `openPorts` after the load, or without an ensemble, so that the platform can say why it cannot serve. */
-  async run<T>(load: () => Promise<unknown>, openPorts: () => Promise<T>): Promise<T> {
+  /**
+   * Calls `openPorts` after the load, or without an ensemble, so that the platform can say why it cannot serve. The ports stay closed for at
+   * most `closedMsMax`, because liveness probes and the holders of locks need them too.
+   */
+  async run<T>(load: () => Promise<unknown>, openPorts: () => Promise<T>, closedMsMax: number): Promise<T> {
     const { ensemble, log } = this;
     this.#isRunning = true;
     const connected = ensemble.client.connected();
     const loaded = connected.then(() => this.#load(load));
     const warn = (): void =>
       log.warn('the ensemble is unreachable; requests are answered with 503 until it is reached');
+    const awaited = ensemble.within(connected, CONNECT_MS_MAX).then(() => loaded, warn);
     const opened = ensemble
-      .within(connected, CONNECT_MS_MAX)
-      .then(() => loaded, warn)
+      .within(awaited, closedMsMax)
+      .catch(() => log.warn('accepting clients during the load; platform.limits.closedAtStartMsMax allows more time'))
       .then(openPorts);
     this.#served = Promise.all([loaded, opened]).then(
       ([startMs]) => {
@@ -80,7 +84,7 @@ export class InitialLoad {
       log.info({ durationMs: Math.round(ensemble.clock.nowMs() - startMs) }, 'loaded the fleet');
     } catch (error) {
       if (ensemble.state !== 'closed')
-        log.warn({ cause: String(error) }, 'failed to load the fleet before accepting clients');
+        log.warn({ cause: String(error) }, 'failed to load the fleet before reporting ready');
     } finally {
       stopListening();
       this.#isRunning = false;

@@ -92,9 +92,9 @@ describe('the recovery of a fleet', () => {
   it('refuses connections during the load, and afterwards gives a lock time to be renewed', async () => {
     const { body } = await two.apis[0].send('POST', '/v1/locks/shop-a/leases', { ttlMs: 5000 });
     crashAll();
-    slowLoad(25_000);
+    slowLoad(9000);
     const starting = two.platforms[0].start();
-    await sleep(20_000);
+    await sleep(8000);
     await expect(readiness()).rejects.toThrow();
     await starting;
     expect((await readiness()).status).toBe(200);
@@ -106,9 +106,30 @@ describe('the recovery of a fleet', () => {
     expect(await renew()).toBe(404);
   });
 
-  it('opens the ports although the load hangs', async () => {
+  it('answers a liveness probe and renews locks during a long load, and is ready only after it', async () => {
+    const { body } = await two.apis[0].send('POST', '/v1/locks/shop-a/leases', { ttlMs: 15_000 });
+    crashAll();
+    slowLoad(40_000);
+    expect(await two.timeOf(two.platforms[0].start())).toBe(10_000);
+    const renewal = await two.apis[0].send('PUT', `/v1/locks/shop-a/leases/${body.leaseId}/heartbeat`);
+    expect([renewal.status, (await two.apis[0].get('/health/live')).status]).toEqual([200, 200]);
+    await sleep(25_000);
+    expect((await readiness()).status).toBe(503);
+    await sleep(6000);
+    expect((await readiness()).status).toBe(200);
+  });
+
+  it('keeps the ports closed for as long as the setting allows', async () => {
+    slowLoad(25_000);
+    const environment = { CORRAL_PLATFORM_LIMITS_CLOSED_AT_START_MS_MAX: '60000' };
+    expect(await two.timeOf(two.stage.cluster.startPlatform({ environment }))).toBe(25_000);
+  });
+
+  it('becomes ready although the load hangs', async () => {
     slowLoad(600_000);
-    expect(await two.timeOf(two.platforms[0].restart())).toBe(30_000);
+    await two.platforms[0].restart();
+    await sleep(51_000);
+    expect((await readiness()).status).toBe(200);
     expect(two.platforms[0].output).toContain('failed to load the fleet');
   });
 

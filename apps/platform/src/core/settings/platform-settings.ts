@@ -253,6 +253,10 @@ export class PlatformSettings {
   @IntegerSetting('limits.queuedMsMax', { min: 100, max: 600_000 })
   queuedMsMax = 5_000;
 
+  /** How long a starting platform may keep its ports closed while it loads. Kubernetes' default liveness probe gives up after 20 s. */
+  @IntegerSetting('limits.closedAtStartMsMax', { min: 100, max: 60_000 })
+  closedAtStartMsMax = 10_000;
+
   /** Whether this platform takes part in recording the timeline. It serves the timeline either way. */
   @FlagSetting('events.enabled')
   eventsEnabled = true;
