@@ -1,5 +1,5 @@
 import type { ConfigDocument, DocumentFormat } from './documents.js';
-import type { DocumentKey } from './names.js';
+import { documentId, type DocumentKey } from './names.js';
 import { mergeLayers } from './values/removals.js';
 import { type ConfigTree, type ConfigValue, isTree } from './values/tree.js';
 
@@ -54,3 +54,7 @@ export function inMergeOrder<Document extends DocumentKey>(
 /** Whether the values of one document hide those of another in the same scope, for every subscriber that sees both. */
 export const overridesDocument = (one: DocumentKey, other: DocumentKey): boolean =>
   one.profile === other.profile ? one.name > other.name : other.profile === undefined;
+
+/** All checks use these words, so that a warning which two of them find can be shown once. */
+export const overrideWarning = (document: DocumentKey, name: string): string =>
+  `the document ${documentId(document)} overrides ${name}`;

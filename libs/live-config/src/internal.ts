@@ -39,7 +39,7 @@ export { unifiedDiff } from './diff/lines.js';
 export { type EffectiveConfig, SOURCE_FORMATS, type StoredDocument } from './documents.js';
 export { editProperties, textsByName } from './editing/remove-values.js';
 export { isNumeral, isRespelled, type NumberType, type SettableFormat, setValue } from './editing/set-value.js';
-export { type LevelDocument, mergeLevels, overridesDocument } from './effective.js';
+export { type LevelDocument, mergeLevels, overridesDocument, overrideWarning } from './effective.js';
 export { ENCRYPT_MARK, hasEncryptedValues } from './encryption/encrypted-document.js';
 export { decryptText, encryptText, isEncrypted, maskTokens } from './encryption/encrypted-value.js';
 export { isKeyMissingText } from './encryption/key-missing.js';

@@ -1,6 +1,6 @@
 /** Decides which document each key edit belongs in, and carries the edits out. The functions do no I/O. */
 import type { DocumentFormat, DocumentWrite } from '../documents.js';
-import { inMergeOrder, overridesDocument } from '../effective.js';
+import { inMergeOrder, overridesDocument, overrideWarning } from '../effective.js';
 import { InvalidInputError } from '../errors.js';
 import type { KeyEdit } from '../keys/types.js';
 import { documentId } from '../names.js';
@@ -68,8 +68,7 @@ export function editDocuments({ documents, edits, inherited, schemas }: EditTask
       isNumber === true ? 'number' : numberTypeFor(name, [schemas.get(target.name), schemas.get('*')], replaced);
     target.assignments.push({ name, text, type });
     for (const other of targets) {
-      if (overridesDocument(other, target) && has(other, name))
-        warnings.push(`the document ${documentId(other)} overrides ${name}`);
+      if (overridesDocument(other, target) && has(other, name)) warnings.push(overrideWarning(other, name));
     }
   }
   const edited = targets.filter(({ assignments, unsets }) => assignments.length + unsets.length > 0).map(rewrite);

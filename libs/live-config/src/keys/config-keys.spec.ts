@@ -102,3 +102,17 @@ it('recognizes a key that waits for a restart by its section or its variable', (
   const waits = restartTestOf([restartReason(['DB_POOL_SIZE', 'server']), 'other is invalid']);
   expect(['db.poolSize', 'server.port', 'db.host', 'other'].map(waits)).toEqual([true, true, false, false]);
 });
+
+it('warns once of a changed value that a profile hides, in a document, a plan and an edit', async () => {
+  await write('a/web', 'db: { pool: 1, host: a }\nother: 1');
+  await write('a/web', 'db.pool: 9\ndb.host: eu', { profile: 'eu' });
+  expect(await write('a/web', 'db: { pool: 1, host: a }\nother: 2')).not.toHaveProperty('warnings');
+  const warnings = ['the document eu/main overrides db.pool'];
+  const content = 'db: { pool: 2, host: a }';
+  const scopes = [{ application: 'web', documents: [{ name: 'main', format: 'yaml' as const, content }] }];
+  expect([
+    (await stage.run(store.plan({ namespace: 'a', scopes }))).scopes[0],
+    await write('a/web', content),
+    await edit('a/web', [{ name: 'db.pool', text: '3' }]),
+  ]).toMatchObject([{ warnings }, { warnings }, { warnings }]);
+});

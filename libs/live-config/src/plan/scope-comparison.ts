@@ -18,6 +18,7 @@ import { checkSchemaName } from '../store/publishing/release-builders.js';
 import { checkNewSchema } from '../validation/check-schemas.js';
 import type { DesiredScope, OutsideEdit, SchemaChange } from './types.js';
 import { nullWarnings } from '../store/publishing/null-warnings.js';
+import { overrideWarnings } from '../store/publishing/override-warnings.js';
 
 /** How far back a plan looks for edits outside the folder. */
 const EDITS_MAX = 20;
@@ -134,6 +135,7 @@ async function storedFormsOf(
     if (change.entry === undefined) continue;
     forms.set(change.id, change.stored);
     warnings.push(...change.warnings, ...(await nullWarnings(change.stored, record, context.inherited, context)));
+    warnings.push(...(await overrideWarnings(change.stored, changed.map(documentId), record, context)));
   }
   return { forms, warnings };
 }

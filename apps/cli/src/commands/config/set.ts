@@ -64,15 +64,10 @@ export function defineSet(parent: Command): void {
             );
           edited = withValue(edited, one, format, type);
         }
-        if (status.release > 0)
-          await warnIfOverridden(
-            store,
-            scope,
-            key,
-            values.map((one) => one.name),
-          );
+        const names = values.map((one) => one.name);
+        const shown = status.release > 0 ? await warnIfOverridden(store, scope, key, names) : [];
         const changes = [{ ...key, format, content: edited }];
-        return publishOrPlan(store, options, {
+        const made = await publishOrPlan(store, options, {
           ...checkScope(scope),
           changes,
           comment,
@@ -80,6 +75,8 @@ export function defineSet(parent: Command): void {
           emergency: options.emergency,
           ...rolloutOf(options),
         });
+        if (made.warnings === undefined) return made;
+        return { ...made, warnings: made.warnings.filter((each) => !shown.includes(each)) };
       });
       await printRelease(options, scope, result);
     });

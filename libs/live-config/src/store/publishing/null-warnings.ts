@@ -37,7 +37,7 @@ export async function nullWarnings(
 }
 
 /** A warning is not worth a worker thread or a key, so large and encrypted documents count as empty. */
-function treeOf({ content, encrypted, format, name }: EncryptableDocument): ConfigTree {
+export function treeOf({ content, encrypted, format, name }: EncryptableDocument): ConfigTree {
   try {
     const value = encrypted || isLarge(format, content) ? {} : parseContent(format, content, name);
     return isTree(value) ? value : {};

@@ -14,6 +14,7 @@ import { keepSecrets } from './keep-secrets.js';
 import { changeSchema, checkSchemaName } from './release-builders.js';
 import { readInherited } from './secret-holders.js';
 import { nullWarnings } from './null-warnings.js';
+import { overrideWarnings } from './override-warnings.js';
 import type { Publisher, ReleaseOptions } from './publisher.js';
 import { checkRequest } from '../store-options.js';
 import type { PublishOptions, ReleaseRequest, ReleaseResult } from '../types.js';
@@ -78,8 +79,11 @@ export async function releaseChanges(
     const kept = await keepSecrets(changes, base, inherited, secrets);
     warnings = kept.flatMap((change) => (change.entry === undefined ? [] : change.warnings));
     warnings.push(...(edited?.warnings ?? []), ...emptiedDocuments(request.changes, base));
-    for (const change of kept)
-      if (change.entry !== undefined) warnings.push(...(await nullWarnings(change.stored, base, inherited, secrets)));
+    for (const change of kept) {
+      if (change.entry === undefined) continue;
+      warnings.push(...(await nullWarnings(change.stored, base, inherited, secrets)));
+      warnings.push(...(await overrideWarnings(change.stored, touches, base, secrets)));
+    }
     let draft = applyChanges(base, kept);
     for (const change of schemas) {
       const { contents, ...next } = await change({ ...base, ...draft });
@@ -88,7 +92,7 @@ export async function releaseChanges(
     return draft;
   };
   const result = await publisher.make(scope, build, touches, { ...note, contentHashes });
-  return warnings.length === 0 ? result : { ...result, warnings: [...warnings, ...(result.warnings ?? [])] };
+  return warnings.length === 0 ? result : { ...result, warnings: [...new Set(warnings), ...(result.warnings ?? [])] };
 }
 
 /** The reason of an emergency is the comment of its release. @throws InvalidInputError */
