@@ -15,6 +15,8 @@ export interface SchemaCheck {
   readonly schemas: readonly (readonly [name: string, schema: unknown])[];
   /** The combinations of profiles that subscribers use or could use. */
   readonly profileSets: readonly (readonly string[])[];
+  /** If true, a dotted key does not nest its value, which is how schemas saw it up to 0.3.0. */
+  readonly isLiteral?: boolean;
 }
 
 /** Schemas ready for use, with their names. */
@@ -27,7 +29,7 @@ export function compileSchemas(schemas: SchemaCheck['schemas']): CompiledSchemas
 
 /** What the schemas reject in any of the combinations, up to a bound. `onSchema` is called before each use of a schema. */
 export function schemaIssues(
-  { scopes, profileSets }: Pick<SchemaCheck, 'scopes' | 'profileSets'>,
+  { isLiteral = false, scopes, profileSets }: Omit<SchemaCheck, 'schemas'>,
   compiled: CompiledSchemas,
   onSchema?: (name: string) => void,
 ): ValidationIssue[] {
@@ -41,7 +43,7 @@ export function schemaIssues(
       if (value === undefined) continue;
       onSchema?.(name);
       issues.push(
-        ...check(viewFor(value, { root, isUntyped })).map(({ path, message }) => ({
+        ...check(isLiteral ? value : viewFor(value, { root, isUntyped })).map(({ path, message }) => ({
           document: name,
           path,
           message,

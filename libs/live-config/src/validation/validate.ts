@@ -1,7 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { EffectiveConfig } from '../documents.js';
 import type { TimeBudget } from '../background/run-in-background.js';
 import { type LevelDocument, mergeLevels } from '../effective.js';
-import { ValidationError } from '../errors.js';
+import { ValidationError, type ValidationIssue } from '../errors.js';
 import { limits } from '../limits.js';
 import { checkSchemas } from './check-schemas.js';
 import { APPLICATION_SCHEMA, type SchemaCheck } from './schema-check.js';
@@ -46,6 +47,9 @@ export async function validateProposal(proposal: Proposal, budget: TimeBudget): 
   const { scopes, schemas, profileSets, validators } = proposal;
   const issues = schemas.length === 0 ? [] : [...(await checkSchemas({ scopes, schemas, profileSets }, budget))];
   const warnings = new Set<string>();
+  if (issues.length > 0 && (await wereStoredUnchecked(issues, proposal, budget)))
+    for (const { message, path } of issues.splice(0))
+      warnings.add(`${path} ${message}, and was invalid before this change too; correct the value or the schema`);
   for (const profiles of validators.length === 0 ? [] : profileSets) {
     if (issues.length >= limits.issuesMax) break;
     for (const { document = APPLICATION_SCHEMA, isWarning, ...issue } of await validatorIssues(proposal, profiles)) {
@@ -55,6 +59,28 @@ export async function validateProposal(proposal: Proposal, budget: TimeBudget): 
   }
   if (issues.length > 0) throw new ValidationError(issues.slice(0, limits.issuesMax));
   return [...warnings].slice(0, limits.issuesMax);
+}
+
+/** Up to 0.3.0, schemas did not see dotted keys. A value that was stored then must not block the changes of other keys. */
+async function wereStoredUnchecked(
+  issues: readonly ValidationIssue[],
+  { profileSets, readStable, schemas, scopes }: Proposal,
+  budget: TimeBudget,
+): Promise<boolean> {
+  // A list that is cut short may lack a new issue.
+  if (issues.length >= limits.issuesMax || budget.leftMs <= 0) return false;
+  if ((await checkSchemas({ scopes, schemas, profileSets, isLiteral: true }, budget)).length > 0) return false;
+  const stable = (await readStable?.()) ?? [];
+  const textsOf = (levels: Proposal['scopes']): string[] =>
+    levels
+      .flat()
+      .map(({ content }) => content)
+      .sort();
+  // Without a changed document, it is the schema that is new.
+  if (isDeepStrictEqual(textsOf(stable), textsOf(scopes))) return false;
+  const before = await checkSchemas({ scopes: stable, schemas, profileSets }, budget);
+  const known = new Set(before.map((each) => JSON.stringify(each)));
+  return issues.every((each) => known.has(JSON.stringify(each)));
 }
 
 async function validatorIssues(proposal: Proposal, profiles: readonly string[]): Promise<ValidatorIssue[]> {
