@@ -10,6 +10,7 @@ import { decryptText, isEncrypted, keyIdOf, MASK } from './encrypted-value.js';
 import { type KeyRing, KEYS_REMEDY } from './key-ring.js';
 import { type ListItems, listItemsOf, mayHaveMoved, shapeOf } from './list-items.js';
 import { enclosingNamesOf, type NamedValue } from './named-values.js';
+import { beginningsOf } from '../values/dotted-keys.js';
 import { REMOVE_MARK } from '../values/removals.js';
 
 /** The limit is for each document. */
@@ -54,6 +55,8 @@ interface Context extends SecretRuleInput {
   readonly shapes: ReadonlyMap<string, Secret>;
   /** The texts that the replaced version has without encryption, by the shapes of their keys. */
   readonly plainShapes: ReadonlyMap<string, ReadonlySet<string>>;
+  /** Finds a secret that the document has given up for a key above or below it. */
+  readonly findRestructured: (name: string) => Secret | undefined;
   readonly lists: { readonly before: ListItems; readonly after: ListItems } | undefined;
 }
 
@@ -120,7 +123,23 @@ function contextOf(input: SecretRuleInput): Context {
         ),
       }
     : undefined;
-  return { ...input, holders, shapes, plainShapes, lists };
+  return { ...input, holders, shapes, plainShapes, lists, findRestructured: restructuredSecretsOf(input) };
+}
+
+function restructuredSecretsOf({ plainBefore, previous, values }: SecretRuleInput): Context['findRestructured'] {
+  if (previous === undefined || previous.document.encrypted) return () => undefined;
+  const present = new Set(values.flatMap(({ names }) => names.map(shapeOf)));
+  const gone = new Map<string, Secret>();
+  for (const [name, value] of previous.secrets)
+    if (!present.has(shapeOf(name))) gone.set(shapeOf(name), { holder: previous, value });
+  const sections = new Map(
+    [...gone].flatMap(([shape, secret]) => beginningsOf(shape).map((each) => [each, secret] as const)),
+  );
+  return (name) => {
+    if (gone.size === 0 || plainBefore.has(name)) return undefined;
+    const shape = shapeOf(name);
+    return sections.get(shape) ?? beginningsOf(shape).flatMap((each) => gone.get(each) ?? [])[0];
+  };
 }
 
 function judge(value: NamedValue, input: Context): Verdict {
@@ -160,7 +179,9 @@ function judge(value: NamedValue, input: Context): Verdict {
 
 /** Judges a value whose own key is no secret. A secret that holds JSON, such as a service account, becomes an object if it is not quoted. */
 function judgeOtherKey(value: NamedValue, input: Context): Verdict {
-  const [enclosing] = enclosingNamesOf(value).flatMap((name) => input.shapes.get(shapeOf(name)) ?? []);
+  const enclosing =
+    enclosingNamesOf(value).flatMap((name) => input.shapes.get(shapeOf(name)) ?? [])[0] ??
+    input.findRestructured(value.names[0]!);
   if (enclosing !== undefined && input.keys !== undefined && value.kind === 'string')
     return encrypt(value, enclosing, input);
   const related = enclosing ?? findSecret(input.others, value, 'string');

@@ -335,6 +335,19 @@ describe('an object in place of a secret', () => {
     expect(valueAt(values, 'db.password.privateKey')).toBe('second');
   });
 
+  it('stays secret when its writer adds the missing quotes', async () => {
+    for (const content of [SECRET, OBJECT, TYPED]) await write(keyed, content);
+    expect(await password()).toEqual([CIPHERTEXT, 'second']);
+  });
+
+  it('is encrypted if it is written with dots, unlike new keys beside a secret that stays', async () => {
+    await write(keyed, SECRET);
+    await write(keyed, 'db=main\ndb.password=first\ndb.password.encoder=bcrypt\n', { format: 'properties' });
+    expect(await stored()).toMatch(/db=main\n.*\ndb.password.encoder=bcrypt/);
+    await write(keyed, 'db.password.key=second\ndb.password.encoder=argon\n', { format: 'properties' });
+    expect(await stored()).toMatch(/key=.*aes-gcm.*\ndb.password.encoder=argon/);
+  });
+
   it('gets a warning if its publisher has no keys', async () => {
     await write(keyed, SECRET);
     expect((await write(store, OBJECT)).warnings).toContainEqual(expect.stringContaining('stored as plain text'));
