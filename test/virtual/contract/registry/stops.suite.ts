@@ -39,6 +39,15 @@ describe('the may-stop routes of instances and workers', () => {
     expect(await ask('root', 'bank', 'bank')).toMatchObject({ status: 409 });
   });
 
+  it('keeps an approval that a platform of 0.3.0 has stored for the same id', async () => {
+    for (const service of ['shop-web', 'bank']) for (const id of ['shared', service]) await register(service, id);
+    const { client, clock } = two.stage;
+    await two.stage.wait(client.ensurePath('/corral/stops'));
+    await two.stage.wait(client.set('/corral/stops', JSON.stringify({ shared: clock.wallClockMs() + 50_000 })));
+    await ask('team', 'shop-web', 'shared');
+    expect(await ask('root', 'bank', 'bank')).toMatchObject({ status: 409 });
+  });
+
   /** Starts the worker `shared`, which has no shard, and asks for its stop with this grant. */
   const askAsWorker = async (grant: object) => {
     const { client } = two.stage;

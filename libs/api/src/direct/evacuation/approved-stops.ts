@@ -31,14 +31,19 @@ interface Approval {
 export function withApproval(stops: ApprovedStops, { id, isLimited, services, untilMs }: Approval): ApprovedStops {
   const ends = new Map(stops.untilMs).set(id, untilMs);
   for (const service of services) ends.set(idInService(service, id), untilMs);
-  if (isLimited) ends.set(limitOf(id), untilMs);
+  // A running approval without a limit may be another team's, and must go on.
+  if (isLimited && !holdsEverywhere(stops, id)) ends.set(limitOf(id), untilMs);
   return { ...stops, untilMs: ends };
 }
 
 /** Whether the stop of an instance is approved. Candidates and workers have no `service`. */
-export function isApproved({ untilMs }: ApprovedStops, id: string, service: string | undefined): boolean {
-  if (service === undefined) return untilMs.has(id);
-  return untilMs.has(idInService(service, id)) || (untilMs.has(id) && untilMs.get(id) !== untilMs.get(limitOf(id)));
+export function isApproved(stops: ApprovedStops, id: string, service: string | undefined): boolean {
+  if (service === undefined) return stops.untilMs.has(id);
+  return stops.untilMs.has(idInService(service, id)) || holdsEverywhere(stops, id);
+}
+
+function holdsEverywhere({ untilMs }: ApprovedStops, id: string): boolean {
+  return untilMs.has(id) && untilMs.get(id) !== untilMs.get(limitOf(id));
 }
 
 /** Reads the approved stops. Call it after a `sync`, and before reading the facts that a decision rests on. */
