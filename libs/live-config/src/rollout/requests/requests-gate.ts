@@ -19,7 +19,8 @@ export function judgeRequests(state: RolloutState, gate: string): GateAnswer {
   const having = (wanted: string): RequestComparison | undefined =>
     groups.find((each) => (gate === AUTO ? bestGuessOf(each) : each.result) === wanted);
   const [worse, open] = [having('fail'), having('unknown')];
-  if (worse !== undefined) return { failure: `gate ${gate} failed (${comparisonInWords(worse)})` };
+  const remedy = (worse?.refusing ?? 0) > 1 ? '; if the refusals are intended, pass --allow-refusals' : '';
+  if (worse !== undefined) return { failure: `gate ${gate} failed (${comparisonInWords(worse)}${remedy})` };
   if (open === undefined && having('pass') && survey?.namedCount === (state.canaries?.length ?? 0)) return 'pass';
   const named = open ?? groups[0];
   return { result: 'unknown', seen: named === undefined ? 'no canary runs the release' : comparisonInWords(named) };
