@@ -101,7 +101,9 @@ export class CorralClients implements Clients {
   async publish(application: Application, variant: number): Promise<void> {
     const changes = [{ name: 'settings', format: 'json', content: application.document(variant) }];
     const request = requestOf('POST', `${applicationPath(application)}/releases`, { changes });
-    const { body } = await this.publisher.send(request);
+    const { body, problem } = await this.publisher.send(request, 'conflict');
+    // A request that has timed out may still run, and then conflicts with its own repetition.
+    if (problem !== undefined) return this.publish(application, variant);
     application.release = Math.max(application.release, Number(/"release":(\d+)/.exec(body)![1]));
   }
 
