@@ -80,6 +80,10 @@ describeWith('a group of Patroni', [production15.whyMissing, needsPatroni], () =
     const primary = await patroni.healthy();
     const standby = hosts.find((host) => host !== primary)!;
     const urlOf = (host: Host, path: string): string => `http://127.0.0.1:${healthPorts.get(host)}${path}`;
+    // Patroni has adopted a running primary, so some of its settings would rightly be reported as waiting for a restart.
+    expect((await fetch(urlOf(primary, '/restart'), { method: 'POST', body: '{}' })).status).toBe(200);
+    expect(await patroni.healthy()).toBe(primary);
+    await patroni.writer.progress((port) => port === primary.port);
     await fetch(urlOf(primary, '/config'), { method: 'PATCH', body: JSON.stringify({ pause: true }) });
     for (const host of hosts) {
       await until(

@@ -46,7 +46,15 @@ describeWith('PostgreSQL with default timeouts', [postgres.whyMissing], () => {
     for (const absenceMs of [1000, 2 * DEFAULT_SESSION_TIMEOUT_MS]) {
       await primary.agent.stop('SIGKILL');
       await delay(absenceMs);
+      let output = '';
+      primary.agent.onOutput = (text) => void (output += text);
       primary.start();
+      // The group looks healthy throughout, and an agent that dies during its adoption stops the database.
+      await until(
+        'the next agent has adopted the primary',
+        async () => output,
+        (text) => text.includes('became active'),
+      );
       expect([await cluster.healthy(), writer.errors.get(primary.port)]).toEqual([primary, failures]);
     }
     await primary.agent.stop('SIGKILL');
