@@ -27,7 +27,7 @@ import { Overload } from './limits/overload.js';
 import { RateLimits } from './limits/rate-limiter.js';
 import { RequestQueue } from './limits/request-queue.js';
 import { UnreadBytes } from './limits/unread-bytes.js';
-import { YieldingTransport } from './limits/yielding-transport.js';
+import { type StartState, YieldingTransport } from './limits/yielding-transport.js';
 import { libraryLogger } from './logging/log.js';
 import { PlatformMetrics } from './metrics/platform-metrics.js';
 import { AuditTrail } from './security/audit-trail.js';
@@ -45,7 +45,7 @@ function connectTo(
   config: PlatformConfig,
   log: Logger,
   auth: readonly AuthInfo[],
-  backlog: Pick<ConnectionBacklog, 'turns'>,
+  start: StartState,
   host: Host,
 ): Ensemble {
   const { connect = DEFAULT_CONNECT, sessionTimeoutMs, tracing } = config;
@@ -62,7 +62,7 @@ function connectTo(
     tracer: tracing?.tracer,
     timers: host.clock,
     ...host.ensemble,
-    transport: new YieldingTransport(host.ensemble?.transport ?? socketTransport(secure), backlog, host.clock),
+    transport: new YieldingTransport(host.ensemble?.transport ?? socketTransport(secure), start, host.clock),
     ...secure,
   });
 }
@@ -76,15 +76,10 @@ function ensembleProviders(config: PlatformConfig, log: Logger, host: Host): Pro
       return load?.delaysClients ?? false;
     },
   });
-  // After the load, the ensemble's replies are what clients wait for, and holding them back would slow a recovery down.
-  const duringLoad = {
-    get turns(): number {
-      return load?.isRunning === true ? backlog.turns : 0;
-    },
-  };
+  const start: StartState = { backlog, isLoading: () => load?.isRunning ?? false };
   return [
     { provide: ConnectionBacklog, useValue: backlog },
-    { provide: Ensemble, useFactory: () => connectTo(config, log, auth, duringLoad, host) },
+    { provide: Ensemble, useFactory: () => connectTo(config, log, auth, start, host) },
     {
       provide: InitialLoad,
       inject: [Ensemble],

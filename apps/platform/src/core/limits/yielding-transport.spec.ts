@@ -12,13 +12,14 @@ afterEach(() => void jest.restoreAllMocks());
 /** A connection to the ensemble, whose chunks each take `costMs` to process. */
 function stage(costMs: number) {
   const backlog = { turns: 0 };
+  const start = { backlog, isLoading: () => true };
   const events: string[] = [];
   let socket!: ChannelListener;
   const connect = (_address: unknown, listener: ChannelListener) => {
     socket = listener;
     return { write: () => true, end: () => undefined, destroy: () => undefined };
   };
-  const channel = new YieldingTransport({ connect }, backlog, HostClock.system).connect(
+  const channel = new YieldingTransport({ connect }, start, HostClock.system).connect(
     { host: '127.0.0.1', port: 1 },
     {
       onOpened: () => undefined,
@@ -42,7 +43,7 @@ function stage(costMs: number) {
     await pass(0);
     receive('held');
   };
-  return { backlog, channel, events, fallBehind, pass, receive, socket };
+  return { backlog, channel, events, fallBehind, pass, receive, socket, start };
 }
 
 it('passes replies on at once while no connection waits', () => {
@@ -70,6 +71,15 @@ it('releases replies in order as soon as all connections are accepted', async ()
   backlog.turns = 0;
   receive('later');
   await pass(0);
+  expect(events).toEqual(['first', 'held', 'later']);
+});
+
+it('holds nothing back once the load has ended, although connections still wait', async () => {
+  const { events, fallBehind, pass, receive, start } = stage(50);
+  await fallBehind();
+  start.isLoading = () => false;
+  await pass(0);
+  receive('later');
   expect(events).toEqual(['first', 'held', 'later']);
 });
 

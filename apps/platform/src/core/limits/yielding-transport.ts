@@ -7,25 +7,30 @@ const HOLD_FACTOR = 3;
 /** Far below the time after which a session's connection counts as dead. */
 const HOLD_MS_MAX = 400;
 
-type Backlog = Pick<ConnectionBacklog, 'turns'>;
+export interface StartState {
+  readonly backlog: Pick<ConnectionBacklog, 'turns'>;
+  readonly isLoading: () => boolean;
+}
 
 /**
  * Holds back what the ensemble sends while connections wait to be accepted. If the initial load goes on behind open ports, each
  * turn of the event loop would otherwise process hundreds of its replies and accept one connection.
+ *
+ * After the load nothing is held, because the replies are then what clients wait for.
  */
 export class YieldingTransport implements Transport {
   readonly #transport: Transport;
-  readonly #backlog: Backlog;
+  readonly #start: StartState;
   readonly #clock: HostClock;
 
-  constructor(transport: Transport, backlog: Backlog, clock: HostClock) {
+  constructor(transport: Transport, start: StartState, clock: HostClock) {
     this.#clock = clock;
     this.#transport = transport;
-    this.#backlog = backlog;
+    this.#start = start;
   }
 
   connect(address: HostAddress, listener: ChannelListener): Channel {
-    const yielding = new YieldingListener(listener, this.#backlog, this.#clock);
+    const yielding = new YieldingListener(listener, this.#start, this.#clock);
     const channel = this.#transport.connect(address, yielding);
     return {
       write: (bytes) => channel.write(bytes),
@@ -40,7 +45,7 @@ export class YieldingTransport implements Transport {
 
 class YieldingListener implements ChannelListener {
   readonly #listener: ChannelListener;
-  readonly #backlog: Backlog;
+  readonly #start: StartState;
   readonly #clock: HostClock;
   /** In the order of arrival. `HOLD_MS_MAX` bounds them. */
   readonly #held: Buffer[] = [];
@@ -48,10 +53,10 @@ class YieldingListener implements ChannelListener {
   #holdUntilMs = 0;
   #isDiscarded = false;
 
-  constructor(listener: ChannelListener, backlog: Backlog, clock: HostClock) {
+  constructor(listener: ChannelListener, start: StartState, clock: HostClock) {
     this.#clock = clock;
     this.#listener = listener;
-    this.#backlog = backlog;
+    this.#start = start;
   }
 
   onOpened(): void {
@@ -59,7 +64,7 @@ class YieldingListener implements ChannelListener {
   }
 
   onBytes(chunk: Buffer): void {
-    if (this.#held.length === 0 && this.#backlog.turns === 0) this.#listener.onBytes(chunk);
+    if (this.#held.length === 0 && !this.#mustYield) this.#listener.onBytes(chunk);
     else if (this.#held.push(chunk) === 1) this.#clock.defer(this.#releaseIfDue);
   }
 
@@ -77,10 +82,14 @@ class YieldingListener implements ChannelListener {
     this.#held.length = 0;
   }
 
+  get #mustYield(): boolean {
+    return this.#start.isLoading() && this.#start.backlog.turns > 0;
+  }
+
   readonly #releaseIfDue = (): void => {
     if (this.#held.length === 0) return;
     const startMs = this.#clock.nowMs();
-    if (this.#backlog.turns > 0 && startMs < this.#holdUntilMs) return this.#clock.defer(this.#releaseIfDue);
+    if (this.#mustYield && startMs < this.#holdUntilMs) return this.#clock.defer(this.#releaseIfDue);
     // Most of the work is done by the promises that the replies settle, so it ends with the turn.
     this.#clock.defer(() => {
       const endMs = this.#clock.nowMs();
