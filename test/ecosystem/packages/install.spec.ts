@@ -17,8 +17,8 @@ const CHECKERS = { publint: '^0.3.25', '@arethetypeswrong/cli': '^0.18.5' };
 
 const folder = mkdtempSync(join(tmpdir(), 'corral-packages-'));
 const tarballs = packRepository(join(folder, 'tarballs'));
-const [serverPort = 0, ...applicationPorts] = await takeFreePorts(PORTS, 5);
-const addresses = { '127.0.0.1:2181': `127.0.0.1:${serverPort}` };
+const [serverPort = 0, platformPort = 0, ...applicationPorts] = await takeFreePorts(PORTS, 6);
+const addresses = { '127.0.0.1:2181': `127.0.0.1:${serverPort}`, '127.0.0.1:8181': `127.0.0.1:${platformPort}` };
 
 /** What `npm install DIR/*.tgz` installs. */
 const forServices = tarballs.filter((file) => dirname(file) === join(folder, 'tarballs'));
@@ -56,6 +56,12 @@ beforeAll(async () => {
   );
   start(nest12, 'node_modules/.bin/corral', 'serve', 'zoo.cfg');
   client = await Client.connect({ connect: `127.0.0.1:${serverPort}` }, { timeoutMs: 120_000 });
+  writeFileSync(
+    join(nest12.folder, 'platform.yaml'),
+    `platform: { http: { port: ${platformPort} }, grpc: { port: 0 } }`,
+  );
+  const platformArguments = ['platform', 'platform.yaml', '--server', `127.0.0.1:${serverPort}`];
+  await start(nest12, 'node_modules/.bin/corral', ...platformArguments).untilOutput(/platform at/);
 }, 900_000);
 
 afterAll(async () => {
