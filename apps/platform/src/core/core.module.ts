@@ -27,7 +27,7 @@ import { Overload } from './limits/overload.js';
 import { RateLimits } from './limits/rate-limiter.js';
 import { RequestQueue } from './limits/request-queue.js';
 import { UnreadBytes } from './limits/unread-bytes.js';
-import { type StartState, YieldingTransport } from './limits/yielding-transport.js';
+import { YieldingTransport } from './limits/yielding-transport.js';
 import { libraryLogger } from './logging/log.js';
 import { PlatformMetrics } from './metrics/platform-metrics.js';
 import { AuditTrail } from './security/audit-trail.js';
@@ -45,7 +45,7 @@ function connectTo(
   config: PlatformConfig,
   log: Logger,
   auth: readonly AuthInfo[],
-  start: StartState,
+  backlog: ConnectionBacklog,
   host: Host,
 ): Ensemble {
   const { connect = DEFAULT_CONNECT, sessionTimeoutMs, tracing } = config;
@@ -62,7 +62,7 @@ function connectTo(
     tracer: tracing?.tracer,
     timers: host.clock,
     ...host.ensemble,
-    transport: new YieldingTransport(host.ensemble?.transport ?? socketTransport(secure), start, host.clock),
+    transport: new YieldingTransport(host.ensemble?.transport ?? socketTransport(secure), backlog, host.clock),
     ...secure,
   });
 }
@@ -76,10 +76,9 @@ function ensembleProviders(config: PlatformConfig, log: Logger, host: Host): Pro
       return load?.delaysClients ?? false;
     },
   });
-  const start: StartState = { backlog, isLoading: () => load?.isRunning ?? false };
   return [
     { provide: ConnectionBacklog, useValue: backlog },
-    { provide: Ensemble, useFactory: () => connectTo(config, log, auth, start, host) },
+    { provide: Ensemble, useFactory: () => connectTo(config, log, auth, backlog, host) },
     {
       provide: InitialLoad,
       inject: [Ensemble],

@@ -28,6 +28,11 @@ export class ConnectionBacklog {
     return this.#turns + Number(this.#hasAccepted);
   }
 
+  /** Whether connections wait during the initial load, or while clients return after it. */
+  get isStartupWave(): boolean {
+    return this.turns > 0 && this.#load.delaysClients;
+  }
+
   /** Whether many connections wait, or clients are still returning after the ports were closed. */
   get isAccepting(): boolean {
     return this.#turns >= BACKLOG_TURNS_MIN || this.#load.delaysClients;

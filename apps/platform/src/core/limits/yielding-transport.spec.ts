@@ -11,15 +11,14 @@ afterEach(() => void jest.restoreAllMocks());
 
 /** A connection to the ensemble, whose chunks each take `costMs` to process. */
 function stage(costMs: number) {
-  const backlog = { turns: 0 };
-  const start = { backlog, isLoading: () => true };
+  const backlog = { isStartupWave: false };
   const events: string[] = [];
   let socket!: ChannelListener;
   const connect = (_address: unknown, listener: ChannelListener) => {
     socket = listener;
     return { write: () => true, end: () => undefined, destroy: () => undefined };
   };
-  const channel = new YieldingTransport({ connect }, start, HostClock.system).connect(
+  const channel = new YieldingTransport({ connect }, backlog, HostClock.system).connect(
     { host: '127.0.0.1', port: 1 },
     {
       onOpened: () => undefined,
@@ -38,12 +37,12 @@ function stage(costMs: number) {
   };
   /** Connections begin to wait, one chunk is processed, and the next one arrives. */
   const fallBehind = async (): Promise<void> => {
-    backlog.turns = 1;
+    backlog.isStartupWave = true;
     receive('first');
     await pass(0);
     receive('held');
   };
-  return { backlog, channel, events, fallBehind, pass, receive, socket, start };
+  return { backlog, channel, events, fallBehind, pass, receive, socket };
 }
 
 it('passes replies on at once while no connection waits', () => {
@@ -68,18 +67,9 @@ it.each([
 it('releases replies in order as soon as all connections are accepted', async () => {
   const { backlog, events, fallBehind, pass, receive } = stage(50);
   await fallBehind();
-  backlog.turns = 0;
+  backlog.isStartupWave = false;
   receive('later');
   await pass(0);
-  expect(events).toEqual(['first', 'held', 'later']);
-});
-
-it('holds nothing back once the load has ended, although connections still wait', async () => {
-  const { events, fallBehind, pass, receive, start } = stage(50);
-  await fallBehind();
-  start.isLoading = () => false;
-  await pass(0);
-  receive('later');
   expect(events).toEqual(['first', 'held', 'later']);
 });
 

@@ -7,30 +7,26 @@ const HOLD_FACTOR = 3;
 /** Far below the time after which a session's connection counts as dead. */
 const HOLD_MS_MAX = 400;
 
-export interface StartState {
-  readonly backlog: Pick<ConnectionBacklog, 'turns'>;
-  readonly isLoading: () => boolean;
-}
+type Backlog = Pick<ConnectionBacklog, 'isStartupWave'>;
 
 /**
- * Holds back what the ensemble sends while connections wait to be accepted. If the initial load goes on behind open ports, each
- * turn of the event loop would otherwise process hundreds of its replies and accept one connection.
- *
- * After the load nothing is held, because the replies are then what clients wait for.
+ * Holds back what the ensemble sends while a starting platform has connections to accept. Each turn of the event loop would otherwise
+ * process hundreds of replies and accept one connection. Later waves are not treated so, because the replies are then what the connected
+ * clients wait for.
  */
 export class YieldingTransport implements Transport {
   readonly #transport: Transport;
-  readonly #start: StartState;
+  readonly #backlog: Backlog;
   readonly #clock: HostClock;
 
-  constructor(transport: Transport, start: StartState, clock: HostClock) {
+  constructor(transport: Transport, backlog: Backlog, clock: HostClock) {
     this.#clock = clock;
     this.#transport = transport;
-    this.#start = start;
+    this.#backlog = backlog;
   }
 
   connect(address: HostAddress, listener: ChannelListener): Channel {
-    const yielding = new YieldingListener(listener, this.#start, this.#clock);
+    const yielding = new YieldingListener(listener, this.#backlog, this.#clock);
     const channel = this.#transport.connect(address, yielding);
     return {
       write: (bytes) => channel.write(bytes),
@@ -45,7 +41,7 @@ export class YieldingTransport implements Transport {
 
 class YieldingListener implements ChannelListener {
   readonly #listener: ChannelListener;
-  readonly #start: StartState;
+  readonly #backlog: Backlog;
   readonly #clock: HostClock;
   /** In the order of arrival. `HOLD_MS_MAX` bounds them. */
   readonly #held: Buffer[] = [];
@@ -53,10 +49,10 @@ class YieldingListener implements ChannelListener {
   #holdUntilMs = 0;
   #isDiscarded = false;
 
-  constructor(listener: ChannelListener, start: StartState, clock: HostClock) {
+  constructor(listener: ChannelListener, backlog: Backlog, clock: HostClock) {
     this.#clock = clock;
     this.#listener = listener;
-    this.#start = start;
+    this.#backlog = backlog;
   }
 
   onOpened(): void {
@@ -64,7 +60,7 @@ class YieldingListener implements ChannelListener {
   }
 
   onBytes(chunk: Buffer): void {
-    if (this.#held.length === 0 && !this.#mustYield) this.#listener.onBytes(chunk);
+    if (this.#held.length === 0 && !this.#backlog.isStartupWave) this.#listener.onBytes(chunk);
     else if (this.#held.push(chunk) === 1) this.#clock.defer(this.#releaseIfDue);
   }
 
@@ -82,14 +78,10 @@ class YieldingListener implements ChannelListener {
     this.#held.length = 0;
   }
 
-  get #mustYield(): boolean {
-    return this.#start.isLoading() && this.#start.backlog.turns > 0;
-  }
-
   readonly #releaseIfDue = (): void => {
     if (this.#held.length === 0) return;
     const startMs = this.#clock.nowMs();
-    if (this.#mustYield && startMs < this.#holdUntilMs) return this.#clock.defer(this.#releaseIfDue);
+    if (this.#backlog.isStartupWave && startMs < this.#holdUntilMs) return this.#clock.defer(this.#releaseIfDue);
     // Most of the work is done by the promises that the replies settle, so it ends with the turn.
     this.#clock.defer(() => {
       const endMs = this.#clock.nowMs();
