@@ -55,8 +55,8 @@ interface Context extends SecretRuleInput {
   readonly shapes: ReadonlyMap<string, Secret>;
   /** The texts that the replaced version has without encryption, by the shapes of their keys. */
   readonly plainShapes: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Finds a secret that the document has given up for a key above or below it. */
-  readonly findRestructured: (name: string) => Secret | undefined;
+  /** Finds a secret above or below a key. A dotted key below another document's secret does not replace it, because both stay readable. */
+  readonly findRestructured: (name: string) => { readonly secret: Secret; readonly isReplaced: boolean } | undefined;
   readonly lists: { readonly before: ListItems; readonly after: ListItems } | undefined;
 }
 
@@ -123,22 +123,25 @@ function contextOf(input: SecretRuleInput): Context {
         ),
       }
     : undefined;
-  return { ...input, holders, shapes, plainShapes, lists, findRestructured: restructuredSecretsOf(input) };
+  return { ...input, holders, shapes, plainShapes, lists, findRestructured: restructuredSecretsOf(input, shapes) };
 }
 
-function restructuredSecretsOf({ plainBefore, previous, values }: SecretRuleInput): Context['findRestructured'] {
-  if (previous === undefined || previous.document.encrypted) return () => undefined;
+function restructuredSecretsOf(
+  { plainBefore, previous, values }: SecretRuleInput,
+  shapes: Context['shapes'],
+): Context['findRestructured'] {
+  if (shapes.size === 0) return () => undefined;
   const present = new Set(values.flatMap(({ names }) => names.map(shapeOf)));
-  const gone = new Map<string, Secret>();
-  for (const [name, value] of previous.secrets)
-    if (!present.has(shapeOf(name))) gone.set(shapeOf(name), { holder: previous, value });
+  const gone = new Map([...shapes].filter(([shape]) => !present.has(shape)));
   const sections = new Map(
     [...gone].flatMap(([shape, secret]) => beginningsOf(shape).map((each) => [each, secret] as const)),
   );
   return (name) => {
     if (gone.size === 0 || plainBefore.has(name)) return undefined;
     const shape = shapeOf(name);
-    return sections.get(shape) ?? beginningsOf(shape).flatMap((each) => gone.get(each) ?? [])[0];
+    const secret = sections.get(shape) ?? beginningsOf(shape).flatMap((each) => gone.get(each) ?? [])[0];
+    if (secret === undefined || secret.holder.plainShapes.has(shape)) return undefined;
+    return { secret, isReplaced: sections.has(shape) || secret.holder === previous };
   };
 }
 
@@ -179,12 +182,13 @@ function judge(value: NamedValue, input: Context): Verdict {
 
 /** Judges a value whose own key is no secret. A secret that holds JSON, such as a service account, becomes an object if it is not quoted. */
 function judgeOtherKey(value: NamedValue, input: Context): Verdict {
+  const restructured = input.findRestructured(value.names[0]!);
   const enclosing =
     enclosingNamesOf(value).flatMap((name) => input.shapes.get(shapeOf(name)) ?? [])[0] ??
-    input.findRestructured(value.names[0]!);
+    (restructured?.isReplaced === true ? restructured.secret : undefined);
   if (enclosing !== undefined && input.keys !== undefined && value.kind === 'string')
     return encrypt(value, enclosing, input);
-  const related = enclosing ?? findSecret(input.others, value, 'string');
+  const related = enclosing ?? restructured?.secret ?? findSecret(input.others, value, 'string');
   return related === undefined ? {} : staysPlain(related);
 }
 

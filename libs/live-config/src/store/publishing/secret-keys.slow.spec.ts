@@ -348,6 +348,24 @@ describe('an object in place of a secret', () => {
     expect(await stored()).toMatch(/key=.*aes-gcm.*\ndb.password.encoder=argon/);
   });
 
+  it('is encrypted if it is a string that overrides the section of one', async () => {
+    await write(keyed, SECRET, { scope: DEFAULTS });
+    await write(keyed, `db: '{"password":"second"}'`);
+    expect(await stored()).toMatch(/^db: .\{aes-gcm:k\}/);
+  });
+
+  it('gets a warning if it is a dotted key below an inherited one', async () => {
+    await write(keyed, SECRET, { scope: DEFAULTS });
+    const { warnings } = await write(keyed, 'db.password.key: second');
+    expect(warnings).toContainEqual(expect.stringContaining('stored as plain text'));
+  });
+
+  it('stays plain if it overrides a plain key beside a secret', async () => {
+    await write(keyed, 'db.password: "{encrypt}first"\ndb.password.encoder: bcrypt', { scope: DEFAULTS });
+    await write(keyed, 'db.password.encoder: argon\ndb.host: main');
+    expect(await stored()).toBe('db.password.encoder: argon\ndb.host: main');
+  });
+
   it('gets a warning if its publisher has no keys', async () => {
     await write(keyed, SECRET);
     expect((await write(store, OBJECT)).warnings).toContainEqual(expect.stringContaining('stored as plain text'));
