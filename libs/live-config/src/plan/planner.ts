@@ -180,7 +180,7 @@ export class Planner {
    * to `warnings`.
    */
   async #errorsOf(
-    { record, scope, subscribers }: ComparedScope,
+    { before, record, scope, subscribers }: ComparedScope,
     contents: readonly ScopeContent[],
     warnings: string[] = [],
   ): Promise<string[]> {
@@ -200,7 +200,11 @@ export class Planner {
       const proposal = { release: record.release + 1, defaultsRelease: 0, scopes, schemas, validators, profileSets };
       warnings.push(
         ...(await validateProposal(
-          { ...proposal, readStable: () => readStableLevels(this.#in, scope) },
+          {
+            ...proposal,
+            readStable: () => readStableLevels(this.#in, scope),
+            readStableSchemas: () => Promise.resolve([...before.schemas]),
+          },
           budgetOf(scope),
         )),
       );

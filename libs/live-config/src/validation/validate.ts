@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { EffectiveConfig } from '../documents.js';
 import type { TimeBudget } from '../background/run-in-background.js';
 import { type LevelDocument, mergeLevels } from '../effective.js';
@@ -36,6 +35,8 @@ export interface Proposal extends SchemaCheck {
   readonly validators: readonly ConfigValidator[];
   /** Reads what `scopes` replaces. */
   readonly readStable?: () => Promise<readonly (readonly LevelDocument[])[]>;
+  /** Reads what `schemas` replaces. */
+  readonly readStableSchemas?: () => Promise<SchemaCheck['schemas']>;
 }
 
 /**
@@ -64,21 +65,14 @@ export async function validateProposal(proposal: Proposal, budget: TimeBudget): 
 /** Up to 0.3.0, schemas did not see dotted keys. A value that was stored then must not block the changes of other keys. */
 async function wereStoredUnchecked(
   issues: readonly ValidationIssue[],
-  { profileSets, readStable, schemas, scopes }: Proposal,
+  { profileSets, readStable, readStableSchemas, schemas, scopes }: Proposal,
   budget: TimeBudget,
 ): Promise<boolean> {
   // A list that is cut short may lack a new issue.
   if (issues.length >= limits.issuesMax || budget.leftMs <= 0) return false;
   if ((await checkSchemas({ scopes, schemas, profileSets, isLiteral: true }, budget)).length > 0) return false;
-  const stable = (await readStable?.()) ?? [];
-  const textsOf = (levels: Proposal['scopes']): string[] =>
-    levels
-      .flat()
-      .map(({ content }) => content)
-      .sort();
-  // Without a changed document, it is the schema that is new.
-  if (isDeepStrictEqual(textsOf(stable), textsOf(scopes))) return false;
-  const before = await checkSchemas({ scopes: stable, schemas, profileSets }, budget);
+  const stable = { scopes: (await readStable?.()) ?? [], schemas: (await readStableSchemas?.()) ?? [] };
+  const before = await checkSchemas({ ...stable, profileSets }, budget);
   const known = new Set(before.map((each) => JSON.stringify(each)));
   return issues.every((each) => known.has(JSON.stringify(each)));
 }

@@ -160,6 +160,10 @@ export class ReleaseCheck {
       schemas: await this.#schemas(judged, inline, signal),
       validators: this.#validatorsOf(judged.scope),
       readStable: () => readStableLevels(this.#in, judged.scope, signal),
+      readStableSchemas: async () => {
+        const stable = await this.#current(judged.scope, signal);
+        return this.#schemas({ ...judged, record: stable.record }, stable.inline, signal);
+      },
       profileSets: knownProfileSets(
         documents,
         acks.map((name) => partsOfAckName(name).profiles),
