@@ -118,13 +118,17 @@ export class Presence {
     return this.#hasJoined && !this.#rollCalls.isDoubted(leaseId);
   }
 
+  /** Ends this platform's time as a bystander. The method is idempotent. */
+  join(): void {
+    if (!this.#isBystander || this.#isStopped) return;
+    this.#isBystander = false;
+    this.#publish(this.#rollCalls.report);
+  }
+
   /** Resolves when the other platforms would ask this one before they end a lease, or when it has stopped. */
   joined(): Promise<void> {
     if (this.#hasJoined || this.#isStopped) return Promise.resolve();
-    if (this.#isBystander) {
-      this.#isBystander = false;
-      this.#publish(this.#rollCalls.report);
-    }
+    this.join();
     return new Promise((resolve) => this.#onJoined.push(resolve));
   }
 

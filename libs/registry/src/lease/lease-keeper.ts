@@ -175,6 +175,8 @@ export class LeaseKeeper {
    * `undefined` if the instance is not listed with the given lease, or if this renewal needs the ensemble. `renew` handles those cases.
    */
   renewHeld(registration: RegistrationRef): Lease | undefined {
+    // The renewal may have to wait for the load, and the other platforms must not end its lease meanwhile without asking this one.
+    this.#upkeep?.presence.join();
     return this.#renewInMemory(this.#upkeep?.listed.find(registration));
   }
 

@@ -170,6 +170,27 @@ describe('clients that move to another platform', () => {
   });
 });
 
+describe('a platform that is still loading', () => {
+  it.each([
+    ['keeps the others from ending leases once a heartbeat waits for it', true, 8],
+    ['delays no ending while it gets no heartbeat', false, 0],
+  ])('%s', async (_title, hasHeartbeat, keptCount) => {
+    const stage = new CountingStage();
+    const first = await platformOn(stage);
+    await stage.grant(first, 8);
+    const { client, registry } = await stage.actor();
+    const neverListed = { [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => undefined) }) };
+    jest.spyOn(registry, 'watchServices').mockReturnValue(neverListed as never);
+    const loading = new LeaseKeeper(client, registry, { timers: stage.ensemble.timers, isAccepting: () => true });
+    await stage.result(loading.start());
+    if (hasHeartbeat) loading.renewHeld({ service: 'web-0', id: 'i0' });
+    await stage.ensemble.pass(50_000);
+    expect(await stage.running(first)).toBe(keptCount);
+    await stage.ensemble.pass(25_000);
+    expect(await stage.running(first)).toBe(0);
+  });
+});
+
 describe('a dead instance', () => {
   it.each([0, 2, 4, 6, 8, 10])('leaves within twice its TTL if a platform vanishes %i s after it', async (seconds) => {
     for (const victim of [0, 1]) {
