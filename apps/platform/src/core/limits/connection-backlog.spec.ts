@@ -1,7 +1,9 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { HostClock } from '@corral/client/internal';
-import { expect, it } from '@jest/globals';
+import { afterEach, expect, it, jest } from '@jest/globals';
 import { ConnectionBacklog } from './connection-backlog.js';
+
+afterEach(() => void jest.restoreAllMocks());
 
 it('ends the wave of a start with the first turn that accepts no connection', async () => {
   const backlog = new ConnectionBacklog(HostClock.system, { delaysClients: true });
@@ -20,4 +22,26 @@ it('ends the wave of a start when clients have had their time, although connecti
   load.delaysClients = false;
   backlog.accepted();
   expect(backlog.isStartupWave).toBe(false);
+});
+
+it.each([
+  ['expects no late renewal after bursts that are accepted quickly', 1, false],
+  ['expects late renewals for ten seconds after connections had to wait', 50, true],
+])('%s', async (_title, turnMs, isExpected) => {
+  let nowMs = 0;
+  jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  const backlog = new ConnectionBacklog(HostClock.system, { delaysClients: false });
+  for (let burst = 0; burst < 3; burst += 1) {
+    for (let count = 0; count < 40; count += 1) {
+      backlog.accepted();
+      nowMs += turnMs;
+      await turn();
+    }
+    expect(backlog.hasDelayedConnections).toBe(true);
+    await turn();
+    nowMs += 5000;
+    expect(backlog.hasDelayedConnections).toBe(isExpected);
+  }
+  nowMs += 5000;
+  expect(backlog.hasDelayedConnections).toBe(false);
 });

@@ -3,6 +3,8 @@ import type { InitialLoad } from '../initial-load.js';
 
 /** So many turns in a row with a new connection show that many more are waiting. */
 const BACKLOG_TURNS_MIN = 16;
+/** A shorter backlog makes no client give up. Ordinary bursts cause such backlogs all the time, and must not keep a dead holder's lock. */
+const BACKLOG_MS_MIN = 1_000;
 /** A client whose connection was not accepted may try again this much later. */
 const BACKLOG_AFTERMATH_MS = 10_000;
 
@@ -16,6 +18,8 @@ export class ConnectionBacklog {
   #turns = 0;
   #hasAccepted = false;
   #isTurnScheduled = false;
+  /** The time of the first connection of the present `turns`. */
+  #sinceMs = 0;
   #backlogAtMs = -Infinity;
 
   constructor(clock: HostClock, load: Pick<InitialLoad, 'delaysClients'>) {
@@ -45,7 +49,9 @@ export class ConnectionBacklog {
 
   readonly accepted = (): void => {
     this.#hasAccepted = true;
-    if (!this.#isTurnScheduled) this.#clock.defer(this.#endTurn);
+    if (this.#isTurnScheduled) return;
+    this.#sinceMs = this.#clock.nowMs();
+    this.#clock.defer(this.#endTurn);
     this.#isTurnScheduled = true;
   };
 
@@ -53,7 +59,8 @@ export class ConnectionBacklog {
     this.#turns = this.#hasAccepted ? this.#turns + 1 : 0;
     this.#isTurnScheduled = this.#hasAccepted;
     this.#hasAccepted = false;
-    if (this.#turns >= BACKLOG_TURNS_MIN) this.#backlogAtMs = this.#clock.nowMs();
+    const nowMs = this.#clock.nowMs();
+    if (this.#turns >= BACKLOG_TURNS_MIN && nowMs - this.#sinceMs >= BACKLOG_MS_MIN) this.#backlogAtMs = nowMs;
     if (this.#isTurnScheduled) this.#clock.defer(this.#endTurn);
   };
 }
