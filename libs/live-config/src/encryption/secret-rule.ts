@@ -137,11 +137,11 @@ function restructuredSecretsOf(
     [...gone].flatMap(([shape, secret]) => beginningsOf(shape).map((each) => [each, secret] as const)),
   );
   return (name) => {
-    if (gone.size === 0 || plainBefore.has(name)) return undefined;
+    if (gone.size === 0) return undefined;
     const shape = shapeOf(name);
     const secret = sections.get(shape) ?? beginningsOf(shape).flatMap((each) => gone.get(each) ?? [])[0];
     if (secret === undefined || secret.holder.plainShapes.has(shape)) return undefined;
-    return { secret, isReplaced: sections.has(shape) || secret.holder === previous };
+    return { secret, isReplaced: !plainBefore.has(name) && (sections.has(shape) || secret.holder === previous) };
   };
 }
 
@@ -188,7 +188,9 @@ function judgeOtherKey(value: NamedValue, input: Context): Verdict {
     (restructured?.isReplaced === true ? restructured.secret : undefined);
   if (enclosing !== undefined && input.keys !== undefined && value.kind === 'string')
     return encrypt(value, enclosing, input);
-  const related = enclosing ?? restructured?.secret ?? findSecret(input.others, value, 'string');
+  if (enclosing === undefined && restructured !== undefined)
+    return staysPlain(restructured.secret, restructured.secret.value.pointer);
+  const related = enclosing ?? findSecret(input.others, value, 'string');
   return related === undefined ? {} : staysPlain(related);
 }
 
@@ -273,6 +275,6 @@ function reveals(secret: Secret, keys: KeyRing | undefined, { text }: NamedValue
 const describe = ({ holder }: Secret): string =>
   `the document ${documentId(holder.document)} of ${describeScope(holder.scope)}`;
 
-const staysPlain = (secret: Secret): Verdict => ({
-  warning: `is stored as plain text, although it is encrypted in ${describe(secret)}; put ${ENCRYPT_MARK} before it if it is a secret`,
+const staysPlain = (secret: Secret, subject: string = 'it'): Verdict => ({
+  warning: `is stored as plain text, although ${subject} is encrypted in ${describe(secret)}; put ${ENCRYPT_MARK} before it if it is a secret`,
 });

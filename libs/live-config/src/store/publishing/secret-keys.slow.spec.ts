@@ -356,8 +356,10 @@ describe('an object in place of a secret', () => {
 
   it('gets a warning if it is a dotted key below an inherited one', async () => {
     await write(keyed, SECRET, { scope: DEFAULTS });
-    const { warnings } = await write(keyed, 'db.password.key: second');
-    expect(warnings).toContainEqual(expect.stringContaining('stored as plain text'));
+    for (const value of ['second', 'third']) {
+      const { warnings } = await write(keyed, `db.password.key: ${value}`);
+      expect(warnings).toContainEqual(expect.stringContaining('plain text, although /db/password is encrypted'));
+    }
   });
 
   it('stays plain if it overrides a plain key beside a secret', async () => {
