@@ -6,7 +6,7 @@ const TICK_MS = 250;
 /** A tick that is later than this shows that the process was stopped. Renewals may have waited for it, so that time does not count. */
 const STEP_MS_MAX = 2 * TICK_MS;
 /** A platform that is behind with its requests waits this much longer before it judges a lease, because renewals may be among them. */
-const PATIENCE_MS_WHILE_BEHIND = 60_000;
+export const PATIENCE_MS_WHILE_BEHIND = 60_000;
 
 export interface WorkingTimeOptions {
   readonly timers: Timers;

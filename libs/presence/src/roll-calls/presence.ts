@@ -77,8 +77,9 @@ export class Presence {
   #hasJoined = false;
   #onJoined: (() => void)[] = [];
   #isStopped = false;
-  /** A platform is a bystander until a renewal waits for it. */
+  /** A platform is a bystander until it is about to confirm renewals. */
   #isBystander = true;
+  #hasWaitingRenewals = false;
   /** The monotonic time at which a report that was refused is published again. */
   #republishAtMs = Infinity;
   #sweptAtMs = 0;
@@ -118,17 +119,20 @@ export class Presence {
     return this.#hasJoined && !this.#rollCalls.isDoubted(leaseId);
   }
 
-  /** Ends this platform's time as a bystander. The method is idempotent. */
-  join(): void {
-    if (!this.#isBystander || this.#isStopped) return;
-    this.#isBystander = false;
+  /** Makes roll calls wait for this platform while it is still a bystander. The method is idempotent. */
+  noteWaitingRenewal(): void {
+    if (!this.#isBystander || this.#hasWaitingRenewals || this.#isStopped) return;
+    this.#hasWaitingRenewals = true;
     this.#publish(this.#rollCalls.report);
   }
 
   /** Resolves when the other platforms would ask this one before they end a lease, or when it has stopped. */
   joined(): Promise<void> {
     if (this.#hasJoined || this.#isStopped) return Promise.resolve();
-    this.join();
+    if (this.#isBystander) {
+      this.#isBystander = false;
+      this.#publish(this.#rollCalls.report);
+    }
     return new Promise((resolve) => this.#onJoined.push(resolve));
   }
 
@@ -326,7 +330,8 @@ export class Presence {
   #publish(report: RollCallReport | undefined): void {
     const { logger, membership, timers } = this.#dependencies;
     this.#republishAtMs = Infinity;
-    const published = report && { ...report, isBystander: this.#isBystander || undefined };
+    const hasWaitingRenewals = (this.#isBystander && this.#hasWaitingRenewals) || undefined;
+    const published = report && { ...report, isBystander: this.#isBystander || undefined, hasWaitingRenewals };
     membership.report({ [this.#role.name]: published }).catch((error: unknown) => {
       this.#republishAtMs = timers.nowMs() + RETRY_MS;
       logger('debug', 'failed to publish a roll call, will retry', { cause: String(error) });

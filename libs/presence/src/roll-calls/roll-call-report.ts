@@ -15,8 +15,10 @@ export interface Answer {
 }
 
 export interface RollCallReport {
-  /** Set if the platform has never confirmed a renewal without a write. No roll call waits for it, and its end gives no lease more time. */
+  /** Set if the platform has never confirmed a renewal without a write, so that its end gives no lease more time. */
   readonly isBystander?: true | undefined;
+  /** Set if renewals wait for a bystander's load. Only then does a roll call wait for a bystander. */
+  readonly hasWaitingRenewals?: true | undefined;
   readonly question?: Question | undefined;
   /** The last answer to each other platform, by its id. */
   readonly answers: Readonly<Record<string, Answer | undefined>>;
@@ -38,12 +40,18 @@ export function heardIn({ absences }: Question, { heard }: Answer): string[] {
 
 /** Validates a published report. Returns `undefined` if the platform takes no part in these roll calls, or if its entry is damaged. */
 export function rollCallReportIn(value: unknown): RollCallReport | undefined {
-  const { answers, isBystander, question } = Object(value) as Partial<RollCallReport>;
+  const { answers, hasWaitingRenewals, isBystander, question } = Object(value) as Partial<RollCallReport>;
   if (typeof answers !== 'object' || answers === null) return undefined;
   const isAbsence = (each: unknown): boolean =>
     Array.isArray(each) && typeof each[0] === 'string' && [1, 2, 3].every((index) => typeof each[index] === 'number');
   const isQuestion =
     question === undefined || (Array.isArray(question?.absences) && question.absences.every(isAbsence));
   const areAnswers = Object.values(answers).every((answer) => typeof answer?.heard === 'string');
-  return isQuestion && areAnswers ? { question, answers, isBystander: isBystander === true || undefined } : undefined;
+  if (!isQuestion || !areAnswers) return undefined;
+  return {
+    question,
+    answers,
+    isBystander: isBystander === true || undefined,
+    hasWaitingRenewals: hasWaitingRenewals === true || undefined,
+  };
 }

@@ -4,6 +4,7 @@
  */
 import { largeFleet } from './large-fleet.js';
 import type { LeaseClock, Moment } from '../clock/lease-clock.js';
+import { PATIENCE_MS_WHILE_BEHIND } from '../clock/working-time.js';
 import { type Answer, answerTo, heardIn, type Question, type RollCallReport } from './roll-call-report.js';
 
 /** A lease that a platform has asked about, and that no platform has vouched for. Both times are working time. */
@@ -121,8 +122,12 @@ export class RollCalls {
     }
     if (this.#open === undefined) return;
     const { answeredBy } = this.#askers.get(this.#id)!;
-    if (![...others].every(([id, { isBystander }]) => isBystander === true || answeredBy.has(id))) return;
-    this.#clock.settle(this.#open.question.absences, now.workingMs - this.#open.askedAtMs, now);
+    const durationMs = now.workingMs - this.#open.askedAtMs;
+    // The asker limits the wait for bystanders, because one that keeps crashing in its load would never answer.
+    const isAwaited = ({ hasWaitingRenewals, isBystander }: RollCallReport): boolean =>
+      isBystander !== true || (hasWaitingRenewals === true && durationMs < PATIENCE_MS_WHILE_BEHIND);
+    if ([...others].some(([id, report]) => isAwaited(report) && !answeredBy.has(id))) return;
+    this.#clock.settle(this.#open.question.absences, durationMs, now);
     this.#withdraw();
   }
 

@@ -176,7 +176,7 @@ export class LeaseKeeper {
    */
   renewHeld(registration: RegistrationRef): Lease | undefined {
     // The renewal may have to wait for the load, and the other platforms must not end its lease meanwhile without asking this one.
-    this.#upkeep?.presence.join();
+    this.#upkeep?.presence.noteWaitingRenewal();
     return this.#renewInMemory(this.#upkeep?.listed.find(registration));
   }
 

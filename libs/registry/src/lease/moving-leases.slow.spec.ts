@@ -171,6 +171,31 @@ describe('clients that move to another platform', () => {
 });
 
 describe('a platform that is still loading', () => {
+  async function startLoading(stage: RegistryStage, hasHeartbeat: boolean) {
+    const actor = await stage.actor();
+    const neverListed = { [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => undefined) }) };
+    jest.spyOn(actor.registry, 'watchServices').mockReturnValue(neverListed as never);
+    const leases = new LeaseKeeper(actor.client, actor.registry, {
+      timers: stage.ensemble.timers,
+      isAccepting: () => true,
+    });
+    await stage.result(leases.start());
+    if (hasHeartbeat) leases.renewHeld({ service: 'web-0', id: 'i0' });
+    return actor;
+  }
+
+  it('keeps dead instances for only one more minute if it crashes again and again', async () => {
+    const stage = new CountingStage();
+    const first = await platformOn(stage);
+    await stage.grant(first, 8);
+    for (let passedMs = 0; passedMs < 60_000 + 2 * TTL_MS; passedMs += 6000) {
+      const { client } = await startLoading(stage, true);
+      await stage.ensemble.pass(6000);
+      stage.ensemble.cut(client);
+    }
+    expect(await stage.running(first)).toBe(0);
+  });
+
   it.each([
     ['keeps the others from ending leases once a heartbeat waits for it', true, 8],
     ['delays no ending while it gets no heartbeat', false, 0],
@@ -178,12 +203,7 @@ describe('a platform that is still loading', () => {
     const stage = new CountingStage();
     const first = await platformOn(stage);
     await stage.grant(first, 8);
-    const { client, registry } = await stage.actor();
-    const neverListed = { [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => undefined) }) };
-    jest.spyOn(registry, 'watchServices').mockReturnValue(neverListed as never);
-    const loading = new LeaseKeeper(client, registry, { timers: stage.ensemble.timers, isAccepting: () => true });
-    await stage.result(loading.start());
-    if (hasHeartbeat) loading.renewHeld({ service: 'web-0', id: 'i0' });
+    await startLoading(stage, hasHeartbeat);
     await stage.ensemble.pass(50_000);
     expect(await stage.running(first)).toBe(keptCount);
     await stage.ensemble.pass(25_000);
