@@ -5,25 +5,6 @@ import { ConnectionBacklog } from './connection-backlog.js';
 
 afterEach(() => void jest.restoreAllMocks());
 
-it('ends the wave of a start with the first turn that accepts no connection', async () => {
-  const backlog = new ConnectionBacklog(HostClock.system, { delaysClients: true });
-  backlog.accepted();
-  await turn();
-  expect(backlog.isStartupWave).toBe(true);
-  await turn();
-  expect(backlog.isStartupWave).toBe(false);
-});
-
-it('ends the wave of a start when clients have had their time, although connections keep coming', () => {
-  const load = { delaysClients: true };
-  const backlog = new ConnectionBacklog(HostClock.system, load);
-  backlog.accepted();
-  expect(backlog.isStartupWave).toBe(true);
-  load.delaysClients = false;
-  backlog.accepted();
-  expect(backlog.isStartupWave).toBe(false);
-});
-
 it.each([
   ['expects no late renewal after bursts that are accepted quickly', 1, false],
   ['expects late renewals for ten seconds after connections had to wait', 50, true],
@@ -37,11 +18,12 @@ it.each([
       nowMs += turnMs;
       await turn();
     }
-    expect(backlog.hasDelayedConnections).toBe(true);
+    expect(backlog.hasDelayedRenewals).toBe(true);
     await turn();
     nowMs += 5000;
-    expect(backlog.hasDelayedConnections).toBe(isExpected);
+    expect(backlog.hasDelayedRenewals).toBe(isExpected);
+    expect(backlog.hasDelayedConnections).toBe(true);
   }
   nowMs += 5000;
-  expect(backlog.hasDelayedConnections).toBe(false);
+  expect(backlog.hasDelayedRenewals).toBe(false);
 });

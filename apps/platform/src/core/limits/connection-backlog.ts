@@ -21,6 +21,7 @@ export class ConnectionBacklog {
   /** The time of the first connection of the present `turns`. */
   #sinceMs = 0;
   #backlogAtMs = -Infinity;
+  #longBacklogAtMs = -Infinity;
 
   constructor(clock: HostClock, load: Pick<InitialLoad, 'delaysClients'>) {
     this.#clock = clock;
@@ -32,19 +33,19 @@ export class ConnectionBacklog {
     return this.#turns + Number(this.#hasAccepted);
   }
 
-  /** Whether connections wait during the initial load, or while clients return after it. */
-  get isStartupWave(): boolean {
-    return this.turns > 0 && this.#load.delaysClients;
-  }
-
   /** Whether many connections wait, or clients are still returning after the ports were closed. */
   get isAccepting(): boolean {
     return this.#turns >= BACKLOG_TURNS_MIN || this.#load.delaysClients;
   }
 
-  /** Whether a renewal may still be on its way because connections had to wait. */
+  /** Whether connections have had to wait recently, however briefly. */
   get hasDelayedConnections(): boolean {
     return this.isAccepting || this.#clock.nowMs() - this.#backlogAtMs < BACKLOG_AFTERMATH_MS;
+  }
+
+  /** Whether a renewal may still be on its way because connections had to wait. */
+  get hasDelayedRenewals(): boolean {
+    return this.isAccepting || this.#clock.nowMs() - this.#longBacklogAtMs < BACKLOG_AFTERMATH_MS;
   }
 
   readonly accepted = (): void => {
@@ -59,8 +60,10 @@ export class ConnectionBacklog {
     this.#turns = this.#hasAccepted ? this.#turns + 1 : 0;
     this.#isTurnScheduled = this.#hasAccepted;
     this.#hasAccepted = false;
-    const nowMs = this.#clock.nowMs();
-    if (this.#turns >= BACKLOG_TURNS_MIN && nowMs - this.#sinceMs >= BACKLOG_MS_MIN) this.#backlogAtMs = nowMs;
+    if (this.#turns >= BACKLOG_TURNS_MIN) {
+      this.#backlogAtMs = this.#clock.nowMs();
+      if (this.#backlogAtMs - this.#sinceMs >= BACKLOG_MS_MIN) this.#longBacklogAtMs = this.#backlogAtMs;
+    }
     if (this.#isTurnScheduled) this.#clock.defer(this.#endTurn);
   };
 }

@@ -32,7 +32,7 @@ import { JobsService } from './jobs.service.js';
       useFactory: ({ client }: Ensemble, log: Logger, backlog: ConnectionBacklog) =>
         new GrantLeases(client, {
           logger: libraryLogger(log, 'leases'),
-          isBehind: () => backlog.hasDelayedConnections,
+          isBehind: () => backlog.hasDelayedRenewals,
         }),
     },
     HoldersFeeds,
