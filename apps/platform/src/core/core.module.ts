@@ -1,5 +1,5 @@
 import type { AuthInfo } from '@corral/client';
-import { HostClock } from '@corral/client/internal';
+import { HostClock, socketTransport } from '@corral/client/internal';
 import { Journal } from '@corral/recipes/internal';
 import {
   type DynamicModule,
@@ -8,6 +8,7 @@ import {
   Module,
   type OnApplicationShutdown,
   type OnModuleDestroy,
+  type Provider,
 } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { AdmissionControl } from './admission/admission-control.js';
@@ -26,6 +27,7 @@ import { Overload } from './limits/overload.js';
 import { RateLimits } from './limits/rate-limiter.js';
 import { RequestQueue } from './limits/request-queue.js';
 import { UnreadBytes } from './limits/unread-bytes.js';
+import { type StartState, YieldingTransport } from './limits/yielding-transport.js';
 import { libraryLogger } from './logging/log.js';
 import { PlatformMetrics } from './metrics/platform-metrics.js';
 import { AuditTrail } from './security/audit-trail.js';
@@ -39,7 +41,13 @@ const MIB = 1_048_576;
 const UNREAD_LIMITS = { perConnectionBytesMax: 16 * MIB, bytesMax: 128 * MIB };
 const QUEUED_BYTES_MAX = 32 * MIB;
 
-function connectTo(config: PlatformConfig, log: Logger, auth: readonly AuthInfo[], host: Host): Ensemble {
+function connectTo(
+  config: PlatformConfig,
+  log: Logger,
+  auth: readonly AuthInfo[],
+  start: StartState,
+  host: Host,
+): Ensemble {
   const { connect = DEFAULT_CONNECT, sessionTimeoutMs, tracing } = config;
   const logger = libraryLogger(log, 'ensemble');
   const secure = ensembleTls(config, logger);
@@ -54,8 +62,30 @@ function connectTo(config: PlatformConfig, log: Logger, auth: readonly AuthInfo[
     tracer: tracing?.tracer,
     timers: host.clock,
     ...host.ensemble,
+    transport: new YieldingTransport(host.ensemble?.transport ?? socketTransport(secure), start, host.clock),
     ...secure,
   });
+}
+
+/** The ensemble's transport reads the backlog, which asks the load, which waits for the ensemble. So the backlog gets the load later. */
+function ensembleProviders(config: PlatformConfig, log: Logger, host: Host): Provider[] {
+  const auth = readCredentials(config);
+  let load: InitialLoad | undefined;
+  const backlog = new ConnectionBacklog(host.clock, {
+    get delaysClients(): boolean {
+      return load?.delaysClients ?? false;
+    },
+  });
+  const start: StartState = { backlog, isLoading: () => load?.isRunning ?? false };
+  return [
+    { provide: ConnectionBacklog, useValue: backlog },
+    { provide: Ensemble, useFactory: () => connectTo(config, log, auth, start, host) },
+    {
+      provide: InitialLoad,
+      inject: [Ensemble],
+      useFactory: (ensemble: Ensemble) => (load = new InitialLoad(ensemble, log)),
+    },
+  ];
 }
 
 /**
@@ -84,20 +114,13 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
   static async forRoot(config: PlatformConfig, log: Logger, host: Host): Promise<DynamicModule> {
     const { clock } = host;
     const secrets = await openSecrets(config, log, clock);
-    const auth = readCredentials(config);
     const shared = [
       { provide: PLATFORM_CONFIG, useValue: config },
       { provide: LOG, useValue: log },
       { provide: Host, useValue: host },
       { provide: HostClock, useValue: clock },
       { provide: SECRETS, useValue: secrets },
-      { provide: InitialLoad, inject: [Ensemble], useFactory: (ensemble: Ensemble) => new InitialLoad(ensemble, log) },
-      {
-        provide: ConnectionBacklog,
-        inject: [InitialLoad],
-        useFactory: (load: InitialLoad) => new ConnectionBacklog(clock, load),
-      },
-      { provide: Ensemble, useFactory: () => connectTo(config, log, auth, host) },
+      ...ensembleProviders(config, log, host),
       {
         provide: Authenticator,
         inject: [SECRETS],
