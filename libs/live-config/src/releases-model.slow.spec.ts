@@ -37,6 +37,8 @@ class World {
   readonly released = new Map<number, Values>();
   /** The target of each rollback. */
   readonly rollbacks = new Map<number, number>();
+  /** The releases whose rollout has ended without bringing them into force. */
+  readonly abandoned = new Set<number>();
   readonly random: () => number;
   store!: ConfigStore;
   #platform: { readonly client: Client; readonly controller: RolloutController } | undefined;
@@ -125,7 +127,8 @@ class World {
   }
 
   async step(): Promise<void> {
-    const { rollout } = await this.stage.run(this.store.status(SCOPE));
+    const { release, rollout } = await this.stage.run(this.store.status(SCOPE));
+    if (rollout === undefined && release < this.released.size) this.abandoned.add(this.released.size);
     const id = this.pick(INSTANCES);
     const who = (): string => this.pick(['', '', '', id, INSTANCES.join('')]);
     const publish = (): Promise<void> => this.publish({ invalidFor: who(), failsIn: who() }, this.random() < 0.5);
@@ -167,7 +170,7 @@ async function expectTruth({ instances, released, stage, store }: World): Promis
   });
 }
 
-/** Without a subscriber that runs the current release, a new instance must not be the first, nor return to what a rollback withdrew. */
+/** Without a subscriber that runs the current release, a new instance must not be the first, nor return to a withdrawn release. */
 async function expectCarefulStart(world: World): Promise<void> {
   const { stage, store, instances, released } = world;
   const { release } = await stage.run(store.status(SCOPE));
@@ -176,14 +179,15 @@ async function expectCarefulStart(world: World): Promise<void> {
   const client = await stage.client();
   const newcomer = stage.subscribe(client, { instanceId: 'new' });
   const started = await stage.run(newcomer.started());
-  const isWithdrawn = (each: number) => [...world.rollbacks].some(([by, target]) => target < each && each < by);
-  const newest = Math.max(...running);
+  const isWithdrawn = (each: number) =>
+    world.abandoned.has(each) || [...world.rollbacks].some(([by, target]) => target < each && each < by);
+  const proven = running.filter((each) => !isWithdrawn(each));
   // The target of the current rollback is what the operator has asked for, even if an earlier rollback withdrew it.
   const allowed = [...released.keys()].filter(
     (each) => each < release && (!isWithdrawn(each) || each === world.rollbacks.get(release)),
   );
-  if (isWithdrawn(newest)) expect(allowed).toContain(started.release);
-  else expect(started.values).toEqual(released.get(newest));
+  if (proven.length === 0) expect(allowed).toContain(started.release);
+  else expect(started.values).toEqual(released.get(Math.max(...proven)));
   await stage.runFor(500, newcomer.close());
 }
 

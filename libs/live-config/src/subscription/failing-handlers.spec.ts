@@ -90,6 +90,19 @@ describe('a new instance', () => {
     });
   });
 
+  it('starts on what the others run if one of them is stuck on a withdrawn candidate', async () => {
+    await instance('a');
+    const canary = await instance('b', { labels: { track: 'canary' } });
+    await release('url: bad');
+    const stages = [{ select: { labels: { track: 'canary' } }, soakMs: 60_000 }];
+    await stage.publish(store, 'url: candidate', { rollout: { stages } });
+    await stage.pass(1000);
+    await stage.run(store.abort(SCOPE, 'too slow'));
+    await release('url: bad\nother: 1');
+    const { subscription } = await instance('c');
+    expect([canary.subscription.get('url'), subscription.get('url')]).toEqual(['candidate', 'good']);
+  });
+
   it('starts on the current release if one instance runs it', async () => {
     await instance('a');
     await instance('b', { tolerant: true });

@@ -16,8 +16,8 @@ const READS_MAX = 16;
 /** Why a starting instance must not take a release. */
 export interface Objection {
   readonly error: string;
-  /** The releases that the objecting instances run instead. If this is absent, the instance falls back to what was in force before. */
-  readonly running?: ReleaseNumbers | undefined;
+  /** The releases that the objecting instances run instead, each once and the newest first. */
+  readonly running: readonly ReleaseNumbers[];
 }
 
 /**
@@ -50,12 +50,14 @@ export class Peers {
     const witness = rejecting.find(isFirstHand) ?? rejecting[0];
     if (witness === undefined) return undefined;
     const { error } = witness.failed!;
-    const [newest] = rejecting
+    const running = rejecting
+      .map(({ release, defaultsRelease }) => ({ release, defaultsRelease }))
       .filter(({ release, defaultsRelease }) => release <= wanted.release && defaultsRelease <= wanted.defaultsRelease)
-      .sort((a, b) => b.release - a.release || b.defaultsRelease - a.defaultsRelease);
+      .sort((a, b) => b.release - a.release || b.defaultsRelease - a.defaultsRelease)
+      .filter((each, i, sorted) => i === 0 || !isSame(each, sorted[i - 1]!));
     return {
       error: isFirstHand(witness) ? `not tried, because ${witness.instanceId} rejected it: ${error}` : error,
-      running: newest && { release: newest.release, defaultsRelease: newest.defaultsRelease },
+      running,
     };
   }
 

@@ -70,13 +70,14 @@ export class ReleaseChooser {
     const crash = await this.#crashOn(current, releases, peers);
     const objection = crash ?? (await peers.objection(wanted));
     if (objection === undefined) return undefined;
-    const { running } = objection;
     const verdict = {
       rejections: [own ?? { ...wanted, error: objection.error }],
       isRetriable: own !== undefined && crash === undefined,
       ...(own === undefined && crash === undefined && { isStillRejected: () => peers.isStillRejected(wanted) }),
     };
-    if (running !== undefined && !(await this.#isWithdrawn(current, running))) {
+    // Any release that an instance runs is safer than one from the history, on which all handlers may have failed too.
+    for (const running of objection.running) {
+      if (await this.#isWithdrawn(current, running)) continue;
       const fallback = {
         defaults: await reader.refOf({ namespace: scope.namespace }, running.defaultsRelease, signal),
         own: await reader.refOf(scope, running.release, signal),
@@ -113,7 +114,7 @@ export class ReleaseChooser {
     const stable = numbersOf({ defaults: defaults.stable, own: own.stable });
     if (isDeepStrictEqual(numbersOf(releases), stable) || !(await peers.hasPredecessorDied())) return undefined;
     this.#crashedOn = releases;
-    return { error: CRASH, running: stable };
+    return { error: CRASH, running: [stable] };
   }
 
   /**
