@@ -103,6 +103,24 @@ describe('a new instance', () => {
     expect([canary.subscription.get('url'), subscription.get('url')]).toEqual(['candidate', 'good']);
   });
 
+  it('prefers the target of a rollback to a peer that runs nothing but defaults', async () => {
+    const scope = { ...SCOPE, application: 'late' };
+    await stage.publish(store, 'log: info', { scope: { namespace: scope.namespace } });
+    const start = async (instanceId: string) => {
+      const subscription = stage.subscribe(await stage.client(), { instanceId }, scope);
+      await stage.runFor(500, subscription.started());
+      return subscription;
+    };
+    const fail = () => Promise.reject(new Error('stuck'));
+    const [a, b] = [await start('a'), await start('b')];
+    a.onChange(fail);
+    for (const content of ['url: good', 'url: bad']) await stage.publish(store, content, { scope });
+    await stage.pass(1000);
+    b.onChange(fail);
+    await stage.runFor(1000, store.rollback(scope, 1));
+    expect([a, b, await start('c')].map((each) => each.get('url'))).toEqual([undefined, 'bad', 'good']);
+  });
+
   it('starts on the current release if one instance runs it', async () => {
     await instance('a');
     await instance('b', { tolerant: true });

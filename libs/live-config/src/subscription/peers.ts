@@ -54,7 +54,11 @@ export class Peers {
       .map(({ release, defaultsRelease }) => ({ release, defaultsRelease }))
       .filter(({ release, defaultsRelease }) => release <= wanted.release && defaultsRelease <= wanted.defaultsRelease)
       .sort((a, b) => b.release - a.release || b.defaultsRelease - a.defaultsRelease)
-      .filter((each, i, sorted) => i === 0 || !isSame(each, sorted[i - 1]!));
+      // An instance that has nothing but defaults is no model once another has taken a release of the application.
+      .filter(
+        (each, i, sorted) =>
+          i === 0 || (!isSame(each, sorted[i - 1]!) && (each.release > 0 || sorted[0]!.release === 0)),
+      );
     return {
       error: isFirstHand(witness) ? `not tried, because ${witness.instanceId} rejected it: ${error}` : error,
       running,
