@@ -59,6 +59,8 @@ interface TimedLease {
   silentInRollCall: number;
   /** How much time outages have given back since the last sign of life. */
   refundedMs: number;
+  /** How long the roll calls about the lease have taken since the last sign of life. */
+  askedForMs: number;
 }
 
 /**
@@ -252,6 +254,7 @@ export class LeaseClock {
       const lease = this.#leases.get(leaseId);
       if (lease?.stage !== 'asked') continue;
       lease.stage = 'silent';
+      lease.askedForMs += Math.ceil(durationMs);
       this.#mayHaveSilent = true;
       if (lease.silentInRollCall === 0) lease.fromMs = Math.min(now.workingMs, lease.fromMs + durationMs);
       lease.silentInRollCall = this.#settledCount;
@@ -318,6 +321,17 @@ export class LeaseClock {
   }
 
   /**
+   * Reopens the settled leases, because their renewals may be waiting at a loading platform that no roll call has waited for. A lease that
+   * has had `patienceMs` already stays settled, so that a platform which keeps crashing in its load does not prolong it again.
+   */
+  renewalsWaitElsewhere(patienceMs: number): void {
+    this.#quietUntilMs = -Infinity;
+    for (const lease of this.#leases.values()) {
+      if (lease.stage === 'silent' && lease.askedForMs < patienceMs) lease.stage = 'running';
+    }
+  }
+
+  /**
    * Restarts the time of leases after a platform has left. It may have confirmed a renewal of any lease until now, unless it has answered a
    * roll call about that lease.
    */
@@ -361,6 +375,7 @@ export class LeaseClock {
       restarts: 0,
       silentInRollCall: 0,
       refundedMs: 0,
+      askedForMs: 0,
     };
     this.#leases.set(leaseId, lease);
     this.#scheduleScan(lease);
@@ -382,4 +397,5 @@ function renew(lease: TimedLease, now: Moment): void {
   lease.restarts = 0;
   lease.silentInRollCall = 0;
   lease.refundedMs = 0;
+  lease.askedForMs = 0;
 }

@@ -4,7 +4,7 @@ import { LeaseClock, type Moment } from '../clock/lease-clock.js';
 import type { PlatformMembership } from '../platforms/platform-membership.js';
 import { type RollCallReport, rollCallReportIn } from './roll-call-report.js';
 import { type Doubt, RollCalls } from './roll-calls.js';
-import { WorkingTime } from '../clock/working-time.js';
+import { PATIENCE_MS_WHILE_BEHIND, WorkingTime } from '../clock/working-time.js';
 
 const RETRY_MS = 1000;
 /**
@@ -265,6 +265,10 @@ export class Presence {
     );
     if (gone.size > 0) this.#platformsLeft([...gone], wasWitness);
     for (const id of confirming) if (!wasWitness.has(id)) this.#rollCalls.platformJoined(id);
+    for (const [id, { hasWaitingRenewals }] of this.#others) {
+      if (hasWaitingRenewals === true && before.get(id)?.hasWaitingRenewals !== true)
+        this.#clock.renewalsWaitElsewhere(PATIENCE_MS_WHILE_BEHIND);
+    }
     const own = reportOf(membership.id);
     if (!this.#isListed && own !== undefined) {
       this.#isListed = true;

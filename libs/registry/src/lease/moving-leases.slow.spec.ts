@@ -181,13 +181,26 @@ describe('a platform that is still loading', () => {
     });
     await stage.result(leases.start());
     if (hasHeartbeat) leases.renewHeld({ service: 'web-0', id: 'i0' });
-    return actor;
+    return { ...actor, leases };
   }
 
-  it('keeps dead instances for only one more minute if it crashes again and again', async () => {
+  it.each([4000, 7000, 11_000])('keeps leases whose first heartbeat reaches it after %i ms', async (silenceMs) => {
     const stage = new CountingStage();
     const first = await platformOn(stage);
-    await stage.grant(first, 8);
+    await stage.beat(await stage.grant(first, 8), 3, () => first);
+    const { leases } = await startLoading(stage, false);
+    await stage.ensemble.pass(silenceMs);
+    leases.renewHeld({ service: 'web-0', id: 'i0' });
+    await stage.ensemble.pass(50_000);
+    expect(await stage.running(first)).toBe(8);
+    await stage.ensemble.pass(25_000);
+    expect(await stage.running(first)).toBe(0);
+  });
+
+  it.each([0, 3])('keeps dead instances for only one more minute if it keeps crashing (%i beats)', async (beats) => {
+    const stage = new CountingStage();
+    const first = await platformOn(stage);
+    await stage.beat(await stage.grant(first, 8), beats, () => first);
     for (let passedMs = 0; passedMs < 60_000 + 2 * TTL_MS; passedMs += 6000) {
       const { client } = await startLoading(stage, true);
       await stage.ensemble.pass(6000);
