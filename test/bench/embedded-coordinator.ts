@@ -15,6 +15,8 @@ export async function startCoordinator(directory: string): Promise<string> {
     'clientPortAddress=127.0.0.1',
     'admin.enableServer=false',
     'maxClientCnxns=0',
+    // With the default of 3 s, a client that asks for a session of 4 s would get 6 s.
+    'tickTime=2000',
   ];
   writeFileSync(file, `${lines.join('\n')}\n`);
   // Its log would stand between the lines that the caller reads.
