@@ -153,6 +153,8 @@ async function releaseGood(fleet: Fleet, publisher: Publisher, dice: Dice): Prom
   }
   const contents = await Promise.all(scopes.map((scope) => publisher.publish(scope)));
   await world.sleep(dice.between(0, 10_000));
+  // A stage that followed the wall clock would time out now. In the storm, no judge could tell that from a justified rollback.
+  serverFaults.stepClocks();
   const routine = dice.pick(['nothing', 'process', 'process', 'platforms', 'platforms', 'leader']);
   const leavers = scheduler.live.filter(({ canLeave }) => canLeave);
   if (routine === 'process' && leavers.length > 0) dice.pick(leavers).stop(dice.between(0, 5000));
