@@ -37,8 +37,12 @@ describeWith('a shop on Kubernetes, under load', [needsCorral, needsKubernetes],
     const output = shop.nodes.pods.map((pod) => pod.output).join('');
     const firings = Array.from({ length: lastFiring + 1 - nextFiring }, (_, index) => nextFiring + index);
     nextFiring = lastFiring + 1;
+    const runsOf = (firing: number) => output.split(`report of firing ${firing}\n`).length - 1;
+    // Runs do not overlap, and one can last for a whole period while the pods of a node start on the same cores.
+    const isSkipped = (firing: number) => runsOf(firing) === 0 && output.includes(`ran into firing ${firing}\n`);
     const wrongFirings = firings
-      .map((firing) => ({ at: new Date(firing * 2000), runs: output.split(`report of firing ${firing}\n`).length - 1 }))
+      .filter((firing) => !isSkipped(firing))
+      .map((firing) => ({ at: new Date(firing * 2000), runs: runsOf(firing) }))
       .filter(({ runs }) => runs !== 1);
     return { failedCalls, wrongFirings, incidents: shop.nodes.incidents.splice(0) };
   }
