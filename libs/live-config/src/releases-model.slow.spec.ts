@@ -186,7 +186,9 @@ async function expectCarefulStart(world: World): Promise<void> {
   const allowed = [...released.keys()].filter(
     (each) => each < release && (!isWithdrawn(each) || each === world.rollbacks.get(release)),
   );
-  if (proven.length === 0) expect(allowed).toContain(started.release);
+  const target = world.rollbacks.get(release) ?? release;
+  if (Math.max(...running) > target) expect(started.values).toEqual(released.get(target));
+  else if (proven.length === 0) expect(allowed).toContain(started.release);
   else expect(started.values).toEqual(released.get(Math.max(...proven)));
   await stage.runFor(500, newcomer.close());
 }

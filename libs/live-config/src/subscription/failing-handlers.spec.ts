@@ -121,6 +121,18 @@ describe('a new instance', () => {
     expect([a, b, await start('c')].map((each) => each.get('url'))).toEqual([undefined, 'bad', 'good']);
   });
 
+  it('prefers the target of a rollback to a peer that has stayed behind it', async () => {
+    const [a, b] = [await instance('a'), await instance('b')];
+    const fail = () => Promise.reject(new Error('stuck'));
+    a.subscription.onChange(fail);
+    await release('url: rotated');
+    await release('url: wrong');
+    b.subscription.onChange(fail);
+    await stage.runFor(1000, store.rollback(SCOPE, 2));
+    const urls = [a, b, await instance('c')].map(({ subscription }) => subscription.get('url'));
+    expect(urls).toEqual(['good', 'wrong', 'rotated']);
+  });
+
   it('starts on the current release if one instance runs it', async () => {
     await instance('a');
     await instance('b', { tolerant: true });

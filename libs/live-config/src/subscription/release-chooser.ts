@@ -77,6 +77,8 @@ export class ReleaseChooser {
     };
     // Any release that an instance runs is safer than one from the history, on which all handlers may have failed too.
     for (const running of objection.running) {
+      // The operator has chosen what replaces this release, and a peer that is further behind must not overrule that.
+      if (await this.#isRolledBack(current, running)) break;
       if (await this.#isWithdrawn(current, running)) continue;
       const fallback = {
         defaults: await reader.refOf({ namespace: scope.namespace }, running.defaultsRelease, signal),
@@ -88,6 +90,20 @@ export class ReleaseChooser {
     }
     const { accepted } = await this.#earlier(current, releases, []);
     return accepted && { ...verdict, accepted };
+  }
+
+  /** Whether a release in force is a rollback that has undone these releases. */
+  async #isRolledBack({ defaults, own }: CurrentReleases, running: ReleaseNumbers): Promise<boolean> {
+    const { reader, scope, signal } = this.#in;
+    const levels = [
+      { scope: { namespace: scope.namespace }, ref: defaults.stable, running: running.defaultsRelease },
+      { scope, ref: own.stable, running: running.release },
+    ];
+    for (const level of levels) {
+      const { release, rollbackOf = release } = await reader.record(level.scope, level.ref, {}, signal);
+      if (rollbackOf < level.running && level.running < release) return true;
+    }
+    return false;
   }
 
   /**
