@@ -26,7 +26,7 @@ describeWith('a shop on Kubernetes, under load', [needsCorral, needsKubernetes],
     );
 
   /** Returns what has gone wrong since the last call, by the customers' answers, the pods' output and the kubelet's log. */
-  async function harm() {
+  async function harm({ skippedMax = 0 } = {}) {
     const lastFiring = currentFiring();
     await until(
       'the last firing is over',
@@ -38,10 +38,10 @@ describeWith('a shop on Kubernetes, under load', [needsCorral, needsKubernetes],
     const firings = Array.from({ length: lastFiring + 1 - nextFiring }, (_, index) => nextFiring + index);
     nextFiring = lastFiring + 1;
     const runsOf = (firing: number) => output.split(`report of firing ${firing}\n`).length - 1;
-    // Runs do not overlap, and one can last for a whole period while the pods of a node start on the same cores.
     const isSkipped = (firing: number) => runsOf(firing) === 0 && output.includes(`ran into firing ${firing}\n`);
+    const excused = firings.filter(isSkipped).slice(0, skippedMax);
     const wrongFirings = firings
-      .filter((firing) => !isSkipped(firing))
+      .filter((firing) => !excused.includes(firing))
       .map((firing) => ({ at: new Date(firing * 2000), runs: runsOf(firing) }))
       .filter(({ runs }) => runs !== 1);
     return { failedCalls, wrongFirings, incidents: shop.nodes.incidents.splice(0) };
@@ -96,7 +96,8 @@ describeWith('a shop on Kubernetes, under load', [needsCorral, needsKubernetes],
     await shop.cluster.sh(manual('kubectl drain').replace('node-1', name!));
     await shop.rolledOut('default', 'statefulset/corral', 'deployment/corral-platform');
     await shop.rolledOut('shop', 'deployment/pricing', 'deployment/billing', 'deployment/storefront');
-    expect(await harm()).toEqual(NONE);
+    // A member stops while five pods start on the same cores, so a run can begin a whole period late. Runs do not overlap.
+    expect(await harm({ skippedMax: 1 })).toEqual(NONE);
     expect(namesOf(podsOn(name!))).toEqual([]);
   });
 
