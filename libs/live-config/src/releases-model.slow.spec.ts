@@ -181,15 +181,13 @@ async function expectCarefulStart(world: World): Promise<void> {
   const started = await stage.run(newcomer.started());
   const isWithdrawn = (each: number) =>
     world.abandoned.has(each) || [...world.rollbacks].some(([by, target]) => target < each && each < by);
-  const proven = running.filter((each) => !isWithdrawn(each));
+  const newest = Math.max(0, ...running.filter((each) => !world.abandoned.has(each)));
   // The target of the current rollback is what the operator has asked for, even if an earlier rollback withdrew it.
   const allowed = [...released.keys()].filter(
     (each) => each < release && (!isWithdrawn(each) || each === world.rollbacks.get(release)),
   );
-  const target = world.rollbacks.get(release) ?? release;
-  if (Math.max(...running) > target) expect(started.values).toEqual(released.get(target));
-  else if (proven.length === 0) expect(allowed).toContain(started.release);
-  else expect(started.values).toEqual(released.get(Math.max(...proven)));
+  if (newest === 0 || isWithdrawn(newest)) expect(allowed).toContain(started.release);
+  else expect(started.values).toEqual(released.get(newest));
   await stage.runFor(500, newcomer.close());
 }
 

@@ -121,7 +121,7 @@ describe('a new instance', () => {
     expect([a, b, await start('c')].map((each) => each.get('url'))).toEqual([undefined, 'bad', 'good']);
   });
 
-  it('prefers the target of a rollback to a peer that has stayed behind it', async () => {
+  it.each([0, 1])('prefers a rollback to a peer that is behind its target, %d releases later', async (later) => {
     const [a, b] = [await instance('a'), await instance('b')];
     const fail = () => Promise.reject(new Error('stuck'));
     a.subscription.onChange(fail);
@@ -129,6 +129,7 @@ describe('a new instance', () => {
     await release('url: wrong');
     b.subscription.onChange(fail);
     await stage.runFor(1000, store.rollback(SCOPE, 2));
+    if (later > 0) await release('url: rotated\nother: 1');
     const urls = [a, b, await instance('c')].map(({ subscription }) => subscription.get('url'));
     expect(urls).toEqual(['good', 'wrong', 'rotated']);
   });

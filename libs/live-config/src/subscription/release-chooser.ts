@@ -3,7 +3,7 @@ import { isConnectionLost } from '../ensemble/client-port.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { ProfiledScope } from '../names.js';
-import { withdrawalsSince } from '../store/reading/withdrawals.js';
+import { isUndone, withdrawalsSince } from '../store/reading/withdrawals.js';
 import { earlierReleases } from './earlier-releases.js';
 import { errorText } from './subscriber-callbacks.js';
 import type { Objection, Peers } from './peers.js';
@@ -77,9 +77,10 @@ export class ReleaseChooser {
     };
     // Any release that an instance runs is safer than one from the history, on which all handlers may have failed too.
     for (const running of objection.running) {
+      const withdrawals = await this.#whyWithdrawn(current, running);
       // The operator has chosen what replaces this release, and a peer that is further behind must not overrule that.
-      if (await this.#isRolledBack(current, running)) break;
-      if (await this.#isWithdrawn(current, running)) continue;
+      if (withdrawals.some(isUndone)) break;
+      if (withdrawals.length > 0) continue;
       const fallback = {
         defaults: await reader.refOf({ namespace: scope.namespace }, running.defaultsRelease, signal),
         own: await reader.refOf(scope, running.release, signal),
@@ -92,34 +93,22 @@ export class ReleaseChooser {
     return accepted && { ...verdict, accepted };
   }
 
-  /** Whether a release in force is a rollback that has undone these releases. */
-  async #isRolledBack({ defaults, own }: CurrentReleases, running: ReleaseNumbers): Promise<boolean> {
-    const { reader, scope, signal } = this.#in;
-    const levels = [
-      { scope: { namespace: scope.namespace }, ref: defaults.stable, running: running.defaultsRelease },
-      { scope, ref: own.stable, running: running.release },
-    ];
-    for (const level of levels) {
-      const { release, rollbackOf = release } = await reader.record(level.scope, level.ref, {}, signal);
-      if (rollbackOf < level.running && level.running < release) return true;
-    }
-    return false;
-  }
-
   /**
-   * Whether these releases were withdrawn. Instances that reject a rollback stay on the withdrawn release, and a new instance must not join
-   * them.
+   * Returns a reason for each of these releases that was withdrawn. Instances that reject a rollback stay on the withdrawn release, and a
+   * new instance must not join them.
    */
-  async #isWithdrawn({ defaults, own }: CurrentReleases, running: ReleaseNumbers): Promise<boolean> {
+  async #whyWithdrawn({ defaults, own }: CurrentReleases, running: ReleaseNumbers): Promise<string[]> {
     const { reader, scope, signal } = this.#in;
     const levels = [
       { scope: { namespace: scope.namespace }, current: defaults, first: running.defaultsRelease },
       { scope, current: own, first: running.release },
     ];
-    for (const level of levels) {
-      if (level.first > 0 && (await withdrawalsSince(reader, level, signal)).has(level.first)) return true;
+    const reasons: string[] = [];
+    for (const level of levels.filter(({ first }) => first > 0)) {
+      const reason = (await withdrawalsSince(reader, level, signal)).get(level.first);
+      if (reason !== undefined) reasons.push(reason);
     }
-    return false;
+    return reasons;
   }
 
   /**

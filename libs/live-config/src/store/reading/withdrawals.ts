@@ -6,6 +6,11 @@ import type { Scope } from '../../names.js';
 /** Why releases were taken back, by their numbers. */
 export type Withdrawals = ReadonlyMap<number, string>;
 
+const UNDONE_BY = 'rolled back by release';
+
+/** Whether a release with this reason was in force until a rollback. Otherwise its rollout never brought it into force. */
+export const isUndone = (reason: string): boolean => reason.startsWith(UNDONE_BY);
+
 /** `records` are the newest releases, newest first. */
 export function withdrawalsOf(records: readonly ReleaseRecord[], current: CurrentRelease): Withdrawals {
   const reasons = new Map<number, string>();
@@ -17,7 +22,7 @@ export function withdrawalsOf(records: readonly ReleaseRecord[], current: Curren
     const unfinished = whyUnfinished(record, records[i - 1], current);
     if (unfinished !== undefined) return void reasons.set(release, unfinished);
     const undoing = rollbacks.findLast((later) => later.rollbackOf! < release);
-    if (undoing !== undefined) reasons.set(release, `rolled back by release ${undoing.release}`);
+    if (undoing !== undefined) reasons.set(release, `${UNDONE_BY} ${undoing.release}`);
     if (rollbackOf !== undefined) rollbacks.push(record);
   });
   return reasons;
