@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
+import { offLoopWork } from '@corral/client/internal';
 import { DAMAGES, damageZnode, listedZnodes, znodesFrom } from '@corral/client/testing';
 import { ConfigStage, SCOPE } from './config-stage.fake.js';
 import { limits } from './limits.js';
@@ -110,7 +111,11 @@ describe.each(LISTED.map(({ path, includes }) => [path, includes] as const))('%s
 
     if (!(isWhole && HOMES.includes(listed)) && !NOT_REBUILT.test(listed)) {
       // A platform rebuilds what it can within some minutes, before anything is released.
-      await stage.pass(180_000);
+      for (let second = 0; second < 180; second += 1) {
+        await stage.pass(1000);
+        // Another thread compresses a large content, and virtual time would outrun it on a busy machine.
+        await Promise.allSettled(offLoopWork);
+      }
       expect(
         before.filter((each) => !isOldRecord(each) && !isTransient(each)).filter(notIn(await everything())),
       ).toEqual([]);
