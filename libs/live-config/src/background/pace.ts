@@ -3,6 +3,7 @@ import type { DocumentFormat } from '../documents.js';
 
 /** So many characters take up to about 25 ms to parse. */
 const INLINE_CHARACTERS_MAX = { yaml: 8_192, properties: 32_768, json: 131_072, text: 4_194_304 };
+const VALUES_PER_TURN = 1000;
 
 /** The work of parsing a document once. 1 is what the event loop may do in one turn. */
 export const workOf = (format: DocumentFormat, content: string): number =>
@@ -25,5 +26,14 @@ export class Pace {
       await nextTurn();
     }
     this.#work += work;
+  }
+
+  /** Calls `visit` for each value of a document, which may have tens of thousands. */
+  async forEach<T>(values: Iterable<T>, visit: (value: T) => void): Promise<void> {
+    let count = 0;
+    for (const value of values) {
+      if ((count += 1) % VALUES_PER_TURN === 0) await this.before(1);
+      visit(value);
+    }
   }
 }

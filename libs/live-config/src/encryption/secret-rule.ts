@@ -2,6 +2,7 @@
  * This is the rule that keeps a secret key secret. A value that replaces or overrides an encrypted one is encrypted too, unless it has
  * `UNENCRYPTED_MARK`, and `MASK` stands for the secret that the key has now. The functions do no I/O.
  */
+import type { Pace } from '../background/pace.js';
 import { IntegrityError, InvalidInputError } from '../errors.js';
 import { literalOf, replaceScalars } from '../formats/rewrite.js';
 import { describeScope, documentId, type Scope } from '../names.js';
@@ -77,10 +78,14 @@ export const hasRuleMarks = (content: string): boolean => content.includes(MASK)
  * warnings name no value.
  * @throws InvalidInputError if that requires a key ring and there is none; KeyMissingError | IntegrityError
  */
-export function applySecretRule(input: SecretRuleInput): { content: string; warnings: string[] } {
+export async function applySecretRule(
+  input: SecretRuleInput,
+  pace: Pace,
+): Promise<{ content: string; warnings: string[] }> {
   const { document, values } = input;
-  const context = contextOf(input);
-  const verdicts = values.map((scalar) => ({ scalar, ...judge(scalar, context) }));
+  const context = await contextOf(input, pace);
+  const verdicts: (Verdict & { readonly scalar: NamedValue })[] = [];
+  await pace.forEach(values, (scalar) => verdicts.push({ scalar, ...judge(scalar, context) }));
   const replacements = verdicts.flatMap(({ literal, scalar }) => (literal === undefined ? [] : { scalar, literal }));
   const warnings = verdicts.flatMap(({ scalar, warning }) =>
     warning === undefined ? [] : `${documentId(document)}${scalar.pointer} ${warning}`,
@@ -88,7 +93,7 @@ export function applySecretRule(input: SecretRuleInput): { content: string; warn
   return { content: replaceScalars(document.content, replacements), warnings: warnings.slice(0, WARNINGS_MAX) };
 }
 
-function contextOf(input: SecretRuleInput): Context {
+async function contextOf(input: SecretRuleInput, pace: Pace): Promise<Context> {
   const { document, others, plainBefore, previous, values } = input;
   // A profile's secret binds only that profile, because its subscribers may be the only ones that have a key ring.
   const overridden = others.filter(
@@ -102,10 +107,10 @@ function contextOf(input: SecretRuleInput): Context {
     for (const [name, value] of holder.secrets) shapes.set(shapeOf(name), { holder, value });
   }
   const plainShapes = new Map<string, Set<string>>();
-  for (const [name, text] of plainBefore) {
+  await pace.forEach(plainBefore, ([name, text]) => {
     const shape = shapeOf(name);
     plainShapes.set(shape, (plainShapes.get(shape) ?? new Set<string>()).add(text));
-  }
+  });
   const itemsOf = (entries: readonly (readonly [string, string | undefined])[]): ListItems =>
     listItemsOf(entries.map(([name, text]) => [name, shapes.has(shapeOf(name)) ? undefined : text]));
   const isComparable = ({ kind, text }: NamedValue): boolean =>
@@ -123,16 +128,18 @@ function contextOf(input: SecretRuleInput): Context {
         ),
       }
     : undefined;
-  return { ...input, holders, shapes, plainShapes, lists, findRestructured: restructuredSecretsOf(input, shapes) };
+  const findRestructured = await restructuredSecretsOf(input, shapes, pace);
+  return { ...input, holders, shapes, plainShapes, lists, findRestructured };
 }
 
-function restructuredSecretsOf(
+async function restructuredSecretsOf(
   { plainBefore, previous, values }: SecretRuleInput,
   shapes: Context['shapes'],
-): Context['findRestructured'] {
+  pace: Pace,
+): Promise<Context['findRestructured']> {
   if (shapes.size === 0) return () => undefined;
-  const present = new Set(values.flatMap(({ names }) => names.map(shapeOf)));
-  const gone = new Map([...shapes].filter(([shape]) => !present.has(shape)));
+  const gone = new Map(shapes);
+  await pace.forEach(values, ({ names }) => names.forEach((name) => gone.delete(shapeOf(name))));
   const sections = new Map(
     [...gone].flatMap(([shape, secret]) => beginningsOf(shape).map((each) => [each, secret] as const)),
   );

@@ -130,7 +130,7 @@ async function ruleOn(
   await pace.before(2 * rewriteWorkOf(document));
   const oldValues = old === undefined || old.encrypted ? [] : await namedValuesInBackground(old, scope);
   const plain = oldValues.filter(({ kind, text }) => kind !== 'other' && !isEncrypted(text));
-  return applySecretRule({
+  const input = {
     scope,
     keys,
     document,
@@ -139,7 +139,8 @@ async function ruleOn(
     plainBefore: new Map(plain.flatMap(({ names, text }) => names.map((name) => [name, text] as const))),
     others: holders.filter((holder) => holder.scope !== scope || documentId(holder.document) !== id),
     isRestored,
-  });
+  };
+  return applySecretRule(input, pace);
 }
 
 /**

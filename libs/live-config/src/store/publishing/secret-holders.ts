@@ -80,10 +80,13 @@ export async function holdersAmong(
     if (!knownHolders.has(document)) {
       await pace.before(rewriteWorkOf(document));
       const values = (await valuesOf(document, scope, keys).catch(unlessUnreadable)) ?? [];
-      const named = values.flatMap((value) => value.names.map((name) => [name, value] as const));
-      const isSecret = ({ text }: NamedValue): boolean => document.encrypted || isEncrypted(text);
-      const secrets = new Map(named.filter(([, value]) => isSecret(value)));
-      const plainShapes = new Set(named.flatMap(([name, value]) => (isSecret(value) ? [] : shapeOf(name))));
+      const [secrets, plainShapes] = [new Map<string, NamedValue>(), new Set<string>()];
+      await pace.forEach(values, (value) => {
+        for (const name of value.names) {
+          if (document.encrypted || isEncrypted(value.text)) secrets.set(name, value);
+          else plainShapes.add(shapeOf(name));
+        }
+      });
       knownHolders.set(document, { scope, document, secrets, plainShapes });
     }
     holders.push(knownHolders.get(document)!);
