@@ -80,7 +80,8 @@ export const KNOWN_LIMITS = {
     'Each combination of profiles gets a canary of its own, so a stage can harm more processes than its text says.',
   'stand-in-canary':
     'If no process with the same profiles has the labels of the last stage, that stage takes one without those labels.',
-  'drained-canary': 'A stage gives the release to one more process for each canary that is drained.',
+  'drained-canary':
+    'A stage gives the release to one more process for each canary that is drained, or is unregistered beside registered ones.',
   'idle-canary':
     'A canary that gets no calls can pass a stage, so a flaw that only calls bring out can reach the whole fleet. The gate `requests` prevents that.',
   'wait-misses-crash':

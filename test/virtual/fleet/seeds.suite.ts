@@ -7,7 +7,7 @@ import { storyOf } from './story.js';
 const SEED_COUNT = Number(process.env['CORRAL_FLEET_SEEDS'] ?? 20);
 
 /** These seeds reach rare situations that the first ones do not, such as a stop before a subscriber's first event. */
-const RARE_SEEDS = [75_203, 76_723, 80_355, 80_765, 90_232, 90_663, 91_791, 91_998, 100_051];
+const RARE_SEEDS = [75_203, 76_723, 80_355, 80_765, 90_232, 90_663, 91_791, 91_998, 100_051, 369_840_258, 369_840_375];
 
 /** The first seeds have few Nest applications. These have them as canaries during faults, and in a deployment through the platforms. */
 const NEST_SEEDS = [46, 65, 91];

@@ -7,7 +7,7 @@ import { type Directory, keptConnections, type Result, roundRobin, type Route, s
 import type { Dice } from '../world/dice.js';
 import type { CallerPlan } from '../world/plan.js';
 import { type Endpoint, serviceOf } from '../world/process.js';
-import type { World } from '../world/world.js';
+import { keyOf, type World } from '../world/world.js';
 import { startCommand } from './command.js';
 import type { Servers } from './servers.js';
 import { askDns, followEndpoints } from './views.js';
@@ -43,7 +43,10 @@ function throughPool(world: World, { application, version }: CallerPlan, dice: D
   return async () => {
     let result: Result | undefined;
     const attempt = async ({ address, port }: { readonly address: string; readonly port?: number | undefined }) => {
-      result = await sendTo(world, { address, port: port! });
+      const endpoint = { address, port: port! };
+      // This is the result if the pool's timeout ends the call before the program answers.
+      result = { answer: 'cut', process: world.programs.get(keyOf(endpoint))?.process };
+      result = await sendTo(world, endpoint);
       // The pool tries another instance only after an error that says that no connection was made.
       const syscall = result.answer === 'refused' ? 'connect' : 'read';
       if (result.answer !== 'ok') throw Object.assign(new Error(result.answer), { syscall });

@@ -54,6 +54,12 @@ export function checkStageSize(truth: Truth, release: Release, application: stri
   const running = fleet.filter((each) => isOpen(each.life) && hasReceived(each, release, nowMs));
   const size = sizeOf(truth, release.stages.length - 1, fleet) + standInsAmong(truth, release, running, nowMs);
   if (running.length <= size) return;
+  const hasHandedOver = (each: Process): boolean =>
+    !each.registers &&
+    running.some(({ registers }) => registers) &&
+    each.runs.length > 0 &&
+    !holds(each.runs.at(-1)!.config, release, each);
+  if (running.filter((each) => !hasHandedOver(each)).length <= size && forgives('drained-canary')) return;
   throw new Violation(
     'StageSize',
     `${running.length} of ${fleet.length} processes of ${application} have ${describeRelease(release)}, and stage ${release.stages.length} allows ${size}`,
