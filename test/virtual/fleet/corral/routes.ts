@@ -14,6 +14,8 @@ import { askDns, followEndpoints } from './views.js';
 
 const KEPT_CONNECTION_COUNT = 3;
 const LIST_EVERY_MS = 3000;
+/** A pool gives up a call after 30 s by its own clock, which may run fast. */
+const POOL_TIMEOUT_MS_MIN = 29_900;
 
 export function openRoute(servers: Servers, caller: CallerPlan, dice: Dice): Route {
   const { world } = servers;
@@ -41,11 +43,12 @@ function throughPool(world: World, { application, version }: CallerPlan, dice: D
     filter: version === undefined ? undefined : { version },
   });
   return async () => {
+    const fromMs = world.nowMs;
     let result: Result | undefined;
+    let callee: Result['process'];
     const attempt = async ({ address, port }: { readonly address: string; readonly port?: number | undefined }) => {
       const endpoint = { address, port: port! };
-      // This is the result if the pool's timeout ends the call before the program answers.
-      result = { answer: 'cut', process: world.programs.get(keyOf(endpoint))?.process };
+      callee = world.programs.get(keyOf(endpoint))?.process;
       result = await sendTo(world, endpoint);
       // The pool tries another instance only after an error that says that no connection was made.
       const syscall = result.answer === 'refused' ? 'connect' : 'read';
@@ -54,6 +57,8 @@ function throughPool(world: World, { application, version }: CallerPlan, dice: D
     await pool
       .call(({ instance }) => attempt(instance))
       .catch((error: unknown) => {
+        if (callee !== undefined && world.nowMs - fromMs >= POOL_TIMEOUT_MS_MIN)
+          result = { answer: 'cut', process: callee };
         if (result === undefined && !(error instanceof NoInstanceError)) throw error;
       });
     return result ?? { answer: 'no instance' };

@@ -16,6 +16,9 @@ import { Violation } from '../../world/violation.js';
 import { isCalm, LATENCY_MS, mayBePresent, mustBePresent, mustBePresentThroughout, replacedAtMs } from './presence.js';
 import { canSelectAmong, hasReceived, maySelect, mustSelect, sizeOf, standInsAmong } from './selection.js';
 
+/** The manual allows a seat to change hands this often. */
+const HANDOVERS_MAX = 3;
+
 const hasBeenStable = ({ isStaged, outcome }: Release): boolean => !isStaged || outcome?.kind === 'completed';
 
 /** A process runs only what was stable, or what a stage may select it for. Without faults, it does not start on a withdrawn release. */
@@ -47,6 +50,14 @@ export function candidatesIn(truth: Truth, process: Process, run: Run): Release[
   });
 }
 
+/** A canary that never registers returns to the old release when it has survived the soak time. */
+function hasGivenUpSeat(truth: Truth, release: Release, process: Process): boolean {
+  const runs = process.runs.filter(({ config }) => holds(config, release, process));
+  if (process.registers || runs.some((run) => isOpen(run) || run.crashedBy !== undefined)) return false;
+  const ranMs = runs.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
+  return ranMs >= truth.stages[release.stages.length - 1]!.soakMs;
+}
+
 /** No more processes run a release than the text of its stage allows. */
 export function checkStageSize(truth: Truth, release: Release, application: string, nowMs: number): void {
   const rollout = { fromMs: release.createdAtMs, toMs: nowMs };
@@ -54,12 +65,9 @@ export function checkStageSize(truth: Truth, release: Release, application: stri
   const running = fleet.filter((each) => isOpen(each.life) && hasReceived(each, release, nowMs));
   const size = sizeOf(truth, release.stages.length - 1, fleet) + standInsAmong(truth, release, running, nowMs);
   if (running.length <= size) return;
-  const hasHandedOver = (each: Process): boolean =>
-    !each.registers &&
-    running.some(({ registers }) => registers) &&
-    each.runs.length > 0 &&
-    !holds(each.runs.at(-1)!.config, release, each);
-  if (running.filter((each) => !hasHandedOver(each)).length <= size && forgives('drained-canary')) return;
+  const handovers = Math.min(HANDOVERS_MAX, running.filter((each) => hasGivenUpSeat(truth, release, each)).length);
+  const hasRegistered = running.some(({ registers }) => registers);
+  if (hasRegistered && running.length - handovers <= size && forgives('drained-canary')) return;
   throw new Violation(
     'StageSize',
     `${running.length} of ${fleet.length} processes of ${application} have ${describeRelease(release)}, and stage ${release.stages.length} allows ${size}`,
