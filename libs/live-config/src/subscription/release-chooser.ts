@@ -3,7 +3,7 @@ import { isConnectionLost } from '../ensemble/client-port.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { ProfiledScope } from '../names.js';
-import { isUndone, withdrawalsSince } from '../store/reading/withdrawals.js';
+import { type Withdrawal, withdrawalsSince } from '../store/reading/withdrawals.js';
 import { earlierReleases } from './earlier-releases.js';
 import { errorText } from './subscriber-callbacks.js';
 import type { Objection, Peers } from './peers.js';
@@ -79,7 +79,7 @@ export class ReleaseChooser {
     for (const running of objection.running) {
       const withdrawals = await this.#whyWithdrawn(current, running);
       // The operator has chosen what replaces this release, and a peer that is further behind must not overrule that.
-      if (withdrawals.some(isUndone)) break;
+      if (withdrawals.some(({ isUndone }) => isUndone)) break;
       if (withdrawals.length > 0) continue;
       const fallback = {
         defaults: await reader.refOf({ namespace: scope.namespace }, running.defaultsRelease, signal),
@@ -97,13 +97,13 @@ export class ReleaseChooser {
    * Returns a reason for each of these releases that was withdrawn. Instances that reject a rollback stay on the withdrawn release, and a
    * new instance must not join them.
    */
-  async #whyWithdrawn({ defaults, own }: CurrentReleases, running: ReleaseNumbers): Promise<string[]> {
+  async #whyWithdrawn({ defaults, own }: CurrentReleases, running: ReleaseNumbers): Promise<Withdrawal[]> {
     const { reader, scope, signal } = this.#in;
     const levels = [
       { scope: { namespace: scope.namespace }, current: defaults, first: running.defaultsRelease },
       { scope, current: own, first: running.release },
     ];
-    const reasons: string[] = [];
+    const reasons: Withdrawal[] = [];
     for (const level of levels.filter(({ first }) => first > 0)) {
       const reason = (await withdrawalsSince(reader, level, signal)).get(level.first);
       if (reason !== undefined) reasons.push(reason);

@@ -46,7 +46,7 @@ export class ReleaseHistory {
     return records
       .filter(({ release }) => isListed(release))
       .map((record) => {
-        const withdrawn = withdrawals.get(record.release);
+        const withdrawn = withdrawals.get(record.release)?.reason;
         return { ...describeRecord(record), ...(withdrawn !== undefined && { withdrawn }) };
       });
   }

@@ -93,7 +93,9 @@ describe('a withdrawn release', () => {
       { ...EMPTY_RECORD, release: 3, parent: 0 },
       { ...EMPTY_RECORD, release: 2, parent: 1, isGradual: true as const },
     ];
-    expect([...withdrawalsOf(records, NEVER_RELEASED)]).toEqual([[2, 'the outcome of its rollout is unknown']]);
+    expect([...withdrawalsOf(records, NEVER_RELEASED)]).toEqual([
+      [2, { reason: 'the outcome of its rollout is unknown', isUndone: false }],
+    ]);
   });
 });
 

@@ -3,26 +3,28 @@ import type { CurrentRelease } from '../../layout/current-release.js';
 import type { ReleaseRecord } from '../../layout/record.js';
 import type { Scope } from '../../names.js';
 
+export interface Withdrawal {
+  readonly reason: string;
+  /** True if the release was in force until a rollback, and false if its rollout never brought it into force. */
+  readonly isUndone: boolean;
+}
+
 /** Why releases were taken back, by their numbers. */
-export type Withdrawals = ReadonlyMap<number, string>;
-
-const UNDONE_BY = 'rolled back by release';
-
-/** Whether a release with this reason was in force until a rollback. Otherwise its rollout never brought it into force. */
-export const isUndone = (reason: string): boolean => reason.startsWith(UNDONE_BY);
+export type Withdrawals = ReadonlyMap<number, Withdrawal>;
 
 /** `records` are the newest releases, newest first. */
 export function withdrawalsOf(records: readonly ReleaseRecord[], current: CurrentRelease): Withdrawals {
-  const reasons = new Map<number, string>();
+  const reasons = new Map<number, Withdrawal>();
   /** The rollbacks that took effect, newest first. */
   const rollbacks: ReleaseRecord[] = [];
   records.forEach((record, i) => {
     const { release, rollbackOf } = record;
     if (release === current.rollout?.candidate.release) return;
     const unfinished = whyUnfinished(record, records[i - 1], current);
-    if (unfinished !== undefined) return void reasons.set(release, unfinished);
+    if (unfinished !== undefined) return void reasons.set(release, { reason: unfinished, isUndone: false });
     const undoing = rollbacks.findLast((later) => later.rollbackOf! < release);
-    if (undoing !== undefined) reasons.set(release, `${UNDONE_BY} ${undoing.release}`);
+    if (undoing !== undefined)
+      reasons.set(release, { reason: `rolled back by release ${undoing.release}`, isUndone: true });
     if (rollbackOf !== undefined) rollbacks.push(record);
   });
   return reasons;
@@ -75,7 +77,7 @@ export async function* releasesBackwards(
     if (record === undefined) continue;
     newer.push(record);
     if (release !== current.rollout?.candidate.release)
-      yield { record, withdrawn: withdrawalsOf(newer, current).get(release) };
+      yield { record, withdrawn: withdrawalsOf(newer, current).get(release)?.reason };
   }
 }
 

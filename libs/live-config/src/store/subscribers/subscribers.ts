@@ -214,7 +214,7 @@ function reportAt(
   subscribers: readonly SubscriberInfo[],
 ): AcknowledgementReport {
   const { rollout, lastRollout } = current;
-  const withdrawn = withdrawals.get(release);
+  const withdrawn = withdrawals.get(release)?.reason;
   if (withdrawn !== undefined) {
     const isItsRollout = lastRollout?.release === release && lastRollout.outcome !== 'completed';
     return withdrawnReport(scope, release, isItsRollout ? withdrawn : `withdrawn: ${withdrawn}`);
