@@ -1,7 +1,7 @@
 /** What must hold before a release. Each check returns the faults that it finds. */
 
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { publishOrder, readJson, ROOT } from './packages.js';
 import layersModule from '../tooling/layers.cjs';
@@ -33,13 +33,25 @@ function changelogFaults(version) {
   return isDated ? [] : [`CHANGELOG.md: no heading "## [${version}] - YYYY-MM-DD"`];
 }
 
-function licenceFaults() {
+/**
+ * Older packages declare their licences in the list `licenses`, which npm does not copy into the lock file.
+ * @param {string} path
+ * @returns {string | undefined}
+ */
+function listedLicences(path) {
+  const manifest = `${path}/package.json`;
+  const { licenses } = existsSync(join(ROOT, manifest)) ? readJson(manifest) : {};
+  return licenses?.map(({ type }) => type).join(' OR ');
+}
+
+export function licenceFaults() {
   const shipped = Object.entries(readJson('package-lock.json').packages).filter(
     ([path, { dev, link }]) => path.includes('node_modules/') && !dev && !link,
   );
   return shipped
-    .filter(([, { license = 'none' }]) => !license.split(/[() ]+/).some((name) => PERMISSIVE.includes(name)))
-    .map(([path, { license }]) => `${path}: licence ${license ?? 'unknown'} is not in ${PERMISSIVE.join(', ')}`);
+    .map(([path, { license }]) => [path, license ?? listedLicences(path) ?? 'unknown'])
+    .filter(([, license]) => !license.split(/[() ]+/).some((name) => PERMISSIVE.includes(name)))
+    .map(([path, license]) => `${path}: licence ${license} is not in ${PERMISSIVE.join(', ')}`);
 }
 
 const treeFaults = () => (git('status', '--porcelain') === '' ? [] : ['the work tree has changes: commit them']);
