@@ -6,7 +6,7 @@ import { hash32, whileConnected } from '@corral/recipes/internal';
 
 const RETRY_MS = 5000;
 
-/** Platforms of release 0.2.0 and earlier lack this mark. They know no roll calls, and each keeps the leases that name it. */
+/** Platforms of release 0.4.0 take a platform without this mark for one that answers no roll calls. */
 const MARK = { knowsRollCalls: true };
 
 export interface PlatformDescription {
@@ -39,7 +39,6 @@ export class PlatformMembership {
   #cache: TreeCache | undefined;
   /** The sorted list is cached until the next change, because it is read for every lease and check. */
   #living: readonly string[] | undefined;
-  #earlier: readonly string[] | undefined;
   /** Parsed reports are cached, because a report can have thousands of leases, and several features read it. */
   readonly #parsed = new WeakMap<Znode, unknown>();
   readonly #path: string;
@@ -56,13 +55,6 @@ export class PlatformMembership {
   /** The ids of the platforms that are alive, sorted. */
   get living(): readonly string[] {
     return (this.#living ??= this.#cache?.children(this.#layout.platforms) ?? []);
-  }
-
-  /** @internal The ids of the living platforms that run a release without roll calls. */
-  get earlier(): readonly string[] {
-    const isEarlier = (id: string): boolean =>
-      id !== this.id && (this.reportOf(id) as Partial<typeof MARK> | undefined)?.knowsRollCalls !== true;
-    return (this.#earlier ??= this.living.filter(isEarlier));
   }
 
   /** Whether the list of platforms is current and has this one: only then may it take over the work of others. */
@@ -112,7 +104,7 @@ export class PlatformMembership {
     this.#stopListening();
     this.#cache?.close();
     this.#cache = undefined;
-    this.#living = this.#earlier = undefined;
+    this.#living = undefined;
     const removed = this.#client.delete(this.#path).catch((error: unknown) => {
       this.#logger('debug', 'failed to delete platform; it is removed with its session', { cause: String(error) });
     });
@@ -157,7 +149,7 @@ export class PlatformMembership {
   }
 
   #notifyChange(): void {
-    this.#living = this.#earlier = undefined;
+    this.#living = undefined;
     this.#listeners.emit();
   }
 

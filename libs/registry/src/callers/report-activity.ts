@@ -36,7 +36,7 @@ export interface ActivitySource {
  */
 export function reportActivity(source: ActivitySource): void {
   const { registration, signal } = source;
-  // If the field is missing, a platform of an earlier release has dropped it, and would reject every report.
+  // Only an instance that has registered with this field reports its activity.
   if (registration.instance.drain?.activity === undefined || signal.aborted) return;
   let isReporting = false;
   const begin = (): void => {

@@ -6,7 +6,7 @@ import type { PresentCaller } from './presence.js';
 
 const WAITING_MAX = 100;
 const NAMES_MAX = 5;
-/** Platforms of release 0.2.0 do not report the TTL of their DNS answers, so their default is assumed. */
+/** If a platform has not reported the TTL of its DNS answers, the default is assumed, because a drain must not end early. */
 const DNS_TTL_MS_DEFAULT = 5000;
 /** Any client that may read a service can answer its surveys, and must not be able to hold a drain for ever. */
 const CACHE_MS_MAX = 3_600_000;

@@ -26,7 +26,7 @@ export async function writeRecord(
   const attempt = async (): Promise<void> => {
     const znodes = await Promise.all(paths.map((path) => client.getOrUndefined(path)));
     const [record, copy] = znodes;
-    // Platforms of earlier releases write only one of the two.
+    // Earlier releases have stored only one of the two.
     const isCopyNewer = copy !== undefined && (record === undefined || copy.stat.mzxid > record.stat.mzxid);
     const data = change((isCopyNewer ? copy : record)?.data);
     if (data === undefined || znodes.every((znode) => znode?.data.toString('utf8') === data)) return;

@@ -18,7 +18,7 @@ interface Source {
 }
 
 /**
- * The records of platforms about the instances of one service. Platforms of release 0.1.0a write them to another subtree than later ones,
+ * The records of platforms about the instances of one service. Release 0.1.0a has stored them in another subtree than later ones,
  * so both are followed, and the record that was written last counts.
  */
 export class RecordCache {

@@ -1,4 +1,3 @@
-import { Registry } from '@corral/registry';
 import { describe, expect, it } from '@jest/globals';
 import { TwoPlatforms } from '../support/two-platforms.js';
 import { CONSUL_ON, ConsulCaller } from './consul-caller.js';
@@ -51,12 +50,5 @@ describe("a watch through Consul's API", () => {
     const { index } = await first.get('catalog/services?consistent');
     const waiting = first.start(`catalog/services?index=${index}${wait}`);
     expect([await two.timeOf(waiting), await waiting]).toMatchObject([45_000, { status: 200, index }]);
-  });
-
-  it('is slowed down while a platform of release 263d0b71 keeps outbidding its index', async () => {
-    const { client } = two.stage;
-    await two.stage.wait(client.create(`${new Registry(client).layout.platforms}/earlier`, '{}'));
-    const { index } = await first.get('catalog/services?consistent');
-    expect(await two.timeOf(first.start(`catalog/services?index=${index + 257n}`))).toBe(1000);
   });
 });

@@ -1,6 +1,5 @@
 import { isProblem } from '@corral/api';
 import { invalidField } from '@corral/api/internal';
-import { Registry } from '@corral/registry';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { OpenStreams } from '../../../core/limits/open-streams.js';
@@ -9,7 +8,6 @@ import type { Answer } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';
 import { durationMs } from '../http/duration.js';
 import type { Indexed, IndexedView } from './indexed-view.js';
-import { paceBesideEarlierPlatforms } from './legacy/earlier-indexes.js';
 import { hashOf } from './query-index.js';
 
 /**
@@ -48,7 +46,6 @@ export class BlockingQueries {
   constructor(
     private readonly ensemble: Ensemble,
     private readonly streams: OpenStreams,
-    private readonly registry: Registry,
   ) {
     this.#connectedUntilMs = ensemble.clock.nowMs();
     ensemble.onConnection(() => (this.#connectedUntilMs = ensemble.clock.nowMs()));
@@ -94,7 +91,6 @@ export class BlockingQueries {
   async #catchUpWithClient<T>(view: IndexedView<T>, seen: bigint): Promise<void> {
     const own = BigInt(view.read().index);
     if (seen <= own || (!this.ensemble.isConnected && hashOf(seen) === hashOf(own))) return;
-    if (hashOf(seen) !== hashOf(own)) await paceBesideEarlierPlatforms(this.registry, this.ensemble.clock);
     await view.catchUp();
     view.merge(seen, this.ensemble.client.lastZxid);
   }

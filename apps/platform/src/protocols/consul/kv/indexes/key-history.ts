@@ -48,7 +48,7 @@ function costOf(moment: Moment): number {
 
 /**
  * Finds the release in which each key of a scope last changed, by comparing each release with the one before it. That covers every kind of
- * writer, including rollbacks and platforms of earlier releases.
+ * writer, including rollbacks and direct clients.
  *
  * A platform that follows a scope stores a checkpoint now and then, so that another need not replay more than a few releases. If no
  * checkpoint is within reach, no client has been watching, so the history starts anew and every key gets the same index.
