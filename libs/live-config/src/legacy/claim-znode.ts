@@ -1,6 +1,6 @@
 /**
- * Platforms of release 0.2.0 and earlier know no election for the jobs of this package. The one that has created an ephemeral znode
- * runs the job. The elected platform therefore takes that znode too, and waits while an earlier platform has it.
+ * A program may run a `RolloutController` or a `SpringMirror` itself. Up to release 0.2.0, those know no election: the one that has created
+ * an ephemeral znode runs the job. The elected platform therefore takes that znode too, and waits while such a program has it.
  */
 import { ErrorCode } from '@corral/model';
 import { type ConfigClient, hasCode } from '../ensemble/client-port.js';

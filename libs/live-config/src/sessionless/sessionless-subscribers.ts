@@ -181,7 +181,7 @@ export class SessionlessSubscribers {
       // A heartbeat without an incarnation says nothing about a process that has one.
       const isOthers = found.known?.incarnation !== incarnation;
       const lease = leases.leaseOf(this.#ownRecord(path, scope, subscriber, isOthers ? { path } : found));
-      // The record has no lease if a platform of an earlier release has written it. A new connection gives it one.
+      // The record has no lease if another holder has written it. A new connection gives it one.
       if (lease === undefined) throw new NotFoundError(`subscriber ${instanceId} at this platform`);
       const leaseholder = { scope: applicationOf(scope), path: found.path, incarnation };
       leases.hear(lease, leaseholder, SILENCE_MS, true);

@@ -312,15 +312,15 @@ describe('the lease of a hosted subscriber', () => {
     },
   );
 
-  it('is left to a platform of release 263d0b71 while that one lives', async () => {
+  it('is left to another holder while that one lives', async () => {
     const { stage, operator, present } = await open();
     const earlier = await stage.client();
     await stage.run(earlier.create(`${HOSTS}/abc.live`, null, { mode: 'ephemeral' }));
     await stage.run(earlier.create(`${ACKS}/:old`, JSON.stringify({ hosting: { holder: 'abc', run: 'r' } })));
     await stage.pass(120_000);
     expect(await present()).toEqual(['old']);
-    // Such a platform ends the records of a holder whose ephemeral is missing.
-    expect(await stage.run(operator.children(HOSTS))).toEqual(expect.arrayContaining(['libraries', 'libraries.live']));
+    // The other holder would end the records of this one if its mark were missing.
+    expect(await stage.run(operator.children(HOSTS))).toContain('libraries.live');
     await stage.run(earlier.close());
     await stage.pass(32_000);
     expect(await present()).toEqual([]);

@@ -4,11 +4,11 @@ import type { Logger } from '@corral/primitives';
 import { type LeaseSearch, type PlatformMembership, Presence } from '@corral/presence/internal';
 import { hash64 } from '@corral/recipes/internal';
 import { type Ack, encodeAck } from '../layout/ack.js';
-import { HolderMarks } from '../legacy/holder-marks.js';
 import { limits } from '../limits.js';
 import { describeScope, type Scope } from '../names.js';
 import { type HostingParts, type HowEnded, recordEnding } from './end-record.js';
 import { findRecords } from './find-records.js';
+import { HolderMarks } from './holder-marks.js';
 import type { RecordReads } from './record-reads.js';
 
 const RETRY_MS = 1000;
@@ -258,7 +258,7 @@ export class SubscriberLeases {
 
   async #isTimedAs(lease: string, { incarnation, path }: Leaseholder, known: Ack): Promise<boolean> {
     const { hosting } = known;
-    // Platforms before release 0.2.0 drop `hosting` when they write an acknowledgement.
+    // A record that was stored before release 0.2.0 may lack `hosting`.
     if (hosting === undefined) return (known.incarnation ?? incarnation) === incarnation;
     if (this.#timedIdOf(path, known) !== lease) return false;
     return hosting.holder === this.#parts.holder || !(await this.#marks.otherLiveHolders()).has(hosting.holder);

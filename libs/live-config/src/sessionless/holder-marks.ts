@@ -1,17 +1,15 @@
 /**
- * Platforms of release 0.2.0 know no roll calls. Each names its session as the holder of the records of its subscribers, and marks that
- * holder with a persistent and an ephemeral znode. When the ephemeral has been missing for 30 s, another of them ends the holder's records.
- *
- * Later platforms all name one common holder, and one of them keeps its marks. Earlier platforms therefore leave those records alone while
- * any later platform runs, and take care of them after a downgrade. In return, later platforms leave the records of a marked holder alone.
+ * The records of subscribers without a session name their holder: the platforms, or the programs that host subscribers with this
+ * library. Each holder has roll calls of its own, so neither can tell whether the other's subscribers are alive. One host of each holder
+ * therefore keeps an ephemeral mark, and hosts leave the records of another holder alone while its mark exists.
  */
 import type { Client } from '@corral/client';
 import { pauseUnlessAborted } from '@corral/client/internal';
 import { isOvertaken, whileConnected } from '@corral/recipes/internal';
 import { childrenOf, ensureZnode } from '../ensemble/ensure-znodes.js';
 import { hostsPath } from '../layout/paths.js';
-import type { HostingParts } from '../sessionless/end-record.js';
-import { releaseZnode } from './claim-znode.js';
+import { releaseZnode } from '../legacy/claim-znode.js';
+import type { HostingParts } from './end-record.js';
 
 const LIVE = '.live';
 const RETRY_MS = 1000;
@@ -68,8 +66,8 @@ export class HolderMarks {
 
   async #mark(names: readonly string[], signal: AbortSignal): Promise<void> {
     const { client, holder } = this.#parts;
-    if (!names.includes(holder)) await ensureZnode(client, `${this.#path}/${holder}`, signal);
     if (names.includes(holder + LIVE)) return;
+    if (names.length === 0) await ensureZnode(client, this.#path, signal);
     await client
       .create(`${this.#path}/${holder}${LIVE}`, null, { mode: 'ephemeral', signal })
       .catch((error: unknown) => {
