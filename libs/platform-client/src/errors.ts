@@ -58,6 +58,21 @@ export class PlatformUnreachableError extends PlatformError {
   }
 }
 
+/** A platform runs a release that this client does not work with. */
+export class PlatformTooOldError extends PlatformError {
+  override readonly name = 'PlatformTooOldError';
+
+  constructor(
+    readonly url: string,
+    readonly version: string,
+    readonly versionMin: string,
+  ) {
+    super(
+      `the platform at ${url} runs Corral ${version}, which is too old for this program; install ${versionMin} on its hosts first`,
+    );
+  }
+}
+
 /** A write was sent, but its answer was lost. It is not repeated, because it may have taken effect. */
 export class UnknownOutcomeError extends PlatformError {
   override readonly name = 'UnknownOutcomeError';

@@ -3,6 +3,7 @@ export {
   InvalidPlatformOptionError,
   PlatformError,
   PlatformProblemError,
+  PlatformTooOldError,
   PlatformUnreachableError,
   UnknownOutcomeError,
 } from './errors.js';

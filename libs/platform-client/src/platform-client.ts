@@ -3,13 +3,14 @@ import { text as textOf } from 'node:stream/consumers';
 import type { EventOf, Method, PathWith, RequestInput, ResponseOf, Schemas } from './api-types.js';
 import { CURRENT, CurrentSearch, NotCurrentError } from './current-search.js';
 import { finalResponse, PROGRESS } from './deferred-answer.js';
-import { PlatformProblemError, PlatformUnreachableError, UnknownOutcomeError } from './errors.js';
+import { PlatformProblemError, PlatformTooOldError, PlatformUnreachableError, UnknownOutcomeError } from './errors.js';
 import { checkOptions, checkToken, type PlatformClientOptions } from './options.js';
 import { requestTarget, type TargetInput } from './request-target.js';
 import { messagesIn } from './stream-messages.js';
 import { SYSTEM_TIMERS } from './system-timers.js';
 import { type PlatformTimers, sleep } from './timers.js';
 import { type Exchange, LateHeadError, NoAnswerError, NotSentError, Transport } from './transport.js';
+import { mayShowAge, VersionCheck } from './version-check.js';
 
 const ANSWER_MS = 20_000;
 const RETRY_MS = 10_000;
@@ -30,7 +31,7 @@ const QUICK_OPENING = { attempts: 5, headMs: 2000 };
 const STALE_MS = 2000;
 
 type Failure = PlatformUnreachableError['failures'][number];
-type Read<T> = (response: IncomingMessage, url: string) => Promise<T>;
+type Read<T> = (response: IncomingMessage, url: string, signal: AbortSignal | undefined) => Promise<T>;
 
 /** Another platform, or the same one later, may not have these problems. */
 const TRANSIENT: ReadonlySet<string> = new Set(['ca-unavailable', 'ensemble-away', 'outcome-unknown', 'stopping']);
@@ -86,6 +87,7 @@ export class PlatformClient {
   readonly #transport: Transport;
   readonly #timers: PlatformTimers;
   readonly #search: CurrentSearch;
+  readonly #versions: VersionCheck;
   readonly #random: () => number;
   /** The open streams, with the URL of each. */
   readonly #streams = new Map<IncomingMessage, string>();
@@ -103,6 +105,7 @@ export class PlatformClient {
     this.#search = new CurrentSearch(this.#timers);
     this.#random = options.random ?? Math.random;
     this.#transport = new Transport(options, this.#timers);
+    this.#versions = new VersionCheck(this.#transport);
   }
 
   /** The URLs of the platforms, without a trailing slash. */
@@ -119,7 +122,7 @@ export class PlatformClient {
     return this.#hasAcceptedStale;
   }
 
-  /** @throws PlatformProblemError | PlatformUnreachableError | UnknownOutcomeError, or the reason of the signal */
+  /** @throws PlatformProblemError | PlatformTooOldError | PlatformUnreachableError | UnknownOutcomeError, or the reason of the signal */
   async request<M extends Method, P extends PathWith<M>>(
     method: M,
     path: P,
@@ -146,7 +149,7 @@ export class PlatformClient {
 
   /**
    * Yields the events of a watch until the signal aborts or the client is closed. A broken stream is resumed after its last event, at any platform.
-   * @throws PlatformProblemError | PlatformUnreachableError if it cannot be opened or resumed
+   * @throws PlatformProblemError | PlatformTooOldError | PlatformUnreachableError if it cannot be opened or resumed
    */
   async *events<P extends PathWith<'get'>>(
     path: P,
@@ -217,9 +220,13 @@ export class PlatformClient {
     }
   }
 
-  readonly #readStream: Read<IncomingMessage> = async (response, url) => {
+  readonly #readStream: Read<IncomingMessage> = async (response, url, signal) => {
     if (response.headers['content-type']?.startsWith('text/event-stream') !== true)
       throw notAPlatform(response.resume());
+    await this.#versions.check(url, response, signal).catch((error: unknown) => {
+      response.destroy();
+      throw error;
+    });
     this.#streams.set(response, url);
     return response.once('close', () => this.#streams.delete(response));
   };
@@ -234,8 +241,8 @@ export class PlatformClient {
     onFound: (stream: IncomingMessage) => void,
   ): (isStale: boolean) => void {
     let search: object | undefined;
-    const readCurrent: Read<IncomingMessage> = (response, url) => {
-      if (response.headers['preference-applied'] === CURRENT) return this.#readStream(response, url);
+    const readCurrent: Read<IncomingMessage> = (response, url, signal) => {
+      if (response.headers['preference-applied'] === CURRENT) return this.#readStream(response, url, signal);
       response.destroy();
       throw new NotCurrentError();
     };
@@ -295,13 +302,14 @@ export class PlatformClient {
           if (current === token) throw error;
           return this.#send(url, exchange, current);
         });
-        const result = await read(response, url);
+        const result = await read(response, url, signal);
         this.#leaveSilent(failures);
         this.#preferred = this.#urls.indexOf(url);
         if (response.headers['x-corral-rebalance'] !== undefined) this.#moveFrom(this.#preferred);
         return { result };
       } catch (error) {
         signal?.throwIfAborted();
+        if (error instanceof PlatformTooOldError) throw error;
         const cause = error as Error;
         const isCutOff =
           cause instanceof NotCurrentError || (cause instanceof PlatformProblemError && cause.kind === 'ensemble-away');
@@ -383,15 +391,13 @@ export class PlatformClient {
     if (statusCode < 300) throw new PlatformProblemError(url, staleProblem(url));
     if (headers['content-type']?.startsWith('application/problem+json') !== true) throw notAPlatform(response);
     const retryAfterMs = Number(headers['retry-after']) * 1000;
-    throw new PlatformProblemError(
-      url,
-      JSON.parse(text) as Schemas['Problem'],
-      retryAfterMs > 0 ? retryAfterMs : undefined,
-    );
+    const problem = JSON.parse(text) as Schemas['Problem'];
+    if (mayShowAge(problem)) await this.#versions.check(url, response, exchange.signal);
+    throw new PlatformProblemError(url, problem, retryAfterMs > 0 ? retryAfterMs : undefined);
   }
 }
 
-/** Adds to the header `Prefer` of RFC 7240, which platforms before 0.4.0 ignore. */
+/** Adds to the header `Prefer` of RFC 7240. */
 function preferring(exchange: Exchange, preference: string): Exchange {
   const { prefer } = exchange.headers;
   return {

@@ -27,6 +27,8 @@ export const PROBLEMS = {
   'key-missing': { status: 503, title: 'Missing encryption key', grpc: 9 },
   /** Only a client raises this problem. A platform never sends it. */
   unreachable: { status: 503, title: 'No platform is reachable', grpc: 14 },
+  /** Only a client raises this problem. Its message names the release to install on the hosts. */
+  'platform-too-old': { status: 501, title: 'The platform is too old', grpc: 12 },
 } as const;
 
 /** A kind of problem. */

@@ -3,6 +3,7 @@ import {
   InvalidPlatformOptionError,
   type PlatformClient,
   PlatformProblemError,
+  PlatformTooOldError,
   PlatformUnreachableError,
   UnknownOutcomeError,
 } from '@corral/platform-client';
@@ -149,6 +150,7 @@ export function remoteProblem(cause: unknown): ProblemError | undefined {
     return new ProblemError(cause.kind, detail, { errors, members: members as ProblemMembers, cause });
   }
   if (cause instanceof PlatformUnreachableError) return new ProblemError('unreachable', cause.message, { cause });
+  if (cause instanceof PlatformTooOldError) return new ProblemError('platform-too-old', cause.message, { cause });
   if (cause instanceof UnknownOutcomeError) return new ProblemError('outcome-unknown', cause.message, { cause });
   return cause instanceof InvalidPlatformOptionError ? invalidField(cause.option, cause.reason, cause) : undefined;
 }

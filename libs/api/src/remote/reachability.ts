@@ -33,14 +33,16 @@ export class Reachability {
   noteError(error: unknown): void {
     if (!(error instanceof ProblemError)) return;
     const isRejected = isProblem(error, 'unauthenticated');
+    const isTooOld = isProblem(error, 'platform-too-old');
     // Any other problem, such as a lock that is held, is the answer of a platform that works.
-    if (!(isRejected || isTransient(error))) return this.noteAnswer();
+    if (!(isRejected || isTooOld || isTransient(error))) return this.noteAnswer();
     const { cause, message } = error;
     this.failure =
       isProblem(error, 'unreachable') && this.answerCount === 0
         ? `${message}; start Corral, or correct CORRAL_URL`
         : message;
     if (this.answerCount > 0) this.state = 'suspended';
+    else if (isTooOld) this.refusal = message;
     else if (isRejected)
       this.refusal = `the platform has rejected the token: ${message}${cause instanceof PlatformProblemError ? ` (${cause.url})` : ''}; check tokenFile or CORRAL_TOKEN_FILE`;
     else if (cause instanceof PlatformUnreachableError && cause.isUntrusted)

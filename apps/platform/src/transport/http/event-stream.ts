@@ -5,6 +5,7 @@ import { type Feed, type FeedEvent, sendFeed } from '../../core/feeds/feed.js';
 import { followStaleness } from '../../core/feeds/follow-staleness.js';
 import { onceForEach } from '../../core/feeds/once-for-each.js';
 import { type OpenStreams, REBALANCING } from '../../core/limits/open-streams.js';
+import { PLATFORM_VERSION } from '../../core/version.js';
 import type { HttpReply } from './exchange.js';
 import { CURRENT, prefers } from './preferences.js';
 
@@ -88,6 +89,7 @@ function begin(reply: HttpReply): void {
   reply.raw.writeHead(200, {
     ...(reply.getHeaders() as Readonly<Record<string, string>>),
     'Content-Type': 'text/event-stream; charset=utf-8',
+    'X-Corral-Version': PLATFORM_VERSION,
     'Cache-Control': 'no-store',
     // Proxies such as nginx would wait for more.
     'X-Accel-Buffering': 'no',

@@ -1,4 +1,5 @@
 import type { ProblemError } from '@corral/api';
+import { PLATFORM_VERSION } from '../../core/version.js';
 import type { HttpReply } from './exchange.js';
 import { endDeferred, isDeferred } from './preferences.js';
 
@@ -16,5 +17,6 @@ export function sendProblem(reply: HttpReply, problem: ProblemError): void {
     .headers(problem.extras.headers ?? {})
     .header('Content-Type', 'application/problem+json; charset=utf-8')
     .header('Cache-Control', 'no-store')
+    .header('X-Corral-Version', PLATFORM_VERSION)
     .send(JSON.stringify(problem.toDocument(reply.request.id)));
 }

@@ -97,7 +97,7 @@ function problemSchema(): object {
       type: {
         type: 'string',
         enum: Object.keys(PROBLEMS)
-          .filter((kind) => kind !== 'unreachable')
+          .filter((kind) => kind !== 'unreachable' && kind !== 'platform-too-old')
           .map((kind) => `urn:corral:problem:${kind}`),
       },
       title: { type: 'string' },

@@ -1,0 +1,61 @@
+/**
+ * Tells a platform that is too old from a request that is wrong. Without this check, a user would see only that some route or field
+ * does not exist.
+ *
+ * A platform names its version in a header of its streams and problem documents, so the check needs no request. Up to 0.4.0, platforms
+ * have it only in their OpenAPI document, which is large. That is read only after a sign of age: the platform has rejected a route or an
+ * input, or has opened a stream without applying a preference. Only a version that the platform itself has stated raises the error, so
+ * neither a proxy's answer nor an outage can.
+ */
+import type { IncomingMessage } from 'node:http';
+import { json } from 'node:stream/consumers';
+import type { Schemas } from './api-types.js';
+import { PlatformTooOldError } from './errors.js';
+import type { Transport } from './transport.js';
+
+/** The oldest release whose platforms this client works with. */
+const VERSION_MIN = '0.4.0';
+const DOCUMENT_MS_MAX = 10_000;
+
+/** Whether a platform would give this answer to a request that only later releases know. */
+export const mayShowAge = ({ reason, type }: Schemas['Problem']): boolean =>
+  reason === 'no-route' ||
+  type === 'urn:corral:problem:invalid-input' ||
+  type === 'urn:corral:problem:method-not-allowed';
+
+export class VersionCheck {
+  readonly #transport: Transport;
+  /** The URLs that have passed the check. A failure is not remembered, because an upgrade ends it. */
+  readonly #passed = new Set<string>();
+
+  constructor(transport: Transport) {
+    this.#transport = transport;
+  }
+
+  /** Checks the platform that has sent this stream or problem. @throws PlatformTooOldError */
+  async check(url: string, { headers }: IncomingMessage, signal: AbortSignal | undefined): Promise<void> {
+    // Platforms apply preferences since 0.4.0.
+    if (headers['preference-applied'] !== undefined) this.#passed.add(url);
+    if (this.#passed.has(url)) return;
+    const version = headers['x-corral-version'] ?? (await this.#readVersion(url, signal).catch(() => undefined));
+    if (typeof version !== 'string') return;
+    if (version.localeCompare(VERSION_MIN, 'en', { numeric: true }) < 0)
+      throw new PlatformTooOldError(url, version, VERSION_MIN);
+    this.#passed.add(url);
+  }
+
+  async #readVersion(url: string, signal: AbortSignal | undefined): Promise<unknown> {
+    const response = await this.#transport.send(url, {
+      method: 'GET',
+      target: '/openapi.json',
+      headers: {},
+      body: undefined,
+      isIdempotent: true,
+      timeoutMs: DOCUMENT_MS_MAX,
+      signal,
+    });
+    const { info } = (await json(response)) as { info?: { title?: unknown; version?: unknown } };
+    // A gateway may serve a document of its own at this path.
+    return info?.title === 'Corral platform' ? info.version : undefined;
+  }
+}
