@@ -31,7 +31,6 @@ export class CallerReports {
   ) {
     this.#id = uuidFrom(connection.random);
     this.#pauses = new RetryPauses({ minMs: REVISION_DELAY_MS, maxMs: PAUSE_MS_MAX }, connection.random);
-    // A pool is a field and not a kind, because platforms of release 0.2.0 ignore an unknown field but reject an unknown kind.
     const pool = progress.pool && JSON.stringify(progress.pool);
     const fields = Object.entries({ ...progress.identity, kind: progress.kind, id: this.#id, pool });
     this.headers = {

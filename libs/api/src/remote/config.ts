@@ -12,12 +12,11 @@ import { SCOPE_PATH } from '../contract/config/scope.js';
 import type { CallOptions } from '../contract/operation.js';
 import { isProblem } from '../contract/problem.js';
 import type { Connection } from './connection.js';
-import { forEarlierPlatforms } from './legacy/publish-request.js';
 import { remoteOperations } from './operations.js';
 
 export function remoteConfig(connection: Connection): Omit<ConfigApi, 'subscribe'> {
   const { platform, request } = connection;
-  const config = remoteOperations(connection, CONFIG, forEarlierPlatforms);
+  const config = remoteOperations(connection, CONFIG);
   return {
     ...config,
     // The documents are merged here, because the platform's own merge would decrypt or mask the secrets.

@@ -11,7 +11,6 @@ import { type LeaseOperations, type LeaseRef, LEASES } from '../contract/registr
 import { type RegisterOptions, type Registration, REGISTRY } from '../contract/registry/registry.js';
 import type { LeaseView } from '../contract/registry/responses.js';
 import type { Connection } from './connection.js';
-import { registerCompatibly } from './legacy/register-compatibly.js';
 import { ProcessHeartbeat } from './process-heartbeat.js';
 import { PAUSE_MS_MAX, RetryPauses } from './retry-pauses.js';
 import { type Routes, routesOf } from './routes.js';
@@ -136,10 +135,8 @@ export class LeasedRegistration implements Registration {
       idempotent,
       timeoutMs: options.timeoutMs ?? (idempotent ? REGISTER_MS_MAX : undefined),
     };
-    const post = (body: RegisterDto): Promise<LeaseView> =>
-      this.#leases.register({ ...body, service: this.#service }, limit);
     this.#isUnanswered = true;
-    this.#setView(await registerCompatibly(this.#fields, post));
+    this.#setView(await this.#leases.register({ ...this.#fields, service: this.#service }, limit));
     this.#isUnanswered = false;
     if (this.#fields.id === undefined) this.#fields = { ...this.#fields, id: this.#view.instance.id };
   }

@@ -14,19 +14,15 @@ type Fields = Record<string, unknown>;
 
 const AUTHOR_FIELDS = ['askedBy', 'author'];
 
-/** The operations and streams of a feature of `Api`, through platforms. `toWire` may rewrite the valid fields of a request. */
-export function remoteOperations<Operations>(
-  connection: Connection,
-  feature: Feature<Operations>,
-  toWire = (input: object): object => input,
-): Operations {
+/** The operations and streams of a feature of `Api`, through platforms. */
+export function remoteOperations<Operations>(connection: Connection, feature: Feature<Operations>): Operations {
   const routes = routesOf(connection, feature) as Record<string, (request: Fields, options: object) => unknown>;
   const entries = operationsOf(feature).map((operation) => {
     const send = (request: object, options: object): unknown => {
       // The request is validated before it is sent, because encoding it as JSON or as a query would turn some invalid values into valid
       // ones.
       const { input, names } = checkRequest(operation, request);
-      return routes[operation.name]!({ ...withAuthor(operation, toWire(input), connection.author), ...names }, options);
+      return routes[operation.name]!({ ...withAuthor(operation, input, connection.author), ...names }, options);
     };
     const call = async (request: object, { signal, timeoutMs }: CallOptions = {}): Promise<unknown> =>
       send(request, { signal, timeoutMs });

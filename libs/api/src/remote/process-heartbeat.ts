@@ -11,7 +11,7 @@ import type { HeartbeatDto } from '../contract/registry/leases.js';
 import type { Connection } from './connection.js';
 import { routesOf } from './routes.js';
 
-/** Platforms of release 0.2.0 lack the route. It is tried again after this time, because they may have been upgraded. */
+/** A route that was refused is tried again after this time, because the proxy that refused it may have been corrected. */
 const UNSUPPORTED_MS = 600_000;
 const NOT_RENEWED: RoleRenewal = { isRenewed: false };
 
@@ -108,7 +108,7 @@ export class ProcessHeartbeat {
       const { heartbeat } = routesOf(this.#connection, PROCESSES);
       return await heartbeat({ instances, subscribers }, { signal: unwanted.signal, timeoutMs });
     } catch (error) {
-      // A proxy in front of the platforms may also refuse a route that it does not know.
+      // A proxy in front of the platforms may refuse a route that it does not know.
       if (!isProblem(error, 'not-found', 'forbidden', 'invalid-input')) throw error;
       this.#unsupportedUntilMs = this.#connection.clock.nowMs() + UNSUPPORTED_MS;
       return undefined;

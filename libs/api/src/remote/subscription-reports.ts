@@ -11,9 +11,7 @@ import {
 import { type PlatformClient, PlatformProblemError } from '@corral/platform-client';
 import { isProblem } from '../contract/problem.js';
 import { remoteProblem } from './connection.js';
-import { rejectsIncarnation } from './legacy/rejected-fields.js';
 import type { ProcessHeartbeat, Role } from './process-heartbeat.js';
-import type { SoakQuestion } from '../contract/config/responses.js';
 import { PAUSE_MS_MAX, RetryPauses } from './retry-pauses.js';
 
 const SUBSCRIBER = '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}';
@@ -38,9 +36,6 @@ export class SubscriptionReports {
   readonly #profiles: string[] | undefined;
   #soaks: readonly Soak[] = [];
   #preflight: { readonly id: string; readonly error: string | undefined } | undefined;
-  #takesAbilities = false;
-  /** Whether the last report went without the abilities. */
-  #owesAbilities = false;
   #isDue = false;
   #isReporting = false;
 
@@ -70,13 +65,6 @@ export class SubscriptionReports {
     const hadSoaked = this.#timers.soaked !== undefined;
     this.#timers.follow((this.#soaks = soaks), this.#subscriber.status);
     if (hadSoaked && !this.#subscriber.status.isHealthy) this.report();
-  }
-
-  /** Call this with each `soak` event. */
-  asked({ soaks, takesAbilities = false }: SoakQuestion): void {
-    this.#takesAbilities = takesAbilities;
-    this.followSoaks(soaks);
-    if (takesAbilities && this.#owesAbilities) this.report();
   }
 
   answerPreflight(id: string, error: string | undefined): void {
@@ -134,8 +122,7 @@ export class SubscriptionReports {
         });
         break;
       } catch (error) {
-        // A client error is final, because a platform of an earlier release has already ended the record with the stream. A rejected token
-        // is retried, because it may be accepted in a moment, as during a rotation.
+        // A client error is final, except for a rejected token, which may be accepted in a moment, as during a rotation.
         const isRejected = isProblem(remoteProblem(error), 'unauthenticated');
         if (!isRejected && error instanceof PlatformProblemError && error.problem.status < 500) break;
         if (!isRejected) tries += 1;
@@ -185,40 +172,17 @@ export class SubscriptionReports {
     const rejection = rejected && { revision: revisionOf(rejected), error: cutError(rejected.error) };
     const said = rejection ? { ...rejection, running: accepted?.revision, harmful: isHarmed || undefined } : accepted;
     if (said === undefined) return;
-    const { incarnation } = this.#settings.process;
-    try {
-      await this.#post({
-        ...said,
-        incarnation,
-        unconfirmed: isUnconfirmed || undefined,
-        soaked: this.#timers.soaked,
-        ...this.#countsAndAbilities(),
-        preflight: this.#preflight,
-      });
-    } catch (error) {
-      // A platform of release 0.2.0 takes no counts, and must still learn what the process runs.
-      if (isProblem(remoteProblem(error), 'invalid-input')) {
-        if (!this.#takesAbilities) this.#subscriber.requests.ask([]);
-        this.#takesAbilities = false;
-      }
-      if (!rejectsIncarnation(remoteProblem(error))) throw error;
-      // The running release is reported before the rejection, because reporting it clears any rejection.
-      for (const part of [accepted, rejection]) if (part !== undefined) await this.#post(part);
-    }
-  }
-
-  #countsAndAbilities(): object {
     const { requests, status } = this.#subscriber;
-    this.#owesAbilities = !this.#takesAbilities;
-    if (this.#takesAbilities)
-      return { counts: requests.answers, abilities: status.abilities, restartPending: status.restartPending };
-    return {
-      counts: requests.answers?.map(({ before, ...each }) => ({
-        ...each,
-        refused: undefined,
-        before: before && { ...before, refused: undefined },
-      })),
-    };
+    await this.#post({
+      ...said,
+      incarnation: this.#settings.process.incarnation,
+      unconfirmed: isUnconfirmed || undefined,
+      soaked: this.#timers.soaked,
+      counts: requests.answers,
+      abilities: status.abilities,
+      restartPending: status.restartPending,
+      preflight: this.#preflight,
+    });
   }
 
   async #post<Body extends { readonly revision: string }>(body: Body, signal = this.#subscriber.closed): Promise<void> {

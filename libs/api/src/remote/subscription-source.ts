@@ -20,7 +20,6 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CallOptions } from '../contract/operation.js';
 import { isTransient } from '../contract/problem.js';
 import { remoteProblem } from './connection.js';
-import { earlierProtocol, type Protocol } from './legacy/subscription-protocols.js';
 import type { ProcessHeartbeat } from './process-heartbeat.js';
 import { PAUSE_MS_MAX, RetryPauses } from './retry-pauses.js';
 import { SubscriptionReports } from './subscription-reports.js';
@@ -93,7 +92,6 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     const accepted = await this.#accepted(wanted, rejections);
     if (accepted !== undefined || !hasNothingToKeep) return { accepted, rejections };
     for (let earlier = 0; earlier <= limits.earlierReleasesMax; earlier += 1) {
-      // The stable release comes first, because it is the only one that older platforms offer.
       const state = await (earlier === 0 ? this.#readStable() : this.#read({ ...this.#identity, earlier }));
       if (state === undefined) break;
       const isJudged = rejections.some((rejection) => isSame(rejection, state));
@@ -148,23 +146,18 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   }
 
   async #watch(): Promise<void> {
-    const { acknowledge, clock, logger, random } = this.#parts.settings;
+    const { clock, logger, random } = this.#parts.settings;
     const signal = this.#subscriber.closed;
-    const newest = acknowledge ? 'heartbeats' : 'watch';
     const pauses = new RetryPauses(RETRY, random);
-    for (let protocol: Protocol = newest; !signal.aborted;) {
+    while (!signal.aborted) {
       try {
-        await this.#follow(protocol);
+        await this.#follow();
         this.#lastEventId = undefined;
-        protocol = newest;
       } catch (cause) {
         const error = remoteProblem(cause) ?? cause;
-        // With another token or protocol, the same revision may have other content.
+        // With another token, the same revision may have other content.
         if (!isTransient(error)) this.#lastEventId = undefined;
         if (this.outage === undefined) pauses.reset();
-        const earlier: Protocol | undefined = earlierProtocol(protocol, error);
-        protocol = earlier ?? newest;
-        if (earlier !== undefined) continue;
         // A lasting error before the first release, such as a rejected token, is no outage, so it fails the start.
         if (!isTransient(error) && this.wanted === undefined) this.#subscriber.denied(error as Error);
         if (this.outage === undefined) logger('warn', 'failed to watch the configuration', { error });
@@ -176,23 +169,19 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   }
 
   /** Returns when the stream must be opened again. */
-  async #follow(protocol: Protocol): Promise<void> {
+  async #follow(): Promise<void> {
     const over = new AbortController();
     const stopListening = onAbort(this.#subscriber.closed, () => over.abort());
-    // A stream that resumes may have reached an upgraded platform, so it begins again with the newest protocol.
-    const isFallback = protocol !== 'heartbeats' && this.#reports !== undefined;
     let opening: AbortController | undefined;
     // Heartbeats are sent only while the stream is open. Opening it is a sign of life too, and they would compete with that.
     const onOpen = (): void => {
       this.#outdated = undefined;
-      if (isFallback && opening !== undefined) over.abort();
       const { signal } = (opening = new AbortController());
-      if (protocol !== 'heartbeats') return;
-      void this.#reports!.keepPresent(this.#parts.heartbeat, signal).then(() => signal.aborted || over.abort());
+      void this.#reports?.keepPresent(this.#parts.heartbeat, signal).then(() => signal.aborted || over.abort());
     };
     const onClose = (): void => opening?.abort();
     try {
-      await this.#readEvents(protocol, { signal: over.signal, onOpen, onClose });
+      await this.#readEvents({ signal: over.signal, onOpen, onClose });
     } catch (error) {
       if (!over.signal.aborted) throw error;
     } finally {
@@ -202,10 +191,11 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     }
   }
 
-  async #readEvents(
-    protocol: Protocol,
-    stream: { readonly signal: AbortSignal; readonly onOpen: () => void; readonly onClose: () => void },
-  ): Promise<void> {
+  async #readEvents(stream: {
+    readonly signal: AbortSignal;
+    readonly onOpen: () => void;
+    readonly onClose: () => void;
+  }): Promise<void> {
     const { platform, settings } = this.#parts;
     const { instance, labels } = this.#identity;
     const onStale = (isStale: boolean): void => {
@@ -218,22 +208,22 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     const options = { ...stream, onStale, lastEventId: this.#lastEventId };
     const query = { profiles: this.#profiles, labels };
     const events =
-      protocol !== 'watch'
+      instance !== undefined
         ? platform.events(`${APPLICATION}/subscribers/{instance}/events`, {
             ...options,
-            path: { ...this.#path, instance: instance! },
-            query: { ...query, ...settings.process, heartbeats: protocol === 'heartbeats' || undefined },
+            path: { ...this.#path, instance },
+            query: { ...query, ...settings.process, heartbeats: true },
           })
         : platform.events(`${APPLICATION}/watch`, {
             ...options,
             path: this.#path,
-            query: { ...query, instance, acknowledge: settings.acknowledge || undefined },
+            query,
           });
     for await (const message of events) {
       // A rebuilt cluster repeats the numbers of releases, and only the subscriber's record shows that the history is the same.
       if (this.#reports !== undefined) this.#lastEventId = message.id;
       if (message.event === 'config') this.#received(message.data as EffectiveState);
-      if (message.event === 'soak') this.#reports?.asked(message.data);
+      if (message.event === 'soak') this.#reports?.followSoaks(message.data.soaks);
       if (message.event === 'soak' && this.#subscriber.requests.ask(message.data.counts ?? [])) this.report();
       // The subscriber is notified of soak events too, because a rollout that completes changes the soak times and not the configuration.
       if (message.event === 'soak') this.#subscriber.changed();

@@ -79,7 +79,7 @@ describe('the heartbeat of a process', () => {
     await close();
   });
 
-  it('falls back to one request for each role at platforms that lack the route', async () => {
+  it('falls back to one request for each role if the route is refused', async () => {
     const { close, heartbeats } = await startProcess('/v1/no-such/heartbeat');
     await stage.sleep(120_000);
     expect(await present()).toEqual(['instance', 'subscriber']);

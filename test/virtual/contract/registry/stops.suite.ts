@@ -23,7 +23,7 @@ describe('the may-stop routes of instances and workers', () => {
     ]);
   });
 
-  it('stores an approval under the id too, which is the only key that platforms of 0.3.0 read', async () => {
+  it('stores an approval under the id too, which is the only key that direct clients of 0.3.0 read', async () => {
     for (const id of ['shared', 'own']) await register('shop-web', id);
     await register('bank', 'shared');
     await ask('team', 'shop-web', 'shared');
@@ -39,7 +39,7 @@ describe('the may-stop routes of instances and workers', () => {
     expect(await ask('root', 'bank', 'bank')).toMatchObject({ status: 409 });
   });
 
-  it('keeps an approval that a platform of 0.3.0 has stored for the same id', async () => {
+  it('keeps an approval that release 0.3.0 has stored for the same id', async () => {
     for (const service of ['shop-web', 'bank']) for (const id of ['shared', service]) await register(service, id);
     const { client, clock } = two.stage;
     await two.stage.wait(client.ensurePath('/corral/stops'));

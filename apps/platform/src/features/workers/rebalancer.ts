@@ -8,7 +8,7 @@ import { CONNECTIONS_MIN, RebalanceRound } from './rebalance-round.js';
 const STEP_MS = 2_000;
 const STEPS_PER_ROUND = 150;
 
-/** What a platform tells the others, in its membership znode. Platforms of earlier releases tell nothing, and take no part. */
+/** What a platform tells the others, in its membership znode. */
 interface LoadReport {
   readonly group: string;
   readonly connections: number;

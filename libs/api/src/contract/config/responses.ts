@@ -37,7 +37,7 @@ export interface SoakQuestion {
   readonly soaks: readonly Soak[];
   /** The request counts that the gate `requests` asks this subscriber for. The field is absent while the gate asks for none. */
   readonly counts?: readonly CountQuestion[] | undefined;
-  /** Whether an acknowledgement may have `abilities`, `restartPending`, and `refused` in its counts. Otherwise the platform rejects them. */
+  /** Always `true`. Clients of 0.4.0 send `abilities`, `restartPending`, and `refused` in their counts only if it is set. */
   readonly takesAbilities?: boolean | undefined;
 }
 
@@ -122,7 +122,7 @@ export interface Subscriber extends SubscriberInfo {
 export interface SubscriberList {
   readonly release: number;
   readonly subscribers: readonly Subscriber[];
-  /** The last 100 subscribers of each application that have ended, the latest first. Platforms of earlier releases omit this field. */
+  /** The last 100 subscribers of each application that have ended, the latest first. */
   readonly ended?: readonly EndedSubscriber[];
 }
 

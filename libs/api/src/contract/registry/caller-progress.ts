@@ -2,7 +2,7 @@ import { Listeners } from '@corral/primitives';
 import type { CallerIdentity } from '@corral/registry';
 import type { InstanceSelector } from '@corral/registry/internal';
 
-/** The header by which a stream names its caller, as a query string. Platforms of earlier releases ignore it. */
+/** The header by which a stream names its caller, as a query string. */
 export const CALLER_HEADER = 'corral-caller';
 
 /** What the reader of a watch has put into effect. */

@@ -148,18 +148,12 @@ export class RemoteRoles {
 
   /** Lists `user` among the users of a name until the signal aborts, and yields all of its users after each change. */
   async *useName({ kind, name }: UsedName, user: NameUser, call: Call): AsyncIterable<readonly NameUser[]> {
-    const unsupported = new AbortController();
-    const { signal } = linkSignals(unsupported.signal, this.#handles.closed, call.signal);
+    const { signal } = linkSignals(this.#handles.closed, call.signal);
     const { watchUsers } = routesOf(this.#context.connection, NAMES);
     const lists = follow(this.#context, {
       subject: { [kind]: name },
       signal,
       open: () => watchUsers({ kind, name, ...user }, { signal }),
-      onError: (error) => {
-        // Platforms of release 0.2.0 lack the route.
-        if (isProblem(error, 'not-found')) unsupported.abort();
-        return unsupported.signal.aborted;
-      },
     });
     for await (const { data } of lists) yield data.users;
   }

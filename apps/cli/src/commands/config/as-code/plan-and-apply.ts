@@ -96,11 +96,9 @@ export function definePlanAndApply(parent: Command): void {
     );
 }
 
-/** An emergency has no stages, and insists on its changes. `reapply` is sent only if it matters, because platforms up to 0.3.0 reject it. */
+/** An emergency has no stages, and insists on its changes. */
 async function emergencyPlan(store: ConfigApi, request: PlanRequest, preflight: boolean): Promise<CheckedPlan> {
-  let plan = await checkedPlan(store, request, preflight);
-  if (plan.scopes.some(({ held }) => held !== undefined))
-    plan = await checkedPlan(store, { ...request, reapply: true }, preflight);
+  const plan = await checkedPlan(store, { ...request, reapply: true }, preflight);
   return { ...plan, scopes: plan.scopes.map((scope) => ({ ...scope, stages: undefined, groups: undefined })) };
 }
 

@@ -8,7 +8,7 @@ export interface ProxyStatus {
   readonly service: string;
   /** Absent if it names none. The sidecar of `corral run --mesh` does. */
   readonly process?: ProxyProcess | undefined;
-  /** `grpc` is proxyless gRPC. Absent if an older platform serves the proxy. */
+  /** `grpc` is proxyless gRPC. */
   readonly kind?: Reader | undefined;
   readonly hasIdentity: boolean;
   /** The last release that it accepted; 0 if none. */
