@@ -32,6 +32,10 @@ const SWC = {
 const CACHE = process.env['CORRAL_RELEASE_CACHE'] ?? join(homedir(), '.cache/corral-releases');
 const LOCK_FILE = 'package-lock.json';
 const GROUPS = ['apps', 'libs'];
+/** No test runs these parts of a release. */
+const LEFT_OUT = ['*.spec.ts', '*.fake.ts', '*.suite.ts', '*.tsx', 'apps/demo'];
+/** This package writes the tree's file, so its version is part of the stored format. */
+const ENGINE = 'lmdb';
 
 const run = promisify(execFile);
 const root = repositoryRoot();
@@ -44,72 +48,66 @@ export interface BuiltRelease {
 }
 
 interface Lock {
-  readonly packages: Readonly<
-    Record<string, { readonly version?: string; readonly dev?: boolean; readonly link?: boolean }>
-  >;
+  readonly packages: Readonly<Record<string, { readonly version?: string }>>;
 }
 
+const git = async (...args: string[]): Promise<string> =>
+  (await run('git', args, { cwd: root, maxBuffer: 2 ** 26 })).stdout;
+const engineVersionIn = (lock: string): string | undefined =>
+  (JSON.parse(lock) as Lock).packages[`node_modules/${ENGINE}`]?.version;
+
 /**
- * Builds a commit, unless it is cached. `locked` runs it with the npm packages of its own lock file, which requires the registry if this
- * build has other versions. `linked` always runs it with those of this build.
+ * Builds a commit, unless it is cached. It runs with the npm packages of this build, because installing its own would cost several times
+ * as much as compiling it. `locked` makes an exception for the storage engine, which requires the registry if its version differs.
  */
-export async function buildRelease(commit: string, dependencies: 'linked' | 'locked'): Promise<BuiltRelease> {
-  const git = async (...args: string[]): Promise<string> =>
-    (await run('git', args, { cwd: root, maxBuffer: 2 ** 26 })).stdout;
+export async function buildRelease(commit: string, engine: 'linked' | 'locked'): Promise<BuiltRelease> {
   const ownLock = readFileSync(join(root, LOCK_FILE), 'utf8');
-  const isLinked = dependencies === 'linked' || isCovered(await git('show', `${commit}:${LOCK_FILE}`), ownLock);
-  const inputs = [await git('rev-parse', `${commit}^{commit}`), SWC, isLinked && [root, ownLock]];
-  const directory = join(
-    CACHE,
-    `${commit}-${createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 12)}`,
-  );
-  if (!existsSync(directory)) {
-    mkdirSync(CACHE, { recursive: true });
-    // The rename keeps an interrupted build out of the cache.
-    const building = mkdtempSync(`${directory}.`);
-    try {
-      await git(
-        'archive',
-        `--output=${join(building, 'source.tar')}`,
-        commit,
-        ...GROUPS,
-        'package.json',
-        LOCK_FILE,
-        ':!*.spec.ts',
-      );
-      await run('tar', ['-x', '-f', 'source.tar'], { cwd: building });
-      rmSync(join(building, 'source.tar'));
-      await build(building, isLinked);
-      if (!existsSync(directory)) renameSync(building, directory);
-    } finally {
-      rmSync(building, { recursive: true, force: true });
-    }
-  }
+  const version = engineVersionIn(engine === 'locked' ? await git('show', `${commit}:${LOCK_FILE}`) : ownLock);
+  const engineHome = version === engineVersionIn(ownLock) ? root : await installEngine(`${ENGINE}@${version}`);
+  const inputs = [await git('rev-parse', `${commit}^{commit}`), SWC, LEFT_OUT, root, ownLock, engineHome];
+  const hash = createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 12);
+  const directory = await makeOnce(`${commit}-${hash}`, (building) => build(commit, building, engineHome));
   return { directory, mainFile: join(directory, 'apps/cli/dist/main.js') };
 }
 
-/** Whether each production dependency of a lock file is installed at the top level of this build, in the same version. */
-function isCovered(lock: string, ownLock: string): boolean {
-  const own = (JSON.parse(ownLock) as Lock).packages;
-  return Object.entries((JSON.parse(lock) as Lock).packages)
-    .filter(([path, { dev, link }]) => path.includes('node_modules/') && dev !== true && link !== true)
-    .every(([path, { version }]) => path.startsWith('node_modules/') && own[path]?.version === version);
+/** Returns a directory of the cache, which `fill` makes if it is missing. The rename keeps an interrupted attempt out of the cache. */
+async function makeOnce(name: string, fill: (directory: string) => Promise<unknown>): Promise<string> {
+  const directory = join(CACHE, name);
+  if (existsSync(directory)) return directory;
+  mkdirSync(CACHE, { recursive: true });
+  const building = mkdtempSync(`${directory}.`);
+  try {
+    await fill(building);
+    if (!existsSync(directory)) renameSync(building, directory);
+  } finally {
+    rmSync(building, { recursive: true, force: true });
+  }
+  return directory;
 }
 
-async function build(directory: string, isLinked: boolean): Promise<void> {
+function installEngine(spec: string): Promise<string> {
+  const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline'];
+  return makeOnce(spec, (directory) => run('npm', ['install', spec, '--prefix', directory, ...flags]));
+}
+
+async function build(commit: string, directory: string, engineHome: string): Promise<void> {
+  const archive = join(directory, 'source.tar');
+  const excluded = LEFT_OUT.map((pattern) => `:!${pattern}`);
+  await git('archive', `--output=${archive}`, commit, ...GROUPS, 'package.json', ...excluded);
+  await run('tar', ['-x', '-f', archive], { cwd: directory });
+  rmSync(archive);
   const packages = GROUPS.flatMap((group) => readdirSync(join(directory, group)).map((name) => ({ group, name })));
-  const install = ['ci', '--omit=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline'];
-  await Promise.all([
-    isLinked ? linkPackages(directory, packages) : run('npm', install, { cwd: directory }),
-    ...packages.map(({ group, name }) =>
+  linkPackages(directory, packages, engineHome);
+  await Promise.all(
+    packages.map(({ group, name }) =>
       compile(join(directory, group, name, 'src'), join(directory, group, name, 'dist')),
     ),
-  ]);
+  );
 }
 
 async function compile(from: string, to: string): Promise<void> {
   const files = readdirSync(from, { recursive: true, encoding: 'utf8' });
-  const sources = files.filter((file) => file.endsWith('.ts') && !/\.(?:fake|d)\.ts$/.test(file));
+  const sources = files.filter((file) => file.endsWith('.ts') && !file.endsWith('.d.ts'));
   await Promise.all(
     sources.map(async (file) => {
       const { code } = await transform(readFileSync(join(from, file), 'utf8'), {
@@ -124,13 +122,20 @@ async function compile(from: string, to: string): Promise<void> {
   );
 }
 
-/** Links Corral's packages to those of the commit, and all other packages to those of this build. */
-function linkPackages(directory: string, packages: readonly { readonly group: string; readonly name: string }[]): void {
+/** Links Corral's packages to those of the commit, the storage engine to its own, and all other packages to those of this build. */
+function linkPackages(
+  directory: string,
+  packages: readonly { readonly group: string; readonly name: string }[],
+  engineHome: string,
+): void {
   const own = join(directory, 'node_modules/@corral');
   mkdirSync(own, { recursive: true });
   for (const { group, name } of packages) symlinkSync(join('../..', group, name), join(own, name));
   for (const name of readdirSync(join(root, 'node_modules'))) {
     if (name !== '@corral' && !name.startsWith('.'))
-      symlinkSync(join(root, 'node_modules', name), join(directory, 'node_modules', name));
+      symlinkSync(
+        join(name === ENGINE ? engineHome : root, 'node_modules', name),
+        join(directory, 'node_modules', name),
+      );
   }
 }

@@ -1,4 +1,4 @@
-/** A platform of a release and today's serve Consul's API side by side, on the keys that the release has imported. */
+/** Today's platform serves the keys that a release has imported from Consul, and does so beside a platform of the last release. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,15 +22,15 @@ const PATHS = [
 ];
 
 /** `keepsNames` says whether the release imports a key under its own name, instead of turning its dots into folders. */
-export function consulKeysSuite(built: () => BuiltRelease, keepsNames: boolean): void {
-  describe("beside today's platform", () => {
+export function consulKeysSuite(built: () => BuiltRelease, keepsNames: boolean, isLast: boolean): void {
+  describe('with keys from Consul', () => {
     const ends: (() => unknown)[] = [];
 
     afterAll(async () => {
       for (const end of ends.reverse()) await end();
     });
 
-    it('serves the keys that it has imported alike, and the values that today writes', async () => {
+    it('leaves keys that today serves alike, and can change', async () => {
       const directory = mkdtempSync(join(tmpdir(), 'corral-release-'));
       ends.push(() => rmSync(directory, { recursive: true }));
       const server = await startCorral();
@@ -42,9 +42,9 @@ export function consulKeysSuite(built: () => BuiltRelease, keepsNames: boolean):
         ends.push(() => platform.stop('SIGKILL'));
         return platform;
       };
-      const [old, today] = await Promise.all([start(built().mainFile), start()]);
-      const oldCommand = async (line: string): Promise<string> => {
-        const commandLine = ['config', ...line.split(' '), '--url', old.url];
+      const old = await start(built().mainFile);
+      const oldCommand = async (line: string, { url }: PlatformProcess): Promise<string> => {
+        const commandLine = ['config', ...line.split(' '), '--url', url];
         const { code, output } = await PlatformProcess.run({ mainFile: built().mainFile, commandLine, directory });
         expect([code, output]).toEqual([0, output]);
         return output;
@@ -56,11 +56,14 @@ export function consulKeysSuite(built: () => BuiltRelease, keepsNames: boolean):
 
       const entries = Object.entries(IMPORTED).map(([key, value]) => ({ key, flags: 0, value: btoa(value) }));
       writeFileSync(join(directory, 'keys.json'), JSON.stringify(entries));
-      await oldCommand('import consul keys.json --namespace config');
-      expect(await read(today, `config/shop/${keepsNames ? 'log.level' : 'log/level'}?raw`)).toBe('info');
-      for (const path of PATHS) expect([path, await read(today, path)]).toEqual([path, await read(old, path)]);
-
+      await oldCommand('import consul keys.json --namespace config', old);
+      const served = await Promise.all(PATHS.map((path) => read(old, path)));
       const index = (await send(old, 'config/shop/log.level')).headers.get('x-consul-index');
+      if (!isLast) await old.stop();
+      const today = await start();
+      expect(await read(today, `config/shop/${keepsNames ? 'log.level' : 'log/level'}?raw`)).toBe('info');
+      expect(await Promise.all(PATHS.map((path) => read(today, path)))).toEqual(served);
+
       const written = {
         'shop/log.level': 'debug',
         'shop/db/host': 'db-1',
@@ -69,18 +72,17 @@ export function consulKeysSuite(built: () => BuiltRelease, keepsNames: boolean):
       };
       for (const [key, body] of Object.entries(written)) await send(today, `config/${key}`, { method: 'PUT', body });
       expect(await read(today, `config/shop/log.level?raw&index=${index}`)).toBe('debug');
-      // A release that keeps the names lists only the keys that were written, as Consul does.
-      const [paths, values] = keepsNames
-        ? [['shop/db/host', 'shop/log.level', 'application/region'], 'db-1debugus']
-        : [['shop.properties'], 'db.host=db-1\nlog.level=debug\nregion=us\n'];
-      await until(
-        'the old platform has the values',
-        () => Promise.all(paths.map((path) => read(old, `config/${path}?raw`))),
-        (texts) => texts.join('') === values,
-      );
+      if (isLast) {
+        const paths = ['shop/db/host', 'shop/log.level', 'application/region'];
+        await until(
+          'the old platform has the values',
+          () => Promise.all(paths.map((path) => read(old, `config/${path}?raw`))),
+          (texts) => texts.join('') === 'db-1debugus',
+        );
+      }
 
       const store = await (await send(today, 'config/shop/store')).text();
-      await oldCommand('set config/shop db.host=db-2 --document properties');
+      await oldCommand('set config/shop db.host=db-2 --document properties', today);
       expect(await read(today, 'config/shop/db/host?raw')).toBe('db-2');
       expect(await (await send(today, 'config/shop/store')).text()).toBe(store);
     });

@@ -28,7 +28,7 @@ interface EventPage {
 }
 
 /** `storesStops` says whether the release stores readiness, hosts' addresses, approved stops and keys that Consul's clients write. */
-export function fleetDataSuite(built: () => BuiltRelease, storesStops: boolean): void {
+export function fleetDataSuite(built: () => BuiltRelease, storesStops: boolean, isLast: boolean): void {
   describe("with a fleet, and then today's server and platform on its files", () => {
     let directory: string;
     let server: RunningServer | undefined;
@@ -173,33 +173,35 @@ export function fleetDataSuite(built: () => BuiltRelease, storesStops: boolean):
       await untilListed('shop', []);
     });
 
-    it("shares Consul's registrations with a platform of that release, which keeps the fields that it does not know", async () => {
-      const earlier = await PlatformProcess.start({
-        mainFile: built().mainFile,
-        commandLine: ['platform', '--server', `127.0.0.1:${server!.clientPort}`],
-        environment: { ...ANY_PORTS, CORRAL_PLATFORM_CONSUL_ENABLED: 'true', CORRAL_PLATFORM_CONSUL_PORT: '0' },
+    if (isLast) {
+      it("shares Consul's registrations with a platform of that release, which keeps the fields that it does not know", async () => {
+        const earlier = await PlatformProcess.start({
+          mainFile: built().mainFile,
+          commandLine: ['platform', '--server', `127.0.0.1:${server!.clientPort}`],
+          environment: { ...ANY_PORTS, CORRAL_PLATFORM_CONSUL_ENABLED: 'true', CORRAL_PLATFORM_CONSUL_PORT: '0' },
+        });
+        try {
+          const askEarlier = (method: string, path: string): Promise<unknown> =>
+            request(`http://${earlier.consulAddress}/v1/${path}`, method, undefined, { 'x-corral-node': 'node-1' });
+          const Weights = { Passing: 5, Warning: 2 };
+          const TaggedAddresses = { wan: { Address: '127.0.9.9', Port: 443 } };
+          const service = { ...CONSUL_SERVICE, Weights, TaggedAddresses, Check: { TTL: '10m' } };
+          await sendAsNode('node-1', 'PUT', 'agent/service/register', service);
+          await askEarlier('PUT', 'agent/check/pass/service:shop-1');
+          for (const isEnabled of [true, false])
+            await askEarlier('PUT', `agent/service/maintenance/shop-1?enable=${isEnabled}`);
+          const path = 'health/service/shop?passing';
+          await untilMatches('the earlier view', () => askEarlier('GET', path), [{ Service: { Weights } }]);
+          await untilMatches("today's view", () => sendAsNode('node-2', 'GET', path), [
+            { Service: { Weights, TaggedAddresses } },
+          ]);
+          await askEarlier('PUT', 'agent/service/deregister/shop-1');
+          await untilListed('shop', []);
+        } finally {
+          await earlier.stop();
+        }
       });
-      try {
-        const askEarlier = (method: string, path: string): Promise<unknown> =>
-          request(`http://${earlier.consulAddress}/v1/${path}`, method, undefined, { 'x-corral-node': 'node-1' });
-        const Weights = { Passing: 5, Warning: 2 };
-        const TaggedAddresses = { wan: { Address: '127.0.9.9', Port: 443 } };
-        const service = { ...CONSUL_SERVICE, Weights, TaggedAddresses, Check: { TTL: '10m' } };
-        await sendAsNode('node-1', 'PUT', 'agent/service/register', service);
-        await askEarlier('PUT', 'agent/check/pass/service:shop-1');
-        for (const isEnabled of [true, false])
-          await askEarlier('PUT', `agent/service/maintenance/shop-1?enable=${isEnabled}`);
-        const path = 'health/service/shop?passing';
-        await untilMatches('the earlier view', () => askEarlier('GET', path), [{ Service: { Weights } }]);
-        await untilMatches("today's view", () => sendAsNode('node-2', 'GET', path), [
-          { Service: { Weights, TaggedAddresses } },
-        ]);
-        await askEarlier('PUT', 'agent/service/deregister/shop-1');
-        await untilListed('shop', []);
-      } finally {
-        await earlier.stop();
-      }
-    });
+    }
 
     if (storesStops) {
       it("keeps a process's readiness apart from an operator's drain", async () => {

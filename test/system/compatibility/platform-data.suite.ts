@@ -25,7 +25,7 @@ const GRANTS = { ann: '--role admin --namespace * --services *', bob: '--role wr
 
 type Caller = keyof typeof GRANTS;
 
-export function platformDataSuite(built: () => BuiltRelease): void {
+export function platformDataSuite(built: () => BuiltRelease, isLast: boolean): void {
   describe('with a secured platform', () => {
     let directory: string;
     let server: RunningServer | undefined;
@@ -106,11 +106,13 @@ export function platformDataSuite(built: () => BuiltRelease): void {
       const instance = { address: '127.0.0.1', port: 5432, tags: ['primary'] };
       expect(await send('ann', 'PUT', 'registry/services/db/static-instances/a', instance)).toMatchObject({ ok: true });
       expect((await releasePort(80)).status).toBe(201);
-      // During an upgrade, today's command meets the earlier platform.
-      mkdirSync(join(directory, 'folder/cart'), { recursive: true });
-      writeFileSync(join(directory, 'folder/cart/main.yaml'), 'port: 1');
-      await corral(TODAY, 'config apply folder --namespace prod', 'bob');
-      await corral(TODAY, 'config set prod/cart port=2 --wait', 'bob');
+      if (isLast) {
+        // During an upgrade, today's command meets the earlier platform.
+        mkdirSync(join(directory, 'folder/cart'), { recursive: true });
+        writeFileSync(join(directory, 'folder/cart/main.yaml'), 'port: 1');
+        await corral(TODAY, 'config apply folder --namespace prod', 'bob');
+        await corral(TODAY, 'config set prod/cart port=2 --wait', 'bob');
+      }
       expect((await send('ann', 'PUT', 'config/namespaces/prod/policy', POLICY)).status).toBe(200);
       proposal = ((await (await releasePort(81)).json()) as { approval: string }).approval;
       await Promise.all([

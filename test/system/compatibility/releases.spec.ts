@@ -1,4 +1,7 @@
-/** Each released commit is built from the history, stores data on three members, and is upgraded member by member while its own service runs. */
+/**
+ * Each released commit is built from the history, and stores data on three members while its own service runs. The last release is then
+ * upgraded member by member. The servers of earlier ones are stopped, and today's start on their files.
+ */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
@@ -18,12 +21,14 @@ import { until } from '../../harness/until.js';
 import { RunningProgram, startCorral, takeFreePorts, ProcessEnsemble } from '../../harness/index.js';
 import { repositoryRoot } from '../../harness/repository.js';
 import { buildRelease, type BuiltRelease } from './build-release.js';
+import { clusterFilesSuite } from './cluster-files.suite.js';
 import { consulKeysSuite } from './consul-keys.suite.js';
 import { failoverAgentsSuite } from './failover-agents.suite.js';
 import { fleetDataSuite } from './fleet-data.suite.js';
 import { platformDataSuite } from './platform-data.suite.js';
-import { isSince, type Release, selectedReleases } from './releases.js';
+import { isLast, isSince, type Release, selectedReleases } from './releases.js';
 import { rolloutsSuite } from './rollouts.suite.js';
+import { versionCheckSuite } from './version-check.suite.js';
 
 const PORTS = { first: 28_500, last: 28_599 };
 const NAME = 'shop';
@@ -38,6 +43,7 @@ const OVERSIZED = {
   },
   group: { shards: 10_001, replicas: 100 },
 };
+const CANARIED = `config/namespaces/${NAME}/applications/web`;
 const LARGEST_METADATA = Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`k${index}`, 'v'.repeat(600)]));
 /**
  * A member marks its tree while it replays over the snapshot of an Apache leader. That takes only a moment, so this program sets the mark
@@ -55,22 +61,29 @@ async function hasReplayMark(file: string): Promise<boolean> {
   return isMarked;
 }
 
+interface StoredRollout {
+  readonly status: string;
+  readonly seats: readonly object[];
+}
+
 const builds = new Map<Release, BuiltRelease>();
 
 beforeAll(async () => {
-  await Promise.all(
-    selectedReleases().map(async (release) => builds.set(release, await buildRelease(release, 'locked'))),
-  );
+  for (const release of selectedReleases()) builds.set(release, await buildRelease(release, 'locked'));
 }, 600_000);
 
 describe.each(selectedReleases())('release %s', (release) => {
   describe('on three members', () => ensembleSuite(release));
   if (!isSince(release, '14f5a8b7')) return;
-  platformDataSuite(() => builds.get(release)!);
-  failoverAgentsSuite(() => builds.get(release)!, isSince(release, '263d0b71'), isSince(release, 'd1a46699'));
-  rolloutsSuite(() => builds.get(release)!);
-  if (isSince(release, '263d0b71')) fleetDataSuite(() => builds.get(release)!, isSince(release, 'd1a46699'));
-  if (isSince(release, '263d0b71')) consulKeysSuite(() => builds.get(release)!, isSince(release, 'd1a46699'));
+  const built = (): BuiltRelease => builds.get(release)!;
+  platformDataSuite(built, isLast(release));
+  failoverAgentsSuite(built, isSince(release, '263d0b71'), isSince(release, 'd1a46699'));
+  rolloutsSuite(built);
+  if (!isSince(release, '263d0b71')) return;
+  fleetDataSuite(built, isSince(release, 'd1a46699'), isLast(release));
+  consulKeysSuite(built, isSince(release, 'd1a46699'), isLast(release));
+  if (release === 'd1a46699') versionCheckSuite(built);
+  if (isSince(release, 'c9dccdce')) clusterFilesSuite(built);
 });
 
 function ensembleSuite(release: Release): void {
@@ -82,6 +95,9 @@ function ensembleSuite(release: Release): void {
   const hasStaticInstances = isSince(release, '14f5a8b7');
   const hasNamedChecks = isSince(release, '263d0b71');
   const marksReplays = isSince(release, '263d0b71');
+  const hasRunsAndSeats = isSince(release, 'c9dccdce');
+  let oldJobs: unknown;
+  let oldRollout: StoredRollout | undefined;
   let oldMain: string;
   let ensemble: ProcessEnsemble;
   let hosts: string;
@@ -119,6 +135,26 @@ function ensembleSuite(release: Release): void {
       method,
       ...(body && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
     });
+  const read = async (path: string): Promise<unknown> => (await send('GET', path)).json();
+  const readRollout = async () => ((await read(`${CANARIED}/status`)) as { rollout?: StoredRollout }).rollout;
+  const stopAllAndStartToday = async () => {
+    await platform.stop();
+    await Promise.all(ensemble.ids.map((id) => ensemble.stopMember(id)));
+    ensemble.mainFile = undefined;
+    await Promise.all(ensemble.ids.map((id) => ensemble.startMember(id)));
+    platform = await startPlatform();
+  };
+  const upgradeInTurn = async () => {
+    ensemble.mainFile = undefined;
+    const leader = await ensemble.leader();
+    for (const id of [...ensemble.ids.filter((each) => each !== leader), leader]) {
+      await ensemble.stopMember(id);
+      await ensemble.startMember(id);
+    }
+    const old = platform;
+    platform = await startPlatform();
+    await old.stop();
+  };
   const releaseOversized = async (k: string) => {
     const changes = [{ name: 'main', format: 'json', content: JSON.stringify({ k }) }];
     return (await send('POST', `${OVERSIZED.scope}/releases`, { changes })).status;
@@ -165,6 +201,13 @@ function ensembleSuite(release: Release): void {
       expect((await send('PATCH', path, { status: 'DRAINING' })).status).toBe(200);
       await sees({ reports: [{ health: 'warning', status: 'DRAINING' }] });
     }
+    if (hasRunsAndSeats) {
+      const changes = [{ name: 'main', format: 'json', content: '{"workers":2}' }];
+      const stages = [{ select: { percent: 50 }, soakMs: 1000, gate: 'applied', promote: 'manual' }];
+      expect(await send('POST', `${CANARIED}/releases`, { changes, rollout: { stages } })).toMatchObject({ ok: true });
+      oldRollout = await until('the stage has passed', readRollout, (seen) => seen?.status === 'awaiting-promotion');
+      oldJobs = await read('jobs');
+    }
     if (hasAllModules) {
       await sees({ isActive: true, shards: 4 });
       const described = { ...leased, ttlMs: 600_000, metadata: LARGEST_METADATA };
@@ -186,22 +229,24 @@ function ensembleSuite(release: Release): void {
     await registry.close();
   });
 
-  it("lists and checks today's static instances", async () => {
-    const check = { kind: 'tcp', intervalMs: 1000, fall: 1 } as const;
-    const registry = new Registry(client);
-    await registry.registerStatic({
-      service: 'db',
-      id: 'a',
-      address: '127.0.0.1',
-      port: closedPort,
-      tags: ['a'],
-      check,
+  if (isLast(release)) {
+    it("lists and checks today's static instances", async () => {
+      const check = { kind: 'tcp', intervalMs: 1000, fall: 1 } as const;
+      const registry = new Registry(client);
+      await registry.registerStatic({
+        service: 'db',
+        id: 'a',
+        address: '127.0.0.1',
+        port: closedPort,
+        tags: ['a'],
+        check,
+      });
+      await registry.close();
+      const list = async () => (await send('GET', 'registry/services/db/instances')).text();
+      const listed = await until('the instance fails', list, (text) => text.includes('"failing"'));
+      expect(JSON.parse(listed)).toMatchObject({ instances: [{ id: 'a', serviceType: 'PERMANENT' }] });
     });
-    await registry.close();
-    const list = async () => (await send('GET', 'registry/services/db/instances')).text();
-    const listed = await until('the instance fails', list, (text) => text.includes('"failing"'));
-    expect(JSON.parse(listed)).toMatchObject({ instances: [{ id: 'a', serviceType: 'PERMANENT' }] });
-  });
+  }
 
   if (marksReplays) {
     it("leaves a tree with a replay mark, which today's member replays over and clears", async () => {
@@ -216,7 +261,7 @@ function ensembleSuite(release: Release): void {
       await writer.close();
 
       ensemble.mainFile = undefined;
-      await ensemble.startMember(id);
+      await (isLast(release) ? ensemble.startMember(id) : stopAllAndStartToday());
       const reader = await Client.connect(`127.0.0.1:${ensemble.clientPort(id)}`);
       const stored = await Promise.all([reader.get(`/${NAME}`), reader.get('/replayed')]).finally(() => reader.close());
       expect(stored.map(({ data }) => data.toString())).toEqual(['stored', 'later']);
@@ -226,16 +271,9 @@ function ensembleSuite(release: Release): void {
     });
   }
 
-  it('is upgraded member by member, and then its platform, while its service keeps what it holds', async () => {
-    ensemble.mainFile = undefined;
-    const leader = await ensemble.leader();
-    for (const id of [...ensemble.ids.filter((each) => each !== leader), leader]) {
-      await ensemble.stopMember(id);
-      await ensemble.startMember(id);
-    }
-    const old = platform;
-    platform = await startPlatform();
-    await old.stop();
+  it(`is upgraded ${isLast(release) ? 'member by member' : 'with a stop'}, while its service keeps what it holds`, async () => {
+    if (isLast(release)) await upgradeInTurn();
+    else if (ensemble.mainFile !== undefined) await stopAllAndStartToday();
     expect((await send('PUT', `registry/services/${NAME}/instances/leased/heartbeat`)).status).toBe(200);
     await registerDead('dead-later');
     await sees({ listed: ['dead', 'dead-later', 'leased', 'own'], healthy: ['leased', 'own'], holdsLock: true });
@@ -266,8 +304,19 @@ function ensembleSuite(release: Release): void {
     await sees({ vat: 21 });
   });
 
+  it("has a program that starts with its own libraries on today's servers", async () => {
+    const started = startService(relative(repositoryRoot(), join(directory, 'service.mjs')), 'later');
+    await sees(
+      { vat: 19, healthy: ['own'], holdsLock: true, ...(hasAllModules && { isActive: true, shards: 4 }) },
+      started,
+    );
+    await started.stop('SIGKILL');
+  });
+
   it("has a program that runs unchanged on today's libraries", async () => {
-    await sees({ vat: 19, healthy: ['own'], holdsLock: true }, startService(program, 'today'));
+    const started = startService(program, 'today');
+    await sees({ vat: 19, healthy: ['own'], holdsLock: true }, started);
+    await started.stop('SIGKILL');
   });
 
   if (!hasAllModules) return;
@@ -303,6 +352,27 @@ function ensembleSuite(release: Release): void {
         await send('PATCH', `registry/services/${NAME}-slow/instances/own/availability`, { status });
         await sees({ slow: { status: shown, isServing: false } });
       }
+    });
+  }
+
+  if (hasRunsAndSeats) {
+    it('leaves the runs of its jobs, which are listed whole', async () => {
+      const { jobs } = (await read('jobs')) as { jobs: { name: string }[] };
+      expect({ jobs: jobs.filter(({ name }) => name.startsWith(NAME)) }).toEqual(oldJobs);
+      expect(oldJobs).toMatchObject({
+        jobs: [
+          { name: `${NAME}-export`, runs: [{ state: 'failed', error: expect.stringContaining('the disk is full') }] },
+          { name: `${NAME}-report`, runs: [{ state: 'finished', attempt: 1 }] },
+        ],
+      });
+    });
+
+    it("leaves a stage with its seats, which today's platform keeps and promotes", async () => {
+      expect(oldRollout?.seats).toMatchObject([{ state: 'soaked' }]);
+      expect(await readRollout()).toEqual(oldRollout);
+      await sees({ workers: [1, 2] });
+      expect(await send('POST', `${CANARIED}/rollout/promote`, {})).toMatchObject({ ok: true });
+      await sees({ workers: [2, 2] });
     });
   }
 

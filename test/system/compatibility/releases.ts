@@ -1,10 +1,15 @@
 /** The released commits, oldest first. Add each new one here, with a program in `programs/`. */
-const RELEASES = ['4de507f', 'd3729813', '14f5a8b7', '263d0b71', 'd1a46699'] as const;
+const RELEASES = ['4de507f', 'd3729813', '14f5a8b7', '263d0b71', 'd1a46699', 'c9dccdce'] as const;
 
 export type Release = (typeof RELEASES)[number];
 
 /** Today's build is compared with these releases in behaviour, and not only in names and stored data. */
 export const LAST_TWO_RELEASES: readonly Release[] = RELEASES.slice(-2);
+
+/** Only the servers of this release run beside today's. Those of earlier ones are stopped before today's start on their data. */
+export const LAST_RELEASE: Release = RELEASES.at(-1)!;
+
+export const isLast = (release: Release): boolean => release === LAST_RELEASE;
 
 export const isSince = (release: Release, first: Release): boolean =>
   RELEASES.indexOf(release) >= RELEASES.indexOf(first);
@@ -13,7 +18,7 @@ export const isSince = (release: Release, first: Release): boolean =>
 export function selectedReleases(): readonly Release[] {
   return (
     process.env['CORRAL_RELEASES']?.split(',').map((name) => {
-      const release = name === 'latest' ? RELEASES.at(-1) : RELEASES.find((each) => each === name);
+      const release = name === 'latest' ? LAST_RELEASE : RELEASES.find((each) => each === name);
       if (release === undefined)
         throw new Error(`CORRAL_RELEASES: unknown release "${name}"; use latest, ${RELEASES.join(', ')}`);
       return release;

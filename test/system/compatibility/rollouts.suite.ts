@@ -1,15 +1,13 @@
-/** Subscribers of a release take part in the rollouts of today's platform, and today's subscribers in those of its platform. */
+/** Subscribers of a release take part in the rollouts of today's platform. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
 import { startCorral, TestProcess } from '../../harness/index.js';
-import { repositoryRoot } from '../../harness/repository.js';
 import { until } from '../../harness/until.js';
 import type { BuiltRelease } from './build-release.js';
 
-const TODAY = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 const STAGE = { select: { labels: { track: 'canary' } }, soakMs: 1000, gate: 'applied' };
 
 export function rolloutsSuite(built: () => BuiltRelease): void {
@@ -20,19 +18,14 @@ export function rolloutsSuite(built: () => BuiltRelease): void {
       for (const end of ends.splice(0).reverse()) await end();
     });
 
-    it.each(['platform', 'subscribers'])("works with today's other side as the %s", async (released) => {
+    it("has subscribers that today's platform judges", async () => {
       const cwd = mkdtempSync(join(tmpdir(), 'corral-release-'));
       ends.push(() => rmSync(cwd, { recursive: true }));
       const server = await startCorral();
       ends.push(() => server.stop('SIGKILL'));
       const hosts = `127.0.0.1:${server.clientPort}`;
-      const mainOf = (side: string) => (side === released ? built().mainFile : TODAY);
       const commandLine = ['platform', '--connect', hosts];
-      const platform = await PlatformProcess.start({
-        mainFile: mainOf('platform'),
-        commandLine,
-        environment: ANY_PORTS,
-      });
+      const platform = await PlatformProcess.start({ commandLine, environment: ANY_PORTS });
       ends.push(() => platform.stop('SIGKILL'));
       const app = `${platform.url}/v1/config/namespaces/shop/applications/web`;
       const read = async (path: string) =>
@@ -69,7 +62,7 @@ export function rolloutsSuite(built: () => BuiltRelease): void {
       };
       const runs = Object.entries(ways).map(([id, flags]) => {
         const line = `run ${flags} --config shop/web --id ${id} --template workers.tpl:${id}.txt`;
-        const run = new TestProcess(process.execPath, [mainOf('subscribers'), ...line.split(' ')], { cwd });
+        const run = new TestProcess(process.execPath, [built().mainFile, ...line.split(' ')], { cwd });
         ends.push(() => run.stop('SIGKILL'));
         return run;
       });

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client, ConnectionLossError } from '@corral/client';
 import { buildRelease } from '../../compatibility/build-release.js';
+import { LAST_RELEASE } from '../../compatibility/releases.js';
 import { ProcessEnsemble } from '../../../harness/index.js';
 import { describeWith, needsCorral } from '../../../harness/requirements.js';
 import { differences, dumpOf } from '../ensemble/compare-members.js';
-import { previousRelease } from './previous-release.js';
 
 const PORTS = { first: 21_500, last: 21_549 };
 
@@ -37,19 +37,13 @@ class Writer {
   }
 }
 
-const release = previousRelease();
-
 describeWith('an ensemble that is upgraded', [needsCorral], () => {
-  if (release === undefined) {
-    it.skip('skipped: this copy of the repository has no history, and so no earlier version', () => undefined);
-    return;
-  }
   let previous: string;
   let ensemble: ProcessEnsemble;
   let client: Client;
 
   beforeAll(async () => {
-    previous = (await buildRelease(release, 'linked')).mainFile;
+    previous = (await buildRelease(LAST_RELEASE, 'linked')).mainFile;
     ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, mainFile: previous });
     const connect = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
     client = await Client.connect({ connect, sessionTimeoutMs: 40_000 });
@@ -69,7 +63,7 @@ describeWith('an ensemble that is upgraded', [needsCorral], () => {
       // A member that returns without data must not take part in the election.
       await ensemble.untilServing(ensemble.ids.filter((each) => each !== id));
       if (mainFile !== undefined) {
-        // An earlier release cannot read a migrated tree, so a member goes back on a new directory.
+        // An earlier release may not read what a later one has stored, so a member goes back on a new directory.
         const data = ensemble.dataDirectory(id);
         renameSync(data, `${data}.old`);
         cpSync(join(`${data}.old`, 'myid'), join(data, 'myid'));

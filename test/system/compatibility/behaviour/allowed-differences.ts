@@ -19,7 +19,6 @@ export interface AllowedDifference {
   readonly applies: (divergence: Divergence) => boolean;
 }
 
-const hasIncarnation = ({ history }: Divergence): boolean => history[0]?.body?.['incarnation'] !== undefined;
 const isScripted = ({ history }: Divergence): boolean =>
   history[0]?.body?.['ttlMs'] !== undefined && history[0].body['incarnation'] === undefined;
 
@@ -32,21 +31,10 @@ const refusesNumberAsText = ({ history, released, step }: Divergence): boolean =
   /"content":"port=\d+"/.test(JSON.stringify([...history, step]));
 
 export const ALLOWED_DIFFERENCES: readonly AllowedDifference[] = [
-  ...(['263d0b71', 'd1a46699'] as const).map((release) => ({
-    release,
+  {
+    release: 'd1a46699',
     corrects: 'A schema refused every number of a properties file, because that format has only text.',
     applies: refusesNumberAsText,
-  })),
-  {
-    release: '263d0b71',
-    corrects: 'An enable sent calls to a process that had said that it was not ready.',
-    applies: (at) => hasIncarnation(at) && at.step.act === 'enable',
-  },
-  {
-    release: '263d0b71',
-    corrects: "A process that reported its status ended an operator's drain.",
-    applies: (at) =>
-      hasIncarnation(at) && at.step.act === 'own status' && isLatest(at, 'override', 'enable', 'register'),
   },
   {
     release: 'd1a46699',
