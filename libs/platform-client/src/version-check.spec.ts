@@ -31,7 +31,8 @@ async function serve(answer: Answer, openApi: Answer) {
     const isDocument = url === '/openapi.json';
     served.documentCount += Number(isDocument);
     const [status, headers, body] = isDocument ? served.openApi : served.answer;
-    response.writeHead(status, headers).end(body);
+    response.writeHead(status, headers).write(body);
+    if (headers['content-type'] !== 'text/event-stream') response.end();
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const client = new PlatformClient({ urls: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] });
