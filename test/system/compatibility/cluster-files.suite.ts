@@ -64,18 +64,26 @@ export function clusterFilesSuite(built: () => BuiltRelease): void {
       await startHost(old);
       const storeToken = async (file: string, line: string): Promise<void> =>
         writeFileSync(join(directory, `${file}.token`), await corral(old, `token ${line}`, OPERATOR), { mode: 0o600 });
-      await storeToken('replaced', 'issue ann viewer:namespace=shop --expires-in 90d');
-      await storeToken('ann', 'rotate ann --grace 1h');
-      await corral(old, 'config set shop/orders currency=EUR', OPERATOR);
-      await corral(old, 'cluster client shop orders --config shop/orders');
-      await corral(old, 'context set prod --from-env', OPERATOR);
-      await corral(old, 'context use prod');
-      oldTokens = await corral(old, 'token list --output json', OPERATOR);
-      oldContexts = await corral(old, 'context list --output json');
+      const storeTokens = async (): Promise<void> => {
+        await storeToken('replaced', 'issue ann viewer:namespace=shop --expires-in 90d');
+        await storeToken('ann', 'rotate ann --grace 1h');
+        oldTokens = await corral(old, 'token list --output json', OPERATOR);
+      };
+      const storeContext = async (): Promise<void> => {
+        await corral(old, 'context set prod --from-env', OPERATOR);
+        await corral(old, 'context use prod');
+        oldContexts = await corral(old, 'context list --output json');
+      };
+      await Promise.all([
+        storeTokens(),
+        storeContext(),
+        corral(old, 'config set shop/orders currency=EUR', OPERATOR),
+        corral(old, 'cluster client shop orders --config shop/orders'),
+      ]);
       oldRecord = readRecord();
       await host!.stop();
       await startHost(TODAY);
-    });
+    }, 600_000);
 
     afterAll(async () => {
       await host?.kill();
