@@ -57,6 +57,11 @@ export class PlatformMembership {
     return (this.#living ??= this.#cache?.children(this.#layout.platforms) ?? []);
   }
 
+  /** @internal @deprecated Always empty, because platforms without roll calls no longer run beside this release. */
+  get earlier(): readonly string[] {
+    return [];
+  }
+
   /** Whether the list of platforms is current and has this one: only then may it take over the work of others. */
   get isCurrent(): boolean {
     return this.#cache?.state === 'current' && this.#cache.get(this.#path) !== undefined;
