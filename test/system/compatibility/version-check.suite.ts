@@ -30,7 +30,7 @@ export function versionCheckSuite(built: () => BuiltRelease): void {
 
     it.each([
       ['command that needs a later route', [TODAY, 'jobs']],
-      ['corral run', [TODAY, ...'run --config shop/web -- echo started'.split(' ')]],
+      ['corral run', [TODAY, ...'run --config shop/web --env -- echo started'.split(' ')]],
       ['SDK', ['--input-type=module', '--eval', SERVICE]],
     ])("stops today's %s", async (_name, args) => {
       const { url } = platform!;
