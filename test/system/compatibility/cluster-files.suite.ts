@@ -80,6 +80,8 @@ export function clusterFilesSuite(built: () => BuiltRelease): void {
         corral(old, 'config set shop/orders currency=EUR', OPERATOR),
         corral(old, 'cluster client shop orders --config shop/orders'),
       ]);
+      // The operator's file is a copy of the record in the tree, which this command refreshes.
+      await corral(old, 'cluster status shop');
       oldRecord = readRecord();
       await host!.stop();
       await startHost(TODAY);
@@ -95,6 +97,7 @@ export function clusterFilesSuite(built: () => BuiltRelease): void {
       // `cluster status` has rewritten the operator's file from the record in the tree.
       expect(readRecord()).toEqual(oldRecord);
       await corral(TODAY, 'cluster client shop billing');
+      await corral(TODAY, 'cluster status shop');
       expect(readRecord()).toMatchObject({ record: { clients: [{ name: 'orders' }, { name: 'billing' }] } });
     });
 
