@@ -1,9 +1,9 @@
 /** The built-in strategy, judged by what the replicas run. */
 import type { RequestOutcome } from '@corral/live-config';
-import { beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Body } from '../support/http-api.js';
 import { TwoPlatforms } from '../support/two-platforms.js';
-import { CART, type Replica, Replicas } from './replicas.js';
+import { type Replica, Replicas } from './replicas.js';
 
 /** Says how a replica answers the requests of one second. */
 type Traffic = (isOnRelease: boolean, second: number) => Partial<Record<RequestOutcome, number>>;
@@ -12,7 +12,7 @@ const changes = [{ name: 'main', format: 'yaml', content: 'limit: 2' }];
 const refusing: Traffic = (isOn) => (isOn ? { refused: 10 } : { served: 10 });
 
 describe('the strategy canary', () => {
-  const two = new TwoPlatforms();
+  const two = new TwoPlatforms({}, { isShared: true });
   const fleet = new Replicas(two, 'remote');
   let replicas: Replica[];
 
@@ -21,8 +21,10 @@ describe('the strategy canary', () => {
     replicas = [await fleet.start('a'), await fleet.start('b')];
   });
 
+  afterEach(() => fleet.crashAll());
+
   async function release(traffic: Traffic, more = {}) {
-    await two.apis[1].send('POST', `${CART}/releases`, { changes, strategy: 'canary', ...more });
+    await two.apis[1].send('POST', `${fleet.cartPath}/releases`, { changes, strategy: 'canary', ...more });
     for (let second = 0; second % 5 > 0 || (await fleet.outcome()) === 'soaking'; second += 1) {
       await two.stage.sleep(1000);
       for (const { handle, seen } of replicas)
@@ -30,7 +32,7 @@ describe('the strategy canary', () => {
           handle.countRequest(outcome as RequestOutcome, count);
     }
     await two.stage.sleep(1000);
-    const { lastRollout } = (await two.apis[0].get(`${CART}/status`)).body;
+    const { lastRollout } = (await two.apis[0].get(`${fleet.cartPath}/status`)).body;
     return { ...lastRollout, reached: replicas.filter(({ seen }) => seen.includes(2)).length } as object;
   }
 
@@ -70,7 +72,7 @@ describe('the strategy canary', () => {
 
   it('is planned with the canary that it then gets, and a plan warns of a gate that would be blind', async () => {
     const plan = async (choice: object): Promise<Body> =>
-      (await two.apis[0].send('POST', `${CART}/release-plan`, { changes, ...choice })).body;
+      (await two.apis[0].send('POST', `${fleet.cartPath}/release-plan`, { changes, ...choice })).body;
     const rollout = { stages: [{ select: { percent: 50 }, soakMs: 0, gate: 'requests' }] };
     expect((await plan({ rollout })).warnings).toEqual([expect.stringContaining('cart is not known to count')]);
     for (const { handle } of replicas) handle.countRequest('served', 0);
@@ -78,7 +80,7 @@ describe('the strategy canary', () => {
     expect((await plan({ rollout })).warnings).toEqual([]);
     const { documents, groups } = await plan({ strategy: 'canary' });
     expect([documents, groups]).toMatchObject([[{ values: [{ before: 1, after: 2 }] }], [{ evidence: 'requests' }]]);
-    await two.apis[0].send('POST', `${CART}/releases`, { changes, strategy: 'canary' });
+    await two.apis[0].send('POST', `${fleet.cartPath}/releases`, { changes, strategy: 'canary' });
     await two.stage.sleep(2000);
     expect(['a', 'b'].filter((_name, i) => replicas[i]!.seen.includes(2))).toEqual(groups[0].canaries);
   });

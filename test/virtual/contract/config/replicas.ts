@@ -27,24 +27,40 @@ export interface Replica {
   readonly seen: unknown[];
 }
 
-/** Starts processes of `shop/cart`, and publishes to them with an ordinary team's token. */
+/** Starts processes of the team's application `cart`, and publishes to them with an ordinary team's token. */
 export class Replicas {
+  readonly #hosts: TestHost[] = [];
+
   constructor(
     private readonly two: TwoPlatforms,
     private readonly way: Way,
   ) {}
 
+  get namespacePath(): string {
+    return `/v1/config/namespaces/${this.two.namespace}`;
+  }
+
+  get cartPath(): string {
+    return `${this.namespacePath}/applications/cart`;
+  }
+
+  /** Ends the replicas, which would otherwise slow down the later tests of a shared cluster. */
+  crashAll(): void {
+    for (const host of this.#hosts.splice(0)) this.two.stage.cluster.crash(host);
+  }
+
   async start(instanceId: string, traits: Traits = {}): Promise<Replica> {
     const { crashesOn, labels, platform, profiles, registers, rejects } = traits;
     const { platforms, stage } = this.two;
     const host = stage.cluster.host();
+    this.#hosts.push(host);
     const urls = platforms.filter((_each, index) => index === (platform ?? index)).map(({ url }) => url);
     const api =
       this.way === 'direct'
         ? directApi(stage.cluster.client({}, host), { logger: silentLogger })
         : remoteApi(stage.platformClient({ urls, token: 'team' }, host), host);
     const seen: unknown[] = [];
-    const subscribing = api.config.subscribe('shop/cart', {
+    const subscribing = api.config.subscribe(`${this.two.namespace}/cart`, {
       instanceId,
       labels,
       profiles,
@@ -69,19 +85,19 @@ export class Replicas {
   async publish(limit: number, { profile, stage, ...more }: { profile?: string; stage?: object; wait?: object } = {}) {
     const changes = [{ name: 'main', profile, format: 'yaml', content: `limit: ${limit}` }];
     const rollout = stage && { stages: [stage] };
-    return (await this.two.apis[1].send('POST', `${CART}/releases`, { changes, rollout, ...more })).body as {
+    return (await this.two.apis[1].send('POST', `${this.cartPath}/releases`, { changes, rollout, ...more })).body as {
       acknowledgement?: unknown;
     };
   }
 
   /** The status of the running rollout, or how the last one ended. */
-  async outcome(path = CART): Promise<string> {
+  async outcome(path = this.cartPath): Promise<string> {
     const { lastRollout, rollout } = (await this.two.apis[1].get(`${path}/status`)).body;
     return rollout ? String(rollout.status) : `${lastRollout.outcome}: ${lastRollout.reason}`;
   }
 
   async names(): Promise<string[]> {
-    const { subscribers } = (await this.two.apis[1].get(`${CART}/subscribers`)).body;
+    const { subscribers } = (await this.two.apis[1].get(`${this.cartPath}/subscribers`)).body;
     return (subscribers as { instanceId: string }[]).map(({ instanceId }) => instanceId).sort();
   }
 }

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Body } from '../support/http-api.js';
-import { TwoPlatforms } from '../support/two-platforms.js';
+import { TwoPlatforms, type TwoPlatformsOptions } from '../support/two-platforms.js';
 import { CONSUL_ON, ConsulCaller, type ConsulReply } from './consul-caller.js';
 
 /** The indexes of a simulated ensemble fit into a double. */
@@ -22,17 +22,19 @@ export class KeyStage {
   readonly first: ConsulCaller;
   readonly second: ConsulCaller;
 
-  constructor() {
+  constructor(options?: TwoPlatformsOptions) {
     const directory = mkdtempSync(join(tmpdir(), 'corral-consul-keys-'));
     writeFileSync(join(directory, 'keys'), `1:${Buffer.alloc(32, 7).toString('base64')}`);
     afterAll(() => rmSync(directory, { recursive: true }));
-    this.two = new TwoPlatforms({ ...CONSUL_ON, CORRAL_PLATFORM_CONFIG_KEY_FILE: join(directory, 'keys') });
+    this.two = new TwoPlatforms({ ...CONSUL_ON, CORRAL_PLATFORM_CONFIG_KEY_FILE: join(directory, 'keys') }, options);
     [this.first, this.second] = [new ConsulCaller(this.two), new ConsulCaller(this.two, { platform: 1 })];
   }
 
-  /** Calls Corral's own API about an application of `shop` as an admin. */
+  /** Calls Corral's own API about an application of the team as an admin. */
   readonly config = async (path: string, body?: object, method = body ? 'POST' : 'GET'): Promise<Body> => {
-    const reply = await this.two.as('root').send(method, `/v1/config/namespaces/shop/applications/${path}`, body);
+    const reply = await this.two
+      .as('root')
+      .send(method, `/v1/config/namespaces/${this.two.namespace}/applications/${path}`, body);
     expect(reply.status < 300 ? 'accepted' : reply.body).toBe('accepted');
     return reply.body;
   };

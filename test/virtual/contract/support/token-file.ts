@@ -19,8 +19,9 @@ export class TokenFile {
     this.add(...tokens);
   }
 
+  /** A token replaces one with the same name. */
   add(...added: Token[]): void {
-    this.#write([...this.#tokens, ...added]);
+    this.#write([...this.#tokens.filter(({ name }) => !added.some((token) => token.name === name)), ...added]);
   }
 
   revoke(name: string): void {
