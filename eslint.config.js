@@ -21,6 +21,19 @@ const filesThatRename = [
   'libs/agent/src/failover/tools/files.ts',
 ];
 
+/** Each of these lets a run pass although a test did not. */
+const hiddenFailures = [
+  {
+    selector:
+      'MemberExpression[object.name=/^(describe|it|test)$/][property.name=/^(only|skip|todo)$/], ImportSpecifier[imported.name=/^([fx]describe|[fx]it|xtest)$/]',
+    message: 'Select tests with `jest -t`. If a suite needs a tool, use describeWith, which fails in CI without it.',
+  },
+  {
+    selector: "MemberExpression[property.name='retryTimes']",
+    message: 'An intermittent failure can be a real bug. Let the test wait for what it needs.',
+  },
+];
+
 const sizes = (linesMax, functionLinesMax) => ({
   'max-lines': ['error', { max: linesMax, skipBlankLines: true, skipComments: true }],
   'max-lines-per-function': ['error', { max: functionLinesMax, skipBlankLines: true, skipComments: true }],
@@ -51,6 +64,7 @@ export default tseslint.config(
     rules: {
       eqeqeq: ['error', 'always', { null: 'ignore' }],
       'no-console': 'error',
+      'no-warning-comments': 'error',
       'max-params': ['error', 5],
       ...sizes(500, 70),
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
@@ -111,6 +125,7 @@ export default tseslint.config(
       '@typescript-eslint/no-unsafe-assignment': 'off',
       '@typescript-eslint/no-unsafe-member-access': 'off',
       '@typescript-eslint/unbound-method': 'off',
+      'no-restricted-syntax': ['error', ...hiddenFailures],
     },
   },
   { files: ['test/**/*.ts', 'apps/cli/src/**/*.ts'], rules: { 'no-console': 'off' } },

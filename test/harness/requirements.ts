@@ -27,6 +27,7 @@ export function describeWith(title: string, requirements: readonly Requirement[]
       });
     } else {
       process.stderr.write(`skipped: ${title}: ${message}\n`);
+      // eslint-disable-next-line no-restricted-syntax -- CI takes the other branch.
       it.skip(`skipped: ${message}`, () => undefined);
     }
   });

@@ -22,6 +22,7 @@ _corral; printf '\\n%s' "\${COMPREPLY[@]}"; printf '\\n'; cat "${directory}/aske
   return spawnSync('bash', ['--norc', '-c', script], { env, encoding: 'utf8' }).stdout.split('\n');
 }
 
+// eslint-disable-next-line no-restricted-syntax -- `npm test` may need nothing but Node.js.
 (hasBash ? it : it.skip)('bash offers what the command answers', () => {
   expect(offered('corral ser', 'service\\tshow\\nserve\\trun\\n:4\\n')).toEqual([
     '+o default ',

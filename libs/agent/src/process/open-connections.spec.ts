@@ -30,6 +30,7 @@ it('counts the open sockets of a listener, and not those of another address or p
   ]);
 });
 
+// eslint-disable-next-line no-restricted-syntax -- `npm test` also runs on macOS.
 (process.platform === 'linux' ? describe : describe.skip)('on Linux', () => {
   let child: ChildProcess;
   afterEach(() => void child.kill('SIGKILL'));
@@ -49,6 +50,7 @@ it('counts the open sockets of a listener, and not those of another address or p
     expect(openConnections([1])).toBeUndefined();
   });
 
+  // eslint-disable-next-line no-restricted-syntax -- `npm test` may need nothing but Node.js.
   (spawnSync('ss', ['-V']).status === 0 ? describe : describe.skip)('with ss', () => {
     it('tells a request that waits for its answer from a connection that is kept alive', async () => {
       const script = `const server = require('net').createServer((socket) =>

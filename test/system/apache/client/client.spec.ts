@@ -33,6 +33,7 @@ describeWith('the client on Apache ZooKeeper', [needsApache], () => {
 
 /** Declares the tests for one kind of server. `knows` says whether the server has the features of a given version of ZooKeeper. */
 function tell(start: () => Promise<RunningServer>, knows: (major: number, minor: number) => boolean): void {
+  // eslint-disable-next-line no-restricted-syntax -- Older servers lack the operation, and CI's server has them all.
   const itSince = (major: number, minor: number): typeof it | typeof it.skip => (knows(major, minor) ? it : it.skip);
   let server: RunningServer;
   const clients: ClientType[] = [];

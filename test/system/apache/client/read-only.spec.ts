@@ -20,6 +20,7 @@ import { describeWith, needsApache, needsCorral } from '../../../harness/require
 describeWith('the client on an Apache member without a quorum', [needsApache], () => {
   // Before 3.7 a member without a quorum gives sessions zxids of its own, which make the client too new for the server that is started here.
   if (isApacheSince(3, 7)) tell(startApache);
+  // eslint-disable-next-line no-restricted-syntax -- CI's server is newer.
   else it.skip('moves to a server that takes writes', () => undefined);
 });
 
