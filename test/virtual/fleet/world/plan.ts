@@ -182,7 +182,7 @@ function forReleases(dice: Dice): Population {
     [{ labels: CANARY }, { percent: 5 }],
     [{ labels: CANARY, percent: 20 }],
   ]);
-  // In a fleet of four, even a small percentage may select everyone by chance. Only a larger one shows a stage that is too wide.
+  // In a fleet of four, every small percentage rounds up to one process. Only a larger fleet shows that the stage counts correctly.
   const crowdSize =
     isStaged &&
     !hasOutsideGate &&
