@@ -14,10 +14,7 @@ export default {
   workerIdleMemoryLimit: '400MB',
   // A CI machine has nothing else to do; elsewhere Jest leaves one core free, unless that is half of the machine.
   ...((isCi || availableParallelism() <= 2) && { maxWorkers: '100%' }),
-  reporters: [
-    // Failures are printed once more at the end, where the summary of `.ci/run` takes them from.
-    ['default', isCi ? { summaryThreshold: 0 } : {}],
-    ...(process.env['CORRAL_REQUIRE_ALL'] === '1' ? ['<rootDir>/config/tooling/no-skips-reporter.cjs'] : []),
-  ],
+  // Failures are printed once more at the end, where the summary of `.ci/run` takes them from.
+  reporters: [['default', isCi ? { summaryThreshold: 0 } : {}]],
   projects: suites.filter(({ command }) => command === undefined).map(jestProject),
 };

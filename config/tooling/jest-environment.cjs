@@ -1,5 +1,5 @@
 /**
- * Jest's Node environment, with fast access to built-in globals, the hooks of test/harness/spec-hooks.ts, and CI's selection of tests.
+ * Jest's Node environment, with fast access to built-in globals, and the hooks of test/harness/spec-hooks.ts.
  *
  * In a `vm` context every read of a global such as `Math` or `Map` goes through an interceptor, which V8 cannot optimize. A constant in the
  * script scope is found first and is optimized as usual. Globals that tests or fake timers replace must not be listed here.
@@ -10,7 +10,6 @@ const { setFlagsFromString } = require('node:v8');
 const { runInContext } = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
 const ProcessLogs = require('./process-logs.cjs');
-const { selectedTests } = require('./tier-plan.cjs');
 require('./compile-once.cjs');
 
 const BUILT_INS = `
@@ -35,13 +34,11 @@ AsyncLocalStorage.prototype.run = function (...args) {
 module.exports = class CorralEnvironment extends TestEnvironment {
   #logs = new ProcessLogs();
   #cleanups = [];
-  #selected;
   #isQuiet;
   #hasRun = false;
 
   constructor(config, context) {
     super(config, context);
-    this.#selected = selectedTests(context.testPath);
     this.#isQuiet = config.projectConfig.testEnvironmentOptions.isQuiet;
   }
 
@@ -55,7 +52,6 @@ module.exports = class CorralEnvironment extends TestEnvironment {
   handleTestEvent(event, state) {
     if (event.name === 'run_start') {
       this.#hasRun = true;
-      if (this.#selected !== undefined) state.testNamePattern = this.#selected.pattern;
     } else if (event.name === 'test_start') {
       this.#logs.keepAsSetup();
     } else if (event.name === 'test_done') {

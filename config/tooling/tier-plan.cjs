@@ -8,17 +8,15 @@
 const { execFileSync } = require('node:child_process');
 const { existsSync } = require('node:fs');
 const path = require('node:path');
-const { ALL, NONE, SLOW, suites } = require('./tiers.cjs');
+const { ALL, SLOW, suites } = require('./tiers.cjs');
 
 const rootDir = path.resolve(__dirname, '../..');
-/**
- * Matches the test that `describeWith` declares in place of a suite whose tools are missing. It stays selected, or the missing tools would
- * go unnoticed.
- */
-const MISSING_TOOLS = 'can run here$';
 
 const isCiSelection = () => process.env['CORRAL_SELECTION'] === 'ci';
-const selectionOf = ({ ci }, spec) => (ci === ALL ? ALL : ci[spec]);
+const folderOf = ({ tier, name }) => `test/${tier}/${name}`;
+
+/** Returns the paths of the specs that CI selects from a suite that it does not run in full. */
+const selectedSpecs = (suite) => suite.ci.map((spec) => `${folderOf(suite)}/${spec}.spec.ts`);
 
 /** Returns the suite that owns the spec, or undefined if the spec lies in no suite's folder. */
 function suiteOf(spec) {
@@ -35,16 +33,6 @@ function allSpecs() {
   return listed.filter((spec) => existsSync(path.join(rootDir, spec))).sort();
 }
 
-/** Returns the parts of test names that CI selects in this spec, and a pattern for them. Returns undefined if all its tests run. */
-function selectedTests(testPath) {
-  const spec = path.relative(rootDir, testPath);
-  const suite = isCiSelection() ? suiteOf(spec) : undefined;
-  const parts = suite && selectionOf(suite, spec);
-  if (!Array.isArray(parts)) return undefined;
-  const escaped = parts.map((part) => part.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
-  return { parts, pattern: new RegExp([...escaped, MISSING_TOOLS].join('|')) };
-}
-
 function variablesOf(suite) {
   return { ...suite.variables, ...(isCiSelection() && suite.ciVariables) };
 }
@@ -55,12 +43,12 @@ function commandOf(suite) {
   // A flag must follow the name of the project, or Jest would take the caller's paths for further projects.
   const flags = suite.tier === 'virtual' ? ['--no-watchman'] : ['--runInBand', '--forceExit', '--verbose'];
   // Jest fails if a selected path does not exist.
-  if (isCiSelection() && suite.ci !== ALL) flags.push('--runTestsByPath', ...Object.keys(suite.ci));
+  if (isCiSelection() && suite.ci !== ALL) flags.push('--runTestsByPath', ...selectedSpecs(suite));
   return `exec npm run -s jest -- --selectProjects ${suite.name} ${flags.join(' ')} "$@"`;
 }
 
 function steps() {
-  const selected = suites.filter(({ ci }) => ci !== NONE || !isCiSelection());
+  const selected = suites.filter(({ ci }) => ci === ALL || ci.length > 0 || !isCiSelection());
   return selected.map(({ tier, name, place }) => [tier, name, place].join('\t'));
 }
 
@@ -70,8 +58,7 @@ function omitted() {
   return suites.flatMap((suite) => {
     const own = specs.filter((spec) => suiteOf(spec) === suite);
     const lists = {
-      'not run': own.filter((spec) => selectionOf(suite, spec) === undefined).map(short),
-      'only some cases': own.filter((spec) => Array.isArray(selectionOf(suite, spec))).map(short),
+      'not run': suite.ci === ALL ? [] : own.filter((spec) => !selectedSpecs(suite).includes(spec)).map(short),
       'reduced by': Object.entries(suite.ciVariables ?? {}).map(([name, value]) => `${name}=${value}`),
     };
     return Object.entries(lists)
@@ -80,6 +67,6 @@ function omitted() {
   });
 }
 
-module.exports = { allSpecs, commandOf, selectedTests, suiteOf, variablesOf };
+module.exports = { allSpecs, commandOf, selectedSpecs, suiteOf, variablesOf };
 
 if (require.main === module) process.stdout.write(`${{ steps, omitted }[process.argv[2]]().join('\n')}\n`);

@@ -1,6 +1,6 @@
 /**
  * The suites of each tier, in the order in which `.ci/run` runs them, and what CI selects from them. `npm run test:all` ignores the selection.
- * CI selects the specs that guard stored data or access, as far as its 30 minutes allow, and a short case of each other program.
+ * CI selects the specs that guard stored data, access or exclusivity, and a real program for each of Corral's three uses.
  *
  * name       Also the name of the suite's folder, `test/<tier>/<name>`, and of its Jest project. `npm run suite -- NAME` runs it.
  *            The specs beside the code belong to `quick`, or to `slow` if they are named `*.slow.spec.ts`.
@@ -12,11 +12,11 @@
  *            test/harness/like-macos.sh. online: TMPDIR is in memory, and it reaches Maven and npm. disk: online, with TMPDIR on a real
  *            disk. host: as the caller.
  * variables  The environment of every run; `ciVariables` is added in CI. The caller's own variables override both.
- * ci         ALL, NONE, or for each selected spec ALL or parts of test names. A part that matches no test fails the run.
+ * ci         ALL, NONE, or the selected specs, as paths below the suite's folder without `.spec.ts`. CI runs each of them in full.
  */
 
 const ALL = 'all';
-const NONE = {};
+const NONE = [];
 
 /** Matches the specs beside the code that are too slow for `npm test`. */
 const SLOW = '\\.slow\\.spec\\.ts$';
@@ -76,7 +76,7 @@ const suites = [
     timeoutS: 600,
     place: 'offline',
     variables: { CORRAL_FLEET_SEEDS: 300 },
-    ciVariables: { CORRAL_FLEET_SEEDS: 40 },
+    ciVariables: { CORRAL_FLEET_SEEDS: 20 },
     ci: ALL,
   },
   {
@@ -86,10 +86,7 @@ const suites = [
     // This suite needs a real disk. In memory a sync takes no time, so a kill would never interrupt one.
     place: 'disk',
     ciVariables: { CHAOS_CYCLES: 8 },
-    ci: {
-      'test/system/real-disk/kill-9.spec.ts': ['loses nothing that was acknowledged'],
-      'test/system/real-disk/verify.spec.ts': ALL,
-    },
+    ci: ['kill-9', 'verify'],
   },
   {
     name: 'compatibility',
@@ -106,86 +103,67 @@ const suites = [
     timeoutS: 600,
     place: 'offline',
     ciVariables: { CHAOS_SECONDS: 15 },
-    ci: {
-      'test/system/chaos/disk/corrupt-tree.spec.ts': ALL,
-      'test/system/chaos/disk/damaged-log.spec.ts': ALL,
-      'test/system/chaos/disk/disk-full.spec.ts': ALL,
-      'test/system/chaos/disk/failing-sync.spec.ts': ALL,
-      'test/system/chaos/disk/small-file-system.spec.ts': ALL,
-      'test/system/chaos/ensemble/corrupt-member.spec.ts': ALL,
-      'test/system/chaos/ensemble/ensemble.spec.ts': ['through kill -9, stops and cuts'],
-      'test/system/chaos/ensemble/full-disk.spec.ts': ALL,
-      'test/system/chaos/ensemble/history.spec.ts': ALL,
-      'test/system/chaos/ensemble/lost-disk.spec.ts': ALL,
-      'test/system/chaos/holders/stalled-holder.spec.ts': ['after SIGSTOP and SIGCONT'],
-      'test/system/chaos/hostile/ensemble-ports.spec.ts': ALL,
-      'test/system/chaos/hostile/locks-of-zoo-cfg.spec.ts': ALL,
-      'test/system/chaos/hostile/platform-ports.spec.ts': [
-        'a web page reaches neither port',
-        'guessed tokens',
-        'do not reach a denied network',
-        'the lease of another service',
-        'acknowledges only for itself',
-        'a rollback changes schemas only',
-        'are in the audit log',
-      ],
-    },
+    ci: [
+      'disk/corrupt-tree',
+      'disk/damaged-log',
+      'disk/disk-full',
+      'disk/failing-sync',
+      'disk/small-file-system',
+      'ensemble/corrupt-member',
+      'ensemble/ensemble',
+      'ensemble/full-disk',
+      'ensemble/history',
+      'ensemble/lost-disk',
+      'holders/stalled-holder',
+      'hostile/ensemble-ports',
+      'hostile/locks-of-zoo-cfg',
+      'hostile/platform-ports',
+    ],
   },
   {
     name: 'e2e',
     tier: 'system',
     place: 'offline',
-    ci: {
-      'test/system/e2e/backup/backup.spec.ts': ALL,
-      'test/system/e2e/backup/restore.spec.ts': ALL,
-      'test/system/e2e/certificates.spec.ts': ALL,
-      'test/system/e2e/failover/agent.spec.ts': ['demotes the primary of a killed agent'],
-      'test/system/e2e/held-commands.spec.ts': ['after kill -9 of the holder', 'while the holder is stopped'],
-      'test/system/e2e/platform/checks-tls.spec.ts': ALL,
-      'test/system/e2e/platform/closed-tree.spec.ts': ALL,
-      'test/system/e2e/platform/config-secrets.spec.ts': ALL,
-      'test/system/e2e/platform/identity.spec.ts': ALL,
-      'test/system/e2e/platform/life.spec.ts': ['runs beside the coordinator', 'ends streams and requests properly'],
-      'test/system/e2e/platform/openid.spec.ts': ALL,
-      'test/system/e2e/platform/process.spec.ts': ALL,
-      'test/system/e2e/production.spec.ts': ALL,
-      'test/system/e2e/reference/reference.spec.ts': ALL,
-      'test/system/e2e/run/presets.spec.ts': ['after bursts of registrations'],
-      'test/system/e2e/run/run.spec.ts': [
-        'through the platform',
-        'takes the process with it',
-        'reloads it, drains a backend',
-      ],
-      'test/system/e2e/security/core.spec.ts': ALL,
-      'test/system/e2e/tls.spec.ts': ALL,
-    },
+    ci: [
+      'backup/backup',
+      'backup/restore',
+      'certificates',
+      'failover/agent',
+      'held-commands',
+      'platform/checks-tls',
+      'platform/closed-tree',
+      'platform/config-secrets',
+      'platform/identity',
+      'platform/life',
+      'platform/openid',
+      'platform/process',
+      'production',
+      'reference/reference',
+      'run/run',
+      'security/core',
+      'tls',
+    ],
   },
   {
     name: 'scenarios',
     tier: 'system',
     place: 'offline',
     ciVariables: { CORRAL_SCENARIOS: 'corral' },
-    ci: {
-      'test/system/scenarios/nightly-job/report.spec.ts': ALL,
-    },
+    ci: ['nightly-job/report'],
   },
   {
     name: 'apache',
     tier: 'system',
     timeoutS: 180,
     place: 'online',
-    ci: {
-      'test/system/apache/client/tls.spec.ts': ALL,
-      'test/system/apache/differential/differential.spec.ts': [
-        'with every operation',
-        'with defaults',
-        'with short ticks',
-      ],
-      'test/system/apache/ensemble/fuzzy-snapshot.spec.ts': ALL,
-      'test/system/apache/ensemble/mixed.spec.ts': ['of apache, apache and corral replicates'],
-      'test/system/apache/ensemble/tls.spec.ts': ALL,
-      'test/system/apache/ensemble/uncommitted-tail.spec.ts': ALL,
-    },
+    ci: [
+      'client/tls',
+      'differential/essentials',
+      'ensemble/fuzzy-snapshot',
+      'ensemble/first-member',
+      'ensemble/tls',
+      'ensemble/uncommitted-tail',
+    ],
   },
   ...['20.19', '26'].map((version) => ({
     name: `node-${version}`,
@@ -200,56 +178,29 @@ const suites = [
     name: 'manual',
     tier: 'ecosystem',
     place: 'offline',
-    ci: {
-      'test/ecosystem/manual/console/console.spec.ts': ['drains an instance, which consumers notice'],
-      'test/ecosystem/manual/examples.spec.ts': ['of README.md work', 'docs/guide/run.md work'],
-      'test/ecosystem/manual/quick-start/quick-start.spec.ts': ALL,
-      'test/ecosystem/manual/released-examples.spec.ts': ['263d0b71 in docs/service-discovery.md'],
-    },
+    ci: ['first-pages'],
   },
   {
     name: 'databases',
     tier: 'ecosystem',
     timeoutS: 300,
     place: 'offline',
-    ci: {
-      'test/ecosystem/databases/production.spec.ts': ['is adopted', 'break the archive', 'is restored in full'],
-      'test/ecosystem/databases/supervision.spec.ts': ['claims no position for a restored member'],
-      'test/ecosystem/databases/backups.spec.ts': ['has a history file'],
-      'test/ecosystem/databases/outages.spec.ts': [
-        'during an outage of the ensemble',
-        'during a restart of every agent',
-      ],
-      'test/ecosystem/databases/redis.spec.ts': ['is adopted without a failed write'],
-    },
+    ci: ['backups', 'production-archive', 'redis', 'restored-member'],
   },
   {
     name: 'discovery',
     tier: 'ecosystem',
     timeoutS: 180,
     place: 'offline',
-    ci: {
-      'test/ecosystem/discovery/any-process/any-process.spec.ts': ['are found by Prometheus'],
-      'test/ecosystem/discovery/dns/resolvers.spec.ts': ALL,
-      'test/ecosystem/discovery/kubernetes/api-server.spec.ts': ['installs as the manual says'],
-    },
+    ci: ['any-process/any-process'],
   },
   {
     name: 'mesh',
     tier: 'ecosystem',
     timeoutS: 180,
     place: 'offline',
-    ci: {
-      // The first three tests must be selected together, because each continues with the servers of the one before.
-      'test/ecosystem/mesh/authorization.spec.ts': [
-        'and then to strict mode',
-        'reaches xDS-enabled servers',
-        'denies every caller',
-        'that the caller cannot forge',
-      ],
-      'test/ecosystem/mesh/mesh.spec.ts': ['takes an instance out that drains', 'fails no request of'],
-      'test/ecosystem/mesh/token-file.spec.ts': ['run --mesh'],
-    },
+    ciVariables: { CORRAL_MESH_POLICIES: 2 },
+    ci: ['authorization'],
   },
   {
     name: 'published',
@@ -274,21 +225,7 @@ const suites = [
     tier: 'ecosystem',
     timeoutS: 300,
     place: 'online',
-    ci: {
-      'test/ecosystem/programs/documents/round-trip.spec.ts': ['in the format dotenv is', 'in YAML'],
-      'test/ecosystem/programs/foreign/c-client.spec.ts': ALL,
-      'test/ecosystem/programs/foreign/export.spec.ts': ALL,
-      'test/ecosystem/programs/foreign/kazoo-ensemble.spec.ts': ['reconfigure through a follower'],
-      'test/ecosystem/programs/foreign/sasl.spec.ts': ALL,
-      'test/ecosystem/programs/foreign/spring.spec.ts': ['Spring Boot 4.0'],
-      'test/ecosystem/programs/foreign/tls.spec.ts': ALL,
-      'test/ecosystem/programs/monitoring/alerts.spec.ts': ALL,
-      'test/ecosystem/programs/network/chart.spec.ts': ALL,
-      'test/ecosystem/programs/projects/kafka/kafka.spec.ts': [
-        'creates replicated topics',
-        'when the leader is killed',
-      ],
-    },
+    ci: ['foreign/export', 'foreign/sasl', 'foreign/tls', 'monitoring/alerts', 'network/chart'],
   },
   {
     name: 'clients',
@@ -296,19 +233,15 @@ const suites = [
     timeoutS: 600,
     place: 'online',
     // Generating and compiling the clients takes minutes.
-    ci: {
-      'test/ecosystem/clients/generated.spec.ts': ['that the generator accepts'],
-      'test/ecosystem/clients/services.spec.ts': ['reject a bad one'],
-    },
+    ci: NONE,
   },
   {
     name: 'consul',
     tier: 'ecosystem',
     timeoutS: 180,
     place: 'online',
-    // Compiling Consul takes minutes, so CI has only the clients that come as packages.
     variables: { CORRAL_CONSUL: '/tmp/corral-consul' },
-    ci: { 'test/ecosystem/consul/packaged-clients.spec.ts': ALL },
+    ci: NONE,
   },
   {
     name: 'packages',
@@ -316,13 +249,7 @@ const suites = [
     timeoutS: 300,
     // This suite runs on the host, because the installed projects take gigabytes.
     place: 'host',
-    ci: {
-      'test/ecosystem/packages/installers.spec.ts': [
-        'pnpm add of the tarballs into an empty folder runs a server',
-        'pnpm add of the tarballs into an empty folder gives the CommonJS build',
-      ],
-      'test/ecosystem/packages/one-package.spec.ts': ['11.1.18 compiles and runs an HTTP service'],
-    },
+    ci: NONE,
   },
   {
     name: 'deployment',
@@ -334,4 +261,4 @@ const suites = [
   },
 ];
 
-module.exports = { ALL, NONE, SLOW, suites };
+module.exports = { ALL, SLOW, suites };

@@ -18,7 +18,11 @@ import { whyNoSmallDisk } from './harness/small-disk.js';
 /** The shortest session can expire without a fault when other suites share the cores. */
 const SESSION_TIMEOUT_MS = 8000;
 
-export function productionSuite(database: Database): void {
+/** By default, the database meets every fault of an administrator except a hung disk. */
+export function productionSuite(
+  database: Database,
+  faults: readonly FaultName[] = ADMINISTRATOR_FAULT_NAMES.filter((name) => name !== HUNG_DISK),
+): void {
   describeWith(`PostgreSQL ${database.installation!.version} in production`, [database.whyMissing], () => {
     let cluster: Cluster;
 
@@ -45,14 +49,12 @@ export function productionSuite(database: Database): void {
       expect(cluster.adoption).toEqual({ failedWrites: 0, lostUnloggedRows: 0, wasRestarted: false });
     });
 
-    it.each(ADMINISTRATOR_FAULT_NAMES.filter((name) => name !== FULL_DISK && name !== HUNG_DISK))(
-      'survives: %s',
-      expectToSurvive,
-    );
+    it.each(faults.filter((name) => name !== FULL_DISK))('survives: %s', expectToSurvive);
 
-    describeWith('on a disk of its own', [whyNoSmallDisk], () => {
-      it(`survives: ${FULL_DISK}`, () => expectToSurvive(FULL_DISK));
-    });
+    if (faults.includes(FULL_DISK))
+      describeWith('on a disk of its own', [whyNoSmallDisk], () => {
+        it(`survives: ${FULL_DISK}`, () => expectToSurvive(FULL_DISK));
+      });
 
     it('is restored in full from its first backup, and keeps its layout and no unused slot', async () => {
       expect(await audit(cluster)).toEqual({ lostInRestore: [], slotsLeftBehind: [], damage: [] });

@@ -5,7 +5,7 @@ import { expect, it } from '@jest/globals';
 import { repositoryRoot } from '../../harness/repository.js';
 import { describeWith } from '../../harness/requirements.js';
 import { examplesOf } from './examples.js';
-import { PAGE_REQUIREMENTS, PAGE_TIMEOUT_MS, pagesAmong, runPage } from './pages.js';
+import { FIRST_PAGES, PAGE_REQUIREMENTS, PAGE_TIMEOUT_MS, pagesAmong, runPage } from './pages.js';
 import { runExamples } from './run-examples.js';
 
 const inRoot = (path: string): string => join(repositoryRoot(), path);
@@ -13,7 +13,9 @@ const below = (folder: string, recursive = false): string[] =>
   readdirSync(inRoot(folder), { recursive, encoding: 'utf8' }).map((name) => `${folder}/${name}`);
 
 const readmes = ['apps', 'libs'].flatMap((group) => below(group)).map((home) => `${home}/README.md`);
-const files = ['README.md', ...below('docs', true), ...readmes].filter((file) => existsSync(inRoot(file)));
+const files = [...below('docs', true), ...readmes].filter(
+  (file) => existsSync(inRoot(file)) && !FIRST_PAGES.includes(file),
+);
 const pages = pagesAmong(files, (file) => readFileSync(inRoot(file), 'utf8'));
 
 describeWith('the examples of', PAGE_REQUIREMENTS, () => {

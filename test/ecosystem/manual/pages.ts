@@ -58,3 +58,6 @@ export function runPage(page: string, examples: readonly Example[]): Promise<str
     page === 'docs/guide/secrets.md' ? 'CORRAL_CONFIG_KEYS="key-1:$(openssl rand -base64 32)"' : '';
   return runExamples(examples, { startsServer: true, serverVariables, isolation });
 }
+
+/** first-pages.spec.ts runs these pages, so that CI can select them. */
+export const FIRST_PAGES = ['README.md', 'docs/guide/run.md'];

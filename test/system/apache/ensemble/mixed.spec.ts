@@ -21,15 +21,15 @@ import { verdictOn } from '../../chaos/ensemble/verdict.js';
 import { eventually } from '../../chaos/support/eventually.js';
 import { type ServerKind, ProcessEnsemble } from '../../../harness/index.js';
 import { describeWith, needsApache, needsCorral } from '../../../harness/requirements.js';
+import { leaderLossSuite } from './leader-loss.suite.js';
 
 const PORTS = { first: 22_500, last: 22_699 };
 
-/** The member with the largest number leads when all histories are the same. */
+/** first-member.spec.ts has the remaining composition. */
 const COMPOSITIONS: readonly (readonly ServerKind[])[] = [
   ['corral', 'corral', 'corral'],
   ['apache', 'corral', 'corral'],
   ['corral', 'apache', 'corral'],
-  ['apache', 'apache', 'corral'],
   ['corral', 'corral', 'apache'],
   ['corral', 'apache', 'apache'],
 ];
@@ -47,27 +47,7 @@ describeWith('an ensemble of both kinds', [needsApache, needsCorral], () => {
     ensemble = undefined;
   });
 
-  it.each(COMPOSITIONS)(
-    'of %s, %s and %s replicates, survives the loss of its leader, and takes the lost member back',
-    async (...kinds) => {
-      ensemble = await ProcessEnsemble.start({ kinds, ports: PORTS });
-      const { clientPorts } = ensemble;
-      const apachePorts = clientPorts.filter((_, at) => kinds[at] === 'apache');
-      load = await Load.start(clientPorts, 6, apachePorts);
-      const { told } = load;
-      await eventually('writes are answered', () => told.writes.length > 200);
-      const leader = await ensemble.leader();
-      await ensemble.stopMember(leader, 'SIGKILL');
-      const before = told.writes.length;
-      await eventually('writes are answered again', () => told.writes.length > before + 200, 30_000);
-      await ensemble.startMember(leader);
-      const back = told.writes.length;
-      await eventually('writes go on', () => told.writes.length > back + 100, 30_000);
-      await load.stop();
-      await ensemble.untilServing();
-      expect(await verdictOn(told, ensemble.clientPorts)).toEqual([]);
-    },
-  );
+  leaderLossSuite(COMPOSITIONS);
 
   it.each([
     ['Corral leads', ['apache', 'corral', 'corral'] as const],

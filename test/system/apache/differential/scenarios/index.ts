@@ -14,18 +14,23 @@ import { expiryScenarios, sessionScenarios } from './sessions.js';
 import { watchScenarios } from './watches.js';
 import { refusedWordScenarios, wordScenarios } from './words.js';
 
-/** Every group is played on a fresh server of each kind. */
-export const groups: readonly ScenarioGroup[] = [
+/** CI compares these groups. */
+export const essentialGroups: readonly ScenarioGroup[] = [
   {
     name: 'every operation',
     configLines: ['extendedTypesEnabled=false'],
     scenarios: [...createScenarios, ...dataScenarios, ...watchScenarios, ...multiScenarios, ...accessScenarios],
   },
+  { name: 'defaults', scenarios: [...sessionScenarios, ...frameScenarios, ...ttlDefaultScenarios] },
+  { name: 'short ticks', configLines: ['tickTime=200', 'maxSessionTimeout=40000'], scenarios: expiryScenarios },
+];
+
+/** Every group is played on a fresh server of each kind. */
+export const groups: readonly ScenarioGroup[] = [
+  ...essentialGroups,
   { name: 'requests at random', scenarios: randomScenarios },
   { name: 'requests with changed bytes', configLines: ['extendedTypesEnabled=false'], scenarios: mutationScenarios },
-  { name: 'defaults', scenarios: [...sessionScenarios, ...frameScenarios, ...ttlDefaultScenarios] },
   { name: 'TTL nodes off', configLines: ['extendedTypesEnabled=false'], scenarios: ttlOffScenarios },
-  { name: 'short ticks', configLines: ['tickTime=200', 'maxSessionTimeout=40000'], scenarios: expiryScenarios },
   {
     name: 'TTL nodes and containers',
     configLines: ['extendedTypesEnabled=true'],
