@@ -2,7 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Clock, systemClock as clock, type WallClock } from './legacy/clock-option.js';
 import { limits as currentLimits } from './limits.js';
-import { checkProfiledScope, type Scope, type Target } from './names.js';
+import type { Target } from './legacy/target.js';
+import { checkProfiledScope, type Scope } from './names.js';
 import type { InstanceIdentity } from './rollout/spec.js';
 import type { Acknowledgement, SessionlessSubscriber } from './sessionless/hosted-record.js';
 import { SessionlessSubscribers } from './sessionless/sessionless-subscribers.js';
@@ -63,9 +64,11 @@ export {
   describeScope,
   /** @deprecated Not part of the documented API. */
   documentId,
+} from './names.js';
+export {
   /** @deprecated Use `Scope`, and the option `profiles`. */
   type Target,
-} from './names.js';
+} from './legacy/target.js';
 export {
   /** @deprecated Not part of the documented API. */
   RolloutController,

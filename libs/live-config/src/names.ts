@@ -1,4 +1,5 @@
 import { InvalidInputError, TooLargeError } from './errors.js';
+import type { Target } from './legacy/target.js';
 import { limits } from './limits.js';
 
 /*
@@ -21,13 +22,6 @@ export interface Scope {
 export interface ProfiledScope extends Scope {
   readonly application: string;
   readonly profiles: readonly string[];
-}
-
-/** A scope that carries its profiles, as release 0.1.0a takes it. */
-export interface Target {
-  readonly namespace: string;
-  readonly application: string;
-  readonly profiles?: readonly string[];
 }
 
 /** A document within a scope. */

@@ -17,8 +17,8 @@ import {
   type DocumentKey,
   documentId,
   type Scope,
-  type Target,
 } from '../names.js';
+import type { Target } from '../legacy/target.js';
 import { checkOptionNames } from '../option-names.js';
 import { preflightChanges } from './publishing/preflight-changes.js';
 import { rollBackInEmergency, type RollbackMaker, rollBackTo } from './publishing/rollbacks.js';

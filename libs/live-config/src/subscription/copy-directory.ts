@@ -1,51 +1,11 @@
-import { offLoop } from '@corral/client/internal';
-import { decodeRecord } from '@corral/primitives';
 import { FileCopy } from '@corral/recipes/internal';
-import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { IntegrityError } from '../errors.js';
+import { withJsonCopy } from '../legacy/json-copy.js';
 import type { ProfiledScope } from '../names.js';
-import type { ConfigTree } from '../values/tree.js';
-import type { EffectiveState } from './effective-snapshot.js';
-import { encodeCopy } from './local-copy.js';
 import type { LocalCopyStore } from './types.js';
 
-/** The file of a scope in a directory of local copies. Release 0.1.0 wrote what came from a platform to a `.json` file beside it. */
+/** The file of a scope in a directory of local copies. */
 export function copyIn(directory: string, scope: ProfiledScope): LocalCopyStore {
   const name = join(directory, [scope.namespace, scope.application, ...scope.profiles].join('+'));
-  const file = new FileCopy(`${name}.copy`);
-  const legacy = `${name}.json`;
-  return {
-    name: file.name,
-    read: async () => {
-      const savedAtMs = await changedAtMs(legacy);
-      if (savedAtMs <= (await changedAtMs(file.name))) return file.read();
-      return encodeCopy({ state: await readLegacy(legacy), savedAtMs }, scope, undefined);
-    },
-    write: async (bytes) => {
-      await file.write(bytes);
-      // The old file is deleted, because it holds decrypted secrets and nothing would update it.
-      await rm(legacy, { force: true });
-    },
-  };
-}
-
-const changedAtMs = async (path: string): Promise<number> =>
-  (await stat(path).catch(() => undefined))?.mtimeMs ?? -Infinity;
-
-async function readLegacy(path: string): Promise<EffectiveState> {
-  type Legacy = { value?: { revision?: unknown; values?: ConfigTree; documents?: ConfigTree } };
-  const { documents, revision, values } = decodeRecord<Legacy>(await offLoop(readFile(path, 'utf8')))?.value ?? {};
-  if (typeof revision !== 'string' || !values || !documents) throw new IntegrityError(path, 'is damaged');
-  const [release = 0, defaultsRelease = 0] = revision.split('.').map(Number);
-  return {
-    release,
-    defaultsRelease,
-    values,
-    documents: Object.entries(documents).map(([name, value]) =>
-      typeof value === 'string'
-        ? { name, format: 'text', content: value, value }
-        : { name, format: 'json', content: JSON.stringify(value), value },
-    ),
-  };
+  return withJsonCopy(new FileCopy(`${name}.copy`), `${name}.json`, scope);
 }

@@ -2,7 +2,7 @@ import type { Clock } from '../legacy/clock-option.js';
 import type { Logger } from '@corral/primitives';
 import type { EffectiveConfig } from '../documents.js';
 import type { KeyRing } from '../encryption/key-ring.js';
-import type { Target } from '../names.js';
+import type { Target } from '../legacy/target.js';
 import type { ConfigValue } from '../values/tree.js';
 
 /**

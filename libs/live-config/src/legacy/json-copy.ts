@@ -1,0 +1,46 @@
+import { offLoop } from '@corral/client/internal';
+import { decodeRecord } from '@corral/primitives';
+import { readFile, rm, stat } from 'node:fs/promises';
+import { IntegrityError } from '../errors.js';
+import type { ProfiledScope } from '../names.js';
+import type { EffectiveState } from '../subscription/effective-snapshot.js';
+import { encodeCopy } from '../subscription/local-copy.js';
+import type { LocalCopyStore } from '../subscription/types.js';
+import type { ConfigTree } from '../values/tree.js';
+
+/** Release 0.1.0 saved what came from a platform in a JSON file. The returned store reads that file while it is newer than `file`. */
+export function withJsonCopy(file: LocalCopyStore, legacy: string, scope: ProfiledScope): LocalCopyStore {
+  return {
+    name: file.name,
+    read: async () => {
+      const savedAtMs = await changedAtMs(legacy);
+      if (savedAtMs <= (await changedAtMs(file.name))) return file.read();
+      return encodeCopy({ state: await readLegacy(legacy), savedAtMs }, scope, undefined);
+    },
+    write: async (bytes) => {
+      await file.write(bytes);
+      // The old file is deleted, because it holds decrypted secrets and nothing would update it.
+      await rm(legacy, { force: true });
+    },
+  };
+}
+
+const changedAtMs = async (path: string): Promise<number> =>
+  (await stat(path).catch(() => undefined))?.mtimeMs ?? -Infinity;
+
+async function readLegacy(path: string): Promise<EffectiveState> {
+  type Legacy = { value?: { revision?: unknown; values?: ConfigTree; documents?: ConfigTree } };
+  const { documents, revision, values } = decodeRecord<Legacy>(await offLoop(readFile(path, 'utf8')))?.value ?? {};
+  if (typeof revision !== 'string' || !values || !documents) throw new IntegrityError(path, 'is damaged');
+  const [release = 0, defaultsRelease = 0] = revision.split('.').map(Number);
+  return {
+    release,
+    defaultsRelease,
+    values,
+    documents: Object.entries(documents).map(([name, value]) =>
+      typeof value === 'string'
+        ? { name, format: 'text', content: value, value }
+        : { name, format: 'json', content: JSON.stringify(value), value },
+    ),
+  };
+}
