@@ -1,5 +1,4 @@
 import { type MultiOperation, ops } from '@corral/client';
-import type { Stat } from '@corral/model';
 import { type EncodedContent, splitContent } from '../layout/content.js';
 import type { ScopePaths } from '../layout/paths.js';
 import { type ConfigClient, withSignal } from './client-port.js';
@@ -11,8 +10,6 @@ const CREATE_BYTES = 512;
 
 export interface ContentOptions {
   readonly roomBytes: number;
-  /** Stats by path that were read earlier. If they are outdated, the operations fail. */
-  readonly known: ReadonlyMap<string, Stat | undefined> | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -24,14 +21,10 @@ export async function prepareContents(
   client: ConfigClient,
   paths: ScopePaths,
   contents: readonly EncodedContent[],
-  { known, roomBytes, signal }: ContentOptions,
+  { roomBytes, signal }: ContentOptions,
 ): Promise<MultiOperation[]> {
   const byPath = [...new Map(contents.map((content) => [`${paths.contents}/${content.ref.hash}`, content]))];
-  const stats = await Promise.all(
-    byPath.map(async ([path]) =>
-      known?.has(path) === true ? known.get(path) : client.exists(path, withSignal(signal)),
-    ),
-  );
+  const stats = await Promise.all(byPath.map(([path]) => client.exists(path, withSignal(signal))));
   const operations: MultiOperation[] = [];
   let bytesLeft = roomBytes;
   for (const [index, [path, content]] of byPath.entries()) {

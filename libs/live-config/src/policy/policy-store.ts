@@ -1,4 +1,4 @@
-import { type MultiOperation, ops, type Znode } from '@corral/client';
+import type { Znode } from '@corral/client';
 import { decodeRecord, encodeRecord, newerRecordError } from '@corral/primitives';
 import { type ConfigClient, withSignal } from '../ensemble/client-port.js';
 import { createIfAbsent, ensureZnode } from '../ensemble/ensure-znodes.js';
@@ -24,8 +24,9 @@ export class PolicyStore {
 
   /** Syncs, and then reads a policy. A damaged policy stops all releases, because it may have required approval. @throws IntegrityError */
   async read(namespace: string, signal?: AbortSignal): Promise<NamespacePolicy> {
-    await this.#client.sync(`${this.#home}/${namespace}`, withSignal(signal));
-    return this.readLocal(namespace, signal);
+    const path = `${this.#home}/${namespace}`;
+    await this.#client.sync(path, withSignal(signal));
+    return policyIn(await this.#client.getOrUndefined(path, withSignal(signal)), path);
   }
 
   /** Works like `read`, and also reads the fields that an ordinary release does not need. @throws IntegrityError */
@@ -44,31 +45,6 @@ export class PolicyStore {
   async readEnvironmentKeys(namespace: string, signal?: AbortSignal): Promise<readonly string[]> {
     const path = `${this.#home}/${namespace}/${ENVIRONMENT_KEYS}`;
     return policyIn(await this.#client.getOrUndefined(path, withSignal(signal)), path).environmentKeys ?? [];
-  }
-
-  /** Reads a policy as the connected member has it, for a caller that has already synced. @throws IntegrityError */
-  async readLocal(namespace: string, signal?: AbortSignal): Promise<NamespacePolicy> {
-    const path = `${this.#home}/${namespace}`;
-    return policyIn(await this.#client.getOrUndefined(path, withSignal(signal)), path);
-  }
-
-  /**
-   * Reads a policy as the connected member has it. The returned checks make a multi fail if the leader has a different policy. @throws
-   * IntegrityError
-   */
-  async readWithChecks(
-    namespace: string,
-    signal?: AbortSignal,
-  ): Promise<{ policy: NamespacePolicy; checks: MultiOperation[] }> {
-    const path = `${this.#home}/${namespace}`;
-    const [home, znode] = await Promise.all([
-      this.#client.exists(this.#home, withSignal(signal)),
-      this.#client.getOrUndefined(path, withSignal(signal)),
-    ]);
-    if (home === undefined) return { policy: NO_POLICY, checks: checkAbsent(this.#home) };
-    if (znode === undefined) return { policy: NO_POLICY, checks: checkAbsent(path) };
-    const checks = [ops.check(this.#home, home.version), ops.check(path, znode.stat.version)];
-    return { policy: policyIn(znode, path), checks };
   }
 
   async write(
@@ -95,8 +71,7 @@ export class PolicyStore {
     const path = `${this.#home}/${namespace}`;
     const data = Buffer.from(encodeRecord(withStrategies(policy, encodeStages)));
     await ensureZnode(this.#client, this.#home, signal);
-    // The version of the parent is raised too. A policy that was deleted by hand starts at version 0 again, so its own version cannot tell
-    // it from the old one.
+    // Publishers of 0.4.0 check the version of the parent, because a policy that was deleted by hand starts at version 0 again.
     await this.#client.set(this.#home, Buffer.alloc(0), withSignal(signal));
     if (await createIfAbsent(this.#client, path, data, signal)) return;
     const there = await this.#client.getOrUndefined(path, withSignal(signal));
@@ -105,12 +80,6 @@ export class PolicyStore {
     await this.#client.set(path, data, withSignal(signal));
   }
 }
-
-/**
- * ZooKeeper has no operation that checks that a znode is absent, so this creates and deletes it. A placeholder would leave a znode with the
- * publisher's ACL behind.
- */
-const checkAbsent = (path: string): MultiOperation[] => [ops.create(path), ops.delete(path)];
 
 /** Converts the strategies of a policy. A damaged record is passed through, so that `checkPolicy` can report it. */
 function withStrategies(policy: NamespacePolicy, convert: (spec: RolloutSpec) => RolloutSpec): NamespacePolicy {

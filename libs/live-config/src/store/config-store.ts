@@ -133,7 +133,6 @@ export class ConfigStore {
     this.#clock = clock;
     this.#author = author;
     this.#maker = new Publisher({
-      client,
       reader,
       publisher: new ReleaseWriter(client, reader, clock),
       check: new ReleaseCheck({ client, reader, keys, ...checks }),

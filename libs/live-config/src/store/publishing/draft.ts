@@ -9,10 +9,8 @@ import { ENCRYPT_MARK, type EncryptableDocument } from '../../encryption/encrypt
 import { isEncrypted, MASK } from '../../encryption/encrypted-value.js';
 import { InvalidInputError, NotFoundError, TooLargeError } from '../../errors.js';
 import { isLarge, parseInBackground, textCache, valueCache } from '../../ensemble/content-cache.js';
-import type { CurrentZnode } from '../../ensemble/scope-reader.js';
 import { parseNewContent } from '../../formats/parse.js';
 import { type EncodedContent, encodeLargeContent } from '../../layout/content.js';
-import type { CurrentRelease } from '../../layout/current-release.js';
 import type { DocumentEntry, ReleaseRecord } from '../../layout/record.js';
 import { limits } from '../../limits.js';
 import { checkDocumentKey, documentId, type Scope } from '../../names.js';
@@ -38,15 +36,8 @@ export interface Draft {
   readonly sources?: readonly number[];
 }
 
-/** What has been read ahead of a release, and saves its builder from reading it. */
-export interface AtHand {
-  /** The contents that ride along in the scope's current release. */
-  readonly inline: CurrentRelease['inline'];
-  readonly defaults: CurrentZnode | undefined;
-}
-
 /** Makes the draft from the release that it follows. Called again when another client released first. */
-export type DraftBuilder = (base: ReleaseRecord, atHand?: AtHand) => Draft | Promise<Draft>;
+export type DraftBuilder = (base: ReleaseRecord) => Draft | Promise<Draft>;
 
 /** A document that was checked, encrypted and encoded: it does not depend on the release it goes into. */
 export interface PreparedWrite {

@@ -5,13 +5,13 @@ import { limits } from '../../limits.js';
 import { describeRecord, type ReleaseRecord } from '../../layout/record.js';
 import { checkText, describeScope, type Scope } from '../../names.js';
 import { type NamespacePolicy, NO_POLICY, rolloutUnder } from '../../policy/policy.js';
+import type { PolicyStore } from '../../policy/policy-store.js';
 import type { ProposalStore } from '../../policy/proposal-store.js';
 import { type AudienceSources, readAudience } from '../../rollout/read-audience.js';
 import { checkRolloutSpec } from '../../rollout/spec.js';
 import type { Collector } from '../maintenance/collector.js';
 import type { Draft, DraftBuilder } from './draft.js';
-import { readAhead, type ReadAheadSources } from './read-ahead.js';
-import type { Attempts, Commit, LocalValidation, ReleaseWriter } from './release-writer.js';
+import type { Commit, ReleaseWriter } from './release-writer.js';
 import type { CheckCall, ReleaseCheck } from './release-check.js';
 import { checkRelease } from '../reading/release-history.js';
 import { checkWait, type Subscribers } from '../subscribers/subscribers.js';
@@ -23,7 +23,8 @@ import { previousRelease } from '../reading/withdrawals.js';
 /** The publisher runs the collector once in this many releases, so that a scope stays bounded even where no controller runs. */
 const COLLECT_EVERY = 20;
 
-export interface PublisherInputs extends ReadAheadSources, AudienceSources {
+export interface PublisherInputs extends AudienceSources {
+  readonly policies: PolicyStore;
   readonly publisher: ReleaseWriter;
   readonly check: ReleaseCheck;
   readonly collector: Collector;
@@ -49,8 +50,6 @@ export interface ReleaseOptions extends RollbackOptions {
   readonly comment: string;
   /** The release that a rollback repeats. */
   readonly repeats?: ReleaseRecord | undefined;
-  /** The contents that the draft will probably have. With them, the release does not wait for a sync. */
-  readonly contentHashes?: readonly string[];
   /** The remaining time for parsing and validation. */
   readonly budget?: TimeBudget;
   /** If true, everything is checked and nothing is written. */
@@ -92,7 +91,7 @@ export class Publisher {
     const checkedWait = wait === undefined ? undefined : checkWait(wait);
     const call: CheckCall = { signal, budget, warnings: new Set() };
     const commit = this.#commitOf(scope, make, touches, options, call);
-    const { record, staging } = await this.#release(commit, options, call);
+    const { record, staging } = await this.#release(commit, options);
     const { groups, strategySkipped } = staging;
     const notes = { ...(strategySkipped && { strategySkipped }), ...(groups && { groups }) };
     const warnings = [...call.warnings, ...staging.warnings];
@@ -141,37 +140,9 @@ export class Publisher {
     };
   }
 
-  /**
-   * Tries first with the state that the connected member has. That state may be outdated, so only a success is taken from it, and any other
-   * outcome is decided after a sync.
-   */
-  async #release(commit: Commit, options: ReleaseOptions, call: CheckCall): Promise<Made> {
-    const { check, policies, publisher } = this.#in;
-    const { scope, signal } = commit;
-    const attempts = publisher.begin();
-    if (options.isEmergency === true) return this.#releaseUnder(NO_POLICY, commit, options, attempts);
-    if (!canReadAhead(scope, options)) {
-      return this.#releaseUnder(await policies.read(scope.namespace, signal), commit, options, attempts);
-    }
-    const ahead = readAhead(this.#in, scope, options.contentHashes, signal);
-    const view = await ahead.view;
-    if (view !== undefined && !view.policy.requireApproval && view.policy.requiredStrategy === undefined) {
-      // This attempt gets a copy of the budget, because if it fails, the next one needs the whole time to reach its own verdict.
-      const validate: LocalValidation = (record, draft) =>
-        check.checkAgainst(view.defaults, { scope, record, draft }, { ...call, budget: { ...call.budget } });
-      const record = await publisher.commitFrom(view, commit, validate, attempts);
-      if (record !== undefined) return { record, staging: AT_ONCE };
-    }
-    await ahead.synced;
-    return this.#releaseUnder(await policies.readLocal(scope.namespace, signal), commit, options, attempts);
-  }
-
-  async #releaseUnder(
-    policy: NamespacePolicy,
-    unstaged: Commit,
-    options: ReleaseOptions,
-    attempts: Attempts,
-  ): Promise<Made> {
+  async #release(unstaged: Commit, options: ReleaseOptions): Promise<Made> {
+    const { scope, signal } = unstaged;
+    const policy = options.isEmergency === true ? NO_POLICY : await this.#in.policies.read(scope.namespace, signal);
     const rollout = rolloutUnder(policy, options);
     if (options.rollout !== undefined) checkRolloutSpec(options.rollout, this.#in.gates);
     let staging = AT_ONCE;
@@ -183,7 +154,7 @@ export class Publisher {
     const commit = { ...unstaged, stage };
     const needsApproval = policy.requireApproval && options.approval === undefined && commit.isRehearsal !== true;
     if (needsApproval) return this.#propose(commit, options);
-    const record = await this.#in.publisher.commit(commit, attempts);
+    const record = await this.#in.publisher.commit(commit);
     return { record, staging };
   }
 
@@ -262,19 +233,6 @@ export class Publisher {
       this.#in.logger('warn', 'failed to collect old releases', fields);
     }
   }
-}
-
-/**
- * Whether a release can be tried without a sync, which requires that its transaction checks all its reads. A rehearsal has no transaction.
- * Stages depend on the list of subscribers, and the defaults on the list of applications, and no transaction can check those.
- */
-function canReadAhead(
-  { application }: Scope,
-  options: ReleaseOptions,
-): options is ReleaseOptions & { readonly contentHashes: readonly string[] } {
-  const { contentHashes, isRehearsal, rollout, strategy } = options;
-  const isStaged = rollout !== undefined || strategy !== undefined;
-  return contentHashes !== undefined && application !== undefined && isRehearsal !== true && !isStaged;
 }
 
 const checkSource = ({ commit, plan }: ReleaseSource): ReleaseSource => ({

@@ -59,7 +59,6 @@ export async function releaseChanges(
   }
   if (changes.length + schemas.length === 0) throw new InvalidInputError('changes', 'must hold a change');
   const touches = changes.map(({ id }) => id);
-  const contentHashes = changes.flatMap(({ entry }) => entry?.content.hash ?? []);
   const note = {
     ...request,
     expectedRelease: (edited ?? request).expectedRelease,
@@ -73,9 +72,9 @@ export async function releaseChanges(
     ...emergencyOf(request),
   };
   let warnings: string[] = [];
-  const build: DraftBuilder = async (base, atHand) => {
-    const secrets = { scope, keys, reader, signal, inline: atHand?.inline };
-    const inherited = await readInherited(secrets, atHand?.defaults);
+  const build: DraftBuilder = async (base) => {
+    const secrets = { scope, keys, reader, signal };
+    const inherited = await readInherited(secrets);
     const kept = await keepSecrets(changes, base, inherited, secrets);
     warnings = kept.flatMap((change) => (change.entry === undefined ? [] : change.warnings));
     warnings.push(...(edited?.warnings ?? []), ...emptiedDocuments(request.changes, base));
@@ -91,7 +90,7 @@ export async function releaseChanges(
     }
     return draft;
   };
-  const result = await publisher.make(scope, build, touches, { ...note, contentHashes });
+  const result = await publisher.make(scope, build, touches, note);
   return warnings.length === 0 ? result : { ...result, warnings: [...new Set(warnings), ...(result.warnings ?? [])] };
 }
 

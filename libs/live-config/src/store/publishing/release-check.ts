@@ -2,7 +2,7 @@ import type { TimeBudget } from '../../background/run-in-background.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import { type ConfigClient, withSignal } from '../../ensemble/client-port.js';
 import { childrenOf } from '../../ensemble/ensure-znodes.js';
-import type { CurrentZnode, ScopeReader } from '../../ensemble/scope-reader.js';
+import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import type { LevelDocument } from '../../effective.js';
 import { decodeContent } from '../../layout/content.js';
 import { isApplicationNode, partsOfAckName } from '../../layout/paths.js';
@@ -79,30 +79,6 @@ export class ReleaseCheck {
     return [precondition];
   }
 
-  /**
-   * As `check` for an application, against defaults that may be outdated. Returns `undefined` if the verdict depends on something that no
-   * transaction can check: on the profiles of the live subscribers, or on what a validator reads.
-   */
-  async checkAgainst(
-    defaultsZnode: CurrentZnode | undefined,
-    { scope, record, draft }: { readonly scope: Scope; readonly record: ReleaseRecord; readonly draft: Draft },
-    call: CheckCall,
-  ): Promise<readonly Precondition[] | undefined> {
-    if (!this.#hasChecks(scope, record)) return [];
-    if (defaultsZnode === undefined || this.#validatorsOf(scope).length > 0) return undefined;
-    const { signal } = call;
-    const defaultsScope = { namespace: scope.namespace };
-    const { precondition, ...current } = await this.#releaseIn(defaultsScope, defaultsZnode, signal);
-    if ([...record.documents, ...current.record.documents].some(({ profile }) => profile !== undefined))
-      return undefined;
-    const inline = inlineOf(draft);
-    const proposed = await this.#state(scope, record, inline, signal);
-    const defaults = await this.#state(defaultsScope, current.record, current.inline, signal);
-    // Without documents of profiles, all subscribers see the same.
-    await this.#validate([defaults, proposed], proposed, inline, call, []);
-    return [precondition];
-  }
-
   async #checkDefaults(
     scope: Scope,
     record: ReleaseRecord,
@@ -148,10 +124,9 @@ export class ReleaseCheck {
     judged: ScopeState,
     inline: CurrentRelease['inline'],
     { signal, budget, warnings }: CheckCall,
-    ackNames?: readonly string[],
   ): Promise<void> {
     const { client, reader } = this.#in;
-    const acks = ackNames ?? (await childrenOf(client, reader.paths(judged.scope).acks, signal));
+    const acks = await childrenOf(client, reader.paths(judged.scope).acks, signal);
     const documents = states.flatMap((state) => state.documents);
     const proposal = {
       release: judged.scope.application === undefined ? 0 : judged.record.release,
@@ -190,15 +165,8 @@ export class ReleaseCheck {
   }
 
   async #current(scope: Scope, signal: AbortSignal | undefined): Promise<OtherRelease> {
-    return this.#releaseIn(scope, await this.#in.reader.current(scope, signal), signal);
-  }
-
-  async #releaseIn(
-    scope: Scope,
-    { current, version }: CurrentZnode,
-    signal: AbortSignal | undefined,
-  ): Promise<OtherRelease> {
     const { reader } = this.#in;
+    const { current, version } = await reader.current(scope, signal);
     const record = await reader.record(scope, current.stable, current.inline, signal);
     return { record, inline: current.inline, precondition: { path: reader.paths(scope).current, version } };
   }

@@ -23,7 +23,6 @@ import { describeScope, type Scope } from '../../names.js';
 import { abortRollout, type RolloutState } from '../../rollout/state.js';
 import { changesBetween, type Draft, type DraftBuilder } from './draft.js';
 import { operationOf, type Precondition, withinJointSize } from './precondition.js';
-import type { LocalView } from './read-ahead.js';
 import { ScopeIndex } from '../maintenance/scope-index.js';
 import type { ReleaseOrigin } from '../types.js';
 
@@ -66,7 +65,7 @@ export interface Commit {
 }
 
 /** What the attempts of one release share. */
-export interface Attempts {
+interface Attempts {
   readonly id: string;
   readonly createdAtMs: number;
   /** The release numbers with which a multi has been sent. */
@@ -85,12 +84,6 @@ interface CheckedRelease {
   /** The release shares its multi with others, so it leaves them the room that its contents would take. */
   readonly isJoint?: true;
 }
-
-/**
- * Works like `Commit.validate`, but reads nothing that the preconditions would leave unchecked. It returns `undefined` if that is
- * impossible.
- */
-export type LocalValidation = (record: ReleaseRecord, draft: Draft) => Promise<readonly Precondition[] | undefined>;
 
 /**
  * Writes releases. The order of the writes makes a release atomic. Large contents come first, while nothing refers to them. Then one multi
@@ -112,61 +105,13 @@ export class ReleaseWriter {
     this.#removed = new ScopeIndex(client, removedPath(reader.root));
   }
 
-  begin(): Attempts {
+  #begin(): Attempts {
     return { id: this.#client.lifetime.host.newId(), createdAtMs: this.#clock.wallClockMs(), tried: new Set() };
   }
 
-  /**
-   * Makes one attempt from a view that may be outdated, with a multi that checks everything the attempt relied on. If nothing was released,
-   * it returns `undefined` without a reason, because the reason may be outdated too. `commit` then finds the true one.
-   * @throws FencedError; or if the outcome is unknown
-   */
-  async commitFrom(
-    view: LocalView,
-    commit: Commit,
-    validate: LocalValidation,
-    attempts: Attempts,
-  ): Promise<ReleaseRecord | undefined> {
-    const { scope, signal } = commit;
-    const prepared = await this.#prepareFrom(view, commit, validate, attempts).catch(() => undefined);
-    if (prepared === undefined) return undefined;
-    const { base, operations, record } = prepared;
-    attempts.tried.add(record.release);
-    try {
-      await this.#client.multi(operations, { ...withSignal(signal), fence: commit.fence });
-      return record;
-    } catch (error) {
-      // A multi that was denied also falls back to `commit`, because ACLs may confine a publisher to its namespace, and the policy is
-      // outside of it.
-      if (!(error instanceof MultiError) && !isConnectionLost(error)) throw error;
-      if (await view.wasCurrent()) attempts.firstBase = base;
-      if (!isConnectionLost(error)) return undefined;
-    }
-    // The outcome is settled before the policy is read again, because a release that was made must not become a proposal as well.
-    await this.#reader.sync(scope, signal);
-    return this.#findMade(scope, attempts, signal);
-  }
-
-  async #prepareFrom(
-    view: LocalView,
-    commit: Commit,
-    validate: LocalValidation,
-    attempts: Attempts,
-  ): Promise<{ base: ReleaseRecord; record: ReleaseRecord; operations: MultiOperation[] } | undefined> {
-    const { from } = view;
-    const base = await this.#baseOf(commit, from.current);
-    checkBase(commit, from.current, undefined, base);
-    const draft = await commit.make(base, { inline: from.current.inline, defaults: view.defaults });
-    const record = recordOf(commit, draft, { base, current: from.current }, from.current.lastRelease + 1, attempts);
-    const validated = await validate(record, draft);
-    if (validated === undefined) return undefined;
-    const preconditions = [...(view.defaultsCheck === undefined ? [] : [view.defaultsCheck]), ...validated];
-    const operations = await this.#operations(commit, { draft, record, from, preconditions }, view);
-    return operations && { base, record, operations };
-  }
-
   /** @throws ConflictError | RolloutActiveError | FencedError, and what `make` and `validate` throw; then nothing was released. */
-  async commit(commit: Commit, attempts = this.begin()): Promise<ReleaseRecord> {
+  async commit(commit: Commit): Promise<ReleaseRecord> {
+    const attempts = this.#begin();
     const { scope, signal } = commit;
     for (let attempt = 0; ; attempt += 1) {
       // The connected member may lag behind, and would then show an outdated current release.
@@ -194,7 +139,7 @@ export class ReleaseWriter {
   ): Promise<ReleaseRecord[]> {
     const first = commits[0]!;
     const { signal } = first;
-    const parts = commits.map((commit) => ({ commit, attempts: this.begin() }));
+    const parts = commits.map((commit) => ({ commit, attempts: this.#begin() }));
     for (let attempt = 0; ; attempt += 1) {
       await this.#reader.sync(first.scope, signal);
       const currents = await Promise.all(commits.map(({ scope }) => this.#reader.current(scope, signal)));
@@ -347,7 +292,6 @@ export class ReleaseWriter {
   async #operations(
     commit: Commit,
     { draft, from, isJoint, preconditions, record, rollout }: CheckedRelease,
-    view?: LocalView,
   ): Promise<MultiOperation[] | undefined> {
     const { scope, signal } = commit;
     const paths = this.#reader.paths(scope);
@@ -357,18 +301,16 @@ export class ReleaseWriter {
     const next = nextCurrentRelease(rollout, from.current, record, draft, encoded);
     const writes = currentReleaseWrites(paths, isJoint ? { ...next, inline: {} } : next, from.version);
     const sizeBytes = checkedSize(writes, encoded);
-    if (view === undefined) await ensureScope(this.#client, paths, signal);
+    await ensureScope(this.#client, paths, signal);
     for (const { path, version } of preconditions) {
       if (version === undefined) await ensureZnode(this.#client, parentPath(path), signal);
     }
     const roomBytes = isJoint ? 0 : limits.znodeBytesMax - sizeBytes;
     const contents = await unlessRace(
-      prepareContents(this.#client, paths, draft.contents, { roomBytes, known: view?.contents, signal }),
+      prepareContents(this.#client, paths, draft.contents, { roomBytes, signal }),
     );
     if (contents === undefined) return undefined;
     return [
-      // Only the znode of the acknowledgements needs a check, because the writes below fail if another znode of the scope is missing.
-      ...(view === undefined ? [] : [...view.policyChecks, ops.check(paths.acks, -1)]),
       // These operations fail if the collector has meanwhile removed a content or a release that this one builds on.
       ...contents,
       ...(draft.sources ?? []).map((release) => ops.check(releasePath(paths, release), 0)),

@@ -9,7 +9,7 @@ import { shapeOf } from '../../encryption/list-items.js';
 import type { NamedValue } from '../../encryption/named-values.js';
 import type { SecretHolder } from '../../encryption/secret-rule.js';
 import { hasCode } from '../../ensemble/client-port.js';
-import type { CurrentZnode, ScopeReader } from '../../ensemble/scope-reader.js';
+import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { IntegrityError, KeyMissingError } from '../../errors.js';
 import type { CurrentRelease } from '../../layout/current-release.js';
 import type { DocumentEntry } from '../../layout/record.js';
@@ -50,13 +50,13 @@ export async function readIntact(
   return documents;
 }
 
-/** Returns the documents that an application inherits, including those of a running rollout. `known` saves reading the current release. */
-export async function readInherited(context: SecretsContext, known?: CurrentZnode): Promise<EncryptableDocument[]> {
+/** Returns the documents that an application inherits, including those of a running rollout. */
+export async function readInherited(context: SecretsContext): Promise<EncryptableDocument[]> {
   const { reader, signal } = context;
   if (context.scope.application === undefined) return [];
   const scope = { namespace: context.scope.namespace };
   try {
-    const { inline, rollout, stable } = (known ?? (await reader.current(scope, signal))).current;
+    const { inline, rollout, stable } = (await reader.current(scope, signal)).current;
     const records = await Promise.all(
       [rollout?.candidate, stable].map((ref) => reader.record(scope, ref, inline, signal)),
     );

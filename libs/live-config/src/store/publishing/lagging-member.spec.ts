@@ -1,9 +1,9 @@
-/** A release is built from what its member knows, without waiting for a sync. That member may lag. */
+/** A release obeys everything that was acknowledged before it began, although its member may lag. */
 import { client, stage, store } from '../../store-stage.fake.js';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { type Client, ConnectionLossError } from '@corral/client';
-import { OpCode, Perms } from '@corral/model';
-import { ConfigStage, intercept, SCOPE } from '../../config-stage.fake.js';
+import { Perms } from '@corral/model';
+import { intercept, SCOPE } from '../../config-stage.fake.js';
 import { KeyRing } from '../../encryption/key-ring.js';
 import { ApprovalRequiredError, RolloutActiveError, ValidationError } from '../../errors.js';
 import { CALLER } from '../../policy/identity.js';
@@ -53,28 +53,6 @@ async function publishBehind(
   }
 }
 
-it.each<[string, (own: ConfigStore) => Promise<unknown>]>([
-  ['no policy at all', () => Promise.resolve()],
-  ['a policy of another namespace', (own) => own.setPolicy('other', { requireApproval: true })],
-  ['a policy', (own) => own.setPolicy('shop', { strategies: { canary: CANARY } })],
-  ['a schema', (own) => own.setSchema(SCOPE, 'main', SMALL)],
-])('waits for a quorum once with %s: each time is a round trip between regions', async (_title, prepare) => {
-  const requests: OpCode[] = [];
-  const own = new ConfigStage({ onRequest: (type) => void requests.push(type) });
-  const connected = await own.client();
-  await own.publish(own.store(connected), 'a: 1');
-  await own.run(prepare(own.store(connected)));
-  await own.publish(own.store(connected), 'a: 2');
-  const neverSynced = intercept(connected, 'sync', (sync) => sync().then(() => new Promise(() => undefined)));
-  // New contents, and contents that an earlier release has stored.
-  for (const content of ['a: 3', 'a: 1']) {
-    requests.length = 0;
-    await own.publish(own.store(neverSynced), content);
-    // The one read behind the sync is not awaited. Any other would wait for a quorum.
-    expect(requests.slice(requests.indexOf(OpCode.sync))).toEqual([OpCode.sync, OpCode.exists, OpCode.multi]);
-  }
-});
-
 describe('a release at a follower that lags', () => {
   const requireApproval = () => prompt.setPolicy('shop', { requireApproval: true });
 
@@ -87,17 +65,6 @@ describe('a release at a follower that lags', () => {
     const published = publishBehind('_policies/shop', requireApproval, request('a: 2'));
     await expect(published).rejects.toThrow(ApprovalRequiredError);
     expect(await values()).toEqual({ a: 1 });
-  });
-
-  it('obeys a policy that was deleted and set again, and so has its old version', async () => {
-    await stage.run(prompt.setPolicy('shop', {}));
-    const home = await stage.run(client.exists(`${ROOT}/_policies`));
-    const policy = await stage.run(client.get(`${ROOT}/_policies/shop`));
-    await stage.run(promptClient.delete(`${ROOT}/_policies/shop`).then(requireApproval));
-    // The follower does not lag by that many writes, so its first two answers are replayed.
-    const once = (stale: unknown[]) => async (call: () => Promise<unknown>) => stale.pop() ?? call();
-    const behind = intercept(intercept(client, 'exists', once([home])), 'getOrUndefined', once([policy]));
-    await expect(stage.run(stage.store(behind).publish(request('a: 2')))).rejects.toThrow(ApprovalRequiredError);
   });
 
   it('is not held for approval by a policy that was lifted', async () => {
@@ -158,11 +125,6 @@ describe('a release at a follower that lags', () => {
     const published = publishBehind(ack, () => promptClient.create(`${ROOT}/${ack}`), request('a: 1'));
     await expect(published).rejects.toThrow(ValidationError);
   });
-});
-
-it('leaves nothing behind by checking that there is no policy', async () => {
-  await stage.publish(store, 'a: 2');
-  expect(await stage.run(client.children(ROOT))).toEqual(['shop']);
 });
 
 it('releases for a publisher that may write only its namespace, and still obeys the policy', async () => {
