@@ -157,7 +157,8 @@ const target = {
   labels: { zone: 'eu' },
 };
 const schemas = { discount: { type: 'object' } };
-const origin = { strategy: 'canary', source: { plan: 'ab12', commit: 'cd34' } };
+const kept = [{ document: 'main', name: 'db.pool', cause: 'rollback', release: 3, outdated: [2] }];
+const origin = { strategy: 'canary', source: { plan: 'ab12', commit: 'cd34', kept } };
 const publish = { changes: [written, deleted], schemas, rollout, wait, ...note };
 
 const pin = { shard: '7', worker: 'w-1', role: 'online' };
@@ -210,7 +211,7 @@ export const everyInput: readonly InputCase[] = [
       { ...publish, fence, ...origin, allowRefusals: true },
       {
         changes: publish.changes,
-        edits: [{ name: 'db.pool', text: '5' }],
+        edits: [{ name: 'db.pool', path: ['db', 'pool'], text: '5', type: 'json' }],
         promotedFrom: 'staging:shop/cart release 7',
       },
       { changes: publish.changes, emergency: 'the database has moved' },
@@ -219,7 +220,7 @@ export const everyInput: readonly InputCase[] = [
   { inputClass: CheckReleaseDto, samples: [{ changes: publish.changes, schemas }] },
   {
     inputClass: PreflightDto,
-    samples: [{ changes: publish.changes, schemas, timeoutMs: 5000, defaults: publish.changes }],
+    samples: [{ changes: publish.changes, schemas, timeoutMs: 5000, defaults: publish.changes, source: origin.source }],
   },
   { inputClass: FenceDto, samples: [fence] },
   {

@@ -25,6 +25,7 @@ export type {
   EndedSubscriber,
   PublishOptions,
   ReleaseInfo,
+  KeptKey,
   ReleaseRequest,
   ReleaseResult,
   ScopeStatus,

@@ -284,7 +284,9 @@ export interface components {
     };
     readonly PortableKeyDto: {
       readonly name: string;
+      readonly path?: readonly string[];
       readonly text: string;
+      readonly isString?: boolean;
       readonly isNumber?: boolean;
       readonly profile?: string;
       readonly isInherited?: boolean;
@@ -338,13 +340,26 @@ export interface components {
     readonly RejectDto: { readonly reason: string };
     readonly KeyEditDto: {
       readonly name: string;
+      readonly path?: readonly string[];
       readonly profile?: string;
       readonly document?: string;
       readonly text?: string;
+      readonly type?: 'json' | 'string';
       readonly isNumber?: boolean;
       readonly unset?: boolean;
     };
-    readonly SourceDto: { readonly plan: string; readonly commit?: string };
+    readonly KeptKeyDto: {
+      readonly document: string;
+      readonly name: string;
+      readonly cause: 'abort' | 'emergency' | 'rollback';
+      readonly release: number;
+      readonly outdated: readonly number[];
+    };
+    readonly SourceDto: {
+      readonly plan: string;
+      readonly commit?: string;
+      readonly kept?: readonly components['schemas']['KeptKeyDto'][];
+    };
     readonly WaitDto: { readonly share?: number; readonly timeoutMs?: number; readonly confirmed?: boolean };
     readonly PublishDto: {
       readonly author?: string;
@@ -381,6 +396,7 @@ export interface components {
       readonly schemas?: { readonly [key: string]: unknown };
       readonly timeoutMs?: number;
       readonly defaults?: readonly components['schemas']['ChangeDto'][];
+      readonly source?: components['schemas']['SourceDto'];
     };
     readonly RollbackDto: {
       readonly author?: string;
@@ -1276,8 +1292,10 @@ export interface components {
     };
     readonly EffectiveKey: {
       readonly name: string;
+      readonly path?: readonly string[];
       readonly text: string;
       readonly isNumber?: boolean;
+      readonly isString?: boolean;
       readonly profile?: string;
       readonly isInherited?: boolean;
       readonly isSecret?: boolean;
@@ -1301,12 +1319,15 @@ export interface components {
       readonly name: string;
       readonly source?: string;
       readonly target?: string;
+      readonly isNestedDifferently?: boolean;
       readonly heldBack?: 'environment' | 'inherited' | 'removal' | 'secret';
       readonly edit: {
         readonly name: string;
+        readonly path?: readonly string[];
         readonly profile?: string;
         readonly document?: string;
         readonly text?: string;
+        readonly type?: 'json' | 'string';
         readonly isNumber?: boolean;
         readonly unset?: boolean;
       };
@@ -1478,7 +1499,17 @@ export interface components {
     };
     readonly Reencryption: { readonly release?: components['schemas']['Release']; readonly strategySkipped?: string };
     readonly Release: {
-      readonly source?: { readonly plan: string; readonly commit?: string };
+      readonly source?: {
+        readonly plan: string;
+        readonly commit?: string;
+        readonly kept?: readonly {
+          readonly document: string;
+          readonly name: string;
+          readonly cause: 'abort' | 'emergency' | 'rollback';
+          readonly release: number;
+          readonly outdated: readonly number[];
+        }[];
+      };
       readonly promotedFrom?: string;
       readonly approvedBy?: string;
       readonly emergency?: true;
@@ -1607,6 +1638,14 @@ export interface components {
       readonly unmanaged: readonly string[];
       readonly outsideEdits: readonly { readonly release: number; readonly author: string; readonly comment: string }[];
       readonly instances: readonly string[];
+      readonly kept?: readonly {
+        readonly document: string;
+        readonly name: string;
+        readonly cause: 'abort' | 'emergency' | 'rollback';
+        readonly release: number;
+        readonly outdated: readonly number[];
+      }[];
+      readonly adopted?: readonly string[];
       readonly held?: string;
       readonly rollingOut?: number;
       readonly errors: readonly string[];

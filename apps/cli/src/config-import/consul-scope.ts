@@ -3,6 +3,7 @@ import {
   describeScope,
   documentId,
   editProperties,
+  editText,
   ENCRYPT_MARK,
   FILE_DOCUMENT,
   isEncrypted,
@@ -14,7 +15,6 @@ import {
   PROPERTIES_DOCUMENT,
   secretId,
   secretNamesOf,
-  setValue,
   textsByName,
 } from '@corral/live-config/internal';
 import { CommandFailedError } from '../command.js';
@@ -98,7 +98,7 @@ export class PresentScope {
     if (format === 'properties') return editProperties(content, new Map(marked));
     return marked.reduce((edited, [name, text]) => {
       try {
-        return setValue(edited, name, JSON.stringify(text), format);
+        return editText(format, edited, [{ name, json: JSON.stringify(text) }]).content;
       } catch (cause) {
         if (!(cause instanceof RangeError)) throw cause;
         const remedy = `begin its value with ${ENCRYPT_MARK} in the export`;

@@ -147,8 +147,8 @@ const releases = (store: ConfigStore, recorded: Recorder): Implementation<Releas
     );
   },
   releaseChoices: async ({ namespace }, { signal }) => choicesUnder(await store.policy(namespace, { signal })),
-  preflight: ({ defaults, timeoutMs, ...request }, { signal }) =>
-    store.preflight(contentOf(request), { defaults: defaults?.map(changeOf), timeoutMs, signal }),
+  preflight: ({ defaults, source, timeoutMs, ...request }, { signal }) =>
+    store.preflight({ ...contentOf(request), source }, { defaults: defaults?.map(changeOf), timeoutMs, signal }),
   history: async ({ before, limit, ...scope }, { signal }) => ({
     releases: await store.history(scope, { before, limit, signal }),
   }),

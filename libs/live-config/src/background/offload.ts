@@ -5,9 +5,12 @@ import { type EncryptableDocument, hasEncryptedValues, mayHaveSecrets } from '..
 import { isEncrypted } from '../encryption/encrypted-value.js';
 import type { EncryptionKey, KeyRing } from '../encryption/key-ring.js';
 import { type NamedValue, namedValuesOf } from '../encryption/named-values.js';
+import { valueCache } from '../ensemble/content-cache.js';
 import { toStoredFormat } from '../formats/convert.js';
+import { sha256 } from '../layout/content.js';
 import { documentId, type Scope } from '../names.js';
 import { isSame, maskedDiff, type StoredPair } from '../plan/masked-diff.js';
+import type { ConfigValue } from '../values/tree.js';
 import { type Pace, workOf } from './pace.js';
 import { budgetOf, runWithin, type TimeBudget } from './run-in-background.js';
 import { REWRITES } from './tasks.js';
@@ -85,6 +88,14 @@ export async function diffInBackground(
   return (await runWithin({ kind: 'diff', before, after }, budgetOf(scope, Infinity), 'diff')) as DocumentDiff[];
 }
 
+/** Returns the values of a document without secrets if they are cached, and if comparing them takes only a few milliseconds. */
+function cachedValueOf(document: EncryptableDocument | undefined): ConfigValue | undefined {
+  if (document === undefined || mayHaveSecrets(document) || workOf('json', document.content) > 2) return undefined;
+  return document.format === 'text'
+    ? undefined
+    : valueCache.get(sha256(Buffer.from(document.content)), document.format);
+}
+
 /** As `maskedDiff`, in a list that is empty if nothing differs. */
 export async function maskedDiffInBackground(
   pair: StoredPair,
@@ -93,6 +104,11 @@ export async function maskedDiffInBackground(
   pace: Pace,
 ): Promise<DocumentDiff[]> {
   if (isSame(...pair)) return [];
+  const [before, after] = pair.map(cachedValueOf);
+  if (before !== undefined && after !== undefined) {
+    await pace.before(workOf('json', pair[0]!.content + pair[1]!.content));
+    return maskedDiff(pair, scope, keys, [before, after]);
+  }
   const work = pair.reduce((sum, one) => sum + (one === undefined ? 0 : rewriteWorkOf({ ...one, format: 'yaml' })), 0);
   await pace.before(work);
   if (work <= 1) return maskedDiff(pair, scope, keys);

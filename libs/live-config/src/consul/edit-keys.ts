@@ -1,5 +1,5 @@
 import type { DocumentChange } from '../documents.js';
-import { editProperties } from '../editing/remove-values.js';
+import { editProperties } from '../editing/properties-edits.js';
 import { ENCRYPT_MARK } from '../encryption/encrypted-document.js';
 import { isEncrypted } from '../encryption/encrypted-value.js';
 import { isLarge, parseInBackground } from '../ensemble/content-cache.js';

@@ -1,6 +1,5 @@
 import { Pace, workOf } from '../background/pace.js';
-import { removeValues, textsByName } from '../editing/remove-values.js';
-import { type SettableFormat, setValue } from '../editing/set-value.js';
+import { editText, type SettableFormat } from '../editing/edit-text.js';
 import { ENCRYPT_MARK, hasEncryptedValues } from '../encryption/encrypted-document.js';
 import { isEncrypted } from '../encryption/encrypted-value.js';
 import { describeScope, type DocumentKey, documentId } from '../names.js';
@@ -11,7 +10,7 @@ import { type KeySchemas, literalOf } from './key-schemas.js';
 import { FILE_DOCUMENT, isPlainText, type KeyValue } from './key-table.js';
 import type { KeyOrigin } from './native-keys.js';
 import type { ScopeKeys } from './scope-keys.js';
-import { hasSecrets, isOwn, namesOf, secretNamesOf, suppliersOf, supplies } from './suppliers.js';
+import { hasSecrets, isOwn, namesOf, secretNamesOf, suppliersOf, supplies, textsByName } from './suppliers.js';
 
 /** An edit parses its document several times on the event loop, so larger documents are refused. This is 64 KiB of YAML. */
 const WORK_MAX = 8;
@@ -31,7 +30,7 @@ export interface ValueWrite {
  */
 export class NativeEdits {
   readonly #pace = new Pace();
-  /** Values are removed together, because the items of a list cannot leave one by one. Each is noted with its key. */
+  /** Values are removed together, because the items of a list cannot leave in any order. Each is noted with its key. */
   readonly #removed = new Map<KeyDocument, Map<string, string>>();
   /** These documents have been removed as a whole. */
   readonly #dropped = new Set<KeyDocument>();
@@ -113,9 +112,11 @@ export class NativeEdits {
       const { content, format } = this.documents.get(document) ?? {};
       if (content === undefined || format === undefined || format === 'text') continue;
       const names = new Set(keys.keys());
+      // Only the last item can leave a list, so the items go from the last to the first.
+      const edits = [...names].sort((a, b) => b.localeCompare(a, 'en', { numeric: true })).map((name) => ({ name }));
       const all = namesOf(this.keys.own.document(document)!);
       if ([...all].every((name) => names.has(name))) this.documents.remove(document);
-      else await this.#edit([...keys.values()][0]!, document, format, (text) => removeValues(text, names, format));
+      else await this.#edit([...keys.values()][0]!, document, format, (text) => editText(format, text, edits).content);
     }
   }
 
@@ -133,7 +134,7 @@ export class NativeEdits {
     await this.#edit(key, target, format, (content) => {
       // An empty document is replaced before the edit. JSON keeps its braces, while YAML is easier to read without them.
       const base = content === '' || content === '{}\n' ? (format === 'json' ? '{}\n' : '') : content;
-      const edited = setValue(base, property, literal ?? JSON.stringify(stored), format, 'number');
+      const edited = editText(format, base, [{ name: property, json: literal ?? JSON.stringify(stored) }]).content;
       if (textsByName(format, edited).get(property) === stored) return edited;
       throw new RangeError(`it would not be read back as it was written; ${USE_EDIT}`);
     });

@@ -1,5 +1,6 @@
 /** These functions find the documents from which a key of Spring's view has its value. */
-import { textsByName } from '../editing/remove-values.js';
+import type { SettableFormat } from '../editing/edit-text.js';
+import { parseTexts } from '../formats/parse.js';
 import { hasEncryptedValues } from '../encryption/encrypted-document.js';
 import { isEncrypted } from '../encryption/encrypted-value.js';
 import { propertiesOf } from '../spring/properties-view.js';
@@ -58,4 +59,9 @@ export function isInherited(keys: ScopeKeys, key: string): boolean {
   if (origin === undefined) return false;
   const suppliers = suppliersOf(keys, origin);
   return (origin.kind === 'file' ? suppliers : suppliers.slice(-1)).some((each) => !isOwn(keys, each, origin));
+}
+
+/** Returns each value of a document as it is written, by the name that Spring gives it. @throws ParseError */
+export function textsByName(format: SettableFormat, content: string): Map<string, string> {
+  return new Map(propertiesOf(parseTexts(format, content, 'the document')));
 }

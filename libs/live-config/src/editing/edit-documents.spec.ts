@@ -57,8 +57,43 @@ it('writes a key into the document of its section, and warns of a profile that h
     { name: 'main', format: 'yaml', content: 'port: 1\n' },
     { name: 'main', profile: 'eu', format: 'yaml', content: 'db.pool: 1\n' },
   ];
-  expect(run(documents, [{ name: 'db.pool', text: '5' }])).toEqual({
+  expect(run(documents, [{ name: 'db.pool', text: '5' }])).toMatchObject({
     edited: [{ name: 'db', format: 'yaml', content: 'db:\n  host: a\n  pool: 5\n' }],
     warnings: ['the document eu/main overrides db.pool'],
   });
+});
+
+const SCHEMA = {
+  properties: {
+    share: { type: 'number' },
+    version: { type: 'string' },
+    size: { anyOf: [{ type: 'string' }, { type: 'integer' }] },
+  },
+};
+
+it.each<[string, unknown, Partial<KeyEdit>, unknown]>([
+  ['ratio', 0.25, { text: '0.50' }, 0.5],
+  ['tag', '1.9', { text: '1.10' }, '1.10'],
+  ['tag', '1.9', { text: '"2.1"' }, '2.1'],
+  ['origins', '["a"]', { text: '["a", "b"]' }, '["a", "b"]'],
+  ['account', 'none', { text: '{"id": 1}' }, '{"id": 1}'],
+  ['workers', 'auto', { text: '4' }, '4'],
+  ['workers', 'auto', { text: '4', type: 'json' }, 4],
+  ['workers', 'auto', { text: '4', isNumber: true }, 4],
+  ['size', 'auto', { text: '4' }, 4],
+  ['motto', 1, { text: '"quoted"', type: 'string' }, '"quoted"'],
+  ['inherited', undefined, { text: '654321' }, '654321'],
+  ['share', '0.10', { text: '0.50' }, 0.5],
+  ['version', undefined, { text: '15' }, '15'],
+  ['unknown', undefined, { text: '1.10' }, '1.10'],
+  ['unknown', undefined, { text: 'true' }, true],
+])('sets %s, which was %j, from %j to %j', (name, old, given, expected) => {
+  const { edited } = editDocuments({
+    kind: 'edit',
+    documents: [{ name: 'main', format: 'json', content: JSON.stringify({ [name]: old }) }],
+    edits: [{ name, ...given }],
+    schemas: new Map([['*', SCHEMA]]),
+    inherited: new Map([['inherited', '123456']]),
+  });
+  expect(JSON.parse(edited[0]!.content)).toEqual({ [name]: expected });
 });

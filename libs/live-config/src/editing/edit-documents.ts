@@ -2,21 +2,24 @@
 import type { DocumentFormat, DocumentWrite } from '../documents.js';
 import { inMergeOrder, overridesDocument, overrideWarning } from '../effective.js';
 import { InvalidInputError } from '../errors.js';
+import { parseContent } from '../formats/parse.js';
 import type { KeyEdit } from '../keys/types.js';
 import { documentId } from '../names.js';
 import { beginningsOf } from '../values/dotted-keys.js';
 import { valueAt } from '../values/look-up.js';
 import { REMOVE_MARK } from '../values/removals.js';
-import type { ConfigValue } from '../values/tree.js';
-import { numberTypeFor } from './number-type.js';
-import { type Assignment, setKeys } from './set-keys.js';
-import { unsetKey } from './unset-key.js';
-import { parseEdited } from './parse-edited.js';
+import { type ConfigValue, isTree } from '../values/tree.js';
+import { editText } from './edit-text.js';
+import { findPath, valueAtPath } from './key-path.js';
+import type { ValueEdit } from './tree-edits.js';
+import { typedValueOf } from './typed-value.js';
 
 const WARNINGS_MAX = 10;
 
 export interface EditableDocument extends DocumentWrite {
   readonly format: DocumentFormat;
+  /** The values of the content, if it has been parsed already. */
+  readonly tree?: ConfigValue | undefined;
 }
 
 export interface EditTask {
@@ -32,47 +35,62 @@ export interface EditTask {
 export interface EditedDocuments {
   readonly edited: readonly EditableDocument[];
   readonly warnings: readonly string[];
+  /** For each edit, the values that it has replaced. */
+  readonly replaced: readonly (readonly ConfigValue[])[];
 }
 
 /** A document with its values before the edits, and the edits that it gets. */
 interface Target extends EditableDocument {
   readonly tree: ConfigValue;
-  readonly assignments: Assignment[];
-  readonly unsets: string[];
+  readonly edits: ValueEdit[];
 }
 
 const targetOf = (document: EditableDocument): Target => ({
   ...document,
-  tree: parseEdited(document.format, document.content, documentId(document)),
-  assignments: [],
-  unsets: [],
+  tree: document.tree ?? parseContent(document.format, document.content, documentId(document)),
+  edits: [],
 });
 
 const has = ({ tree }: Target, name: string): boolean => valueAt(tree, name) !== undefined;
+
+/** A name may have a value and keys below it, as a logger does. An edit then means the value. */
+function hasValue({ tree }: Target, name: string): boolean {
+  const path = findPath(tree, name);
+  return path !== undefined && !isTree(valueAtPath(tree, path));
+}
 
 /** @throws InvalidInputError | ParseError */
 export function editDocuments({ documents, edits, inherited, schemas }: EditTask): EditedDocuments {
   const targets = documents.map(targetOf);
   const warnings: string[] = [];
+  const replaced = edits.map((edit) =>
+    candidatesOf(edit, targets)
+      .map(({ tree }) => valueAt(tree, edit.name))
+      .filter((value) => value !== undefined),
+  );
+  // The removals come first, so that a value can take the place of a section.
+  for (const edit of edits.filter(({ text }) => text === undefined))
+    for (const target of holdersOf(edit, targets)) target.edits.push({ name: edit.name });
   for (const edit of edits) {
-    const { isNumber, name, profile, text } = edit;
-    if (text === undefined) {
-      for (const target of holdersOf(edit, targets)) target.unsets.push(name);
-      continue;
-    }
+    const { name, path, profile, text } = edit;
+    if (text === undefined) continue;
     const target = chooseTarget(edit, targets);
     if (!targets.includes(target)) targets.push(target);
-    const holder = inMergeOrder(targets, profile === undefined ? [] : [profile]).findLast((each) => has(each, name));
-    const replaced = holder === undefined ? inherited.get(name) : valueAt(holder.tree, name);
-    const type =
-      isNumber === true ? 'number' : numberTypeFor(name, [schemas.get(target.name), schemas.get('*')], replaced);
-    target.assignments.push({ name, text, type });
+    const seen = [...inMergeOrder(targets, profile === undefined ? [] : [profile]), target];
+    const holder = seen.findLast((each) => has(each, name));
+    const { json, warning } = typedValueOf(edit, text, {
+      replaced: holder === undefined ? inherited.get(name) : valueAt(holder.tree, name),
+      schemas: [schemas.get(target.name), schemas.get('*')],
+      isUntyped: target.format === 'properties',
+    });
+    target.edits.push({ name, path, json });
+    if (warning !== undefined) warnings.push(warning);
     for (const other of targets) {
       if (overridesDocument(other, target) && has(other, name)) warnings.push(overrideWarning(other, name));
     }
   }
-  const edited = targets.filter(({ assignments, unsets }) => assignments.length + unsets.length > 0).map(rewrite);
-  return { edited, warnings: warnings.slice(0, WARNINGS_MAX) };
+  const edited = targets.filter((target) => target.edits.length > 0).map(rewrite);
+  return { edited, warnings: warnings.slice(0, WARNINGS_MAX), replaced };
 }
 
 function candidatesOf({ document, profile }: KeyEdit, targets: readonly Target[]): Target[] {
@@ -83,7 +101,8 @@ function candidatesOf({ document, profile }: KeyEdit, targets: readonly Target[]
 
 function holdersOf(edit: KeyEdit, targets: readonly Target[]): Target[] {
   const holders = candidatesOf(edit, targets).filter((each) => has(each, edit.name));
-  if (holders.length > 0) return holders;
+  const exact = holders.filter((each) => hasValue(each, edit.name));
+  if (holders.length > 0) return exact.length > 0 ? exact : holders;
   const elsewhere = targets.filter((each) => has(each, edit.name)).map(documentId);
   throw new InvalidInputError(
     edit.name,
@@ -96,6 +115,8 @@ function holdersOf(edit: KeyEdit, targets: readonly Target[]): Target[] {
 function chooseTarget(edit: KeyEdit, targets: readonly Target[]): Target {
   const { document = 'main', name, profile } = edit;
   const candidates = candidatesOf(edit, targets);
+  const exact = candidates.findLast((each) => hasValue(each, name));
+  if (exact !== undefined) return exact;
   for (const section of [name, ...beginningsOf(name).toReversed()]) {
     const holder = candidates.findLast((each) => has(each, section));
     if (holder !== undefined) return holder;
@@ -106,13 +127,16 @@ function chooseTarget(edit: KeyEdit, targets: readonly Target[]): Target {
   );
 }
 
-function rewrite({ assignments, tree: _tree, unsets, ...document }: Target): EditableDocument {
+function rewrite({ edits, tree, ...document }: Target): EditableDocument {
   const { format } = document;
   const field = `document ${documentId(document)}`;
-  if (format === 'text') throw new InvalidInputError(field, 'is plain text and has no keys; name another document');
+  if (format === 'text')
+    throw new InvalidInputError(
+      field,
+      'is plain text and has no keys; name another document, or use "corral config edit"',
+    );
   try {
-    const without = unsets.reduce((content, name) => unsetKey(content, name, format), document.content);
-    return { ...document, content: setKeys(without, assignments, format) };
+    return { ...document, ...editText(format, document.content, edits, tree) };
   } catch (error) {
     if (error instanceof RangeError) throw new InvalidInputError(field, `was not changed: ${error.message}`);
     throw error;

@@ -1,26 +1,34 @@
 /** Proposes ways to write one value into the text of a YAML or JSON document. The caller checks which of them has the intended meaning. */
-import type { ParsedNode, YAMLMap, YAMLSeq } from 'yaml';
+import { isDeepStrictEqual } from 'node:util';
+import type { ParsedNode, YAMLSeq } from 'yaml';
 import { yamlPackage } from '../formats/yaml-package.js';
+import type { ConfigValue } from '../values/tree.js';
+import type { EditedText } from './edit-text.js';
+import { isList, type Step, valueAtPath } from './key-path.js';
+import { valueOfJson } from './tree-edits.js';
+import { type Collection, endOfLine, endOfValue, lineStartAt, nodesOf } from './yaml-nodes.js';
 
-/** A key, or the index of a list item. */
-export type Step = string | number;
-
-type Collection = YAMLMap.Parsed | YAMLSeq.Parsed;
+/** A new value as JSON, and the value that it replaces. */
+interface Replacement {
+  readonly json: string;
+  readonly old: ConfigValue | undefined;
+}
 
 /** Returns the possible edited texts, the most natural first. `json` is the new value. */
-export function yamlEdits(content: string, steps: readonly Step[], json: string): string[] {
-  const { isMap, parseDocument } = yamlPackage();
-  const { contents } = parseDocument(content, { version: '1.2', stringKeys: true, uniqueKeys: false });
-  if (isMap(contents)) return editsIn(content, contents, steps, json);
+export function yamlEdits({ content, tree }: EditedText, steps: readonly Step[], json: string): string[] {
+  const { contents } = nodesOf(content);
+  if (yamlPackage().isMap(contents)) return editsIn(content, contents, steps, { json, old: valueAtPath(tree, steps) });
   // The new lines are appended, because a document without values may still have comments.
   return [`${endLine(content)}${blockLines(steps, json, 0)}`, `${flowValue(steps, json)}\n`];
 }
 
-function editsIn(content: string, node: Collection, steps: readonly Step[], json: string): string[] {
+function editsIn(content: string, node: Collection, steps: readonly Step[], replacement: Replacement): string[] {
   const { isMap, isScalar, isSeq } = yamlPackage();
+  const { json } = replacement;
   const within = childrenAt(node, steps).flatMap(([child, rest]) => {
-    if (rest.length > 0 && (isMap(child) || isSeq(child))) return editsIn(content, child, rest, json);
+    if (rest.length > 0 && (isMap(child) || isSeq(child))) return editsIn(content, child, rest, replacement);
     if (rest.length > 0 && !(isScalar(child) && child.value === null)) return [];
+    if (isSeq(child) && !child.flow) return listEdits(content, child, replacement);
     const text = rest.length > 0 ? flowValue(rest, json) : node.flow ? json : blockValue(json);
     const [start, end] = child.range;
     const lead = start === end && !/\s/u.test(content[start - 1] ?? '') ? ' ' : '';
@@ -30,6 +38,26 @@ function editsIn(content: string, node: Collection, steps: readonly Step[], json
   });
   // If the key exists, no insertion is proposed, because a second key would hide the first.
   return isWritten(node, steps) ? within : [...within, ...insertions(content, node, steps, json)];
+}
+
+/** Replaces a list that has a line for each item. An item that stays keeps its lines, and with them its comments. */
+function listEdits(content: string, node: YAMLSeq.Parsed, { json, old }: Replacement): string[] {
+  const [start, end] = [node.range[0], endOfValue(node)];
+  const lineEnd = content.includes('\r\n') ? '\r\n' : '\n';
+  const tail = (content[end - 1] === '\n' ? lineEnd : '') + content.slice(end);
+  const inFlow = [`${content.slice(0, start).trimEnd()} `, `${content.slice(0, start)}  `].map(
+    (head) => head + blockValue(json) + tail,
+  );
+  const value = valueOfJson(json);
+  if (!isList(value) || !isList(old) || value.length === 0) return inFlow;
+  const bounds = [lineStartAt(content, start), ...node.items.map((item) => endOfLine(content, endOfValue(item)))];
+  const items = value.map((item) => {
+    const i = old.findIndex((each) => isDeepStrictEqual(each, item));
+    if (i >= 0) return content.slice(bounds[i], bounds[i + 1]).replace(/(?<!\n)$/u, lineEnd);
+    const lines = yamlPackage().stringify([item], { compat: 'yaml-1.1', lineWidth: 0 });
+    return lines.replace(/^(?=.)/gmu, content.slice(bounds[0], start)).replaceAll('\n', lineEnd);
+  });
+  return [content.slice(0, bounds[0]) + items.join('') + content.slice(bounds.at(-1)), ...inFlow];
 }
 
 function isWritten(node: Collection, steps: readonly Step[]): boolean {
@@ -76,20 +104,13 @@ function insertions(content: string, node: Collection, steps: readonly Step[], j
   }
   const indent =
     start - (content.lastIndexOf('\n', start - 1) + 1) - (content.startsWith('\uFEFF') && start === 1 ? 1 : 0);
-  const at = endOfLastLine(content, end);
+  const at = endOfLine(content, end);
   // A nested key would replace a whole map that comes from `<<` or an alias; a key with dots is merged into it.
   const lines = isSeq(node)
     ? [`${' '.repeat(indent)}- ${steps.length === 1 ? blockValue(json) : item}\n`]
     : [blockLines(steps, json, indent), blockLines([steps.join('.')], json, indent)];
   const lineEnd = content.includes('\r\n') ? '\r\n' : '\n';
   return lines.map((text) => endLine(content.slice(0, at)) + text.replaceAll('\n', lineEnd) + content.slice(at));
-}
-
-/** The end of the line in which the last value ends, with its comment. */
-function endOfLastLine(content: string, end: number): number {
-  if (content[end - 1] === '\n') return end;
-  const lineEnd = content.indexOf('\n', end);
-  return lineEnd === -1 ? content.length : lineEnd + 1;
 }
 
 /** Writes the steps in block style, with each key on its own line and indented below the previous one. */

@@ -2,6 +2,8 @@ import type { DocumentFormat, SourceFormat } from '../documents.js';
 import { ParseError } from '../errors.js';
 import { parseEnv } from './env-file.js';
 
+const TIME = /(?:\d{4}-\d\d-\d\d[T ])?\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[-+]\d\d:\d\d)?/giu;
+
 /**
  * A document in a format that is stored. `env` and `toml` become JSON: a subscriber of an older version would find no values in
  * them, and acknowledge the release. @throws ParseError
@@ -22,10 +24,24 @@ function asJson(_key: string, value: unknown): unknown {
   return typeof value === 'bigint' || (typeof value === 'number' && !Number.isFinite(value)) ? String(value) : value;
 }
 
+/** The parser returns a time as a `Date`, which prints exactly three decimals. `times` has the written forms by the printed ones. */
+function withTimesAsWritten(value: unknown, times: ReadonlyMap<string, string>): unknown {
+  if (value instanceof Date) return times.get(value.toISOString())?.toUpperCase().replace(' ', 'T') ?? value;
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map((item) => withTimesAsWritten(item, times));
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withTimesAsWritten(item, times)]));
+}
+
 async function parseToml(text: string, document: string): Promise<object> {
-  const { parse, TomlError } = await import('smol-toml');
+  const { parse, TomlDate, TomlError } = await import('smol-toml');
   try {
-    return parse(text, { integersAsBigInt: 'asNeeded' });
+    const values = parse(text, { integersAsBigInt: 'asNeeded' });
+    const times = new Map<string, string>();
+    for (const [written] of text.matchAll(TIME)) {
+      const time = new TomlDate(written);
+      if (time.isValid() && !times.has(time.toISOString())) times.set(time.toISOString(), written);
+    }
+    return withTimesAsWritten(values, times) as object;
   } catch (error) {
     if (!(error instanceof TomlError)) throw error;
     // The further lines quote the document, which may hold secrets.

@@ -116,3 +116,40 @@ it('warns once of a changed value that a profile hides, in a document, a plan an
     await edit('a/web', [{ name: 'db.pool', text: '3' }]),
   ]).toMatchObject([{ warnings }, { warnings }, { warnings }]);
 });
+
+it('holds back a list that has a marked key inside', async () => {
+  await stage.run(store.setPolicy('b', { environmentKeys: ['*.url'] }));
+  await write('a/web', 'n: 1\nroutes: [{ url: staging }]');
+  await write('b/web', 'n: 2\nroutes: [{ url: prod }]');
+  expect(await promote(['*'])).toEqual({ n: 1, routes: [{ url: 'prod' }] });
+});
+
+it('promotes a key that differs only in its nesting', async () => {
+  await write('a/web', 'limits: { api.beta.com: 20 }');
+  await write('b/web', 'limits: { api: { beta: { com: 20 } } }');
+  expect(await promote(['*'])).toEqual({ limits: { 'api.beta.com': 20 } });
+});
+
+it.each([
+  ['properties', 'level.shop=WARN\nlevel.shop.pay=INFO', { level: { shop: { pay: 'INFO' } } }],
+  ['yaml', 'level: { shop: WARN, shop.pay: INFO }', { level: { 'shop.pay': 'INFO' } }],
+] as const)('promotes the removal of a key of %s without the keys below it', async (format, content, expected) => {
+  await write('a/web', 'level.shop.pay=INFO', { format: 'properties' });
+  await write('b/web', content, { format });
+  expect(await promote(['level.shop'])).toEqual(expected);
+});
+
+it('makes simultaneous edits of different keys, and refuses those of the same key', async () => {
+  await write('a/web', 'x: 0\ny: 0\nz: 0');
+  const together = async (...edits: KeyEdit[]): Promise<string[]> => {
+    const calls = edits.map((one) => store.publish({ scope: 'a/web', changes: [], edits: [one] }));
+    return (await stage.run(Promise.allSettled(calls))).flatMap((each) =>
+      'reason' in each ? String(each.reason) : [],
+    );
+  };
+  expect(await together(...['x', 'y', 'z'].map((name) => ({ name, text: '1' })))).toEqual([]);
+  expect((await stage.run(store.effective('a/web'))).values).toEqual({ x: 1, y: 1, z: 1 });
+  expect(await together({ name: 'x', text: '2' }, { name: 'x', text: '3' })).toEqual([
+    expect.stringContaining('changed meanwhile: x'),
+  ]);
+});

@@ -8,7 +8,7 @@ import type { Subscribers } from '../store/subscribers/subscribers.js';
 import { restartTestOf } from '../subscription/needs-restart.js';
 import { KeyHistory } from './key-history.js';
 import { clearValueOf, effectiveKeysOf, type KeyLayer, markSecrets } from './key-layers.js';
-import { flatKeysOf, matchesKey, textOfValue } from './key-names.js';
+import { coversKey, flatKeysOf, textOfValue } from './key-names.js';
 import { searchKeys } from './key-search.js';
 import { differencesOf } from './promotion.js';
 import { readLayers, type ScopeLayers } from './read-layers.js';
@@ -72,7 +72,7 @@ export class ConfigKeys {
       keys: keys.map(([key, layer]) => ({
         ...key,
         changed: changes.get(layer)!.get(key.name),
-        ...(patterns.some((pattern) => matchesKey(pattern, key.name)) && { isEnvironmentKey: true }),
+        ...(coversKey(patterns, key.name, key.value) && { isEnvironmentKey: true }),
         ...(awaitsRestart(key.name) && { awaitsRestart: true }),
       })),
       profiles: [...new Set(documents.flatMap(({ profile }) => profile ?? []))].sort(),

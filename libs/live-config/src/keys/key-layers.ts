@@ -1,5 +1,7 @@
 /** Reads documents as flat keys, and finds the document whose value is in force. */
 import type { StoredDocument } from '../documents.js';
+import { findPath } from '../editing/key-path.js';
+import { isAmbiguous } from '../editing/typed-value.js';
 import { ENCRYPT_MARK } from '../encryption/encrypted-document.js';
 import { isEncrypted, keyIdOf, MASK } from '../encryption/encrypted-value.js';
 import type { KeyRing } from '../encryption/key-ring.js';
@@ -61,19 +63,23 @@ export function effectiveKeysOf(layers: readonly KeyLayer[], scope: Scope): [Eff
   const setters = new Map<string, KeyLayer[]>();
   for (const layer of layers)
     for (const name of layer.keys.keys()) setters.set(name, [layer, ...(setters.get(name) ?? [])]);
-  return [...flatKeysOf(mergeLayers(layers.map(({ tree }) => tree))).keys()].sort().map((name) => {
+  const merged = mergeLayers(layers.map(({ tree }) => tree));
+  return [...flatKeysOf(merged).keys()].sort().map((name) => {
     const [layer, ...weaker] = setters.get(name) as [KeyLayer, ...KeyLayer[]];
     const { format, name: document, profile } = layer.document;
     const value = maskedValue(layer, name);
     const under = weaker.find((each) => each.scope !== layer.scope || each.document.profile !== profile);
     const overrides = under && textOfValue(maskedValue(under, name), under.document.format);
+    const text = textOfValue(value, format);
     const key: EffectiveKey = {
       name,
+      ...(format !== 'properties' && { path: findPath(merged, name)?.map(String) }),
       value,
-      text: textOfValue(value, format),
+      text,
       document,
       ...(profile !== undefined && { profile }),
       ...(typeof value === 'number' && { isNumber: true }),
+      ...(typeof value === 'string' && isAmbiguous(text) && { isString: true }),
       ...(layer.scope.application !== scope.application && { isInherited: true }),
       ...(JSON.stringify(value).includes(`"${MASK}"`) && { isSecret: true }),
       ...(overrides !== undefined && overrides !== REMOVE_MARK && { overrides }),

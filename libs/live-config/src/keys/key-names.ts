@@ -1,5 +1,6 @@
 /** Converts between trees and flat keys, and matches the names of keys. */
 import type { DocumentFormat } from '../documents.js';
+import { leavesOf } from '../values/json-pointer.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
 
 export type FlatKeys = ReadonlyMap<string, ConfigValue>;
@@ -48,4 +49,14 @@ export function jsonIn(text: string): ConfigValue | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Whether a pattern matches a key, or a value inside its list, as `*.url` does for `routes.0.url`. A list can only be promoted whole. */
+export function coversKey(patterns: readonly string[], name: string, value: ConfigValue | undefined): boolean {
+  const inner = Array.isArray(value) ? [...leavesOf(value)].map(([pointer]) => pointer) : [];
+  const names = inner.flatMap((pointer) => [pointer, pointer.replaceAll(/\/\d+(?=\/|$)/gu, '')]);
+  return patterns.some((pattern) => {
+    const dotted = pattern.replaceAll(/\[(\d+|\*)\]/gu, '.$1');
+    return matchesKey(pattern, name) || names.some((each) => matchesKey(dotted, name + each.replaceAll('/', '.')));
+  });
 }

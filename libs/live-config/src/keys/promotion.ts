@@ -1,7 +1,9 @@
 /** The rules of promotion: which keys differ, which of them stay behind, and where the others are written. */
+import { isAmbiguous } from '../editing/typed-value.js';
 import { InvalidInputError } from '../errors.js';
+import { beginningsOf } from '../values/dotted-keys.js';
 import { REMOVE_MARK } from '../values/removals.js';
-import { matchesKey } from './key-names.js';
+import { coversKey, jsonIn, matchesKey } from './key-names.js';
 import type { EffectiveKey, KeyDifference, KeyEdit, PortableKey } from './types.js';
 
 export interface PromotionTarget {
@@ -16,21 +18,42 @@ export function differencesOf(
 ): KeyDifference[] {
   const sources = new Map(sourceKeys.map((key) => [key.name, key]));
   const targets = new Map(keys.map((key) => [key.name, key]));
+  const sections = new Set(keys.flatMap(({ name }) => beginningsOf(name)));
   return [...new Set([...sources.keys(), ...targets.keys()])].sort().flatMap((name) => {
     const [source, target] = [sources.get(name), targets.get(name)];
-    if (source?.text === target?.text && source?.isSecret !== true) return [];
-    const isMarked = environmentKeys.some((pattern) => matchesKey(pattern, name));
+    const moves = isNestedDifferently(source, target);
+    if (isSameValue(source, target) && !moves) return [];
+    const isMarked = [source && jsonIn(source.text), target?.value].some((value) =>
+      coversKey(environmentKeys, name, value),
+    );
+    const change = source === undefined ? removalOf(target!, sections.has(name)) : valueOf(source, target);
+    const path = target === undefined || moves ? source?.path : undefined;
     // The value goes to the profile that it has in the source, unless a stronger profile of the target would hide it there.
     const profile = profiles.findLast((each) => each === source?.profile || each === target?.profile);
     return {
       name,
       source: source?.text,
       target: target?.text,
+      ...(moves && { isNestedDifferently: true }),
       heldBack: whyHeldBack(source, target, isMarked),
-      edit: { name, profile, ...changeOf(source, target) },
+      edit: { name, ...(path && { path }), profile, ...change },
       needsReveal: source?.isSecret,
     };
   });
+}
+
+/** Properties write a string such as 8080 without the quotes that the other formats need. */
+function isSameValue(source: PortableKey | undefined, target: EffectiveKey | undefined): boolean {
+  if (source === undefined || target === undefined || source.isSecret === true) return false;
+  const isString = source.isString === true || !isAmbiguous(source.text);
+  const text = typeof jsonIn(source.text) === 'string' ? jsonIn(source.text) : source.text;
+  return source.text === target.text || (isString && text === target.value);
+}
+
+/** A key stands where its weakest layer has it, so only one that overrides nothing can be moved. */
+function isNestedDifferently(source: PortableKey | undefined, target: EffectiveKey | undefined): boolean {
+  if (source?.path === undefined || target?.path === undefined) return false;
+  return target.isInherited !== true && target.overrides === undefined && String(source.path) !== String(target.path);
 }
 
 function whyHeldBack(
@@ -45,9 +68,21 @@ function whyHeldBack(
   return source.isInherited === true ? 'inherited' : undefined;
 }
 
-function changeOf(source: PortableKey | undefined, target: EffectiveKey | undefined): Omit<KeyEdit, 'name'> {
-  if (source !== undefined) return source.isSecret === true ? {} : { text: source.text, isNumber: source.isNumber };
-  return target?.isInherited === true || target?.overrides !== undefined ? { text: REMOVE_MARK } : { unset: true };
+function valueOf(source: PortableKey, target: EffectiveKey | undefined): Omit<KeyEdit, 'name'> {
+  const { isNumber, isSecret, isString, path, text } = source;
+  const value = isSecret === true ? {} : { text };
+  // Properties have no types, so their text takes the type that it replaces.
+  if (isString === true) return { ...value, ...(target === undefined && { type: 'string' }) };
+  if (!isAmbiguous(text)) return value;
+  if (path !== undefined) return { ...value, type: 'json' };
+  // A client of 0.4.0 sends no path, and would reject an edit with a type.
+  const replacesString = typeof target?.value === 'string' && typeof jsonIn(text) !== 'number';
+  return { ...value, isNumber: replacesString || isNumber };
+}
+
+/** The mark would also remove the inherited keys below the name, so it is not used if there are any. */
+function removalOf({ isInherited, overrides }: EffectiveKey, hasKeysBelow: boolean): Omit<KeyEdit, 'name'> {
+  return (isInherited === true || overrides !== undefined) && !hasKeysBelow ? { text: REMOVE_MARK } : { unset: true };
 }
 
 /**
@@ -70,6 +105,6 @@ export function chooseDifferences(
 
 /** Leaves out the fields that a comparison does not take. */
 export function portableKeyOf(key: PortableKey): PortableKey {
-  const { isEnvironmentKey, isInherited, isNumber, isSecret, name, profile, text } = key;
-  return { name, text, profile, isNumber, isInherited, isSecret, isEnvironmentKey };
+  const { isEnvironmentKey, isInherited, isNumber, isSecret, isString, name, path, profile, text } = key;
+  return { name, path, text, profile, isNumber, isString, isInherited, isSecret, isEnvironmentKey };
 }

@@ -5,13 +5,20 @@ import type { ConfigValue } from '../values/tree.js';
 export interface KeyEdit {
   /** The dotted name, such as `db.pool`. */
   readonly name: string;
+  /**
+   * The steps of the name, such as `['limits', 'api.example.com']`. By default, a key stays where its document has it, and each dot of a new
+   * name begins a section.
+   */
+  readonly path?: readonly string[] | undefined;
   /** The profile whose value changes. By default, the value without a profile changes. */
   readonly profile?: string | undefined;
   /** By default, this is the document that has the key, or else the one that has its section, or else `main`. */
   readonly document?: string | undefined;
-  /** The new value. It is read as JSON if possible, and is otherwise a string. */
+  /** The new value. Text that replaces a string stays a string. Any other is read as JSON if possible. */
   readonly text?: string | undefined;
-  /** Makes a numeral a number, even if it replaces a string. */
+  /** Says that the text is a `string` exactly as it is, or that it is `json`, whatever it replaces. */
+  readonly type?: 'json' | 'string' | undefined;
+  /** Reads the text as JSON if possible, even if it replaces a string. Prefer `type`. */
   readonly isNumber?: boolean | undefined;
   /** Takes the key, or the section, out of its documents. An inherited value then applies again. */
   readonly unset?: boolean | undefined;
@@ -21,9 +28,13 @@ export interface KeyEdit {
 export interface PortableKey {
   /** The dotted name. A list is one key, because lists replace each other whole. */
   readonly name: string;
+  /** The steps of the name, as subscribers get them. A key of a properties document has none, because that format is flat. */
+  readonly path?: readonly string[] | undefined;
   /** The value as an edit takes it, with `{encrypted}` in place of each secret. */
   readonly text: string;
   readonly isNumber?: boolean | undefined;
+  /** Set if the value is a string of a properties document whose text is also valid JSON, such as `8080`. */
+  readonly isString?: boolean | undefined;
   /** The profile of the document that sets the value. */
   readonly profile?: string | undefined;
   /** Whether the value comes from the defaults of the namespace. */
@@ -72,6 +83,8 @@ export interface KeyDifference {
   /** The text in the source. It is absent if the source lacks the key. */
   readonly source?: string | undefined;
   readonly target?: string | undefined;
+  /** Set if the two sides divide the name into different steps, so that a program finds the value in different places. */
+  readonly isNestedDifferently?: boolean | undefined;
   /** Why the key is promoted only if it is named. */
   readonly heldBack?: 'environment' | 'inherited' | 'removal' | 'secret' | undefined;
   /** The edit that promotes the key. */

@@ -9,20 +9,28 @@ import {
 import { isEncrypted, MASK } from '../encryption/encrypted-value.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { Scope } from '../names.js';
+import { leavesOf } from '../values/json-pointer.js';
 import type { ConfigValue } from '../values/tree.js';
 
 export type StoredPair = readonly [before: EncryptableDocument | undefined, after: EncryptableDocument | undefined];
 
 /**
  * How two stored documents differ in the clear, with secrets masked; nothing if they do not. Encrypting the same secret again gives
- * another token, so the stored texts would always differ.
+ * another token, so the stored texts would always differ. `parsed` are their values, if they are known and neither has a secret.
  */
-export function maskedDiff(stored: StoredPair, scope: Scope, keys: KeyRing | undefined): DocumentDiff[] {
+export function maskedDiff(
+  stored: StoredPair,
+  scope: Scope,
+  keys: KeyRing | undefined,
+  parsed?: readonly [ConfigValue, ConfigValue],
+): DocumentDiff[] {
   const [before, after] = stored.map((one) => (one && keys ? revealDocument(one, scope, keys) : one));
   if (isSame(before, after)) return [];
   const { name, profile } = (after ?? before)!;
   const isWholeSecret = [before, after].some((one) => one !== undefined && (one.encrypted || isSecret(one.content)));
-  const [old, fresh] = [leavesIn(before), leavesIn(after)];
+  const [old, fresh] = parsed
+    ? [new Map(leavesOf(parsed[0])), new Map(leavesOf(parsed[1]))]
+    : [leavesIn(before), leavesIn(after)];
   // A document that gains or loses its encryption changes every value, although their texts are the same.
   const isTurned = before !== undefined && after !== undefined && before.encrypted !== after.encrypted;
   const values = diffValues(isTurned ? new Map([...old.keys()].map((path) => [path, { path }])) : old, fresh).map(

@@ -24,7 +24,6 @@ import type { ReleaseCheckInputs } from '../store/publishing/release-check.js';
 import type { Subscribers } from '../store/subscribers/subscribers.js';
 import { knownProfileSets, validateProposal } from '../validation/validate.js';
 import { planStaging } from './staging.js';
-import { whyTakenBack } from './taken-back.js';
 import { compareScope, type Comparison, type ScopeContent } from './scope-comparison.js';
 import type { DesiredScope, NamespacePlan, PlanOptions, PlanRequest, ScopePlan } from './types.js';
 
@@ -48,7 +47,6 @@ interface StoredScope {
 }
 
 interface ComparedScope extends StoredScope, Comparison {
-  readonly takenBack?: string | undefined;
   readonly errors: readonly string[];
 }
 
@@ -104,7 +102,9 @@ export class Planner {
       scopes.push(rollout === undefined ? plan : await this.#withStaging(plan, { request, policy, fleet }, signal));
     }
     scopes.sort((a, b) => a.step - b.step);
-    const unchanged = loaded.filter((one) => one.desired && !hasChanges(one) && one.errors.length === 0);
+    const unchanged = loaded.filter(
+      (one) => one.desired && !hasChanges(one) && one.errors.length + (one.kept?.length ?? 0) === 0,
+    );
     return { hash: hashOf(request, loaded, keys), scopes, unchanged: unchanged.length };
   }
 
@@ -149,10 +149,12 @@ export class Planner {
     const isIgnored = partial && desired === undefined;
     try {
       const context = { scope, reader, keys, signal, inherited };
-      const comparison = await compareScope(record, desired ?? { documents: [] }, prune && !isIgnored, context);
-      const mayRepeat = partial || reapply || comparison.documents.length === 0;
-      const takenBack = mayRepeat ? undefined : await whyTakenBack(comparison, context);
-      return { ...found, ...comparison, takenBack, ...(isIgnored && { unmanaged: [], outsideEdits: [] }), errors: [] };
+      const rules = {
+        prune: prune && !isIgnored,
+        keepsRepairs: !partial && !reapply && (prune || desired !== undefined),
+      };
+      const comparison = await compareScope(record, desired ?? { documents: [] }, rules, context);
+      return { ...found, ...comparison, ...(isIgnored && { unmanaged: [], outsideEdits: [] }), errors: [] };
     } catch (error) {
       if (!(error instanceof LiveConfigError)) throw error;
       return { ...found, ...NO_DIFFERENCE, errors: [error.message] };
@@ -246,16 +248,19 @@ export const hasChanges = ({ documents, schemas }: Pick<ScopePlan, 'documents' |
   documents.length + schemas.length > 0;
 
 const isWorthReporting = (plan: ScopePlan): boolean =>
-  hasChanges(plan) || plan.errors.length + plan.unmanaged.length > 0 || plan.rollingOut !== undefined;
+  hasChanges(plan) || plan.errors.length + plan.unmanaged.length > 0 || (plan.rollingOut ?? plan.adopted) !== undefined;
 
 function planOf(loaded: ComparedScope, step: number, invalid: readonly string[]): ScopePlan {
   const { desired, documents, outsideEdits, record, release, schemas, scope, subscribers, unmanaged } = loaded;
   const isRollingOut = record.release !== release;
+  const { adopted = [], kept = [] } = loaded;
   const errors = [...loaded.errors, ...invalid];
   const held =
     isRollingOut && hasChanges(loaded)
       ? `release ${record.release} is being rolled out; wait for it, or abort it`
-      : loaded.takenBack;
+      : kept.length > 0
+        ? `the folder would undo the repair of ${kept[0]!.name || kept[0]!.document}; change it there, or pass --reapply`
+        : undefined;
   if (held !== undefined) errors.push(held);
   const instances = subscribers
     .filter(({ profiles }) => documents.some(({ profile }) => profile === undefined || profiles.includes(profile)))
@@ -263,7 +268,8 @@ function planOf(loaded: ComparedScope, step: number, invalid: readonly string[])
   const rolling = isRollingOut && desired !== undefined && { rollingOut: record.release };
   const { warnings = [] } = loaded;
   const notes = { ...rolling, ...(held !== undefined && { held }), ...(warnings.length > 0 && { warnings }) };
-  return { scope, release, step, documents, schemas, unmanaged, outsideEdits, instances, ...notes, errors };
+  const repairs = { ...(kept.length > 0 && { kept }), ...(adopted.length > 0 && !isRollingOut && { adopted }) };
+  return { scope, release, step, documents, schemas, unmanaged, outsideEdits, instances, ...repairs, ...notes, errors };
 }
 
 /**

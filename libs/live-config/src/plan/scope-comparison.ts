@@ -16,6 +16,8 @@ import { keepSecrets } from '../store/publishing/keep-secrets.js';
 import { readDocuments } from '../store/reading/levels.js';
 import { checkSchemaName } from '../store/publishing/release-builders.js';
 import { checkNewSchema } from '../validation/check-schemas.js';
+import { judgeRepairs, type RepairVerdict } from './repairs.js';
+import { restoreKeys } from './restore-keys.js';
 import type { DesiredScope, OutsideEdit, SchemaChange } from './types.js';
 import { nullWarnings } from '../store/publishing/null-warnings.js';
 import { overrideWarnings } from '../store/publishing/override-warnings.js';
@@ -29,7 +31,7 @@ export interface ScopeContent {
   readonly schemas: ReadonlyMap<string, unknown>;
 }
 
-export interface Comparison {
+export interface Comparison extends Partial<RepairVerdict> {
   readonly before: ScopeContent;
   readonly after: ScopeContent;
   readonly documents: readonly DocumentDiff[];
@@ -52,7 +54,7 @@ export interface ComparisonContext {
 export async function compareScope(
   record: ReleaseRecord,
   desired: DesiredScope,
-  prune: boolean,
+  { keepsRepairs, prune }: { readonly keepsRepairs: boolean; readonly prune: boolean },
   context: ComparisonContext,
 ): Promise<Comparison> {
   const { keys, scope } = context;
@@ -60,6 +62,13 @@ export async function compareScope(
   const old = new Map(before.documents.map((document) => [documentId(document), document]));
   const { forms: wanted, warnings } = await storedFormsOf(desired, old, record, context);
   const fresh = new Map(prune ? wanted : [...old, ...wanted]);
+  const repairs = keepsRepairs ? await judgeRepairs(old, wanted, (id) => prune || wanted.has(id), context) : undefined;
+  for (const id of new Set(repairs?.kept.map(({ document }) => document))) {
+    const kept = repairs!.kept.filter(({ document }) => document === id);
+    const restored = await restoreKeys(fresh.get(id), old.get(id), kept, context);
+    if (restored === undefined) fresh.delete(id);
+    else fresh.set(id, restored);
+  }
   const pace = new Pace();
   const documents: DocumentDiff[] = [];
   for (const id of [...new Set([...old.keys(), ...fresh.keys()])].sort()) {
@@ -91,6 +100,7 @@ export async function compareScope(
   ]);
   const after = { documents: [...fresh.values()], schemas: freshSchemas };
   return {
+    ...repairs,
     before,
     after,
     documents,

@@ -3,7 +3,7 @@ import type { DocumentDiff } from '../diff/documents.js';
 import type { DocumentWrite } from '../documents.js';
 import type { Scope } from '../names.js';
 import type { RolloutSpec, StageSpec } from '../rollout/spec.js';
-import type { ReleaseRequest } from '../store/types.js';
+import type { KeptKey, ReleaseRequest } from '../store/types.js';
 import type { PlannedGroup } from './planned-group.js';
 
 /** The documents and schemas that an application should have. Without `application`, they are the defaults of the namespace. */
@@ -21,7 +21,7 @@ export interface PlanRequest {
   readonly prune?: boolean | undefined;
   /** If true, the plan ignores the applications that `scopes` does not name. */
   readonly partial?: boolean | undefined;
-  /** If true, changes that were rolled back or aborted may be released again. */
+  /** If true, the desired state also replaces the keys that an emergency or a rollback has set. */
   readonly reapply?: boolean | undefined;
   /** The hash of a plan that is being applied. The releases that it has made do not change the hash. */
   readonly resumes?: string | undefined;
@@ -100,7 +100,14 @@ export interface ScopePlan extends StagingPlan {
   readonly outsideEdits: readonly OutsideEdit[];
   /** The live subscribers that see a changed document. */
   readonly instances: readonly string[];
-  /** Why these changes must wait, although other scopes can be released. `errors` has this reason too. */
+  /** The keys that stay as an emergency or a rollback has set them. `documents` leaves them out; pass them as `source.kept` when publishing. */
+  readonly kept?: readonly KeptKey[];
+  /** The repaired keys that the folder has taken over. A release with `source` records that, and needs no changes. */
+  readonly adopted?: readonly string[];
+  /**
+   * Why these changes must wait, although other scopes can be released. `errors` has this reason too. Kept keys are such a reason only for a
+   * client that does not pass them on.
+   */
   readonly held?: string | undefined;
   /** The release that is being rolled out, if any. The differences then refer to that release. */
   readonly rollingOut?: number;

@@ -77,6 +77,22 @@ export interface ReleaseSource {
   /** The hash of the plan. */
   readonly plan: string;
   readonly commit?: string | undefined;
+  /** The keys that the plan has kept. The release leaves their values as they are, whatever its documents say. */
+  readonly kept?: readonly KeptKey[] | undefined;
+}
+
+/** A key that an emergency or a rollback has set, and that a folder would set back. */
+export interface KeptKey {
+  /** The document, as `name` or `profile/name`. */
+  readonly document: string;
+  /** The dotted name. It is empty for a document without keys. */
+  readonly name: string;
+  /** `abort` means that the folder's own rollout has failed or was aborted. */
+  readonly cause: 'abort' | 'emergency' | 'rollback';
+  /** The release of the emergency or the rollback, or the one that was aborted. */
+  readonly release: number;
+  /** The releases with the values that were taken back. A folder that has one of those has not changed the key. */
+  readonly outdated: readonly number[];
 }
 
 /** How long to wait for subscribers. Pass `{}` to use all defaults. */

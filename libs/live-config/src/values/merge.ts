@@ -100,15 +100,18 @@ type Built = ConfigValue | Map<string, Built>;
 
 /** A key that leads through a value cannot nest there: the rest of its keys is joined to it. */
 function put(merged: Map<string, Built>, root: Name, { name, keys }: Place): void {
-  if (isTree(name.value) && name.below.size > 0) return;
+  // An empty section gives way to the names below it, but a key such as `shop.example` is no section of `shop.example.org`.
+  if (isTree(name.value) && name.below.size > 0 && !keys.at(-1)!.includes('.')) return;
   let tree = merged;
   let above = root;
   let key = '';
   keys.forEach((written, i) => {
     key += written;
     above = nameBelow(above, written);
-    if (i === keys.length - 1) tree.set(key, name.value!);
-    else if (above.value !== undefined && !isTree(above.value)) key += '.';
+    if (i === keys.length - 1) {
+      // An empty tree keeps its place unless other values are written into it.
+      if (!(tree.get(key) instanceof Map)) tree.set(key, name.value!);
+    } else if (above.value !== undefined && !isTree(above.value)) key += '.';
     else {
       const next = tree.get(key);
       const branch = next instanceof Map ? next : new Map<string, Built>();

@@ -1,14 +1,5 @@
-import { type Command, InvalidArgumentError } from '@commander-js/extra-typings';
-import {
-  checkScope,
-  isRespelled,
-  type NumberType,
-  parseContent,
-  type SettableFormat,
-  setValue,
-  valueAt,
-} from '@corral/live-config/internal';
-import { CommandFailedError } from '../../command.js';
+import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { checkScope, quotedPathIn } from '@corral/live-config/internal';
 import { notes } from '../../command-line/help-text.js';
 import {
   emergencyOption,
@@ -20,20 +11,24 @@ import {
   rolloutOf,
 } from './document-options.js';
 import { dryRunOption, publishOrPlan } from './dry-run.js';
-import { numberTypeOf } from './number-type.js';
-import { warnIfOverridden } from './overridden-values.js';
-import { editableDocument, warnIfSimilar, withWritableStore } from './with-store.js';
+import { warnIfSimilar, withStore } from './with-store.js';
 
-const DESCRIPTION = `Set values in a document and publish it. Other values and comments are kept. A
-value is parsed as JSON if possible, and is otherwise a string. A number gets the
-type that the schema or the replaced value has. Without either, one that would lose its
-spelling, such as 1.10, is a string. A value that is encrypted stays encrypted.`;
+const DESCRIPTION = `Set keys in the documents that have them, and publish the result. Other values and
+comments are kept. Text that replaces a string stays a string, unless a schema or --type
+says otherwise. Any other text is read as JSON if possible. A value that is encrypted stays
+encrypted. Put a step with dots in quotes: 'limits."api.example.com"=5'.`;
 
 export function defineSet(parent: Command): void {
   releasing(ofScope(parent, 'set', 'set values in a document'))
     .description(DESCRIPTION)
     .argument('<name=value...>', 'such as currency=EUR, server.port=8080 or hosts[1]=b', assignments)
-    .option('--document <name>', 'document name; created if missing', 'main')
+    .addOption(
+      new Option('--type <type>', 'how the values are read, whatever they replace').choices([
+        'json',
+        'string',
+      ] as const),
+    )
+    .option('--document <name>', 'created if missing; by default the one that has the key, or else main')
     .option('--profile <name>', 'the document of a profile')
     .addOption(dryRunOption())
     .addOption(emergencyOption())
@@ -42,41 +37,18 @@ export function defineSet(parent: Command): void {
       'after',
       notes({ examples: ['corral config set shop/web currency=EUR', 'corral config set shop/web server.port=8080'] }),
     )
-    .action(async (scope, values, { comment, document: name, profile, ...options }) => {
-      const result = await withWritableStore(options, scope, async (store) => {
-        const key = keyOf(name, profile);
-        const status = await store.status(checkScope(scope));
-        await warnIfSimilar(store, status);
-        const { content = '', format = 'yaml' } = (await editableDocument(store, scope, key)) ?? {};
-        if (format === 'text') {
-          throw new CommandFailedError(
-            `${name} is a document of format ${format}; run: corral config edit ${scope} ${name}`,
-          );
-        }
-        const before = parseContent(format, content, 'the document');
-        let edited = content;
-        for (const one of values) {
-          const place = { scope: checkScope(scope), key, own: valueAt(before, one.name) };
-          const type = format === 'properties' ? 'string' : await numberTypeOf(store, place, one);
-          if (type === undefined && isRespelled(one.value))
-            console.error(
-              `corral: ${one.name} is set to a string; write a number without trailing zeros or an exponent`,
-            );
-          edited = withValue(edited, one, format, type);
-        }
-        const names = values.map((one) => one.name);
-        const shown = status.release > 0 ? await warnIfOverridden(store, scope, key, names) : [];
-        const changes = [{ ...key, format, content: edited }];
-        const made = await publishOrPlan(store, options, {
-          ...checkScope(scope),
-          changes,
-          comment,
-          expectedRelease: status.release,
-          emergency: options.emergency,
-          ...rolloutOf(options),
-        });
-        if (made.warnings === undefined) return made;
-        return { ...made, warnings: made.warnings.filter((each) => !shown.includes(each)) };
+    .action(async (scope, values, { comment, document, emergency, profile, type, ...options }) => {
+      const key = document === undefined ? { name: undefined, profile } : keyOf(document, profile);
+      const edits = values.map(({ name, value: text }) => {
+        const path = quotedPathIn(name);
+        return { name: path?.join('.') ?? name, path, text, type, document: key.name, profile: key.profile };
+      });
+      const result = await withStore(options, async (store) => {
+        const request = { ...checkScope(scope), changes: [], edits, comment, emergency, ...rolloutOf(options) };
+        const made = await publishOrPlan(store, options, request);
+        const lastRelease = 'base' in made ? made.base : made.release.parent;
+        await warnIfSimilar(store, { scope: checkScope(scope), lastRelease });
+        return made;
       });
       await printRelease(options, scope, result);
     });
@@ -91,18 +63,4 @@ function assignments(text: string, before: readonly Assignment[] = []): readonly
   const [, name, value] = /^([^=]+)=([^]*)$/.exec(text) ?? [];
   if (name === undefined || value === undefined) throw new InvalidArgumentError('Write it as currency=EUR.');
   return [...before, { name, value }];
-}
-
-function withValue(
-  content: string,
-  { name, value }: Assignment,
-  format: SettableFormat,
-  type: NumberType | undefined,
-): string {
-  try {
-    return setValue(content, name, value, format, type);
-  } catch (error) {
-    if (error instanceof RangeError) throw new CommandFailedError(error.message, { cause: error });
-    throw error;
-  }
 }

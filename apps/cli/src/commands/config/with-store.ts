@@ -4,6 +4,7 @@ import { type DocumentKey, KeyRing, type ScopeStatus } from '@corral/live-config
 import { checkScope, describeScope, type StoredDocument } from '@corral/live-config/internal';
 import { nearest } from '@corral/primitives';
 import { CommandFailedError, ExitCode, UsageError } from '../../command.js';
+import { localPlatformUrl } from '../../platform/local-platform.js';
 import { type PlatformOptions, platformUrlsOf } from '../../platform/platform-options.js';
 import { problemIn, withApi } from '../../platform/with-api.js';
 import { variablesOf } from '../../ensemble/connection-options.js';
@@ -15,9 +16,10 @@ export interface StoreOptions extends PlatformOptions {
 
 /** Runs with the configuration of the ensemble or of a platform. What is wrong with it is complete for a user. */
 export async function withStore<T>(
-  { keyFile, ...options }: StoreOptions,
+  { keyFile, ...given }: StoreOptions,
   run: (store: ConfigApi) => Promise<T>,
 ): Promise<T> {
+  const options = { ...given, url: given.url ?? (keyFile === undefined ? await localPlatformUrl(given) : undefined) };
   try {
     const isDirect = platformUrlsOf(options) === undefined;
     if (!isDirect && keyFile !== undefined)
@@ -96,17 +98,25 @@ export async function editableDocument(
   return document?.encrypted === true ? store.revealDocument({ ...checkScope(scope), ...key }) : document;
 }
 
-/** A first release creates its application, so a mistyped name would succeed without a word. */
+/** A first release creates its application, so a mistyped name would succeed without a word. It may have been made already. */
 export async function warnIfSimilar(
   store: ConfigApi,
-  { lastRelease, scope: { application, namespace } }: ScopeStatus,
+  { lastRelease, scope: { application, namespace } }: Pick<ScopeStatus, 'lastRelease' | 'scope'>,
 ): Promise<void> {
   if (lastRelease > 0) return;
-  const { namespaces } = await store.namespaces();
-  const isNewNamespace = !namespaces.includes(namespace);
-  const known = isNewNamespace ? namespaces : (await store.applications({ namespace })).applications;
+  // The hint must not fail a command whose token may not list the names, or whose release has been made.
+  const listed = await store.applications({ namespace }).catch(() => undefined);
+  const siblings = listed?.applications.filter((each) => each !== application) ?? [];
+  const isNewNamespace = siblings.length === 0;
+  const known = isNewNamespace ? ((await store.namespaces().catch(() => undefined))?.namespaces ?? []) : siblings;
   const name = isNewNamespace ? namespace : application;
-  const similar = name === undefined || known.includes(name) ? undefined : nearest(name, known);
+  const similar =
+    name === undefined
+      ? undefined
+      : nearest(
+          name,
+          known.filter((each) => each !== name),
+        );
   if (similar === undefined) return;
   const meant = describeScope(
     isNewNamespace ? { namespace: similar, application } : { namespace, application: similar },

@@ -34,6 +34,7 @@ const HTTP_ONLY: Readonly<Record<string, readonly string[]>> = {
     ...of('Config.Get Config.Subscribe Config.Watch', 'secrets'),
     'Config.Get earlier',
     ...of('Config.Publish', 'edits promotedFrom source'),
+    'Config.Preflight source',
   ],
   'it is administration, which HTTP offers in full': [
     ...of('Config.Check Config.Preflight Config.Publish', 'schemas'),

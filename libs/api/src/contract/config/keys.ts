@@ -1,7 +1,16 @@
 import type { KeyComparison, KeyMatches, KeyTable } from '@corral/live-config';
 import { limits } from '@corral/live-config/internal';
 import { FastPath } from '../input/fast-path.js';
-import { FlagField, FromCommas, NameField, NamesField, PartsField, TextField } from '../input/fields.js';
+import {
+  ChoiceField,
+  FlagField,
+  FromCommas,
+  NameField,
+  NamesField,
+  PartsField,
+  StepsField,
+  TextField,
+} from '../input/fields.js';
 import type { Feature, Operation } from '../operation.js';
 import { anyGrant, theNamespace } from '../subject.js';
 import type { RevealedKey } from './responses.js';
@@ -9,12 +18,13 @@ import { RELEASE_WORK_MS, type Scope, SCOPE_PATH } from './scope.js';
 
 const SEARCH_WORK_MS = 60_000;
 const KEY = { description: 'The dotted name of the key', min: 1, max: limits.keyLengthMax, example: 'db.pool' };
+const PATH = { description: 'The steps of the name, which may contain dots', optional: true, max: limits.treeDepthMax };
 const TEXT = {
-  description: 'The value: JSON if it is valid JSON, and otherwise a string',
+  description: 'The value. Text that replaces a string stays a string, and any other is read as JSON if possible',
   max: limits.documentBytesMax,
   example: '20',
 };
-const IS_NUMBER = { description: 'A numeral is a number, even if it replaces a string', optional: true };
+const IS_NUMBER = { description: 'The text is read as JSON, even if it replaces a string', optional: true };
 const PROFILES = { description: 'Profiles; the last one wins', optional: true, max: limits.profilesMax };
 
 /** A change of one key. */
@@ -22,6 +32,9 @@ const PROFILES = { description: 'Profiles; the last one wins', optional: true, m
 export class KeyEditDto {
   @TextField(KEY)
   readonly name!: string;
+
+  @StepsField(PATH)
+  readonly path?: readonly string[];
 
   @NameField({ description: 'Changes the value of this profile', optional: true })
   readonly profile?: string;
@@ -31,6 +44,13 @@ export class KeyEditDto {
 
   @TextField({ ...TEXT, optional: true })
   readonly text?: string;
+
+  @ChoiceField({
+    description: 'How the text is read, whatever it replaces',
+    choices: ['json', 'string'],
+    optional: true,
+  })
+  readonly type?: 'json' | 'string';
 
   @FlagField(IS_NUMBER)
   readonly isNumber?: boolean;
@@ -54,8 +74,14 @@ export class PortableKeyDto {
   @TextField(KEY)
   readonly name!: string;
 
+  @StepsField(PATH)
+  readonly path?: readonly string[];
+
   @TextField(TEXT)
   readonly text!: string;
+
+  @FlagField({ description: 'The value is a string, although its text is valid JSON', optional: true })
+  readonly isString?: boolean;
 
   @FlagField(IS_NUMBER)
   readonly isNumber?: boolean;

@@ -32,7 +32,7 @@ export class PlanDto {
   @FlagField({ description: 'Ignore the applications that scopes does not name', optional: true })
   readonly partial?: boolean;
 
-  @FlagField({ description: 'Do not hold back changes that were rolled back or aborted', optional: true })
+  @FlagField({ description: 'Also replace the keys that an emergency or a rollback has set', optional: true })
   readonly reapply?: boolean;
 
   @NameField({

@@ -8,6 +8,7 @@ import {
   FromDigits,
   FromWord,
   IntegerField,
+  IntegersField,
   MustBe,
   NameField,
   NumberField,
@@ -152,19 +153,50 @@ export class CheckReleaseDto {
   readonly schemas?: Readonly<Record<string, unknown>>;
 }
 
+/** A key that a plan has kept, as the plan lists it. */
+@FastPath()
+export class KeptKeyDto {
+  @TextField({ description: 'The document, as name or profile/name', min: 1, max: 2 * limits.nameLengthMax + 1 })
+  readonly document!: string;
+
+  @TextField({ description: 'The dotted name; empty for a document without keys', max: limits.documentBytesMax })
+  readonly name!: string;
+
+  @ChoiceField({ description: 'What has set the key', choices: ['abort', 'emergency', 'rollback'] })
+  readonly cause!: 'abort' | 'emergency' | 'rollback';
+
+  @IntegerField({ description: 'The release of that cause', min: 1, max: RELEASE_MAX })
+  readonly release!: number;
+
+  @IntegersField({
+    description: 'The releases with the values that were taken back',
+    itemsMax: limits.keysMax,
+    min: 0,
+    max: RELEASE_MAX,
+  })
+  readonly outdated!: readonly number[];
+}
+
 export class SourceDto {
   @NameField({ description: 'The hash of the plan' })
   readonly plan!: string;
 
   @TextField({ description: 'The commit of the folder', optional: true, min: 1, max: limits.nameLengthMax })
   readonly commit?: string;
+
+  @PartsField(() => KeptKeyDto, {
+    description: 'The keys that keep their values',
+    optional: true,
+    max: limits.treeValuesMax,
+  })
+  readonly kept?: readonly KeptKeyDto[];
 }
 
 /** A request to publish a release. Either all of its changes are applied, or none. */
 @FastPath()
 export class PublishDto extends ReleaseNoteDto {
   @PartsField(() => ChangeDto, {
-    description: 'What changes; may be empty only with edits or schemas',
+    description: 'What changes; may be empty only with edits, schemas or a source',
     max: limits.changesMax,
   })
   readonly changes!: readonly ChangeDto[];
@@ -257,6 +289,9 @@ export class PreflightDto extends CheckReleaseDto {
     max: limits.changesMax,
   })
   readonly defaults?: readonly ChangeDto[];
+
+  @PartField(() => SourceDto, { description: 'The plan of a folder, with the keys that it keeps', optional: true })
+  readonly source?: SourceDto;
 }
 
 /** A request to publish the content of an earlier release again. */

@@ -142,6 +142,15 @@ export function TextsField(
   ]);
 }
 
+/** The steps of a path in a document, each of which may be any text. */
+export function StepsField(options: FieldOptions & { readonly max: number }): PropertyDecorator {
+  const message = `must be a list of up to ${options.max} texts`;
+  return field(options, { type: 'array', items: { type: 'string' }, maxItems: options.max }, [
+    ...listSize(0, options.max, message),
+    MustBe((value) => (value as unknown[]).every((step) => typeof step === 'string'), message),
+  ]);
+}
+
 /** A list of whole numbers. */
 export function IntegersField(
   options: FieldOptions & { readonly itemsMax: number; readonly min: number; readonly max: number },

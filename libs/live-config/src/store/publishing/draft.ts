@@ -55,15 +55,22 @@ export interface PreparedWrite {
 
 export type PreparedChange = PreparedWrite | { readonly id: string; readonly entry: undefined };
 
+/** The values of documents by their contents. */
+type Parsed = ReadonlyMap<string, ConfigValue>;
+
 /** Viewers get this content for a document that is one secret. */
 export const isDocumentMask = ({ content }: Pick<EncryptableDocument, 'content'>): boolean => content.trim() === MASK;
 
-/** Checks changes, encrypts what is marked, and reads each document once. @throws every error of a bad document, naming the field. */
+/**
+ * Checks changes, encrypts what is marked, and parses each document whose content is not in `parsed`.
+ * @throws every error of a bad document, naming the field.
+ */
 export async function prepareChanges(
   changes: readonly DocumentChange[],
   scope: Scope,
   keys: KeyRing | undefined,
   budget: TimeBudget,
+  parsed?: Parsed,
 ): Promise<readonly PreparedChange[]> {
   if (!Array.isArray(changes)) throw new InvalidInputError('changes', 'must be a list');
   if (changes.length > limits.changesMax) {
@@ -73,7 +80,7 @@ export async function prepareChanges(
   const pace = new Pace();
   for (const [i, change] of (changes as readonly DocumentChange[]).entries()) {
     const field = `changes[${i}]`;
-    const made = await prepare(change, field, { scope, keys, budget, pace });
+    const made = await prepare(change, field, { scope, keys, budget, pace }, parsed);
     if (prepared.has(made.id)) throw new InvalidInputError(field, `changes ${made.id} a second time`);
     prepared.set(made.id, made);
   }
@@ -84,6 +91,7 @@ async function prepare(
   change: DocumentChange,
   field: string,
   { scope, keys, budget, pace }: { scope: Scope; keys: KeyRing | undefined; budget: TimeBudget; pace: Pace },
+  parsed: Parsed | undefined,
 ): Promise<PreparedChange> {
   const key = checkDocumentKey(checkOptionNames(change, CHANGE, field), field);
   const id = documentId(key);
@@ -95,7 +103,10 @@ async function prepare(
   const encrypted = source.encrypted || isToken;
   const given = { ...key, format, content: isToken ? content.trim() : content, encrypted };
   await pace.before(rewriteWorkOf(given));
-  return { ...(await prepareWrite(given, scope, keys, budget)), inheritsEncryption: change.encrypted === undefined };
+  return {
+    ...(await prepareWrite(given, scope, keys, budget, parsed)),
+    inheritsEncryption: change.encrypted === undefined,
+  };
 }
 
 /** Encrypts, parses and encodes one document. @throws every error of a bad document */
@@ -104,6 +115,7 @@ export async function prepareWrite(
   scope: Scope,
   keys: KeyRing | undefined,
   budget: TimeBudget,
+  parsed?: Parsed,
 ): Promise<PreparedWrite> {
   const { content: _content, ...described } = given;
   const { encrypted, format } = given;
@@ -129,9 +141,11 @@ export async function prepareWrite(
     [KEY_TABLE, PROPERTIES_DOCUMENT].includes(given.name) && stored.content.length > QUICK_CHARACTERS_MIN;
   const encoded = await encodeLargeContent(stored.content, holdsKeys ? 'quick' : 'usual');
   if (holdsKeys) textCache.set(encoded.ref.hash, stored.content);
-  const value = isLarge(format, clear)
-    ? await parseInBackground({ how: 'new', format, content: clear, document: id }, budget)
-    : parseNewContent(format, clear, id);
+  const value =
+    parsed?.get(clear) ??
+    (isLarge(format, clear)
+      ? await parseInBackground({ how: 'new', format, content: clear, document: id }, budget)
+      : parseNewContent(format, clear, id));
   // The validation and the subscribers of this process need not parse it again. What was decrypted is not kept.
   if (clear === stored.content && format !== 'text') valueCache.set(encoded.ref.hash, format, value, clear.length);
   const entry = { ...described, content: encoded.ref };

@@ -50,6 +50,10 @@ export interface ReleaseOptions extends RollbackOptions {
   readonly comment: string;
   /** The release that a rollback repeats. */
   readonly repeats?: ReleaseRecord | undefined;
+  /** Whether the release edits keys, whose documents are known only once the draft is built. */
+  readonly hasEdits?: boolean;
+  /** Whether the release only records that a folder has been applied. It changes nothing, so there is nothing to approve. */
+  readonly isRecordOnly?: boolean;
   /** The remaining time for parsing and validation. */
   readonly budget?: TimeBudget;
   /** If true, everything is checked and nothing is written. */
@@ -153,7 +157,7 @@ export class Publisher {
     };
     const commit = { ...unstaged, stage };
     const needsApproval = policy.requireApproval && options.approval === undefined && commit.isRehearsal !== true;
-    if (needsApproval) return this.#propose(commit, options);
+    if (needsApproval && options.isRecordOnly !== true) return this.#propose(commit, options);
     const record = await this.#in.publisher.commit(commit);
     return { record, staging };
   }
@@ -174,7 +178,7 @@ export class Publisher {
     const { parent: base, release, rollbackOf, source } = record;
     const { gates, reader } = this.#in;
     const kind = {
-      changesDocuments: touches.length > 0 || repeats !== undefined,
+      changesDocuments: touches.length > 0 || options.hasEdits === true || repeats !== undefined,
       goesBack: rollbackOf !== undefined && rollbackOf === (await previousRelease(reader, scope, signal)),
       isFromFolder: source !== undefined,
     };
@@ -235,7 +239,8 @@ export class Publisher {
   }
 }
 
-const checkSource = ({ commit, plan }: ReleaseSource): ReleaseSource => ({
+const checkSource = ({ commit, kept = [], plan }: ReleaseSource): ReleaseSource => ({
   plan: checkText('source.plan', plan, limits.nameLengthMax),
   ...(commit !== undefined && { commit: checkText('source.commit', commit, limits.nameLengthMax) }),
+  ...(kept.length > 0 && { kept }),
 });

@@ -1,13 +1,15 @@
+import { isDeepStrictEqual } from 'node:util';
 import { Pace } from '../../background/pace.js';
 import { budgetOf } from '../../background/run-in-background.js';
 import { checkWhole } from '../../check-value.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
-import { InvalidInputError } from '../../errors.js';
+import { ConflictError, InvalidInputError } from '../../errors.js';
 import { isBlank } from '../../formats/blank.js';
 import type { ReleaseRecord } from '../../layout/record.js';
 import { limits } from '../../limits.js';
 import { checkScope, checkText, documentId } from '../../names.js';
+import { withKeptKeys } from '../../plan/restore-keys.js';
 import { checkRolloutSpec } from '../../rollout/spec.js';
 import { applyChanges, type DraftBuilder, prepareChanges } from './draft.js';
 import { keepSecrets } from './keep-secrets.js';
@@ -18,7 +20,7 @@ import { overrideWarnings } from './override-warnings.js';
 import type { Publisher, ReleaseOptions } from './publisher.js';
 import { checkRequest } from '../store-options.js';
 import type { PublishOptions, ReleaseRequest, ReleaseResult } from '../types.js';
-import { resolveEdits } from '../../keys/resolve-edits.js';
+import { checkEdits, type ResolvedEdits, resolveEdits } from '../../keys/resolve-edits.js';
 
 /** How the changes of a request become a release. */
 export interface ReleaseMaker {
@@ -46,10 +48,9 @@ export async function releaseChanges(
   if (request.expectedRelease !== undefined)
     checkWhole('expectedRelease', request.expectedRelease, 0, limits.releaseMax);
   const budget = budgetOf(scope);
-  const edited = request.edits?.length
-    ? await resolveEdits(request, { scope, keys, reader, signal }, budget)
-    : undefined;
-  const changes = await prepareChanges((edited ?? request).changes, scope, keys, budget);
+  const edits = checkEdits(request.edits ?? []);
+  const secrets = { scope, keys, reader, signal };
+  const written = await prepareChanges(request.changes, scope, keys, budget);
   const pace = new Pace();
   const schemas: DraftBuilder[] = [];
   for (const [name, schema] of Object.entries(request.schemas ?? {})) {
@@ -57,23 +58,33 @@ export async function releaseChanges(
     // Compiling a small schema takes a few milliseconds inline.
     await pace.before(0.5);
   }
-  if (changes.length + schemas.length === 0) throw new InvalidInputError('changes', 'must hold a change');
-  const touches = changes.map(({ id }) => id);
+  const isRecordOnly = written.length + edits.length + schemas.length === 0;
+  if (isRecordOnly && request.source === undefined) throw new InvalidInputError('changes', 'must hold a change');
+  const touches = written.map(({ id }) => id);
+  const others = edits.length + written.length - 1;
+  const summary = edits.length === 0 ? '' : `changed ${edits[0]!.name}${others > 0 ? ` and ${others} more` : ''}`;
   const note = {
     ...request,
-    expectedRelease: (edited ?? request).expectedRelease,
+    isRecordOnly,
+    hasEdits: edits.length > 0,
     budget,
     isRehearsal,
     skipsValidation,
     onPlanned,
     signal,
     wait,
-    comment: request.comment === '' || request.comment === undefined ? (edited?.summary ?? '') : request.comment,
+    comment: request.comment === '' || request.comment === undefined ? summary : request.comment,
     ...emergencyOf(request),
   };
   let warnings: string[] = [];
+  let first: ResolvedEdits | undefined;
   const build: DraftBuilder = async (base) => {
-    const secrets = { scope, keys, reader, signal };
+    // Each attempt makes the edits anew, so that they conflict only with a change of the same key.
+    const edited = edits.length === 0 ? undefined : await resolveEdits({ ...request, edits }, base, secrets, budget);
+    const contested = edits.filter((_edit, i) => first && !isDeepStrictEqual(first.replaced[i], edited!.replaced[i]));
+    if (contested.length > 0) throw new ConflictError(base.release, [], `; changed meanwhile: ${contested[0]!.name}`);
+    first ??= edited;
+    const changes = edited ? await prepareChanges(edited.changes, scope, keys, budget, edited.parsed) : written;
     const inherited = await readInherited(secrets);
     const kept = await keepSecrets(changes, base, inherited, secrets);
     warnings = kept.flatMap((change) => (change.entry === undefined ? [] : change.warnings));
@@ -81,9 +92,16 @@ export async function releaseChanges(
     for (const change of kept) {
       if (change.entry === undefined) continue;
       warnings.push(...(await nullWarnings(change.stored, base, inherited, secrets)));
-      warnings.push(...(await overrideWarnings(change.stored, touches, base, secrets)));
+      warnings.push(
+        ...(await overrideWarnings(
+          change.stored,
+          changes.map(({ id }) => id),
+          base,
+          secrets,
+        )),
+      );
     }
-    let draft = applyChanges(base, kept);
+    let draft = applyChanges(base, await withKeptKeys(kept, request.source?.kept ?? [], base, secrets));
     for (const change of schemas) {
       const { contents, ...next } = await change({ ...base, ...draft });
       draft = { ...next, contents: [...draft.contents, ...contents] };

@@ -306,9 +306,7 @@ export class ReleaseWriter {
       if (version === undefined) await ensureZnode(this.#client, parentPath(path), signal);
     }
     const roomBytes = isJoint ? 0 : limits.znodeBytesMax - sizeBytes;
-    const contents = await unlessRace(
-      prepareContents(this.#client, paths, draft.contents, { roomBytes, signal }),
-    );
+    const contents = await unlessRace(prepareContents(this.#client, paths, draft.contents, { roomBytes, signal }));
     if (contents === undefined) return undefined;
     return [
       // These operations fail if the collector has meanwhile removed a content or a release that this one builds on.

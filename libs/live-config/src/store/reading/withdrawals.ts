@@ -69,7 +69,7 @@ export async function* releasesBackwards(
   reader: ScopeReader,
   scope: Scope,
   signal: AbortSignal | undefined,
-): AsyncGenerator<{ readonly record: ReleaseRecord; readonly withdrawn: string | undefined }> {
+): AsyncGenerator<{ readonly record: ReleaseRecord; readonly withdrawal: Withdrawal | undefined }> {
   const { current } = await reader.current(scope, signal);
   const newer: ReleaseRecord[] = [];
   for (const release of await reader.retainedReleases(scope, signal)) {
@@ -77,7 +77,7 @@ export async function* releasesBackwards(
     if (record === undefined) continue;
     newer.push(record);
     if (release !== current.rollout?.candidate.release)
-      yield { record, withdrawn: withdrawalsOf(newer, current).get(release)?.reason };
+      yield { record, withdrawal: withdrawalsOf(newer, current).get(release) };
   }
 }
 
@@ -92,8 +92,8 @@ export async function previousRelease(
 ): Promise<number | undefined> {
   const { stable } = (await reader.current(scope, signal)).current;
   let present = stable?.release;
-  for await (const { record, withdrawn } of releasesBackwards(reader, scope, signal)) {
-    if (withdrawn !== undefined) continue;
+  for await (const { record, withdrawal } of releasesBackwards(reader, scope, signal)) {
+    if (withdrawal !== undefined) continue;
     if (record.release !== present) return record.release;
     if (record.changes.length === 0 && record.rollbackOf === undefined) present = record.parent;
   }

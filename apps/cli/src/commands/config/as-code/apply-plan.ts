@@ -33,7 +33,7 @@ export async function applyPlan(
 ): Promise<Applied[]> {
   const { note, say, wait } = options;
   const releaseOf = releasesOf(request);
-  const open = plan.scopes.filter((scope) => hasChanges(scope) || scope.rollingOut !== undefined);
+  const open = plan.scopes.filter((scope) => hasChanges(scope) || (scope.rollingOut ?? scope.adopted) !== undefined);
   const rolling = open.find(({ rollingOut }) => rollingOut !== undefined);
   if (note.emergency !== undefined && rolling !== undefined) {
     const name = describeScope(rolling.scope);
@@ -49,7 +49,7 @@ export async function applyPlan(
   for (const step of steps) {
     const scopes = open.filter((scope) => scope.step === step);
     for (const scope of scopes) {
-      const result = await publish(store, scope, { ...releaseOf(scope), ...note }, say);
+      const result = await publish(store, scope, { ...releaseOf(scope), ...noteOf(scope, note) }, say);
       results.set(scope, result);
       if (result.outcome === 'failed') return [...results.values()];
     }
@@ -74,6 +74,12 @@ export async function applyPlan(
     .filter(({ application }) => !done.has(application))
     .map(({ application }) => describeScope({ namespace: request.namespace, application }));
   return [...results.values(), ...(wait === undefined ? [] : await awaitUnchanged(store, unchanged, options))];
+}
+
+/** A release without changes only records that the folder has taken a repair over, so it needs no stages. */
+function noteOf(plan: ScopePlan, note: ApplyOptions['note']): ApplyOptions['note'] {
+  const source = note.source && { ...note.source, kept: plan.kept };
+  return hasChanges(plan) ? { ...note, source } : { source, comment: 'the folder has taken over a repair' };
 }
 
 /**

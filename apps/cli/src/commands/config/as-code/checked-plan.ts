@@ -1,6 +1,6 @@
 import type { ConfigApi, RequestOf } from '@corral/api';
 import type { PlanRequest, ScopePlan } from '@corral/live-config';
-import { documentId, plannedRelease } from '@corral/live-config/internal';
+import { documentId, hasChanges, plannedRelease } from '@corral/live-config/internal';
 import { isRejection } from '../with-store.js';
 import { yamlDoubts } from '../yaml-doubts.js';
 import type { CheckedPlan } from './plan-lines.js';
@@ -26,7 +26,8 @@ export async function checkedPlan(store: ConfigApi, request: PlanRequest, prefli
   const ofDefaults = plan.scopes.find(
     ({ documents, scope }) => scope.application === undefined && documents.length > 0,
   );
-  const defaults = ofDefaults && releaseOf(ofDefaults).changes;
+  // A preflight can keep keys only in its own scope, so it would show instances values of the defaults that are never released.
+  const defaults = ofDefaults && ofDefaults.kept === undefined ? releaseOf(ofDefaults).changes : undefined;
   // These are released first, so their current documents never meet the new defaults.
   const earlier = plan.scopes
     .filter(({ step }) => step < (ofDefaults?.step ?? 0))
@@ -40,10 +41,14 @@ export async function checkedPlan(store: ConfigApi, request: PlanRequest, prefli
   return { ...plan, scopes };
 }
 
-/** A hold is among the errors only for earlier clients, which would not know it otherwise. */
+/** A hold is among the errors only for earlier clients, which would not know it otherwise. Kept keys hold back only those clients. */
 const withoutHolds = (plan: CheckedPlan): CheckedPlan => ({
   ...plan,
-  scopes: plan.scopes.map((scope) => ({ ...scope, errors: scope.errors.filter((error) => error !== scope.held) })),
+  scopes: plan.scopes.map((scope) => ({
+    ...scope,
+    held: (scope.rollingOut !== undefined && hasChanges(scope)) || scope.kept === undefined ? scope.held : undefined,
+    errors: scope.errors.filter((error) => error !== scope.held),
+  })),
 });
 
 /** Warns of the YAML documents that change. */
@@ -69,7 +74,8 @@ async function asked(
 ): Promise<CheckedPlan['scopes'][number]> {
   try {
     // Schemas require the admin role and mean nothing to an instance.
-    const preflight = await store.preflight({ ...plan.scope, changes: release.changes, defaults });
+    const source = plan.kept && { plan: 'preflight', kept: plan.kept };
+    const preflight = await store.preflight({ ...plan.scope, changes: release.changes, defaults, source });
     const rejected = preflight.rejected.filter(({ application }) => !ignored.includes(application));
     return {
       ...plan,

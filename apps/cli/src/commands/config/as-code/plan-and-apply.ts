@@ -1,7 +1,7 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { ConfigApi } from '@corral/api';
 import type { PlanRequest } from '@corral/live-config';
-import { hasChanges } from '@corral/live-config/internal';
+import { describeScope, hasChanges } from '@corral/live-config/internal';
 import { CommandFailedError, Exit, ExitCode } from '../../../command.js';
 import { notes } from '../../../command-line/help-text.js';
 import { type OutputOptions, outputOption, show } from '../../../output/output-option.js';
@@ -23,7 +23,7 @@ const ofFolder = (parent: Command, name: string, summary: string) =>
     .argument('<folder>', 'with APPLICATION/main.yaml, as "corral config export" writes it')
     .requiredOption('--namespace <name>', 'target namespace')
     .option('--prune', 'delete documents and schemas that the folder lacks')
-    .option('--reapply', 'also release changes that were rolled back or aborted')
+    .option('--reapply', 'also replace the keys that an emergency or a rollback has set')
     .option('--preflight', 'ask running instances to validate the changes')
     .addOption(keyFileOption());
 
@@ -53,7 +53,7 @@ export function definePlanAndApply(parent: Command): void {
       const plan = await withStore(options, (store) => checkedPlan(store, request, preflight));
       await show(options, plan, () => planLines(plan));
       if (hasErrors(plan)) throw new Exit();
-      if (plan.scopes.some(hasChanges)) throw new Exit(ExitCode.hasChanges);
+      if (plan.scopes.some((scope) => hasChanges(scope) || scope.kept)) throw new Exit(ExitCode.hasChanges);
     });
   releasing(ofFolder(parent, 'apply', 'release a folder'))
     .description(
@@ -125,5 +125,10 @@ export async function showResults(
   if (having('failed').length > 0) throw new CommandFailedError(`failed to apply ${having('failed').join(', ')}`);
   if (having('held').length > 0)
     throw new CommandFailedError(`held back ${having('held').join(', ')}; the plan says why`);
+  const kept = plan.scopes.flatMap(({ kept: keys, scope }) => (keys === undefined ? [] : describeScope(scope)));
+  if (kept.length > 0)
+    throw new CommandFailedError(
+      `the folder is not fully in force, because repairs of ${kept.join(', ')} were kept; change those keys in the folder, or pass --reapply`,
+    );
   if (having('awaiting-approval').length > 0) throw new Exit(ExitCode.awaitsApproval);
 }

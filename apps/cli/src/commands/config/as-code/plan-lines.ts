@@ -3,6 +3,11 @@ import { describeScope, type DocumentDiff, documentId, hasChanges } from '@corra
 
 const SIGNS = { added: '+', changed: '~', removed: '-' };
 const INSTANCES_MAX = 5;
+const CAUSES = {
+  abort: (release: number) => `its change in release ${release} has failed or was aborted`,
+  emergency: (release: number) => `the emergency release ${release} has set it`,
+  rollback: (release: number) => `the rollback in release ${release} has set it`,
+};
 
 /** A plan with the answers of the running instances. */
 export interface CheckedPlan extends NamespacePlan {
@@ -10,7 +15,7 @@ export interface CheckedPlan extends NamespacePlan {
 }
 
 /** Replaces control characters, because names, values and comments come from other users, and a terminal must not interpret them. */
-export const printable = (line: string): string => line.replaceAll(/\p{Cc}/gu, '?');
+export const printable = (line: string): string => line.replaceAll(/[\p{Cc}\p{Bidi_Control}]/gu, '?');
 
 export function planLines({ hash, scopes, unchanged }: CheckedPlan): string[] {
   const count = (test: (plan: ScopePlan) => boolean): number => scopes.filter(test).length;
@@ -25,6 +30,11 @@ function scopeLines(plan: CheckedPlan['scopes'][number]): string[] {
     ...diffLines(documents),
     ...schemas.map(({ kind, name }) => `${SIGNS[kind]} schema ${name}`),
     ...reachLines(plan),
+    ...(plan.kept ?? []).map(
+      ({ cause, document, name, release: number }) =>
+        `kept ${name === '' ? document : `${name} in ${document}`}: ${CAUSES[cause](number)}`,
+    ),
+    ...(plan.adopted === undefined ? [] : [`the folder has taken over the repair of ${plan.adopted.join(', ')}`]),
     ...(unmanaged.length === 0 ? [] : [`kept, unless --prune is given: ${unmanaged.join(', ')}`]),
     ...outsideEdits.map(
       (edit) =>

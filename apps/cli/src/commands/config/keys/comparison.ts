@@ -1,4 +1,5 @@
 /** Compares two scopes, each of which may lie in a context of its own. The target decides what differs and what is held back. */
+import { type ConfigApi, isProblem } from '@corral/api';
 import type { KeyComparison, KeyDifference, KeyTable } from '@corral/live-config';
 import { checkScope, portableKeyOf } from '@corral/live-config/internal';
 import { UsageError } from '../../../command.js';
@@ -62,11 +63,32 @@ export async function compareSides(
   profiles: readonly string[] | undefined,
 ): Promise<KeyComparison & { readonly source: KeyTable }> {
   const source = await readKeys(from, profiles);
-  const comparison = await withStore(to.options, (store) =>
-    store.compareKeys({ ...checkScope(to.scope), profiles, source: source.keys.map(portableKeyOf) }),
-  );
+  const comparison = await withStore(to.options, (store) => compareWith(store, to, source, profiles));
   if (comparison.release === 0) printWarnings([`${labelOf(to)} has no release yet`]);
   return { ...comparison, source };
+}
+
+export async function compareWith(
+  store: ConfigApi,
+  { scope }: Side,
+  { keys }: KeyTable,
+  profiles: readonly string[] | undefined,
+): Promise<KeyComparison> {
+  const request = { ...checkScope(scope), profiles, source: keys.map(portableKeyOf) };
+  try {
+    return await store.compareKeys(request);
+  } catch (error) {
+    // A platform of 0.4.0 rejects the fields that it does not know.
+    if (
+      !isProblem(error, 'invalid-input') ||
+      !error.extras.errors?.some(({ field }) => /\.(?:path|isString)$/u.test(field))
+    )
+      throw error;
+    return store.compareKeys({
+      ...request,
+      source: request.source.map(({ isString: _isString, path: _path, ...key }) => key),
+    });
+  }
 }
 
 /** Shortens a long value. With `other`, it keeps the part in which the two begin to differ. */
@@ -83,11 +105,11 @@ export function differenceLines(from: Side, to: Side, differences: readonly KeyD
   if (differences.length === 0) return ['the values are the same'];
   return tableOf([
     ['key', labelOf(from), labelOf(to), 'note'],
-    ...differences.map(({ heldBack, name, source, target }) => [
+    ...differences.map(({ heldBack, isNestedDifferently, name, source, target }) => [
       name,
       cellOf(source, target),
       cellOf(target, source),
-      heldBack === undefined ? '' : HELD_BACK[heldBack],
+      [heldBack && HELD_BACK[heldBack], isNestedDifferently && 'nested differently'].filter(Boolean).join(', '),
     ]),
   ]);
 }

@@ -33,7 +33,13 @@ export function defineDiff(parent: Command): void {
         if (to !== undefined) throw new UsageError('give either two scopes, or one scope and its releases');
         const [left, right] = sidesOf([first, from], options);
         const { differences } = await compareSides(left!, right!, options.profiles);
-        const rows = differences.map(({ heldBack, name, source, target }) => ({ name, source, target, heldBack }));
+        const rows = differences.map(({ heldBack, isNestedDifferently, name, source, target }) => ({
+          name,
+          source,
+          target,
+          heldBack,
+          isNestedDifferently,
+        }));
         return show(options, rows, () => differenceLines(left!, right!, differences));
       }
       const { options: connection, scope } = sidesOf([first], options)[0]!;

@@ -1,5 +1,6 @@
 import type { Command } from '@commander-js/extra-typings';
-import type { KeyDifference, KeyEdit } from '@corral/live-config';
+import { type ConfigApi, isProblem, type RequestOf } from '@corral/api';
+import type { KeyComparison, KeyDifference, KeyEdit, ReleaseResult } from '@corral/live-config';
 import { checkScope, chooseDifferences, matchesKey } from '@corral/live-config/internal';
 import { CommandFailedError, ExitCode, UsageError } from '../../../command.js';
 import { notes } from '../../../command-line/help-text.js';
@@ -12,7 +13,7 @@ import { printable } from '../as-code/plan-lines.js';
 import { keyFileOption, printRelease, releasing, rolloutOf } from '../document-options.js';
 import { dryRunOption, publishOrPlan } from '../dry-run.js';
 import { withStore } from '../with-store.js';
-import { compareSides, HELD_BACK, labelOf, type Side, sidesOf } from './comparison.js';
+import { compareSides, compareWith, HELD_BACK, labelOf, type Side, sidesOf } from './comparison.js';
 
 const DESCRIPTION = `Release the values that chosen keys have in one scope in another, under the policy of that one. Shows the plan first, and on a terminal asks for confirmation.
 Secrets, keys that belong to their environment, inherited keys and removals are promoted only if you give their exact names.`;
@@ -53,21 +54,43 @@ export function definePromoteKeys(parent: Command): void {
           edits: await editsOf(chosen, from!, profiles),
           comment,
           promotedFrom: `${labelOf(from!)} release ${source.release}`,
-          expectedRelease: release,
           ...rolloutOf(options),
         };
-        if (options.dryRun === true || options.output !== 'table') return publishOrPlan(store, options, request);
+        if (options.dryRun === true) return publishOrPlan(store, options, request);
+        const publish = (): Promise<ReleaseResult> =>
+          publishUnlessChanged(store, request, { release, differences: chosen }, () =>
+            compareWith(store, to!, source, profiles),
+          );
+        if (options.output !== 'table') return publish();
         const plan = await publishOrPlan(store, { dryRun: true }, request);
         await printRelease(options, labelOf(to!), plan);
         if ((await ask('Release it? (y)es, (n)o: ', ['y', 'n'])) === 'n')
           throw new CommandFailedError('nothing was released');
-        const made = await store.publish(request);
+        const made = await publish();
         return { ...made, warnings: made.warnings?.filter((each) => plan.warnings?.includes(each) !== true) };
       });
       await (result === undefined
         ? show(options, {}, () => ['nothing to promote'])
         : printRelease(options, scope, result));
     });
+}
+
+/** Publishes on the release that was compared, or on a later one in which the chosen keys still differ in the same way. */
+async function publishUnlessChanged(
+  store: ConfigApi,
+  request: RequestOf<ConfigApi['publish']>,
+  { differences, release }: KeyComparison,
+  compare: () => Promise<KeyComparison>,
+): Promise<ReleaseResult> {
+  try {
+    return await store.publish({ ...request, expectedRelease: release });
+  } catch (error) {
+    if (!isProblem(error, 'conflict')) throw error;
+    const now = await compare();
+    const present = new Set(now.differences.map((each) => JSON.stringify(each)));
+    if (now.release === release || !differences.every((each) => present.has(JSON.stringify(each)))) throw error;
+    return publishUnlessChanged(store, request, { differences, release: now.release }, compare);
+  }
 }
 
 function reportHeldBack(

@@ -1,6 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
-import { setValue } from './set-value.js';
+import type { DocumentFormat } from '../documents.js';
+import { editDocuments } from './edit-documents.js';
+
+const setValue = (content: string, name: string, text: string, format: DocumentFormat = 'yaml'): string =>
+  editDocuments({
+    kind: 'edit',
+    documents: [{ name: 'main', format, content }],
+    edits: [{ name, text }],
+    schemas: new Map(),
+    inherited: new Map(),
+  }).edited[0]!.content;
 
 const YAML = `# prices
 currency: EUR # of all shops
@@ -81,7 +91,7 @@ describe('one value of a document', () => {
   it.each([
     [MERGED, 'base.pool.max'],
     ['hosts: [a]\n', 'hosts[2]'],
-    ['a: &list [x]\nb: *list\n', 'b[0]'],
+    ['a: &list [x, y]\nb: *list\n', 'b[0]'],
   ])('points to the editor where no edit is exact: %j, %s', (text, name) => {
     expect(() => setValue(text, name, '1')).toThrow('use "corral config edit"');
   });

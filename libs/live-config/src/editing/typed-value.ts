@@ -1,0 +1,67 @@
+/** A person types only text, so `15` may be a number or a version. The writer, a schema or the replaced value decides which it is. */
+import { isEncrypted } from '../encryption/encrypted-value.js';
+import { jsonIn } from '../keys/key-names.js';
+import type { KeyEdit } from '../keys/types.js';
+import { REMOVE_MARK } from '../values/removals.js';
+import type { ConfigValue } from '../values/tree.js';
+import { isList } from './key-path.js';
+
+interface Schema {
+  readonly type?: string | readonly string[];
+  readonly anyOf?: readonly Schema[];
+  readonly oneOf?: readonly Schema[];
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly additionalProperties?: Schema;
+  readonly items?: Schema;
+}
+
+/** What is known about the key that gets a text. */
+export interface TypeHints {
+  readonly replaced: ConfigValue | undefined;
+  readonly schemas: readonly unknown[];
+  /** Properties have no types, but only strings and lists. */
+  readonly isUntyped: boolean;
+}
+
+/** Whether a text could mean something other than a string. */
+export const isAmbiguous = (text: string): boolean => !['string', 'undefined'].includes(typeof jsonIn(text));
+
+/** Returns the value of an edit as JSON, and a warning if the writer may have meant another type. */
+export function typedValueOf(
+  { isNumber, name, type }: KeyEdit,
+  text: string,
+  { isUntyped, replaced, schemas }: TypeHints,
+): { readonly json: string; readonly warning?: string } {
+  const [asString, asJson, value] = [{ json: JSON.stringify(text) }, { json: text.trim() }, jsonIn(text)];
+  if (type === 'string' || value === undefined) return asString;
+  if (type === 'json' || isNumber === true || typeof value === 'string') return asJson;
+  if (isUntyped) return isList(value) && typeof replaced !== 'string' ? asJson : asString;
+  const types = schemas.flatMap((schema) => typesIn(schemaOf(name, schema as Schema | undefined)));
+  const kind = value === null ? 'null' : isList(value) ? 'array' : typeof value;
+  const fits = types.includes(kind) || (kind === 'number' && types.includes('integer'));
+  if (fits !== types.includes('string')) return fits ? asJson : asString;
+  if (typeof replaced === 'string' && replaced !== REMOVE_MARK) {
+    if (isAmbiguous(replaced) || isEncrypted(replaced)) return asString;
+    // A word such as `auto` may stand where the program also takes a number.
+    if (fits) return asJson;
+    return {
+      ...asString,
+      warning: `${name} stays a string; to change its type, give the type json, as with --type json`,
+    };
+  }
+  if (typeof replaced === 'number' || !isRespelled(text.trim(), value)) return asJson;
+  return { ...asString, warning: `${name} is set to a string; write a number without trailing zeros or an exponent` };
+}
+
+/** Whether a program would get this number in another spelling, as with the version 1.10 or the commit 12e3. */
+const isRespelled = (text: string, value: ConfigValue): boolean =>
+  typeof value === 'number' && /\.\d*0$|e|^-0$/iu.test(text) && String(value) !== text;
+
+function schemaOf(name: string, schema: Schema | undefined): Schema | undefined {
+  const below = (at: Schema | undefined, step: string): Schema | undefined =>
+    at?.properties?.[step] ?? (/^\[?\d+\]?$/u.test(step) ? at?.items : undefined) ?? at?.additionalProperties;
+  return schema?.properties?.[name] ?? name.split(/\.|(?=\[)/u).reduce(below, schema);
+}
+
+const typesIn = ({ anyOf = [], oneOf = [], type = [] }: Schema = {}): string[] =>
+  [type, ...[...anyOf, ...oneOf].map((each) => typesIn(each))].flat();
