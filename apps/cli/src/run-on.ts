@@ -5,12 +5,15 @@ import { programOf } from './command-line/program.js';
 import { usageErrorInWords } from './command-line/usage-error.js';
 import { commands } from './commands.js';
 import type { CommandHost } from './host/command-host.js';
+import { withoutControls } from './output/coloured-diff.js';
 
 /** Runs a command line, and resolves with the exit code. Without a host, this machine's is loaded only by the commands that need it. */
 export async function runOn(host: CommandHost | undefined, argv: readonly string[]): Promise<number> {
   const program = programOf({ commands, host, run: (words) => runOn(host, words) });
   const complain = (text: string): void =>
-    host === undefined ? console.error(`corral: ${text}`) : host.writeError(`corral: ${text}\n`);
+    host === undefined
+      ? console.error(`corral: ${withoutControls(text)}`)
+      : host.writeError(`corral: ${withoutControls(text)}\n`);
   try {
     await program.parseAsync(argumentsOf(argv), { from: 'user' });
     return ExitCode.ok;

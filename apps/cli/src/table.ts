@@ -1,4 +1,4 @@
-const CONTROL_CHARACTERS = /\p{Cc}/gu;
+const CONTROL_CHARACTERS = /[\p{Cc}\p{Bidi_Control}]/gu;
 
 /** Aligns the cells of each column. The first row is the heading. Control characters become `?`: a terminal would obey them. */
 export function tableOf(cells: readonly (readonly string[])[]): string[] {

@@ -3,8 +3,12 @@ import { styleText } from 'node:util';
 /** Writes control characters as escapes, since a terminal would obey them. Tabs and line ends stay. */
 export const withoutControls = (text: string): string =>
   text.replace(
-    /(?![\t\n]|\r(?:\n|$))\p{Cc}/gu,
-    (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`,
+    /(?![\t\n]|\r(?:\n|$))[\p{Cc}\p{Bidi_Control}]/gu,
+    (character) =>
+      `\\${character > '\xff' ? 'u' : 'x'}${character
+        .charCodeAt(0)
+        .toString(16)
+        .padStart(character > '\xff' ? 4 : 2, '0')}`,
   );
 
 /** The lines of a difference as `diff -u` shows them, with colours on a terminal. */

@@ -18,19 +18,26 @@ export const outputOption = (): Option<
   'table' | 'json' | 'yaml'
 > => new Option('-o, --output <format>', 'table, json or yaml').choices(FORMATS).default('table' as const);
 
-/** JSON and YAML leave DEL and the C1 controls as they are, which a terminal obeys. Both put them in double quotes, where an escape is equal. */
+/** JSON and YAML leave DEL, C1 and direction controls as they are, which a terminal obeys. In double quotes, an escape means the same. */
 const escapeControls = (text: string): string =>
-  text.replace(/[\x7f-\x9f]/gu, (character) => `\\u00${character.charCodeAt(0).toString(16)}`);
+  text.replace(
+    /[\x7f-\x9f\p{Bidi_Control}]/gu,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
 
 /** Prints lines for people, or the value for programs. */
 export async function show({ output }: OutputOptions, value: unknown, lines: () => Iterable<string>): Promise<void> {
   if (output === 'table') return printLines(lines());
   if (output === 'json') return printLines([escapeControls(JSON.stringify(value, undefined, 2))]);
-  const { stringify } = await import('yaml');
+  const { Document, visit } = await import('yaml');
   // Through JSON, so that both say the same.
-  return printLines([
-    escapeControls(stringify(JSON.parse(JSON.stringify(value)), { aliasDuplicateObjects: false }).trimEnd()),
-  ]);
+  const document = new Document(JSON.parse(JSON.stringify(value)), { aliasDuplicateObjects: false });
+  visit(document, {
+    Scalar(_key, node) {
+      if (/\p{Bidi_Control}/u.test(String(node.value))) node.type = 'QUOTE_DOUBLE';
+    },
+  });
+  return printLines([escapeControls(document.toString().trimEnd())]);
 }
 
 /** `show` for one of a stream of results: a line of JSON, or a YAML document. */

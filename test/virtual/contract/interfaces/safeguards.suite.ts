@@ -137,11 +137,45 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       await scene.config(`rollback ${scene.web}`);
       scene.write(7, 'worker');
       expect([await scene.apply(), await scene.ports()]).toMatchObject([
-        { code: 1, stdout: expect.stringMatching(/held back: [^]*released \S+worker 1/) },
+        { code: 1, stdout: expect.stringMatching(/kept server.port in main: the rollback[^]*released \S+worker 1/) },
         [1, 1],
       ]);
       scene.write(port);
       expect([(await scene.apply(flags)).code, await scene.ports()]).toEqual([0, [port, port]]);
+    });
+
+    it('keep an emergency through runs that change other keys, until the folder has taken it over', async () => {
+      const apply = async (port: number, title: string) => {
+        writeFileSync(scene.write(port), `server: { port: ${port} }\ntitle: ${title}`);
+        return [
+          (await scene.apply()).code,
+          await scene.ports(),
+          (await scene.send('GET', 'applications/web/effective')).values.title,
+        ];
+      };
+      await apply(2, 'first');
+      await scene.config(`set ${scene.web} server.port=5 --emergency overload`);
+      for (const title of ['second', 'third']) expect(await apply(2, title)).toEqual([1, [5, 5], title]);
+      expect(await apply(5, 'third')).toEqual([0, [5, 5], 'third']);
+      expect(await apply(2, 'third')).toEqual([0, [2, 2], 'third']);
+    });
+
+    it('say after each rollback what is in force, and how to go further', async () => {
+      for (const words of ['2', '3 --canary']) await scene.config(`set ${scene.web} server.port=${words}`);
+      const hint = `release 2 of ${scene.web} is in force; to go one step further back, run: corral config rollback ${scene.web} 1`;
+      for (let i = 0; i < 2; i += 1)
+        expect((await scene.config(`rollback ${scene.web} --emergency down`)).stderr).toContain(hint);
+    });
+
+    it('warn when a file switches a rule of the policy off', async () => {
+      await scene.send('PUT', 'policy', { requireApproval: true });
+      await stage.sleep(1000);
+      const file = join(stage.home, 'policy.yaml');
+      writeFileSync(file, 'environmentKeys: ["d\\u202Eb"]');
+      expect((await scene.config(`policy ${scene.namespace} ${file}`)).stderr).toMatch(
+        /~ requireApproval: true -> false\n\+ environmentKeys: \["d\?b"\]\n.*no longer require approval/,
+      );
+      expect((await scene.config(`policy ${scene.namespace} ${file}`)).stderr).toBe('');
     });
 
     it('let apply add an application that does not run yet, while another has a rollout', async () => {

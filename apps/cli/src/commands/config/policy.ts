@@ -8,7 +8,8 @@ import { viaPlatform } from '../../platform/platform-options.js';
 import { tableOf } from '../../table.js';
 import { diffLines, printable, stageLines } from './as-code/plan-lines.js';
 import { awaitRelease, waitingOf } from './await-release.js';
-import { confirmedOption, keyFileOption, waitOption } from './document-options.js';
+import { confirmedOption, keyFileOption, printWarnings, waitOption } from './document-options.js';
+import { policyChangeLines, removedSafeguards } from './policy-changes.js';
 import { readSpec } from './read-spec.js';
 import { withStore } from './with-store.js';
 
@@ -24,11 +25,17 @@ export function definePolicy(parent: Command): void {
     .argument('[file]', 'YAML or JSON')
     .addHelpText('after', notes({ examples: ['corral config policy shop'] }))
     .action(async (namespace, file, options) => {
-      const policy = await withStore(options, (store) =>
-        file === undefined
-          ? store.policy({ namespace })
-          : store.setPolicy({ namespace, ...checkPolicy(readSpec(file) as NamespacePolicy) }),
-      );
+      const policy = await withStore(options, async (store) => {
+        if (file === undefined) return store.policy({ namespace });
+        const wanted = checkPolicy(readSpec(file) as NamespacePolicy);
+        // A damaged policy cannot be read, and setting it again is the repair.
+        const before = await store.policy({ namespace }).catch(() => undefined);
+        const after = await store.setPolicy({ namespace, ...wanted });
+        // Scripts read the policy from standard output.
+        for (const line of before ? policyChangeLines(before, after) : []) console.error(printable(line));
+        printWarnings(before && removedSafeguards(before, after));
+        return after;
+      });
       await show({ output: options.output === 'table' ? 'yaml' : options.output }, policy, () => []);
     });
   ofNamespace(parent, 'approvals', 'list proposed changes, or show one')

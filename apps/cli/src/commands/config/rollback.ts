@@ -1,6 +1,6 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { ConfigApi } from '@corral/api';
-import type { ReleasePlan, ReleaseResult, ScopeStatus } from '@corral/live-config';
+import type { ReleaseInfo, ReleasePlan, ReleaseResult, ScopeStatus } from '@corral/live-config';
 import { checkScope } from '@corral/live-config/internal';
 import { Exit, UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
@@ -42,9 +42,11 @@ export function defineRollback(parent: Command): void {
         );
       const result = await withWritableStore(options, scope, async (store) => {
         const status = release === undefined ? await store.status(checkScope(scope)) : undefined;
-        return status?.rollout === undefined
-          ? rollBack(store, scope, release, options)
-          : abort(store, scope, status, options);
+        if (status?.rollout !== undefined) return abort(store, scope, status, options);
+        const made = await rollBack(store, scope, release, options);
+        if (made !== undefined && 'release' in made && made.release.staged !== true)
+          await sayInForce(store, scope, made.release.release, options);
+        return made;
       });
       if (result !== undefined) await printRelease(options, scope, result);
     });
@@ -87,8 +89,34 @@ async function abort(store: ConfigApi, name: string, status: ScopeStatus, flags:
 }
 
 async function awaitInForce(store: ConfigApi, name: string, release: number, flags: RollbackFlags): Promise<undefined> {
+  await sayInForce(store, name, release, flags);
   if (flags.wait === undefined || release === 0) return;
   if ((await awaitRelease(store, name, release, waitingOf(flags, flags.wait))).error !== undefined) throw new Exit();
+}
+
+/** A rollback may only abort a rollout, or find nothing to do, so an operator must learn what runs now and what lies before it. */
+async function sayInForce(
+  store: ConfigApi,
+  name: string,
+  release: number,
+  { chosenContext, emergency }: RollbackFlags,
+): Promise<void> {
+  // The rollback has been made, so a history that cannot be read must not fail the command.
+  const origin = await originOf(store, name, release).catch(() => undefined);
+  const values =
+    origin === undefined || origin.release === release ? '' : `, with the values of release ${origin.release}`;
+  const flags = `${emergency === undefined ? '' : ' --emergency REASON'}${chosenContext ? ` --context ${chosenContext.name}` : ''}`;
+  const further = origin?.parent
+    ? `to go one step further back, run: corral config rollback ${name} ${origin.parent}${flags}`
+    : `no release comes before it; see "corral config history ${name}"`;
+  console.error(`corral: release ${release} of ${name} is in force${values}; ${further}`);
+}
+
+/** Finds the release that first had the documents of this one. */
+async function originOf(store: ConfigApi, name: string, release: number): Promise<ReleaseInfo> {
+  const info = await store.release({ ...checkScope(name), release });
+  const earlier = info.rollbackOf ?? (info.changes.length === 0 ? info.parent : 0);
+  return earlier === 0 ? info : originOf(store, name, earlier);
 }
 
 /** Warns that release 0 empties the scope, because 0 is easily mistaken for the previous release. */
