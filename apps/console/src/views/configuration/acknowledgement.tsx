@@ -32,7 +32,8 @@ export function Acknowledgement({ scope, status }: AcknowledgementProps): React.
   const hasLosses = report.lostCount !== undefined;
   if (report.subscribers === 0 && status.rollout === undefined && !hasLosses) return null;
   if (report.failedCount > 0) return <Refusals scope={scope} status={status} report={report} />;
-  const isDone = isAppliedByAll(report);
+  const isStaged = status.rollout !== undefined;
+  const isDone = !isStaged && isAppliedByAll(report);
   return (
     <Group gap={6} role="status">
       <Text
@@ -42,26 +43,31 @@ export function Acknowledgement({ scope, status }: AcknowledgementProps): React.
       >
         <Icon path={hasLosses ? mdiAlertCircle : isDone ? mdiCheckCircle : mdiProgressClock} />
       </Text>
-      <Text size="sm">{describe(report)}</Text>
+      <Text size="sm">{describe(report, isStaged)}</Text>
     </Group>
   );
 }
 
-function describe({
-  acknowledged,
-  delivered = 0,
-  lagging,
-  laggingCount,
-  lostCount = 0,
-  release,
-  subscribers,
-  superseded = 0,
-}: AcknowledgementReport): string {
+function describe(
+  {
+    acknowledged,
+    delivered = 0,
+    lagging,
+    laggingCount,
+    lostCount = 0,
+    release,
+    subscribers,
+    superseded = 0,
+  }: AcknowledgementReport,
+  isStaged: boolean,
+): string {
   if (subscribers + lostCount === 0) return `No instance belongs to this stage of release ${release}`;
   const later = superseded === 0 ? '' : `; ${superseded} on a later release`;
   const unconfirmed = delivered === 0 ? '' : `; delivered to ${delivered} without evidence of a reload`;
   const lost = lostCount === 0 ? '' : `; ${lostCount} ended abruptly after getting it`;
-  const applied = `Release ${release} is applied by ${acknowledged - delivered} of ${countOf(subscribers, 'instance')}${unconfirmed}${later}${lost}`;
+  const count = `${acknowledged - delivered} of ${countOf(subscribers, 'instance')}`;
+  const reach = isStaged ? `is still being rolled out, and runs on ${count} chosen so far` : `is applied by ${count}`;
+  const applied = `Release ${release} ${reach}${unconfirmed}${later}${lost}`;
   if (laggingCount === 0) return applied;
   const names = lagging.slice(0, SHOWN_MAX).map(shortenIds).join(', ');
   return `${applied}; not yet by ${names}${laggingCount > SHOWN_MAX ? ` and ${laggingCount - SHOWN_MAX} more` : ''}`;

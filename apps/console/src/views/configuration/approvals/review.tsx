@@ -7,7 +7,7 @@ import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import { openForm } from '../../../common/ui/form.js';
 import { ProblemNotice } from '../../../common/ui/problem-notice.js';
-import { DocumentDiffs } from '../history/release-diff.js';
+import { KeyDiffs } from '../history/release-diff.js';
 import { PlanSummary } from '../publish/release-plan.js';
 import { DEFAULTS, nameOf } from '../scope.js';
 
@@ -43,10 +43,10 @@ function Review({ approval, onDone }: { readonly approval: Approval; readonly on
       {read.data === undefined ? (
         read.problem === undefined && <Skeleton h={120} />
       ) : (
-        <DocumentDiffs
+        <KeyDiffs
           documents={[
             ...read.data.documents,
-            ...read.data.schemaDiffs.map((diff) => ({ ...diff, name: `schema of ${diff.name}` })),
+            ...read.data.schemaDiffs.map((diff) => ({ ...diff, name: `schema of ${diff.name}`, values: [] })),
           ]}
         />
       )}

@@ -120,7 +120,8 @@ function Outgoing({ scope, link, from, profiles, keys }: OutgoingProps): React.J
   return (
     <>
       <Text size="sm" c="dimmed">
-        The console of {link.name} shows which of the chosen keys differ there. The latest changes come first. Secrets
+        These are the values here, the latest changes first. To see the values of {link.name} beside them, tick keys or
+        select all, and press Review: its console shows the differences, and releases nothing until you confirm. Secrets
         never travel in a link, so set them in {link.name}.
       </Text>
       <KeyChooser

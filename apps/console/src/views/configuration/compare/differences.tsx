@@ -70,7 +70,8 @@ export function Differences({
       title: source?.namespace ?? 'Promoted',
       cell: (each) => (
         <Line>
-          <KeyValue text={each.source} />
+          <KeyValue text={each.source} other={each.target} />
+          {each.isNestedDifferently && <Tag color="yellow">nested differently</Tag>}
           {each.heldBack && HELD_BACK[each.heldBack]}
         </Line>
       ),
@@ -79,7 +80,7 @@ export function Differences({
       name: 'target',
       title: source ? target.namespace : 'Here now',
       width: '25%',
-      cell: (each) => <KeyValue text={each.target} />,
+      cell: (each) => <KeyValue text={each.target} other={each.source} />,
     },
   ];
   const mayReveal = source !== undefined && may('reader', subjectOf(source));

@@ -12,8 +12,8 @@ export interface Promotion {
 }
 
 export function portableKeyOf(key: PortableKey): PortableKey {
-  const { isEnvironmentKey, isInherited, isNumber, isSecret, name, profile, text } = key;
-  return { name, text, profile, isNumber, isInherited, isSecret, isEnvironmentKey };
+  const { isEnvironmentKey, isInherited, isNumber, isSecret, isString, name, path, profile, text } = key;
+  return { name, path, text, profile, isNumber, isString, isInherited, isSecret, isEnvironmentKey };
 }
 
 export const fragmentOf = (promotion: Promotion): string => PREFIX + encodeURIComponent(JSON.stringify(promotion));

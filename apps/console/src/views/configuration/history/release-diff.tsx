@@ -2,27 +2,43 @@ import type { DocumentDiff, ReleaseDiff as Diff } from '@corral/live-config/inte
 import { Skeleton, Stack, Text } from '@mantine/core';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import { ProblemNotice } from '../../../common/ui/problem-notice.js';
+import { ValueChanges } from '../publish/value-changes.js';
 import { apiOf, idOf, type Scope } from '../scope.js';
 import classes from './release-diff.module.css';
 
-/** How the documents of two releases differ, line by line. */
+/** How the documents of two releases differ, line by line or key by key. */
 export function ReleaseDiff({
   scope,
   from,
   to,
   only,
+  byKey = false,
 }: {
   readonly scope: Scope;
   readonly from: number;
   readonly to: number;
   /** The id of one document. Default: all. */
   readonly only?: string;
+  readonly byKey?: boolean;
 }): React.JSX.Element {
   const { data, problem } = useAnswer<Diff>(`${apiOf(scope)}/diff?from=${from}&to=${to}`);
   if (problem !== undefined && data === undefined) return <ProblemNotice problem={problem} />;
   if (data === undefined) return <Skeleton h={120} />;
+  if (byKey) return <KeyDiffs documents={data.documents} />;
   return (
     <DocumentDiffs documents={data.documents.filter((document) => only === undefined || idOf(document) === only)} />
+  );
+}
+
+/** Shows the table of the changed keys, and the lines only of those documents in which no key differs, such as plain texts. */
+export function KeyDiffs({ documents }: { readonly documents: readonly DocumentDiff[] }): React.JSX.Element {
+  const others = documents.filter(({ values }) => values.every(({ path }) => path === ''));
+  const hasKeys = others.length < documents.length;
+  return (
+    <Stack>
+      {hasKeys && <ValueChanges documents={documents} />}
+      {(others.length > 0 || !hasKeys) && <DocumentDiffs documents={others} />}
+    </Stack>
   );
 }
 

@@ -28,7 +28,12 @@ function GoBack({ scope, onDone }: { readonly scope: Scope; readonly onDone: () 
   const { data, problem } = usePosted<ReleasePlan>(`${apiOf(scope)}/release-plan`, { rollback: {} });
   if (data === undefined) return problem === undefined ? <Skeleton h={200} /> : <ProblemNotice problem={problem} />;
   if (data.documents.length === 0)
-    return <Text size="sm">There is no change to take back. To go further back, choose a release under History.</Text>;
+    return (
+      <Text size="sm">
+        Release {data.base} is in force, and there is no change to take back. To go further back, choose a release under
+        History.
+      </Text>
+    );
   return <RollBackForm scope={scope} release={data.rollbackOf ?? 0} current={data.base} onDone={onDone} />;
 }
 
@@ -59,7 +64,7 @@ function RollBackForm({
       done: (outcome) =>
         outcome === 'proposed' || outcome.release?.staged === true
           ? describeOutcome(outcome)
-          : `All documents are as in release ${release}`,
+          : `The values of release ${release} are in force. To go further back, choose a release under History`,
       onDone,
       showsProblem: true,
     },
@@ -74,7 +79,7 @@ function RollBackForm({
       <Text size="sm">
         This makes a new release with the documents of release {release}. The current release stays in the history.
       </Text>
-      <ReleaseDiff scope={scope} from={current} to={release} />
+      <ReleaseDiff scope={scope} from={current} to={release} byKey />
       <TextInput
         label="Reason"
         value={comment}

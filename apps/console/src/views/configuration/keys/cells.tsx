@@ -31,7 +31,24 @@ export const Line = ({ children }: { readonly children: ReactNode }): React.JSX.
   <span className={classes['line']}>{children}</span>
 );
 
-export function KeyValue({ text }: { readonly text: string | undefined }): React.JSX.Element {
+/** The text of a key has a string in quotes if it could be read as something else. */
+export function withoutQuotes(text: string): string {
+  try {
+    return text.startsWith('"') ? (JSON.parse(text) as string) : text;
+  } catch {
+    return text;
+  }
+}
+
+interface KeyValueProps {
+  readonly text: string | undefined;
+  /** The text that this one is compared with. A string keeps its quotes if only they tell the two apart. */
+  readonly other?: string | undefined;
+}
+
+export function KeyValue({ text: given, other }: KeyValueProps): React.JSX.Element {
+  const text =
+    given === undefined || (other !== undefined && withoutQuotes(given) === other) ? given : withoutQuotes(given);
   if (text === undefined || text === '')
     return (
       <Quiet>

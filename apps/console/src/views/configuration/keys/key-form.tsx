@@ -6,7 +6,7 @@ import { useAction } from '../../../common/api/use-action.js';
 import { Form, openForm } from '../../../common/ui/form.js';
 import { MASK } from '../leaves.js';
 import { type Scope, subjectOf } from '../scope.js';
-import { LastChange } from './cells.js';
+import { LastChange, withoutQuotes } from './cells.js';
 import { ENCRYPT_MARK, type KeyDraft, REMOVE_MARK, useKeyDrafts } from './key-drafts.js';
 import { NO_PROFILES, revealKey } from './use-keys.js';
 
@@ -35,8 +35,11 @@ const withoutMark = (text: string): string => (text.startsWith(ENCRYPT_MARK) ? t
 
 function editableTextOf(key: EffectiveKey | undefined): string {
   if (key === undefined || key.text === MASK) return '';
-  return Array.isArray(key.value) ? JSON.stringify(key.value, undefined, 2) : key.text;
+  return Array.isArray(key.value) ? JSON.stringify(key.value, undefined, 2) : withoutQuotes(key.text);
 }
+
+/** A mask does not tell the type of its value. */
+const isPlainString = (key: EffectiveKey | undefined): boolean => typeof key?.value === 'string' && key.text !== MASK;
 
 /** Returns nothing if the form has changed nothing. */
 function draftOf(
@@ -44,13 +47,22 @@ function draftOf(
   encrypts: boolean,
   released: EffectiveKey | undefined,
 ): KeyDraft | undefined {
-  if (released && !encrypts && edit.text === editableTextOf(released) && edit.profile === released.profile)
+  if (
+    released &&
+    !encrypts &&
+    edit.type !== 'json' &&
+    edit.text === editableTextOf(released) &&
+    edit.profile === released.profile
+  )
     return undefined;
   // The mark keeps a secret encrypted in any profile. Numbers and flags go without it, because it would make strings of them.
   const isMarked =
     encrypts || (released?.text === MASK && !/^(?:-?[\d.]+$|true$|false$|\{unencrypted\})/.test(edit.text));
   const text = isMarked ? ENCRYPT_MARK + withoutMark(edit.text) : edit.text;
-  return { edit: { ...edit, text }, isSecret: released?.isSecret === true || text.includes(ENCRYPT_MARK) };
+  return {
+    edit: { ...edit, text, type: isMarked ? 'string' : edit.type },
+    isSecret: released?.isSecret === true || text.includes(ENCRYPT_MARK),
+  };
 }
 
 function KeyForm({
@@ -69,16 +81,23 @@ function KeyForm({
   const [text, setText] = useState(withoutMark(earlier?.text ?? editableTextOf(released)));
   const [profile, setProfile] = useState((earlier ?? released)?.profile);
   const [encrypts, setEncrypts] = useState(earlier?.text?.startsWith(ENCRYPT_MARK) === true);
+  const [isJson, setJson] = useState(earlier?.type === 'json');
+  const type = !isPlainString(released) ? undefined : isJson && !encrypts ? 'json' : 'string';
   const finish = (draft: KeyDraft | undefined): void => {
     if (earlier !== undefined) discard(earlier);
     if (draft !== undefined) put({ ...draft, base: table.release });
     onDone();
   };
-  const save = (): void => finish(draftOf({ name, profile, text }, encrypts, released));
+  const save = (): void => finish(draftOf({ name, profile, text, type }, encrypts, released));
   const fields = (
     <>
       <NameInput name={typedName} onChange={row ? undefined : setName} />
-      <ValueInput text={text} isHidden={released?.text === MASK} onChange={mayWrite ? setText : undefined} />
+      <ValueInput
+        text={text}
+        isString={type === 'string' || encrypts || released?.text === MASK}
+        isHidden={released?.text === MASK}
+        onChange={mayWrite ? setText : undefined}
+      />
       {released?.isSecret && <RevealButton scope={scope} name={name} profiles={profiles} onRevealed={setText} />}
       {released && <Origin of={released} />}
     </>
@@ -94,6 +113,13 @@ function KeyForm({
     >
       {fields}
       <ProfileInput known={[...new Set([...table.profiles, ...profiles])]} profile={profile} onChange={setProfile} />
+      {type !== undefined && !encrypts && (
+        <Checkbox
+          label="Change its type: read the value as JSON"
+          checked={isJson}
+          onChange={(event) => setJson(event.currentTarget.checked)}
+        />
+      )}
       {!released?.isSecret && !Array.isArray(released?.value) && (
         <Checkbox
           label="Secret: store it encrypted"
@@ -133,16 +159,21 @@ function NameInput({
 function ValueInput({
   text,
   isHidden,
+  isString,
   onChange,
 }: {
   readonly text: string;
   readonly isHidden: boolean;
+  readonly isString: boolean;
   readonly onChange: ((text: string) => void) | undefined;
 }): React.JSX.Element {
   return (
     <Textarea
       label="Value"
-      description={onChange && 'Text, or JSON such as 8080, true or ["a", "b"]. Shift+Enter begins a new line.'}
+      description={
+        onChange &&
+        `${isString ? 'Text, exactly as you type it' : 'Text, or JSON such as 8080, true or ["a", "b"]'}. Shift+Enter begins a new line.`
+      }
       placeholder={isHidden ? 'The secret is hidden' : ''}
       value={text}
       readOnly={onChange === undefined}
@@ -195,7 +226,7 @@ function Origin({ of: key }: { readonly of: EffectiveKey }): React.JSX.Element {
       {isInherited && ' A change here overrides it for this application only.'}
       {isEnvironmentKey && ' It belongs to this environment.'}
       {awaitsRestart && ' Some instances apply it only after a restart.'}
-      {!isInherited && overrides !== undefined && ` It overrides the value ${overrides}.`}
+      {!isInherited && overrides !== undefined && ` It overrides the value ${withoutQuotes(overrides)}.`}
     </Text>
   );
 }
@@ -227,7 +258,7 @@ function RevealButton({
   const may = useMay();
   const { isRunning, run } = useAction(() => revealKey(scope, name, profiles), {
     done: () => `Revealed ${name}`,
-    onDone: (text) => onRevealed(withoutMark(text)),
+    onDone: (text) => onRevealed(withoutMark(withoutQuotes(text))),
   });
   if (!may('reader', subjectOf(scope))) return null;
   return (

@@ -138,7 +138,7 @@ function ValueCell({ draft, released }: KeyRow): React.JSX.Element {
         {released && <KeyTags of={released} />}
       </Line>
     );
-  const { text, unset } = draft.edit;
+  const { text, type, unset } = draft.edit;
   if (unset || text === REMOVE_MARK)
     return (
       <Line>
@@ -149,7 +149,7 @@ function ValueCell({ draft, released }: KeyRow): React.JSX.Element {
   return (
     <Line>
       <Tag color={released ? 'yellow' : 'green'}>{released ? 'changed' : 'new'}</Tag>
-      <KeyValue text={draft.isSecret ? MASK : text} />
+      <KeyValue text={draft.isSecret ? MASK : type === 'string' ? JSON.stringify(text) : text} />
     </Line>
   );
 }

@@ -2,6 +2,8 @@ import type { KeyEdit, ReleaseChoices, ReleasePlan } from '@corral/live-config';
 import { Alert, Checkbox, Skeleton, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useIdentity, useMay } from '../../../common/access/identity.js';
+import { asProblem } from '../../../common/api/problem.js';
+import { request } from '../../../common/api/request.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import { usePosted } from '../../../common/api/use-posted.js';
@@ -71,19 +73,30 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
     ...change,
     ...(isEmergency ? { emergency: comment } : { comment, allowRefusals }),
     promotedFrom,
-    expectedRelease,
   };
-  const { isRunning, problem, run } = useAction(
-    () =>
-      releaseOrPropose(`${apiOf(scope)}/releases`, {
+  const publish = async (base: number | undefined): ReturnType<typeof releaseOrPropose> => {
+    try {
+      const author = localStorage.getItem(AUTHOR_KEY) || undefined;
+      return await releaseOrPropose(`${apiOf(scope)}/releases`, {
         method: 'POST',
-        body: { ...body, author: localStorage.getItem(AUTHOR_KEY) || undefined },
-      }).catch((error: unknown) => {
-        planned.reload();
-        throw error;
-      }),
-    { done: describeOutcome, onDone, showsProblem: true },
-  );
+        body: { ...body, expectedRelease: base, author },
+      });
+    } catch (error) {
+      // A release of other keys leaves the plan as the user has seen it.
+      const isOutrun = asProblem(error).kind === 'conflict' && documents.length === 0;
+      const now =
+        isOutrun && (await request<ReleasePlan>(`${apiOf(scope)}/release-plan`, { method: 'POST', body: change }));
+      if (now && now.base !== base && JSON.stringify(now.documents) === JSON.stringify(plan?.documents))
+        return publish(now.base);
+      planned.reload();
+      throw error;
+    }
+  };
+  const { isRunning, problem, run } = useAction(() => publish(expectedRelease), {
+    done: describeOutcome,
+    onDone,
+    showsProblem: true,
+  });
   const isValid = plan !== undefined && (isEmergency ? comment.trim() !== '' : plan.rollingOut === undefined);
   return (
     <Form

@@ -7,20 +7,28 @@ const SHOWN_MAX = 500;
 const nameOf = (pointer: string): string =>
   pointer.slice(1).replaceAll('/', '.').replaceAll('~1', '/').replaceAll('~0', '~');
 
-/** Shows the values that a plan changes, in full and with their types. */
+const typeOf = (value: unknown): string =>
+  typeof value === 'string' ? 'text' : value === null ? 'null' : Array.isArray(value) ? 'list' : typeof value;
+
+/** Shows the values that a plan changes in full, and names a type that changes. */
 export function ValueChanges({ documents }: { readonly documents: readonly DocumentDiff[] }): React.JSX.Element {
   const rows = documents.flatMap((document) =>
     document.values.filter(({ path }) => path !== '').map((change) => ({ ...change, id: idOf(document) })),
   );
   if (rows.length === 0) return <Text size="sm">No value changes.</Text>;
-  const cellOf = (value: unknown, color: string): React.JSX.Element =>
+  const cellOf = (value: unknown, other: unknown, color: string): React.JSX.Element =>
     value === undefined ? (
       <Table.Td c="dimmed" fs="italic">
         not set here
       </Table.Td>
     ) : (
-      <Table.Td ff="monospace" bg={`var(--mantine-color-${color}-light)`}>
-        {JSON.stringify(value)}
+      <Table.Td ff="monospace" bg={`var(--mantine-color-${color}-light)`} style={{ whiteSpace: 'pre-wrap' }}>
+        {typeof value === 'string' ? value : JSON.stringify(value)}
+        {(value === '' || (other !== undefined && typeOf(value) !== typeOf(other))) && (
+          <Text size="xs" c="dimmed">
+            {value === '' ? 'empty text' : typeOf(value)}
+          </Text>
+        )}
       </Table.Td>
     );
   return (
@@ -44,8 +52,8 @@ export function ValueChanges({ documents }: { readonly documents: readonly Docum
                 in {id}
               </Text>
             </Table.Td>
-            {cellOf(before, 'red')}
-            {cellOf(after, 'green')}
+            {cellOf(before, after, 'red')}
+            {cellOf(after, before, 'green')}
           </Table.Tr>
         ))}
       </Table.Tbody>

@@ -26,7 +26,8 @@ export function RolloutButtons({ scope, rollout }: RolloutButtonsProps): React.J
     { done: () => (isLast ? `All instances get release ${release}` : 'The next stage has begun') },
   );
   const choices = useAnswer<ReleaseChoices>(`${apiOf(scope)}/release-choices`).data;
-  const mayPromote = rollout.status === 'awaiting-promotion' || (choices && choices.requiredStrategy === undefined);
+  const isWaiting = rollout.status === 'awaiting-promotion';
+  const mayPromote = isWaiting || (choices && choices.requiredStrategy === undefined);
   if (!may('writer', subjectOf(scope))) return null;
   const abort = (): void =>
     openForm(`Abort release ${release}`, (close) => <AbortForm scope={scope} rollout={rollout} onDone={close} />);
@@ -36,8 +37,13 @@ export function RolloutButtons({ scope, rollout }: RolloutButtonsProps): React.J
         Abort …
       </Button>
       {mayPromote && (
-        <Button size="xs" loading={promotion.isRunning} onClick={() => promotion.run(undefined)}>
-          {isLast ? 'Promote to all instances' : 'Promote to next stage'}
+        <Button
+          size="xs"
+          variant={isWaiting ? 'filled' : 'subtle'}
+          loading={promotion.isRunning}
+          onClick={() => promotion.run(undefined)}
+        >
+          {isWaiting ? 'Promote' : 'Skip the canary: promote'} to {isLast ? 'all instances' : 'next stage'}
         </Button>
       )}
     </Group>
