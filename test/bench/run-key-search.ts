@@ -76,7 +76,11 @@ export function measureKeySearch(options: BenchOptions, progress: (line: string)
     }
     await publish(platform, 'large', 0, 5000);
     const large = '/v1/config/namespaces/large/applications/app-0';
-    const edits = [{ name: 'key7', text: 'other' }];
+    const plansMs: number[] = [];
+    for (let round = 0; round < ROUNDS; round += 1) {
+      const edits = [{ name: 'key7', text: `other-${round}` }];
+      plansMs.push(await durationMs(() => send(platform, 'POST', `${large}/release-plan`, { edits })));
+    }
     return [
       figure('CPU to search 100 applications', 'ms', median(few)),
       figure('CPU to search 1,000 applications', 'ms', median(many)),
@@ -84,11 +88,7 @@ export function measureKeySearch(options: BenchOptions, progress: (line: string)
       figure('heartbeat p99 without a search', 'ms', quietMs),
       figure('heartbeat p99 during searches', 'ms', await beating, 50),
       figure('list 5,000 keys', 'ms', await durationMs(() => send(platform, 'GET', `${large}/keys`))),
-      figure(
-        'plan an edit among 5,000 keys',
-        'ms',
-        await durationMs(() => send(platform, 'POST', `${large}/release-plan`, { edits })),
-      ),
+      figure('plan an edit among 5,000 keys', 'ms', median(plansMs), 500),
     ];
   });
 }
