@@ -57,4 +57,4 @@ export const overridesDocument = (one: DocumentKey, other: DocumentKey): boolean
 
 /** All checks use these words, so that a warning which two of them find can be shown once. */
 export const overrideWarning = (document: DocumentKey, name: string): string =>
-  `the document ${documentId(document)} overrides ${name}`;
+  `the document ${documentId(document)} overrides ${name}; to change its value, set it with --document ${document.name}${document.profile === undefined ? '' : ` --profile ${document.profile}`}`;

@@ -59,7 +59,7 @@ it('writes a key into the document of its section, and warns of a profile that h
   ];
   expect(run(documents, [{ name: 'db.pool', text: '5' }])).toMatchObject({
     edited: [{ name: 'db', format: 'yaml', content: 'db:\n  host: a\n  pool: 5\n' }],
-    warnings: ['the document eu/main overrides db.pool'],
+    warnings: ['the document eu/main overrides db.pool; to change its value, set it with --document main --profile eu'],
   });
 });
 

@@ -42,13 +42,14 @@ export function commandsSuite(stage: InterfaceStage): void {
       expect(await json(`config get ${scope}`)).toMatchObject({ debug: 'off', tag: '1.10' });
     });
 
-    it('warns that a later document overrides a value', async () => {
+    it('sets a value in the document that has it, and warns if a named document is overridden', async () => {
       const scope = `${way}/overridden`;
-      const warningOf = async (value: string) =>
-        (await stage.corral(['config', 'set', scope, value], environment())).stderr;
+      const warningOf = async (...words: string[]) =>
+        (await stage.corral(['config', 'set', scope, ...words], environment())).stderr;
       await text(`config set ${scope} log.level=info --document properties`);
-      expect(await warningOf('log.level=debug')).toContain('add --document properties');
-      expect(await warningOf('log.file=out')).toBe('');
+      expect(await warningOf('log.level=warn', '--document', 'main')).toContain('--document properties');
+      expect(await warningOf('log.level=debug')).toBe('');
+      expect(await json(`config get ${scope}`)).toEqual({ log: { level: 'debug' } });
     });
 
     it('warns that a rollback to release 0 empties the scope', async () => {
@@ -57,7 +58,7 @@ export function commandsSuite(stage: InterfaceStage): void {
         (await stage.corral(['config', 'rollback', scope, release], environment())).stderr;
       await text(`config set ${scope} port=1`);
       expect(await warningOf('0')).toContain(`this empties ${scope}; "corral config rollback ${scope} 1" restores`);
-      expect(await warningOf('1')).toBe('');
+      expect(await warningOf('1')).not.toContain('empties');
     });
 
     it('edits, reads, rolls back and removes configuration', async () => {

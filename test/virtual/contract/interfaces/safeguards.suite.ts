@@ -172,10 +172,11 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       await stage.sleep(1000);
       const file = join(stage.home, 'policy.yaml');
       writeFileSync(file, 'environmentKeys: ["d\\u202Eb"]');
-      expect((await scene.config(`policy ${scene.namespace} ${file}`)).stderr).toMatch(
+      const setPolicy = () => stage.corral(['config', 'policy', scene.namespace, file], stage.as('root'));
+      expect((await setPolicy()).stderr).toMatch(
         /~ requireApproval: true -> false\n\+ environmentKeys: \["d\?b"\]\n.*no longer require approval/,
       );
-      expect((await scene.config(`policy ${scene.namespace} ${file}`)).stderr).toBe('');
+      expect((await setPolicy()).stderr).toBe('');
     });
 
     it('let apply add an application that does not run yet, while another has a rollout', async () => {
