@@ -10,13 +10,14 @@ import type { DocumentFormat } from '../documents.js';
 import { LiveConfigError } from '../errors.js';
 import { parseContent } from '../formats/parse.js';
 import { settleNames } from '../values/merge.js';
-import { type ConfigTree, type ConfigValue, isTree } from '../values/tree.js';
+import { checkTree, type ConfigTree, type ConfigValue, isTree } from '../values/tree.js';
 import { findPath } from './key-path.js';
 import { withProperties } from './properties-edits.js';
 import { reprint } from './reprint.js';
 import { copyOf, editTree, type PathEdit, removeAt, setAt, type ValueEdit, valueOfJson } from './tree-edits.js';
 import { yamlEdits } from './yaml-edits.js';
 import { withoutPair } from './yaml-removals.js';
+import { sectionRange } from './yaml-section.js';
 
 /** Each single edit parses the whole document, so more than this many are made in one pass, which may change the indentation. */
 const SINGLE_EDITS_MAX = 20;
@@ -51,7 +52,30 @@ export function editText(
     const edited = parsed(format, reprint(content, steps, format));
     if (edited !== undefined && isDeepStrictEqual(edited.tree, settleNames(expected))) return edited;
   }
-  return steps.reduce((before, step) => editOne(format, before, step, step.isPlaced), { content, tree });
+  return steps.reduce(
+    (before, step) => editSection(format, before, step, step.isPlaced) ?? editOne(format, before, step, step.isPlaced),
+    { content, tree },
+  );
+}
+
+/** Parsing YAML takes most of the time of an edit, so a value is set within the lines of its top-level key if those stand alone. */
+function editSection(
+  format: NestedFormat,
+  before: EditedText,
+  edit: PathEdit,
+  isPlaced: boolean,
+): EditedText | undefined {
+  const { content, tree } = before;
+  const key = String(edit.path[0]);
+  const range = format === 'yaml' && edit.json !== undefined ? sectionRange(before, key) : undefined;
+  const section = range && parsed(format, content.slice(...range));
+  if (range === undefined || section === undefined || !isDeepStrictEqual(section.tree, { [key]: tree[key] }))
+    return undefined;
+  const edited = editOne(format, section, edit, isPlaced);
+  return {
+    content: content.slice(0, range[0]) + edited.content + content.slice(range[1]),
+    tree: checkTree({ ...tree, ...edited.tree }, 'the document') as ConfigTree,
+  };
 }
 
 function editOne(format: NestedFormat, before: EditedText, edit: PathEdit, isPlaced: boolean): EditedText {

@@ -70,6 +70,9 @@ export function removeAt(tree: ConfigTree, path: Path): void {
   const parent = valueAtPath(tree, above) as Branch;
   if (!Array.isArray(parent)) Reflect.deleteProperty(parent, step);
   else if (step === parent.length - 1) parent.pop();
-  else throw new RangeError(`${nameOfPath(path)} is part of a list, and cannot go without changing other values; set the whole list`);
+  else
+    throw new RangeError(
+      `${nameOfPath(path)} is part of a list, and cannot go without changing other values; set the whole list`,
+    );
   if (above.length > 0 && Object.keys(parent).length === 0) removeAt(tree, above);
 }

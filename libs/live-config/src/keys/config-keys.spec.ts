@@ -107,7 +107,9 @@ it('warns once of a changed value that a profile hides, in a document, a plan an
   await write('a/web', 'db: { pool: 1, host: a }\nother: 1');
   await write('a/web', 'db.pool: 9\ndb.host: eu', { profile: 'eu' });
   expect(await write('a/web', 'db: { pool: 1, host: a }\nother: 2')).not.toHaveProperty('warnings');
-  const warnings = ['the document eu/main overrides db.pool; to change its value, set it with --document main --profile eu'];
+  const warnings = [
+    'the document eu/main overrides db.pool; to change its value, set it with --document main --profile eu',
+  ];
   const content = 'db: { pool: 2, host: a }';
   const scopes = [{ application: 'web', documents: [{ name: 'main', format: 'yaml' as const, content }] }];
   expect([
