@@ -125,10 +125,32 @@ export class ReleaseWriter {
       if (attempt === ATTEMPTS_MAX) {
         throw new ConflictError(current.stable?.release ?? 0, [], `; gave up after ${ATTEMPTS_MAX} attempts`);
       }
+      // Only the first attempt has this check, because the first releases of many other applications would fail it again and again.
+      const defaults = attempt === 0 && current.stable !== undefined ? await this.#unchangedDefaults(commit) : [];
       const release = await this.#check(commit, from, attempt, attempts);
       if (commit.isRehearsal === true) return release.record;
+      const preconditions = [...defaults, ...release.preconditions];
       attempts.tried.add(release.record.release);
-      if (await this.#write(commit, await this.#operations(commit, release))) return release.record;
+      if (await this.#write(commit, await this.#operations(commit, { ...release, preconditions })))
+        return release.record;
+    }
+  }
+
+  /** Returns a check that fails if the defaults have a release while an application's is built, because that may make a key secret. */
+  async #unchangedDefaults({ scope: { application, namespace }, signal }: Commit): Promise<Precondition[]> {
+    if (application === undefined) return [];
+    const paths = this.#reader.paths({ namespace });
+    try {
+      // No transaction can check that a znode is absent, but the first release of a scope changes the znode of its namespace.
+      const [home, current] = await Promise.all(
+        [paths.namespace, paths.current].map((path) => this.#client.getOrUndefined(path, withSignal(signal))),
+      );
+      if (current !== undefined) return [{ path: paths.current, version: current.stat.version }];
+      return home === undefined ? [] : [{ path: paths.namespace, version: home.stat.version }];
+    } catch (error) {
+      // ACLs may confine a publisher to its application.
+      if (hasCode(error, ErrorCode.noAuth)) return [];
+      throw error;
     }
   }
 
