@@ -56,15 +56,10 @@ async function diffOf(
   const pace = new Pace();
   const diffs: DocumentDiff[] = [];
   for (const id of changes.map(documentId)) {
-    const [before, after] = await Promise.all(
-      [base, draft].map(({ documents }) =>
-        readIntact(
-          documents.filter((each) => documentId(each) === id),
-          reading,
-        ),
-      ),
-    );
-    diffs.push(...(await maskedDiffInBackground([before![0], after![0]], context.scope, context.keys, pace)));
+    const entries = [base, draft].map(({ documents }) => documents.filter((each) => documentId(each) === id));
+    const [before, after] = await Promise.all(entries.map((each) => readIntact(each, reading)));
+    const hashes = entries.map(([entry]) => entry?.content.hash);
+    diffs.push(...(await maskedDiffInBackground([before![0], after![0]], context.scope, context.keys, pace, hashes)));
   }
   return diffs;
 }
