@@ -35,7 +35,7 @@ export function Acknowledgement({ scope, status }: AcknowledgementProps): React.
   const isStaged = status.rollout !== undefined;
   const isDone = !isStaged && isAppliedByAll(report);
   return (
-    <Group gap={6} role="status">
+    <Group gap={6} role="status" wrap="nowrap">
       <Text
         c={hasLosses ? 'orange' : isDone && report.delivered === undefined ? 'teal' : 'blue'}
         component="span"

@@ -24,7 +24,7 @@ export function ValueChanges({ documents }: { readonly documents: readonly Docum
     ) : (
       <Table.Td ff="monospace" bg={`var(--mantine-color-${color}-light)`} style={{ whiteSpace: 'pre-wrap' }}>
         {typeof value === 'string' ? value : JSON.stringify(value)}
-        {(value === '' || (other !== undefined && typeOf(value) !== typeOf(other))) && (
+        {(value === '' || (value !== null && other !== undefined && typeOf(value) !== typeOf(other))) && (
           <Text size="xs" c="dimmed">
             {value === '' ? 'empty text' : typeOf(value)}
           </Text>
