@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import type { CommandHost } from '../host/command-host.js';
+import { hostOf } from '../host/system-host.js';
 import { localPlatformUrl } from './local-platform.js';
 import type { PlatformOptions } from './platform-options.js';
 
@@ -13,5 +13,5 @@ it.each<[string, () => Promise<string>, PlatformOptions, string | undefined]>([
   ['answers, but a member is named', platform, { server: '127.0.0.1:2181' }, undefined],
   ['answers, but the credentials are for a member', platform, { authFile: 'auth' }, undefined],
 ])('chooses the server if the local platform %s', async (_situation, httpGet, options, url) => {
-  expect(await localPlatformUrl({ ...options, commandHost: { httpGet } as unknown as CommandHost })).toBe(url);
+  expect(await localPlatformUrl({ ...options, commandHost: { ...hostOf({}), httpGet } })).toBe(url);
 });

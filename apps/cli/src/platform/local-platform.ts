@@ -17,11 +17,9 @@ export async function localPlatformUrl(options: PlatformOptions): Promise<string
   const given = [auth?.[0], authFile, caFile, certFile, chosenContext, readOnly, server, tokenFile, url];
   if (given.some((each) => each !== undefined) || VARIABLES.some((name) => variables[`CORRAL_${name}`]))
     return undefined;
+  const { clock, httpGet } = hostOf(options);
   try {
-    const answer = await hostOf(options).httpGet(
-      `${LOCAL_URL}/v1/config/namespaces`,
-      AbortSignal.timeout(ANSWER_MS_MAX),
-    );
+    const answer = await httpGet(`${LOCAL_URL}/v1/config/namespaces`, clock.timeout(ANSWER_MS_MAX));
     // Another program may have the port.
     return Array.isArray((JSON.parse(answer) as { namespaces?: unknown }).namespaces) ? LOCAL_URL : undefined;
   } catch {

@@ -145,7 +145,7 @@ export function safeguardsSuite(stage: InterfaceStage): void {
     });
 
     it('keep an emergency through runs that change other keys, until the folder has taken it over', async () => {
-      const apply = async (port: number, title: string) => {
+      const apply = async (port: number, title: string): Promise<unknown[]> => {
         writeFileSync(scene.write(port), `server: { port: ${port} }\ntitle: ${title}`);
         return [
           (await scene.apply()).code,

@@ -6,6 +6,7 @@ import type { KeyRing } from '../../encryption/key-ring.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { ConflictError, InvalidInputError } from '../../errors.js';
 import { isBlank } from '../../formats/blank.js';
+import type { KeyEdit } from '../../keys/types.js';
 import type { ReleaseRecord } from '../../layout/record.js';
 import { limits } from '../../limits.js';
 import { checkScope, checkText, documentId } from '../../names.js';
@@ -61,8 +62,6 @@ export async function releaseChanges(
   const isRecordOnly = written.length + edits.length + schemas.length === 0;
   if (isRecordOnly && request.source === undefined) throw new InvalidInputError('changes', 'must hold a change');
   const touches = written.map(({ id }) => id);
-  const others = edits.length + written.length - 1;
-  const summary = edits.length === 0 ? '' : `changed ${edits[0]!.name}${others > 0 ? ` and ${others} more` : ''}`;
   const note = {
     ...request,
     isRecordOnly,
@@ -73,7 +72,8 @@ export async function releaseChanges(
     onPlanned,
     signal,
     wait,
-    comment: request.comment === '' || request.comment === undefined ? summary : request.comment,
+    comment:
+      request.comment === '' || request.comment === undefined ? summaryOf(edits, written.length) : request.comment,
     ...emergencyOf(request),
   };
   let warnings: string[] = [];
@@ -85,6 +85,7 @@ export async function releaseChanges(
     if (contested.length > 0) throw new ConflictError(base.release, [], `; changed meanwhile: ${contested[0]!.name}`);
     first ??= edited;
     const changes = edited ? await prepareChanges(edited.changes, scope, keys, budget, edited.parsed) : written;
+    const ids = changes.map(({ id }) => id);
     const inherited = await readInherited(secrets);
     const kept = await keepSecrets(changes, base, inherited, secrets);
     warnings = kept.flatMap((change) => (change.entry === undefined ? [] : change.warnings));
@@ -92,14 +93,7 @@ export async function releaseChanges(
     for (const change of kept) {
       if (change.entry === undefined) continue;
       warnings.push(...(await nullWarnings(change.stored, base, inherited, secrets)));
-      warnings.push(
-        ...(await overrideWarnings(
-          change.stored,
-          changes.map(({ id }) => id),
-          base,
-          secrets,
-        )),
-      );
+      warnings.push(...(await overrideWarnings(change.stored, ids, base, secrets)));
     }
     let draft = applyChanges(base, await withKeptKeys(kept, request.source?.kept ?? [], base, secrets));
     for (const change of schemas) {
@@ -110,6 +104,12 @@ export async function releaseChanges(
   };
   const result = await publisher.make(scope, build, touches, note);
   return warnings.length === 0 ? result : { ...result, warnings: [...new Set(warnings), ...(result.warnings ?? [])] };
+}
+
+/** Names the keys, for a release that has no comment. */
+function summaryOf(edits: readonly KeyEdit[], documentCount: number): string {
+  const others = edits.length + documentCount - 1;
+  return edits.length === 0 ? '' : `changed ${edits[0]!.name}${others > 0 ? ` and ${others} more` : ''}`;
 }
 
 /** The reason of an emergency is the comment of its release. @throws InvalidInputError */

@@ -74,25 +74,14 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
     ...(isEmergency ? { emergency: comment } : { comment, allowRefusals }),
     promotedFrom,
   };
-  const publish = async (base: number | undefined): ReturnType<typeof releaseOrPropose> => {
-    try {
-      const author = localStorage.getItem(AUTHOR_KEY) || undefined;
-      return await releaseOrPropose(`${apiOf(scope)}/releases`, {
-        method: 'POST',
-        body: { ...body, expectedRelease: base, author },
-      });
-    } catch (error) {
-      // A release of other keys leaves the plan as the user has seen it.
-      const isOutrun = asProblem(error).kind === 'conflict' && documents.length === 0;
-      const now =
-        isOutrun && (await request<ReleasePlan>(`${apiOf(scope)}/release-plan`, { method: 'POST', body: change }));
-      if (now && now.base !== base && JSON.stringify(now.documents) === JSON.stringify(plan?.documents))
-        return publish(now.base);
-      planned.reload();
-      throw error;
-    }
-  };
-  const { isRunning, problem, run } = useAction(() => publish(expectedRelease), {
+  const publish = (): ReturnType<typeof releaseOrPropose> =>
+    publishAsPlanned(scope, { change, body, base: expectedRelease }, documents.length === 0 ? plan : undefined).catch(
+      (error: unknown) => {
+        planned.reload();
+        throw error;
+      },
+    );
+  const { isRunning, problem, run } = useAction(publish, {
     done: describeOutcome,
     onDone,
     showsProblem: true,
@@ -131,6 +120,30 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
       )}
     </Form>
   );
+}
+
+/** Publishes on `base`. If a release of other keys came first and `shown` is still the plan, it publishes on that one. */
+async function publishAsPlanned(
+  scope: Scope,
+  {
+    change,
+    body,
+    base,
+  }: { readonly change: object | undefined; readonly body: object; readonly base: number | undefined },
+  shown: ReleasePlan | undefined,
+): ReturnType<typeof releaseOrPropose> {
+  try {
+    const author = localStorage.getItem(AUTHOR_KEY) || undefined;
+    return await releaseOrPropose(`${apiOf(scope)}/releases`, {
+      method: 'POST',
+      body: { ...body, expectedRelease: base, author },
+    });
+  } catch (error) {
+    if (shown === undefined || asProblem(error).kind !== 'conflict') throw error;
+    const now = await request<ReleasePlan>(`${apiOf(scope)}/release-plan`, { method: 'POST', body: change });
+    if (now.base === base || JSON.stringify(now.documents) !== JSON.stringify(shown.documents)) throw error;
+    return publishAsPlanned(scope, { change, body, base: now.base }, shown);
+  }
 }
 
 function Option({
