@@ -13,9 +13,8 @@ import {
 import { encodeRecord } from '@corral/primitives';
 import { hostname } from 'node:os';
 import { ActiveConnection, type ConnectionOptions } from './active-connection.js';
-import { STOPPING } from './candidate/candidate-znode.js';
 import { isEmptyBesideData, NEVER_PROMOTE } from './decision/eligibility.js';
-import { activeIn, type Reseed, type SwitchRequest, type Transition } from './decision/group-state.js';
+import { activeIn, type Reseed, STOPPING, type SwitchRequest, type Transition } from './decision/group-state.js';
 import type { HandBackPlan } from './decision/hand-back.js';
 import { ended, NEW_GROUP } from './decision/transitions.js';
 import { DataLossError, NoHealthyStandbyError, SwitchoverRejectedError } from './errors.js';

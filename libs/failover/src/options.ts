@@ -9,7 +9,12 @@ import {
 } from '@corral/client/internal';
 import { pathFault } from '@corral/model';
 import type { ProcessReference } from '@corral/recipes';
-import { checkProcessReference, PROCESS_REFERENCE_OPTIONS } from '@corral/recipes/internal';
+import {
+  checkProcessReference,
+  OVERDUE_AFTER_MS,
+  PROCESS_REFERENCE_OPTIONS,
+  type ProcessCondition,
+} from '@corral/recipes/internal';
 import type { FailoverPolicy } from './decision/decide.js';
 import { GroupClock } from './candidate/group-clock.js';
 import type { FlappingPolicy } from './decision/quarantine.js';
@@ -60,15 +65,18 @@ export interface CandidateOptions extends GroupLocation, ProcessReference {
   readonly fence?: FenceHook;
   readonly fencing?: FencingPolicy;
   /**
-   * How long the action may take to end when this candidate steps down. If it takes longer and there is a `fence` hook, the candidate is
-   * fenced. Default: 10,000.
+   * How long the action may take to end when this candidate steps down. After that, the next candidate takes over if there is a `fence`
+   * hook. Without a life cycle, it also does so if this candidate fails its health check, or an operator forces it. Default: 10,000.
    */
   readonly stopTimeoutMs?: number;
   /** The number of healthy candidates that an automatic failover requires. Default: 1. */
   readonly healthyMin?: number;
   /** A candidate with a higher priority becomes active again after it was healthy for this long. By default, there is no fail-back. */
   readonly failBackAfterMs?: number;
-  /** By default, three failovers with less than 10 minutes between them cause a quarantine of 1 minute, then 2, 4, … up to 1 hour. */
+  /**
+   * By default, three failovers with less than 10 minutes between them cause a quarantine of 1 minute, then 2, 4, … up to 1 hour. It
+   * suspends automatic failover only with this option or a life cycle. Otherwise, the candidates that have failed merely come last.
+   */
   readonly flapping?: Partial<FlappingPolicy>;
   /** Promotes, demotes and re-points this candidate's database. */
   readonly lifecycle?: Lifecycle;
@@ -81,6 +89,8 @@ export interface CandidateOptions extends GroupLocation, ProcessReference {
    * the ensemble's.
    */
   readonly wallClockMs?: () => number;
+  /** @internal The SDK passes the condition of the candidate's process. */
+  readonly condition?: ProcessCondition;
 }
 
 const FENCING: OptionNames<FencingPolicy> = { timeoutMs: true, onFailure: true, retryDelayMs: true };
@@ -114,6 +124,7 @@ const CANDIDATE: OptionNames<CandidateOptions> = {
   replication: true,
   logger: true,
   wallClockMs: true,
+  condition: true,
 };
 
 const REPLICATION: OptionNames<ReplicationOptions> = {
@@ -137,7 +148,10 @@ export type ReplicationSettings = Pick<ReplicationOptions, 'inspectTimeoutMs' | 
   };
 
 /** The options of a candidate, checked and complete. */
-export type CandidateSettings = Pick<CandidateOptions, 'id' | 'incarnation' | 'host' | 'address' | 'fence'> & {
+export type CandidateSettings = Pick<
+  CandidateOptions,
+  'id' | 'incarnation' | 'host' | 'address' | 'fence' | 'condition'
+> & {
   readonly priority: number;
   readonly healthCheck: Required<HealthCheck> | undefined;
   readonly fencing: Required<FencingPolicy>;
@@ -178,6 +192,7 @@ export function resolveCandidate(options: CandidateOptions, hostWallClockMs: () 
     host: options.host,
     address,
     fence,
+    condition: options.condition,
     priority,
     healthCheck: healthCheck && resolveHealthCheck(healthCheck),
     fencing: {
@@ -185,10 +200,11 @@ export function resolveCandidate(options: CandidateOptions, hostWallClockMs: () 
       retryDelayMs: whole('fencing.retryDelayMs', retryDelayMs),
       timeoutMs: whole('fencing.timeoutMs', timeoutMs),
     },
-    stopTimeoutMs: whole('stopTimeoutMs', options.stopTimeoutMs ?? 10_000),
+    stopTimeoutMs: whole('stopTimeoutMs', options.stopTimeoutMs ?? OVERDUE_AFTER_MS),
     policy: {
       healthyMin: whole('healthyMin', options.healthyMin ?? 1),
       failBackAfterMs: failBackAfterMs === undefined ? undefined : whole('failBackAfterMs', failBackAfterMs, 0),
+      quarantineOnlyRanks: options.flapping === undefined && options.lifecycle === undefined,
       flapping: {
         failoversMax: whole('flapping.failoversMax', failoversMax),
         quarantineMs: whole('flapping.quarantineMs', quarantineMs),

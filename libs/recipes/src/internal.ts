@@ -18,6 +18,7 @@ export {
   type ProcessIdentity,
   type ProcessPlace,
 } from './process/process-identity.js';
+export { OVERDUE_AFTER_MS, type ProcessCondition, SETTLE_MS } from './process/process-condition.js';
 export {
   checkProcessReference,
   INCARNATION_RULE,

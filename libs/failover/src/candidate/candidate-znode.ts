@@ -1,6 +1,8 @@
 import { NodeExistsError, NoNodeError, ServerError } from '@corral/client';
-import { encodeRecord, formatSessionId } from '@corral/primitives';
+import { encodeRecord, formatSessionId, Listeners } from '@corral/primitives';
 import { NEVER_PROMOTE } from '../decision/eligibility.js';
+import { activeIn, STOPPING } from '../decision/group-state.js';
+import { NEW_GROUP } from '../decision/transitions.js';
 import type { GroupZnode } from '../group/group-tree.js';
 import type { GroupView } from '../group/group-view.js';
 import type { CandidateData } from '../group/znode-data.js';
@@ -10,11 +12,14 @@ import { EVACUATED } from '../group/evacuated.js';
 import type { CandidateSeat } from './group-access.js';
 
 const HEALTH_UNKNOWN = 'its health is not known yet';
-export const STOPPING = 'it is stopping';
 
 /** What changes about a candidate while it takes part. */
 export interface CandidateCondition {
   readonly healthProblem?: string | undefined;
+  /** Why the candidate's process is not ready. */
+  readonly notReady?: string | undefined;
+  /** Whether the candidate has become active so recently that its process need not be ready yet. */
+  readonly isSettling?: boolean;
   /** Whether the candidate's action has been told to end, and is still running. */
   readonly isStopping?: boolean;
   readonly fencingError?: string | undefined;
@@ -38,6 +43,7 @@ export class CandidateZnode {
   readonly #path: string;
   readonly #stopWatching: () => void;
   readonly #settings: CandidateSettings;
+  readonly #updates = new Listeners();
   #condition: CandidateCondition;
   #writing: Promise<void> | undefined;
   #isClosed = false;
@@ -48,6 +54,8 @@ export class CandidateZnode {
   #changedAtMs: number;
   /** The czxid of the other process's znode that was logged last, so that each conflict is logged once. */
   #reportedCzxid: number | undefined;
+  /** The token of the term in which this candidate's process was last ready. */
+  #readyToken: number | undefined;
 
   constructor(seat: CandidateSeat, view: GroupView, path: string, settings: CandidateSettings) {
     this.#seat = seat;
@@ -56,6 +64,7 @@ export class CandidateZnode {
     this.#settings = settings;
     // A candidate with a health check may not take over before the first check has passed.
     this.#condition = settings.healthCheck === undefined ? {} : { healthProblem: HEALTH_UNKNOWN };
+    this.#condition = { ...this.#condition, notReady: settings.condition?.notReadyReason };
     const { replication } = settings;
     if (replication) this.#condition = { ...this.#condition, replication: { role: 'starting', ...replication.traits } };
     this.#changedAtMs = settings.clock.hostMs();
@@ -74,11 +83,30 @@ export class CandidateZnode {
     return this.isOwn && this.#condition.healthProblem !== HEALTH_UNKNOWN;
   }
 
+  /** Whether the candidate's own health check fails. */
+  get failsCheck(): boolean {
+    return this.#condition.healthProblem !== undefined;
+  }
+
+  /** Whether the candidate's only problem is that its process is not ready. */
+  get isYielding(): boolean {
+    return this.#problem === undefined && this.#condition.notReady !== undefined;
+  }
+
   update(change: CandidateCondition): void {
-    const before = this.#problem;
+    const [before, { notReady }] = [this.#problem, this.#condition];
     this.#condition = { ...this.#condition, ...change };
-    if (this.#problem !== before) this.#changedAtMs = this.#settings.clock.hostMs();
+    if (notReady === undefined && this.#condition.notReady !== undefined)
+      this.#readyToken = activeIn(this.#view.state)?.token;
+    if (this.#problem !== before || this.#condition.notReady !== notReady)
+      this.#changedAtMs = this.#settings.clock.hostMs();
     this.#check();
+    this.#updates.emit();
+  }
+
+  /** Calls the listener after each `update`. The returned function removes it. */
+  onUpdate(listener: () => void): () => void {
+    return this.#updates.add(listener);
   }
 
   /** Resolves when no write is in progress. This method does not repeat a failed write. */
@@ -91,12 +119,33 @@ export class CandidateZnode {
     return isStopping === true ? STOPPING : (healthProblem ?? promotionProblem ?? databaseProblem);
   }
 
+  /**
+   * A process that is not ready reports that as its problem only while a standby is ready. So the group prefers ready candidates but never
+   * lacks one, and candidates of earlier releases, which know only `problem`, come to the same decision.
+   */
+  get #yielding(): string | undefined {
+    const { isSettling, notReady } = this.#condition;
+    if (notReady === undefined || isSettling === true) return undefined;
+    const { state } = this.#view;
+    const [active, { id }] = [activeIn(state), this.#settings];
+    const { handover, transitions } = state.record === 'damaged' ? NEW_GROUP : state.record;
+    const change = active === undefined ? handover : transitions.at(-1);
+    // An operator's choice stands until it has been ready, because its check may pass only once it is active.
+    const isChosen = change?.to === id && (change.cause === 'switchover' || change.cause === 'failover');
+    if (isChosen && (active === undefined || this.#readyToken !== active.token)) return undefined;
+    const hasReadyStandby = state.candidates.some(
+      (each) => each.id !== id && each.id !== active?.id && (each.problem ?? each.notReady) === undefined,
+    );
+    return hasReadyStandby ? `it is not ready: ${notReady}` : undefined;
+  }
+
   get #data(): string {
     const { address, host, incarnation, priority } = this.#settings;
-    const { afterLoss, fencingError, isHandingOver, obstacle, replication, reseed, restart } = this.#condition;
+    const { afterLoss, fencingError, isHandingOver, notReady, obstacle, replication, reseed, restart } =
+      this.#condition;
     const evacuated = this.#view.isEvacuated(this.#settings) ? EVACUATED : undefined;
     // Earlier releases know only `problem`, and would wait for this candidate to take over.
-    const problem = this.#problem ?? (replication?.neverPromote === true ? NEVER_PROMOTE : evacuated);
+    const problem = this.#problem ?? (replication?.neverPromote === true ? NEVER_PROMOTE : evacuated) ?? this.#yielding;
     const isRewritten = replication !== undefined || this.#seat.isLeased;
     const changedAtMs = isRewritten ? this.#changedAtMs + this.#settings.clock.offsetMs : undefined;
     const data: CandidateData = {
@@ -105,6 +154,7 @@ export class CandidateZnode {
       incarnation,
       host,
       problem,
+      notReady,
       fencingError,
       obstacle,
       replication,

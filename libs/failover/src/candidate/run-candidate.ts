@@ -62,6 +62,9 @@ export async function runCandidate<T>(
         own.update({ healthProblem });
       });
     }
+    const { condition } = settings;
+    if (condition !== undefined)
+      stops.push(condition.onChange(() => own.update({ notReady: condition.notReadyReason })));
     const decisions = new Decisions(view, policy, timers, wallClockMs);
     const parts = { access, group, settings, view, decisions, znode: own };
     stops.push(reportObstacles(parts));

@@ -1,6 +1,7 @@
 import { ConnectionLossError } from '@corral/client';
 import { onAbort, withDeadline } from '@corral/client/internal';
-import type { Grant } from '@corral/recipes';
+import { type Grant, GrantLostError } from '@corral/recipes';
+import { SETTLE_MS } from '@corral/recipes/internal';
 import type { Step } from '../decision/decide.js';
 import type { Decisions } from '../decision/decisions.js';
 import type { Handover, LastActive, TransitionCause } from '../decision/group-state.js';
@@ -35,6 +36,8 @@ export class Term {
   readonly #grant: Grant;
   #cause: TransitionCause = 'restart';
   #isOver = false;
+  /** Whether the candidate has stepped down for a ready standby while its own health check and its database had no problem. */
+  #hasOnlyYielded = false;
 
   /** `grant.signal` also aborts when the candidate has to step down. */
   constructor(candidacy: Candidacy, grant: Grant) {
@@ -119,24 +122,51 @@ export class Term {
    * lost. If the action takes too long to end, the next active's hook must fence this one.
    */
   async act<T>(action: () => Promise<T> | T, handover: () => Handover | undefined): Promise<ActionEnd<T>> {
-    const { access, settings, znode } = this.#candidacy;
+    const { access, group, settings, view, znode } = this.#candidacy;
     const { signal } = this.#grant;
     const { timers } = access;
     let timer: unknown;
+    const stops: (() => void)[] = [];
+    znode.update({ isSettling: true });
+    const settling = settings.condition && timers.setTimeout(() => znode.update({ isSettling: false }), SETTLE_MS);
+    const giveUpIfDue = (): void => {
+      if (this.#mayOverrule()) void this.#handOver(handover(), false);
+    };
     const stop = onAbort(signal, () => {
+      this.#hasOnlyYielded = znode.isYielding;
       znode.update({ isStopping: true });
-      // Without a hook, the next active must not begin before this one has ended.
-      if (settings.fence === undefined) return;
-      timer = timers.setTimeout(() => void this.#handOver(handover(), false), settings.stopTimeoutMs);
+      const reason: unknown = signal.reason;
+      if (reason instanceof GrantLostError && reason.reason !== 'released')
+        settings.logger('warn', 'lost the role of the active', { group, id: settings.id, cause: reason.reason });
+      timer = timers.setTimeout(() => {
+        settings.logger('warn', 'the work of the active has not ended after its signal', {
+          group,
+          waitedMs: settings.stopTimeoutMs,
+        });
+        // The process may begin to fail later, or an operator may force a failover.
+        stops.push(view.onChange(giveUpIfDue), znode.onUpdate(giveUpIfDue));
+        giveUpIfDue();
+      }, settings.stopTimeoutMs);
     });
     const end = await settle(action);
     const wasStopped = signal.aborted;
-    stop();
+    for (const each of [stop, ...stops]) each();
     timers.clearTimeout(timer);
+    timers.clearTimeout(settling);
+    znode.update({ isSettling: false });
     if (!wasStopped && end.kind === 'failed') return end;
     const isGraceful = end.kind === 'returned' || isAbort(end.error, signal);
     await this.#handOver(handover(), isGraceful);
     return wasStopped ? { kind: 'stopped' } : end;
+  }
+
+  /** Whether the next active may begin although the action has not ended. Without a hook, only the fencing token protects it then. */
+  #mayOverrule(): boolean {
+    const { replica, settings, view, znode } = this.#candidacy;
+    if (settings.fence !== undefined) return true;
+    const { request } = view.state;
+    const isForced = request?.isForced === true && request.token === this.#grant.fence.token;
+    return replica === undefined && (isForced || znode.failsCheck || settings.condition?.isFailing === true);
   }
 
   /** Records how this active has ended, and releases the grant. If the record cannot be written, the next active fences this one. */
@@ -148,7 +178,7 @@ export class Term {
     this.#isOver = true;
     if (handover !== undefined && record !== 'damaged' && record.lastActive?.token === fence.token) {
       // An unhealthy active may not have stopped, even if its action has returned.
-      const isStopped = isGraceful && handover.cause !== 'unhealthy';
+      const isStopped = isGraceful && (handover.cause !== 'unhealthy' || this.#hasOnlyYielded);
       const timeoutMs = access.handoverTimeoutMs;
       const replication = record.replication && { ...record.replication, demoted: replica?.demoted };
       await view

@@ -10,7 +10,7 @@ import {
   type SwitchRequest,
   type TransitionCause,
 } from './group-state.js';
-import { type FlappingPolicy, quarantineEndMs } from './quarantine.js';
+import { type FlappingPolicy, leastRecentlyFailed, quarantineEndMs } from './quarantine.js';
 import { replicatedSuccessor } from './succession.js';
 
 /** When a group changes its active by itself. */
@@ -22,6 +22,8 @@ export interface FailoverPolicy {
    */
   readonly failBackAfterMs?: number;
   readonly flapping: FlappingPolicy;
+  /** Whether a quarantine only ranks the candidates. Those without data risk nothing by a failover, so their group must not go without an active. */
+  readonly quarantineOnlyRanks?: boolean;
 }
 
 /** What has to happen next in a group, and why. At `untilMs`, the decision changes even if the state does not. */
@@ -104,7 +106,8 @@ function withActive(
     );
   }
 
-  if (best === undefined || best.priority <= own.priority || policy.failBackAfterMs === undefined) {
+  const isPreferred = best !== undefined && best.priority > own.priority && best.notReady === undefined;
+  if (!isPreferred || policy.failBackAfterMs === undefined) {
     return { kind: 'stay', reason: 'the active is healthy' };
   }
   if (group.paused !== undefined) return { kind: 'stay', reason: pauseReason(group.paused) };
@@ -121,7 +124,9 @@ function withoutActive(group: GroupState, record: GroupRecord, policy: FailoverP
   const { handover, lastActive } = record;
   const request = requestOf(group, lastActive);
   const hasPositions = isReplicated(group, record);
-  const next = hasPositions ? replicatedSuccessor(group, record, request) : successor(group, record);
+  const next = hasPositions
+    ? replicatedSuccessor(group, record, request)
+    : successor(withoutQuarantined(group, record, { policy, nowMs }), record);
   if (typeof next !== 'object') return { kind: 'wait', reason: next ?? 'no candidate is healthy' };
   // A failed database steps down without asking the policy, so the policy applies here.
   const isOrdered = handover?.cause === 'switchover' || handover?.cause === 'failover';
@@ -136,6 +141,17 @@ function withoutActive(group: GroupState, record: GroupRecord, policy: FailoverP
   const former = group.candidates.find(({ id }) => id === lastActive.id);
   const mayReturn = former !== undefined && isHealthy(former) && whyUnsafe(former, group, record) === undefined;
   return mayReturn ? takeOver(former, group, record) : obstacle;
+}
+
+/** During a quarantine that only ranks, an unplanned takeover goes to the healthy candidates whose last failure is the oldest. */
+function withoutQuarantined(group: GroupState, record: GroupRecord, { policy, nowMs }: DecisionInputs): GroupState {
+  const { handover, lastActive, transitions } = record;
+  const isPlanned = handover?.to !== undefined || requestOf(group, lastActive) !== undefined;
+  const isRanked = policy.quarantineOnlyRanks === true && quarantineEndMs(transitions, policy.flapping) > nowMs;
+  if (isPlanned || !isRanked) return group;
+  const others = group.candidates.filter((each) => isHealthy(each) && each.id !== lastActive?.id);
+  const first = leastRecentlyFailed(others, transitions);
+  return { ...group, candidates: group.candidates.filter((each) => !others.includes(each) || first.includes(each)) };
 }
 
 function takeOver({ id }: Candidate, group: GroupState, { handover, lastActive }: GroupRecord): Step {
@@ -161,7 +177,7 @@ export function afterLossOf(id: string, group: GroupState, policy: FailoverPolic
 function obstacleTo(
   { candidates, paused }: GroupState,
   { transitions }: GroupRecord,
-  { flapping, healthyMin }: FailoverPolicy,
+  { flapping, healthyMin, quarantineOnlyRanks }: FailoverPolicy,
   nowMs: number,
 ): Extract<Step, { kind: 'wait' | 'quarantine' }> | undefined {
   if (paused !== undefined) return { kind: 'wait', reason: pauseReason(paused) };
@@ -169,6 +185,7 @@ function obstacleTo(
   if (healthy < healthyMin) {
     return { kind: 'wait', reason: `too few healthy candidates for a failover: ${healthy} of ${healthyMin}` };
   }
+  if (quarantineOnlyRanks === true) return undefined;
   const untilMs = quarantineEndMs(transitions, flapping);
   return untilMs > nowMs ? { kind: 'quarantine', reason: 'the group fails over too often', untilMs } : undefined;
 }

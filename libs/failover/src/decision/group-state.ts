@@ -3,6 +3,9 @@ import type { ProcessReference } from '@corral/recipes';
 import type { ReportedPosition } from '../replication/position.js';
 import type { ReplicaReport, ReplicaState, ReplicationRecord } from '../replication/replica-state.js';
 
+/** The problem of a candidate whose action has been told to end, and is still running. */
+export const STOPPING = 'it is stopping';
+
 /** A process that can be active. */
 export interface Candidate extends ProcessReference {
   readonly id: string;
@@ -12,6 +15,8 @@ export interface Candidate extends ProcessReference {
   readonly address?: string;
   /** Why the candidate cannot take over now, for example because its health check fails or it is still stopping. */
   readonly problem?: string;
+  /** Why the candidate's process is not ready. This counts as a `problem` only while a standby is ready. */
+  readonly notReady?: string;
   /** Why the candidate could not fence the old active, which keeps it from finishing its takeover. */
   readonly fencingError?: string;
   /** Why no candidate takes over, while none is active: too few are healthy, or the group fails over too often. */

@@ -250,6 +250,24 @@ describe('without an active', () => {
       {},
       { kind: 'quarantine', reason: 'the group fails over too often', untilMs: NOW_MS + 1000 },
     ],
+    [
+      'a quarantine that only ranks leaves no group without an active',
+      { record: flapped(NOW_MS), candidates: others },
+      { quarantineOnlyRanks: true },
+      fences('b'),
+    ],
+    [
+      'a quarantine that only ranks prefers a candidate that has not failed',
+      {
+        record: {
+          ...flapped(NOW_MS),
+          transitions: flapped(NOW_MS).transitions.map((each) => ({ ...each, from: 'b' })),
+        },
+        candidates: others,
+      },
+      { quarantineOnlyRanks: true },
+      fences('c'),
+    ],
     ['a quarantine ends at its time', { record: flapped(NOW_MS - 1000), candidates: others }, {}, fences('b')],
     [
       'force promotes a sick candidate',

@@ -31,3 +31,14 @@ export function quarantineEndMs(transitions: readonly Transition[], policy: Flap
   }
   return endMs;
 }
+
+/** Returns the candidates that have never failed as the active, or else the one whose last failure is the oldest. */
+export function leastRecentlyFailed<T extends { readonly id: string }>(
+  candidates: readonly T[],
+  transitions: readonly Transition[],
+): T[] {
+  const lastFailure = ({ id }: T): number =>
+    transitions.findLastIndex(({ cause, from }) => from === id && AUTOMATIC.has(cause));
+  const oldest = Math.min(...candidates.map(lastFailure));
+  return candidates.filter((candidate) => lastFailure(candidate) === oldest);
+}

@@ -2,7 +2,14 @@ import { NO_REPLICATION, type ReplicationRecord } from '../replication/replica-s
 import { whyCommitsAreHeld } from '../replication/rival.js';
 import { maintenanceReason } from './decide.js';
 import { whyNotReady } from './eligibility.js';
-import { activeIn, type Candidate, type CandidateReport, type GroupRecord, type GroupState } from './group-state.js';
+import {
+  activeIn,
+  type Candidate,
+  type CandidateReport,
+  type GroupRecord,
+  type GroupState,
+  STOPPING,
+} from './group-state.js';
 import { countSurvivingStandbys, whyFailoverWouldWait } from './rehearsal.js';
 
 /** Whether the group would survive the loss of its active right now. */
@@ -43,6 +50,9 @@ export function readinessOf(group: GroupState, record: GroupRecord, isStale: boo
     held,
     paused && `automatic failover was paused by ${paused.askedBy}`,
     unready && `${active.id}: ${unready}`,
+    active.replication === undefined && active.problem === STOPPING
+      ? `the work of ${active.id} has not ended after its signal; a forced failover (--force) ends the wait`
+      : undefined,
     notSynchronous && `a failover could lose writes: ${notSynchronous}`,
     successor === undefined ? whyNoSuccessor(standbys, group, record) : active.afterLoss?.obstacle,
     ...(successor ? whyNoWrites(active, group, record) : []),

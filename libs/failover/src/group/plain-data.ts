@@ -36,6 +36,7 @@ const REPORT = objectOf({
   incarnation: maybeText,
   host: maybeText,
   problem: maybeText,
+  notReady: maybeText,
   fencingError: maybeText,
   obstacle: maybeText,
   changedAtMs: optional(count),

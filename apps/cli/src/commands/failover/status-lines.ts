@@ -9,7 +9,7 @@ export function statusLines(status: GroupStatus): string[] {
   const { active, candidates, maintenance, paused, transitions } = status;
   const hasPositions = candidates.some((candidate) => candidate.replication !== undefined);
   const rows = candidates.map((candidate) => {
-    const { address = '', fencingError, id, ineligible, obstacle, priority, problem, reseed } = candidate;
+    const { address = '', fencingError, id, ineligible, notReady, obstacle, priority, problem, reseed } = candidate;
     const copying = reseed?.state === 'copying' ? `it is copying the active: ${reseed.percent}%` : undefined;
     return [
       id,
@@ -17,7 +17,7 @@ export function statusLines(status: GroupStatus): string[] {
       String(priority),
       address,
       ...(hasPositions ? replicationCells(candidate) : []),
-      problem ?? fencingError ?? copying ?? ineligible ?? (hasPositions ? undefined : obstacle) ?? '',
+      problem ?? fencingError ?? copying ?? ineligible ?? (hasPositions ? undefined : obstacle) ?? notReady ?? '',
     ];
   });
   const head = [

@@ -1,0 +1,18 @@
+/**
+ * A handler that has not ended this long after its signal is reported. From then on, it loses its role as soon as its process fails its
+ * health check.
+ */
+export const OVERDUE_AFTER_MS = 10_000;
+
+/** A new leader or active keeps its role for this long although it is not ready, because its check may pass only while it has the role. */
+export const SETTLE_MS = 10_000;
+
+/** What a role needs to know about the process that holds it. */
+export interface ProcessCondition {
+  /** Why roles should rather go to other processes. It is `undefined` while this process is ready. */
+  readonly notReadyReason: string | undefined;
+  /** Whether the process fails its health check. A process that is only drained is not ready, but its handlers still work. */
+  readonly isFailing: boolean;
+  /** Calls the listener when either fact may have changed. The returned function removes it. */
+  onChange(listener: () => void): () => void;
+}
