@@ -195,6 +195,7 @@ const workerFields = {
   capacities: { memoryMb: 4096 },
   shardLoads: { 7: 1.5 },
   isDraining: true,
+  readiness: 'stopping',
 };
 const shardKeys = { kind: 'range', from: 'g', to: 'n' };
 const heldShard = { shard: '7', role: 'online', epoch: 4_294_967_310, keys: shardKeys };

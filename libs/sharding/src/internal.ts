@@ -12,3 +12,4 @@ export { FormerOwners } from './map/former-owners.js';
 export { checkAmount } from './model/check-values.js';
 export { type Leftovers, ShardRuns } from './worker/shard-runs.js';
 export { checkWorkerChanges, checkWorkerOptions } from './worker/worker-options.js';
+export { staysInGroup } from './model/worker.js';

@@ -8,6 +8,7 @@ import type { GroupDefinition } from '../model/group.js';
 import type { ShardSpace } from '../model/shard-space.js';
 import { stateModelOf } from '../plan/claims.js';
 import type { GroupState, OperatorSettings } from '../protocol/group-state.js';
+import { stuckHoldingsIn } from '../protocol/ownerships.js';
 import { excludes, inheritedPins } from './inherited-pins.js';
 import { type Merge, mergeRanges, type Split, splitRange } from './key-ranges.js';
 
@@ -118,11 +119,8 @@ function changedGroup(group: GroupDefinition, { merge, shards: wanted, split }: 
   return shards === group.shards ? group : { ...group, shards };
 }
 
-function changedSettings(
-  { record, settings }: GroupState,
-  request: ChangeRequest,
-  { shards }: GroupDefinition,
-): OperatorSettings {
+function changedSettings(state: GroupState, request: ChangeRequest, { shards }: GroupDefinition): OperatorSettings {
+  const { record, settings } = state;
   const { isPaused = settings.isPaused, pin, unpin } = request;
   const [without, back] = [listed('without', request.without), listed('with', request.with)];
   const draining = [...new Set([...settings.draining, ...without])].filter((id) => !back.includes(id)).sort();
@@ -137,12 +135,14 @@ function changedSettings(
     request.reassign === true
       ? record.roster.flatMap(({ awaySinceMs, id }) => (awaySinceMs === undefined ? [] : { id, awaySinceMs }))
       : settings.abandoned;
+  const revoked = request.reassign === true ? stuckHoldingsIn(state) : (settings.revoked ?? []);
   const changed = {
     isPaused,
     draining,
     pins: inheritedPins(pins, shards),
     ...(settings.drainingHosts && { drainingHosts: settings.drainingHosts }),
     ...(abandoned && { abandoned }),
+    ...(revoked.length > 0 && { revoked }),
   };
   return JSON.stringify(changed) === JSON.stringify(settings) ? settings : changed;
 }

@@ -146,7 +146,8 @@ export class ShardGroup {
   }
 
   /**
-   * Gives the shards of all workers that are away to the others, without waiting for `patienceMs` or `lostWorkersMax`.
+   * Gives the shards of all workers that are away to the others, without waiting for `patienceMs` or `lostWorkersMax`. It also moves
+   * the shards whose handlers are reported to ignore their signal.
    * @throws InvalidOptionError if the group is paused
    */
   reassign(call?: CallOptions): Promise<void> {

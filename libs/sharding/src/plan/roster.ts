@@ -5,7 +5,7 @@ import { compareTexts } from './order.js';
 
 /** With fewer workers lost, the others go on, whatever part of all they were. */
 const LOST_WORKERS_MIN = 3;
-/** Workers that vanish together keep their shards at least this long. The wait must end, because a scale-in looks the same as an outage. */
+/** Workers that vanish together keep their shards at least this long. The wait must end, because they may never return. */
 const MAINTENANCE_PATIENCE_MS = 30_000;
 
 /**
@@ -36,12 +36,17 @@ export function rosterOf(
   nowMs: number,
 ): Roster {
   const workers = [...listed].sort((a, b) => compareTexts(a.id, b.id));
-  const patienceMs = Math.max(group.patienceMs, lostWorkers === undefined ? 0 : MAINTENANCE_PATIENCE_MS);
-  const standings = workers.map((worker) => standingOf(group, worker, nowMs, patienceMs));
+  const patienceOf = ({ readiness }: Worker): number =>
+    Math.max(group.patienceMs, lostWorkers === undefined || readiness === 'stopping' ? 0 : MAINTENANCE_PATIENCE_MS);
+  const unranked = workers.map((worker) => standingOf(group, worker, nowMs, patienceOf(worker)));
+  const hasReady = workers.some(({ readiness }, number) => unranked[number] === 'active' && readiness === undefined);
+  const standings = unranked.map((standing, number) =>
+    hasReady && standing === 'active' && workers[number]!.readiness === 'not-ready' ? 'leaving' : standing,
+  );
   const zoneNames = [...new Set(workers.map(({ zone = '' }) => zone))].sort(compareTexts);
   const zoneNumbers = new Map(zoneNames.map((zone, number) => [zone, number]));
-  const expiries = workers.flatMap(({ awaySinceMs }, number) =>
-    awaySinceMs !== undefined && standings[number] === 'away' ? [awaySinceMs + patienceMs] : [],
+  const expiries = workers.flatMap((worker, number) =>
+    standings[number] === 'away' ? [worker.awaySinceMs! + patienceOf(worker)] : [],
   );
   return {
     workers,
@@ -56,8 +61,9 @@ export function rosterOf(
 }
 
 function standingOf(group: GroupDefinition, worker: Worker, nowMs: number, patienceMs: number): Standing {
-  const { awaySinceMs, isDraining = false, tags = [], weight = 1 } = worker;
-  const isWanted = !isDraining && weight > 0 && group.tags.every((tag) => tags.includes(tag));
+  const { awaySinceMs, isDraining = false, readiness, tags = [], weight = 1 } = worker;
+  const isLeaving = isDraining || (readiness === 'stopping' && group.patienceMs === 0);
+  const isWanted = !isLeaving && weight > 0 && group.tags.every((tag) => tags.includes(tag));
   if (awaySinceMs === undefined) return isWanted ? 'active' : 'leaving';
   return isWanted && nowMs - awaySinceMs < patienceMs ? 'away' : 'gone';
 }
@@ -75,8 +81,12 @@ export function lostWorkersIn(
   if (away.length < LOST_WORKERS_MIN) return undefined;
   const assigned = new Set(current.flatMap(({ replicas }) => replicas.map(({ worker }) => worker)));
   const timesMs = away.filter(({ id }) => assigned.has(id)).map(({ awaySinceMs }) => awaySinceMs!);
-  const lost = away.filter(({ awaySinceMs }) => timesMs.some((timeMs) => Math.abs(timeMs - awaySinceMs!) < AT_ONCE_MS));
-  const count = workers.length - away.length + lost.length;
+  const atOnce = away.filter(({ awaySinceMs }) =>
+    timesMs.some((timeMs) => Math.abs(timeMs - awaySinceMs!) < AT_ONCE_MS),
+  );
+  // A worker that has shut down gracefully has not vanished.
+  const lost = atOnce.filter(({ readiness }) => readiness !== 'stopping');
+  const count = workers.length - away.length + atOnce.length;
   return lost.length >= LOST_WORKERS_MIN && lost.length > group.lostWorkersMax * count
     ? lost.map(({ id }) => id).sort(compareTexts)
     : undefined;

@@ -43,6 +43,8 @@ export interface OperatorSettings {
   readonly drainingHosts?: readonly string[] | undefined;
   /** Absences that an operator has stopped waiting for. Each entry names the start of one absence, so it does not apply to a later one. */
   readonly abandoned?: readonly { readonly id: string; readonly awaySinceMs: number }[] | undefined;
+  /** Holdings whose handlers ignore their signal, and that an operator has stopped waiting for. They count as released. */
+  readonly revoked?: readonly { readonly shard: string; readonly worker: string; readonly epoch: number }[] | undefined;
 }
 
 /** What controllers keep in the ensemble, so that each can go on where the last one has stopped. */

@@ -1,7 +1,7 @@
 import { keysIn } from '../keys/shard-keys.js';
 import type { Ownership, Transition } from '../model/assignment.js';
 import { OFFLINE } from '../model/state-model.js';
-import type { GroupState, Holding, LiveWorker, Order } from './group-state.js';
+import type { GroupState, Holding, LiveWorker, OperatorSettings, Order } from './group-state.js';
 
 const NONE: Order['holdings'] = new Map();
 
@@ -14,16 +14,33 @@ export function holdingsOrdered(order: Order | undefined, { session }: LiveWorke
  * What each live worker is for its shards, and what it was told to become. A worker without a session has no shards: its signals have aborted before the
  * servers could end the session.
  */
-export function ownershipsIn({ record, workers }: Pick<GroupState, 'workers' | 'record'>): Ownership[] {
+export function ownershipsIn({
+  record,
+  settings,
+  workers,
+}: Pick<GroupState, 'workers' | 'record' | 'settings'>): Ownership[] {
   const ownerships: Ownership[] = [];
+  const isRevoked = (worker: string, shard: string, { epoch }: Holding): boolean =>
+    settings.revoked?.some((each) => each.worker === worker && each.shard === shard && each.epoch === epoch) === true;
   for (const [id, live] of workers) {
     const ordered = holdingsOrdered(record.orders.get(id), live);
     for (const [shard, holding] of ordered) ownerships.push(ownershipOf(shard, id, live.holdings.get(shard), holding));
     for (const [shard, holding] of live.holdings) {
-      if (!ordered.has(shard)) ownerships.push(ownershipOf(shard, id, holding, undefined));
+      if (!ordered.has(shard) && !isRevoked(id, shard, holding))
+        ownerships.push(ownershipOf(shard, id, holding, undefined));
     }
   }
   return ownerships;
+}
+
+/** Returns the holdings that their workers were told to release, and still have with a problem. */
+export function stuckHoldingsIn({ record, workers }: GroupState): NonNullable<OperatorSettings['revoked']> {
+  return [...workers].flatMap(([worker, live]) => {
+    const ordered = holdingsOrdered(record.orders.get(worker), live);
+    return [...live.holdings]
+      .filter(([shard]) => !ordered.has(shard) && Object.hasOwn(live.problems ?? {}, shard))
+      .map(([shard, { epoch }]) => ({ shard, worker, epoch }));
+  });
 }
 
 /** A holding is acknowledged when the worker reports the epoch of its order. */

@@ -2,14 +2,12 @@ import type { Fence, Timers } from '@corral/client';
 import { pause } from '@corral/client/internal';
 import { Backoff, describeError, type Key, keyText } from '@corral/primitives';
 import { type GrantEnd, GrantLostError } from '@corral/recipes';
-import { clockedSignal } from '@corral/recipes/internal';
+import { clockedSignal, OVERDUE_AFTER_MS, type ProcessCondition } from '@corral/recipes/internal';
 import { hasKey } from '../keys/shard-keys.js';
 import type { ShardKeys } from '../model/shard-keys.js';
 import type { Holding } from '../protocol/group-state.js';
 
 const RETRY_LIMITS = { minMs: 100, maxMs: 30_000 };
-/** A handler that takes longer to end is reported. */
-const END_MS_MAX = 10_000;
 
 /** A shard that this worker owns. */
 export interface OwnedShard {
@@ -45,6 +43,8 @@ export interface ServeOptions {
    * again.
    */
   readonly prepare?: ShardHandler | undefined;
+  /** @internal The SDK passes the condition of the worker's process. */
+  readonly condition?: ProcessCondition | undefined;
 }
 
 /** What all runs of a session share. */
@@ -63,7 +63,7 @@ export class ShardRun implements Holding {
   readonly role: string;
   readonly epoch: number;
   readonly keys: ShardKeys;
-  /** Resolves when the handler has ended after its signal. */
+  /** Resolves when the handler has ended after its signal, or has been abandoned. */
   readonly ended: Promise<void>;
   readonly #context: RunContext;
   readonly #controller = new AbortController();
@@ -72,7 +72,11 @@ export class ShardRun implements Holding {
   readonly #backoff: Backoff;
   #isAcquired: boolean;
   #isEnding = false;
+  #isOverdue = false;
+  #isRevoked = false;
   #late: unknown;
+  #stopWatching: (() => void) | undefined;
+  #resolveEnded: () => void = () => undefined;
 
   constructor(shard: string, { epoch, keys, role }: Holding, context: RunContext) {
     const { fence, signal } = context.session;
@@ -94,7 +98,12 @@ export class ShardRun implements Holding {
       signal: clockedSignal(this.#controller, () => signal.aborted),
       fence: { token: epoch, path: fence.path },
     };
-    this.ended = this.#run();
+    this.ended = new Promise<void>((resolve) => (this.#resolveEnded = resolve)).then(() => {
+      context.timers.clearTimeout(this.#late);
+      this.#stopWatching?.();
+      context.onProblem(shard, undefined);
+    });
+    void this.#run().then(this.#resolveEnded);
   }
 
   /** Whether the worker may say that it has the shard. */
@@ -106,12 +115,26 @@ export class ShardRun implements Holding {
   end(reason: GrantEnd): void {
     if (this.#isEnding) return;
     this.#isEnding = true;
-    const { onProblem, timers } = this.#context;
+    const { condition, onProblem, timers } = this.#context;
     this.#late = timers.setTimeout(() => {
-      onProblem(this.#owned.shard, `its handler has not ended within ${END_MS_MAX} ms after its signal`);
-    }, END_MS_MAX);
+      onProblem(this.#owned.shard, `its handler has not ended within ${OVERDUE_AFTER_MS} ms after its signal`);
+      this.#isOverdue = true;
+      this.#stopWatching = condition?.onChange(this.#abandonIfDue);
+      this.#abandonIfDue();
+    }, OVERDUE_AFTER_MS);
     this.#controller.abort(new GrantLostError(this.#owned.fence.path, reason));
   }
+
+  /** Records that an operator has stopped waiting for the handler. */
+  revoke(): void {
+    this.#isRevoked = true;
+    this.#abandonIfDue();
+  }
+
+  /** Once a handler that ignores its signal is abandoned, only the fence protects the next owner of the shard. */
+  readonly #abandonIfDue = (): void => {
+    if (this.#isOverdue && (this.#isRevoked || this.#context.condition?.isFailing === true)) this.#resolveEnded();
+  };
 
   async #run(): Promise<void> {
     const { onProblem, timers } = this.#context;
@@ -133,8 +156,6 @@ export class ShardRun implements Holding {
         timers.clearTimeout(recovered);
       }
     }
-    timers.clearTimeout(this.#late);
-    onProblem(shard, undefined);
   }
 
   /** Resolves when the signal has aborted and the handler has ended. @throws what the handler throws */

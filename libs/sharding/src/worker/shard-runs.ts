@@ -28,6 +28,9 @@ export class ShardRuns {
 
   /** Ends and starts handlers, so that the worker becomes what the order says. */
   obey(ordered: Holdings): void {
+    // A controller orders a released shard again before the handler has ended only after an operator has revoked that holding.
+    for (const [shard, run] of this.#runs)
+      if (!this.#ordered.has(shard) && (ordered.get(shard)?.epoch ?? 0) > run.epoch) run.revoke();
     this.#ordered = ordered;
     this.#step('released');
   }

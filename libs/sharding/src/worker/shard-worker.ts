@@ -5,7 +5,7 @@ import { type Grant, Mutex } from '@corral/recipes';
 import { ownHostName } from '@corral/recipes/internal';
 import { ShardController } from '../controller/shard-controller.js';
 import { checkAmount } from '../model/check-values.js';
-import type { Worker } from '../model/worker.js';
+import { staysInGroup, type Worker } from '../model/worker.js';
 import { decodeRoster } from '../znodes/data.js';
 import { Layout } from '../znodes/layout.js';
 import type { ServeOptions, ShardHandler } from './shard-run.js';
@@ -29,6 +29,8 @@ export interface DrainOptions {
    * 30,000.
    */
   readonly moveTimeoutMs?: number;
+  /** @internal Leaves the shards in place if the group has `patienceMs`, because a process with this id may return. */
+  readonly mayReturn?: boolean;
 }
 
 /**
@@ -49,7 +51,7 @@ export interface DrainOptions {
  * | `stop()` | Are released, and `patienceMs` starts |
  * | A handler throws | Stay; the handler is retried with backoff. They count as not served until a call has lasted 30 s |
  * | A handler returns | Stay; the handler is not called again |
- * | A handler ignores its signal | Cannot move until it returns or the session ends. This is reported after 10 s |
+ * | A handler ignores its signal | Cannot move until it returns or the session ends. This is reported after 10 s, and `reassign()` of the group then moves it |
  * | The ensemble is unreachable | Their signals abort. `ShardMap` keeps its last state and is `isStale` |
  *
  * @example
@@ -101,9 +103,9 @@ export class ShardWorker {
    */
   serve(handler: ShardHandler, options: ServeOptions = {}): Promise<void> {
     checkFunction('handler', handler);
-    const { prepare } = checkOptionNames(options, { prepare: true });
+    const { condition, prepare } = checkOptionNames(options, { condition: true, prepare: true });
     if (prepare !== undefined) checkFunction('prepare', prepare);
-    return (this.#serving ??= this.#serve({ handler, prepare }));
+    return (this.#serving ??= this.#serve({ condition, handler, prepare }));
   }
 
   /** Changes what the controller knows about this worker, for example the load of its shards. @throws InvalidOptionError */
@@ -114,9 +116,9 @@ export class ShardWorker {
 
   /** Moves all shards to other workers, and stops when they have moved or the timeout has passed. @throws InvalidOptionError */
   async drain(options: DrainOptions = {}): Promise<void> {
-    const { moveTimeoutMs = 30_000 } = checkOptionNames(options, { moveTimeoutMs: true });
+    const { mayReturn, moveTimeoutMs = 30_000 } = checkOptionNames(options, { mayReturn: true, moveTimeoutMs: true });
     checkAmount('moveTimeoutMs', moveTimeoutMs);
-    this.update({ isDraining: true });
+    this.update(mayReturn === true ? { readiness: 'stopping' } : { isDraining: true });
     const over = new AbortController();
     const timeIsUp = pause(this.#client.lifetime.timers, moveTimeoutMs, over.signal);
     await Promise.race([this.#moved(over.signal).catch(() => timeIsUp), timeIsUp]);
@@ -133,7 +135,7 @@ export class ShardWorker {
         await this.#session?.emptied();
         return;
       }
-      if (roster.every(({ awaySinceMs, isDraining }) => isDraining === true || awaySinceMs !== undefined)) return;
+      if (!roster.some(staysInGroup)) return;
     }
   }
 
@@ -192,6 +194,8 @@ export class ShardWorker {
       await session.run();
     } finally {
       stop();
+      if (!grant.isHeld && !this.#stopping.signal.aborted)
+        this.#logger('warn', 'lost all shards, and will join the group again', { group: this.#group });
       // Another worker can have the shards as soon as this one gives up its session.
       if (grant.isHeld) await this.#handlersEnded();
       await grant.release();

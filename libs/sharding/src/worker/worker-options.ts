@@ -1,5 +1,5 @@
 import { InvalidOptionError } from '@corral/client';
-import { checkFunction, checkOptionNames, type OptionNames } from '@corral/client/internal';
+import { checkFunction, checkOneOf, checkOptionNames, type OptionNames } from '@corral/client/internal';
 import { checkProcessReference, PROCESS_REFERENCE_OPTIONS } from '@corral/recipes/internal';
 import type { ControllerOptions } from '../controller/shard-controller.js';
 import { checkAmount, checkAmounts, checkFlag, checkTexts } from '../model/check-values.js';
@@ -21,6 +21,7 @@ const CHANGES: OptionNames<WorkerChanges> = {
   capacities: true,
   shardLoads: true,
   isDraining: true,
+  readiness: true,
 };
 const OPTIONS: OptionNames<ShardWorkerOptions> = {
   ...CHANGES,
@@ -57,6 +58,7 @@ function checkValues(changes: WorkerChanges): void {
   if (typeof zone !== 'string') throw new InvalidOptionError('zone', 'must be a text');
   checkTexts('tags', tags);
   checkFlag('isDraining', isDraining);
+  if (changes.readiness !== undefined) checkOneOf('readiness', changes.readiness, ['not-ready', 'stopping']);
   checkAmount('weight', weight);
   checkAmounts('capacities', capacities);
   checkAmounts('shardLoads', shardLoads);

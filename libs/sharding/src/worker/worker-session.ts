@@ -31,11 +31,12 @@ export class WorkerSession {
   readonly #problems = new Map<string, string>();
 
   constructor(options: WorkerSessionOptions) {
-    const { client, grant, handler, leftovers, logger, prepare } = options;
+    const { client, condition, grant, handler, leftovers, logger, prepare } = options;
     const { host, timers } = client.lifetime;
     this.#options = options;
     this.#reporter = new ReportWriter(client, grant.fence.path, this.#report, logger);
     const context = {
+      condition,
       handler,
       prepare,
       session: grant,

@@ -7,6 +7,8 @@ import { changeGroup, divisionOf, ofGroup, onGroup } from './with-group.js';
 
 const NOTHING_TO_REASSIGN =
   '0 shards move. A worker that has just crashed counts as away only once its session has expired; try again then.';
+const STOPPED_WAITING =
+  'No worker is away. Shards whose handlers ignore their signal move now; to move another shard, drain its worker first.';
 
 /** Changes that an operator looks at before they are made. */
 export function definePlans(parent: Command): void {
@@ -39,13 +41,18 @@ export function definePlans(parent: Command): void {
       ]);
     });
   ofGroup(parent, 'reassign', 'move the shards of lost workers now')
-    .description('Stop waiting for the workers that are away, and give their shards to the others.')
+    .description(
+      'Stop waiting for the workers that are away, and for handlers that ignore their signal. Their shards go to the others.',
+    )
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral shard reassign indexer'] }))
     .action(async (name, options) => {
+      const { workers } = await onGroup(options, 'status', { group: name });
+      const hasProblems = workers.some(({ problems }) => Object.keys(problems).length > 0);
       const { moves } = await onGroup(options, 'apply', { group: name, reassign: true });
       const moved = new Set(moves.filter(({ to }) => to !== undefined).map(({ shard }) => shard));
-      await show(options, { moves }, () => [moved.size > 0 ? `${moved.size} shards move` : NOTHING_TO_REASSIGN]);
+      const otherwise = hasProblems ? STOPPED_WAITING : NOTHING_TO_REASSIGN;
+      await show(options, { moves }, () => [moved.size > 0 ? `${moved.size} shards move` : otherwise]);
     });
   ofGroup(parent, 'enable', 'let a drained worker have shards again')
     .alias('undrain')

@@ -36,12 +36,20 @@ export function statusLines({
   return notes.length === 0 ? table : [...table, '', ...notes];
 }
 
-function rowOf({ awaySinceMs, id, isDraining = false, shardCount, weight = 1, zone = '' }: WorkerStatus): string[] {
+function rowOf({
+  awaySinceMs,
+  id,
+  isDraining = false,
+  readiness,
+  shardCount,
+  weight = 1,
+  zone = '',
+}: WorkerStatus): string[] {
   const state =
     awaySinceMs === undefined
       ? isDraining
         ? 'draining'
-        : 'serving'
+        : (readiness ?? 'serving')
       : `away since ${new Date(awaySinceMs).toISOString()}`;
   return [id, state, String(shardCount), zone, String(weight)];
 }

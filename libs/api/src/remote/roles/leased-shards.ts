@@ -50,7 +50,7 @@ export class LeasedShards {
   #waiting: AbortController | undefined;
 
   constructor(context: RoleContext, parts: LeasedShardsParts, { fence, leaseId, revision }: WorkerLease) {
-    const { group, handler, leftovers, prepare } = parts;
+    const { condition, group, handler, leftovers, prepare } = parts;
     const { clock: timers, random } = context.connection;
     this.#context = context;
     this.#parts = parts;
@@ -58,6 +58,7 @@ export class LeasedShards {
     this.#revision = revision;
     const session = { signal: this.signal, fence };
     const shared = {
+      condition,
       handler,
       prepare,
       session,

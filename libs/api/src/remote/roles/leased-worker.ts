@@ -10,7 +10,13 @@ import type {
   ShardWorkerOptions,
   WorkerChanges,
 } from '@corral/sharding';
-import { checkAmount, checkWorkerChanges, checkWorkerOptions, type Leftovers } from '@corral/sharding/internal';
+import {
+  checkAmount,
+  checkWorkerChanges,
+  checkWorkerOptions,
+  type Leftovers,
+  staysInGroup,
+} from '@corral/sharding/internal';
 import { NAME } from '../../contract/input/names.js';
 import { isProblem } from '../../contract/problem.js';
 import type { WorkerLease } from '../../contract/sharding/responses.js';
@@ -42,6 +48,7 @@ export class LeasedWorker implements Pick<ShardWorker, keyof ShardWorker> {
       id,
       incarnation,
       isDraining,
+      readiness,
       shardLoads,
       tags,
       weight,
@@ -51,11 +58,18 @@ export class LeasedWorker implements Pick<ShardWorker, keyof ShardWorker> {
     this.id = id;
     this.#context = context;
     this.#group = group;
-    this.#fields = { capacities, host, incarnation, isDraining, shardLoads, tags, weight, zone };
+    this.#fields = { capacities, host, incarnation, isDraining, readiness, shardLoads, tags, weight, zone };
   }
 
-  serve(handler: ShardHandler, { prepare }: ServeOptions = {}): Promise<void> {
-    const parts = { group: this.#group, handler, prepare, fields: () => this.#fields, leftovers: this.#leftovers };
+  serve(handler: ShardHandler, { condition, prepare }: ServeOptions = {}): Promise<void> {
+    const parts = {
+      group: this.#group,
+      condition,
+      handler,
+      prepare,
+      fields: () => this.#fields,
+      leftovers: this.#leftovers,
+    };
     return (this.#serving ??= this.#serve(parts));
   }
 
@@ -64,9 +78,9 @@ export class LeasedWorker implements Pick<ShardWorker, keyof ShardWorker> {
     this.#shards?.changed();
   }
 
-  async drain({ moveTimeoutMs = 30_000 }: DrainOptions = {}): Promise<void> {
+  async drain({ mayReturn, moveTimeoutMs = 30_000 }: DrainOptions = {}): Promise<void> {
     checkAmount('moveTimeoutMs', moveTimeoutMs);
-    this.update({ isDraining: true });
+    this.update(mayReturn === true ? { readiness: 'stopping' } : { isDraining: true });
     const over = new AbortController();
     await Promise.race([
       this.#shards?.runs.emptied(),
@@ -88,7 +102,7 @@ export class LeasedWorker implements Pick<ShardWorker, keyof ShardWorker> {
     while (!signal.aborted) {
       const reading = routesOf(connection, SHARDING).status({ group: this.#group }, { signal });
       const others = (await reading.catch(() => undefined))?.workers.filter(({ id }) => id !== this.id);
-      if (others?.every(({ awaySinceMs, isDraining }) => isDraining === true || awaySinceMs !== undefined)) return;
+      if (others?.some(staysInGroup) === false) return;
       await pauseUnlessAborted(connection.clock, POLL_MS, signal);
     }
   }

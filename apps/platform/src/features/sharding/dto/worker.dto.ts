@@ -53,6 +53,14 @@ export class WorkerFieldsDto {
   @FlagField({ description: 'true: move its shards to other workers before it leaves', optional: true })
   readonly isDraining?: boolean;
 
+  @ChoiceField({
+    description:
+      'not-ready: it has shards only while no worker is ready. stopping: it shuts down gracefully, and may return',
+    optional: true,
+    choices: ['not-ready', 'stopping'],
+  })
+  readonly readiness?: 'not-ready' | 'stopping';
+
   @NameField({ description: 'Identifies one run of its process', optional: true, example: '9c7bc6c7d1e04f52' })
   readonly incarnation?: string;
 
