@@ -373,6 +373,18 @@ tests:
         eval_time: 13m
         exp_samples: []
 
+  - name: a failover group lacks an active during a takeover, and then for long
+    interval: 30s
+    input_series:
+      - { series: 'corral_platform_failover_groups_without_active{instance="p1"}', values: '0x3 1 0x4 1x10 0x10' }
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="CorralFailoverNoActive", alertstate="firing"})'
+        eval_time: 3m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="CorralFailoverNoActive", alertstate="firing"})'
+        eval_time: 9m
+        exp_samples: [{ labels: '{}', value: 1 }]
+
   - name: a job fails, and later finishes
     interval: 1m
     input_series:

@@ -165,6 +165,13 @@ groups:
         annotations:
           summary: '{{ $value }} shards have no owner, or a handler that fails'
           action: 'The log of the platforms names the groups, and "corral shard status GROUP" shows why. "corral shard reassign GROUP" moves the shards of lost workers. Delete a group that is no longer used.'
+      - alert: CorralFailoverNoActive
+        expr: 'max(corral_platform_failover_groups_without_active) > 0'
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $value }} failover groups of services have no active'
+          action: 'The log of the platforms names the groups, and "corral failover status GROUP" shows why. For a group that is no longer used, run "corral failover pause GROUP".'
       - alert: CorralJobFailed
         expr: 'max(corral_platform_jobs_failed) > 0'
         labels: { severity: warning }

@@ -5,6 +5,7 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { apiControllers } from '../../transport/api-controller.js';
 import { CoordinationModule } from '../coordination/coordination.module.js';
 import { CandidatesService } from './candidates.service.js';
+import { FailoverMetrics } from './failover-metrics.js';
 import { FailoverGrpcController } from './failover.grpc-controller.js';
 import { FailoverService } from './failover.service.js';
 import { GroupFeeds } from './group-feeds.js';
@@ -27,6 +28,7 @@ import { ZnodeFeeds } from './znode-feeds.js';
     FailoverService,
     ZnodeFeeds,
     CandidatesService,
+    FailoverMetrics,
   ],
   exports: [Failover, GroupFeeds],
 })
