@@ -11,6 +11,7 @@ import {
   Discovery,
   ExclusiveJobs,
   requireOptions,
+  RoleHolders,
 } from '@corral/sdk/internal';
 import {
   type DynamicModule,
@@ -29,7 +30,14 @@ import { typedConfigView } from './config/typed-config-view.js';
 import { declarationOf, type TypedConfig, typedConfigToken } from './config/typed-config.js';
 import { connectionProviders } from './connection/connection.providers.js';
 import { CorralApi } from './connection/corral-api.js';
-import { ConfigurableModuleClass, OPTIONS_IN_FORCE, type OPTIONS_TYPE } from './corral-options.js';
+import {
+  type ApplicationOptions,
+  ConfigurableModuleClass,
+  HAS_SDK_DEFAULTS,
+  OPTIONS_IN_FORCE,
+  type OPTIONS_TYPE,
+  optionsOfApplication,
+} from './corral-options.js';
 import { providers } from './corral.providers.js';
 import { type ActiveClientOptions, activeClientProvider } from './failover/active-client.js';
 import { CorralHealthIndicator } from './health/corral.health.js';
@@ -78,6 +86,7 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     CorralHealthIndicator,
     CorralReadinessIndicator,
     ExclusiveJobs,
+    RoleHolders,
     ShardWorkers,
   ],
 })
@@ -104,7 +113,7 @@ import { ShardWorkers } from './sharding/shard-workers.js';
  * import { CorralModule } from '@corral/nest';
  * import { Module } from '@nestjs/common';
  *
- * @Module({ imports: [CorralModule.forRoot({ connect: '127.0.0.1:2181', registerService: { name: 'pricing' } })] })
+ * @Module({ imports: [CorralModule.forRoot('shop/pricing')] })
  * class AppModule {}
  * ```
  *
@@ -126,8 +135,9 @@ import { ShardWorkers } from './sharding/shard-workers.js';
  * ```
  */
 export class CorralModule extends ConfigurableModuleClass implements OnApplicationShutdown {
-  /** The connection is absent if Nest did not create this module. */
+  /** These two are absent if Nest did not create this module. */
   @Inject(Connection) private readonly connection?: Connection;
+  @Inject(RoleHolders) private readonly holders?: RoleHolders;
 
   constructor(
     @Inject(Client) private readonly client: Client,
@@ -140,11 +150,21 @@ export class CorralModule extends ConfigurableModuleClass implements OnApplicati
   }
 
   /**
-   * Sets up the connection and the features that the application uses. With `{}`, the environment names the connection.
+   * Connects an application, such as `shop/pricing`, with the defaults of the SDK. It follows that configuration, and registers the
+   * service `pricing`, whose name also scopes its jobs. Every host name without a dot or a port is a service, and the readiness indicator
+   * requires the registration. The environment names the connection, which is the platform on this machine by default.
+   * @throws InvalidInputError for a malformed name
+   */
+  static override forRoot(application: string, options?: ApplicationOptions): DynamicModule;
+  /**
+   * Sets up the connection and only the features that the options name. With `{}`, the environment names the connection.
    * @throws InvalidOptionError without options
    */
-  static override forRoot(options: typeof OPTIONS_TYPE): DynamicModule {
-    return super.forRoot(requireOptions(options));
+  static override forRoot(options: typeof OPTIONS_TYPE): DynamicModule;
+  static override forRoot(given: string | typeof OPTIONS_TYPE, options: ApplicationOptions = {}): DynamicModule {
+    if (typeof given !== 'string') return super.forRoot(requireOptions(given));
+    const module = super.forRoot(optionsOfApplication(given, options));
+    return { ...module, providers: [...(module.providers ?? []), { provide: HAS_SDK_DEFAULTS, useValue: true }] };
   }
 
   /** Makes configuration classes injectable. Each release is validated against them before it is applied. */
@@ -176,6 +196,7 @@ export class CorralModule extends ConfigurableModuleClass implements OnApplicati
   }
 
   async onApplicationShutdown(): Promise<void> {
+    this.holders?.close();
     await this.config.close({ isFailure: this.health?.hasFailed });
     await (this.connection ?? new DirectConnection(this.client, this.registry, this.options as DirectOptions)).close();
   }

@@ -18,6 +18,7 @@ import {
   processOf,
   registrarParts,
   resolveOptions,
+  RoleHolders,
   ServerActivity,
   type ServiceOptions,
   StartReads,
@@ -31,7 +32,7 @@ import { schemaOf } from './config/from-schema.js';
 import { LiveConfigService } from './config/live-config.service.js';
 import { loadValidators } from './config/load-validators.js';
 import { TypedConfigs } from './config/typed-configs.js';
-import { ADJUST_OPTIONS, MODULE_OPTIONS_TOKEN, OPTIONS_IN_FORCE } from './corral-options.js';
+import { ADJUST_OPTIONS, HAS_SDK_DEFAULTS, MODULE_OPTIONS_TOKEN, OPTIONS_IN_FORCE } from './corral-options.js';
 import { fillInjectedNamespaces, liveValueChecks } from './legacy/live-value-hooks.js';
 import { ProcessHealth } from './lifecycle/process-health.js';
 import { StartGuard } from './lifecycle/start-guard.js';
@@ -68,16 +69,26 @@ export const providers: Provider[] = [
   { provide: ServerActivity, inject: [Connection], useFactory: ({ clock }: Connection) => new ServerActivity(clock) },
   {
     provide: ExclusiveJobs,
-    inject: [Coordination, OPTIONS_IN_FORCE, Connection, CorralProcess],
-    useFactory: (coordination: Coordination, uses: CorralOptions, { clock }: Connection, { name }: CorralProcess) =>
-      new ExclusiveJobs({ coordination, uses, clock, processName: name, log }),
+    inject: [Coordination, OPTIONS_IN_FORCE, Connection, ProcessHealth],
+    useFactory: (coordination: Coordination, uses: CorralOptions, { clock }: Connection, state: ProcessHealth) =>
+      new ExclusiveJobs({ coordination, uses, clock, state, processName: state.identity.name, log }),
+  },
+  {
+    provide: RoleHolders,
+    inject: [Coordination, Discovery, Connection],
+    useFactory: (coordination: Coordination, discovery: Discovery, { clock }: Connection) =>
+      new RoleHolders(coordination, discovery, clock),
   },
   { provide: ADJUST_OPTIONS, useValue: (options: CorralOptions) => options },
   {
     provide: OPTIONS_IN_FORCE,
-    inject: [MODULE_OPTIONS_TOKEN, ADJUST_OPTIONS],
-    useFactory: (given: CorralOptions, adjust: (options: CorralOptions) => CorralOptions) =>
-      resolveOptions(adjust(withVariables(checkCorralOptions(given))), log, loadedVariables() && LOCAL_URL),
+    inject: [MODULE_OPTIONS_TOKEN, ADJUST_OPTIONS, { token: HAS_SDK_DEFAULTS, optional: true }],
+    useFactory: (given: CorralOptions, adjust: (options: CorralOptions) => CorralOptions, hasSdkDefaults?: true) =>
+      resolveOptions(
+        adjust(withVariables(checkCorralOptions(given))),
+        log,
+        (hasSdkDefaults ?? loadedVariables()) && LOCAL_URL,
+      ),
   },
   { provide: CorralProcess, inject: [OPTIONS_IN_FORCE], useFactory: processOf },
   {

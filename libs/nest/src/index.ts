@@ -14,9 +14,12 @@ export {
   type ExclusiveOptions,
   type HttpOptions,
   type JobOptions,
+  type KeyOwner,
   type Listening,
+  type OwnerOptions,
   type PlatformOptions,
   type RegistrarState,
+  RoleHolders,
   type ServiceOptions,
   type SharedApi,
   type SharedClient,
@@ -42,7 +45,7 @@ export { withLiveValues } from './legacy/with-live-values.js';
 export { fromSchema } from './config/from-schema.js';
 export { CorralApi } from './connection/corral-api.js';
 export { CorralModule } from './corral.module.js';
-export type { CorralModuleExtras } from './corral-options.js';
+export type { ApplicationOptions, CorralModuleExtras } from './corral-options.js';
 export type { ActiveClientOptions } from './failover/active-client.js';
 export { RunWhileActive } from './failover/run-while-active.decorator.js';
 export { type CorralHealth, CorralHealthIndicator, type CorralHealthResult } from './health/corral.health.js';

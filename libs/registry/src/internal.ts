@@ -105,3 +105,4 @@ export { type InstanceSource, ViewPool } from './pool/instance-pool.js';
 export { SharedPools } from './pool/shared-pools.js';
 export { type DrainDependencies, drainRegistration } from './registration/drain-registration.js';
 export { withOwnStatus } from './registration/patched-status.js';
+export { wasNotSent } from './pool/http.js';

@@ -55,7 +55,7 @@ export interface CorralUses {
   readonly http?: HttpOptions;
   /** The scope of each `@Exclusive` and `@Leader` that names none. Give `service` unless several services share a job. */
   readonly jobScope?: 'cluster' | 'service' | undefined;
-  /** How long a shutdown waits for requests and `@Exclusive` jobs in progress, after the deregistration. Default: 20 s. */
+  /** How long a shutdown waits for requests, jobs and the handlers of all roles, after the deregistration. Default: 20 s. */
   readonly shutdownTimeoutMs?: number;
   /** How long streams of gRPC, microservices and server-sent events may hold up the shutdown hooks, from the start of a shutdown. Default: 5 s. */
   readonly shutdownStreamTimeoutMs?: number;

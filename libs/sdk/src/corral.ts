@@ -3,7 +3,7 @@ import { checkOptionNames } from '@corral/client/internal';
 import type { Active, ActiveTerm } from '@corral/failover';
 import { type ConfigTree, FileCopy } from '@corral/live-config';
 import { checkProfiledScope } from '@corral/live-config/internal';
-import type { Logger } from '@corral/primitives';
+import type { Key, Logger } from '@corral/primitives';
 import type { Grant } from '@corral/recipes';
 import type { InstancePool, PoolOptions } from '@corral/registry';
 import type { GroupOptions, ShardHandler, ShardWorker } from '@corral/sharding';
@@ -18,6 +18,7 @@ import type { CorralUses } from './corral-options.js';
 import { type ActiveMethodOptions, candidacy } from './duties/candidacy.js';
 import type { DutyContext } from './duties/duty-context.js';
 import { election } from './duties/election.js';
+import { type KeyOwner, type OwnerOptions, RoleHolders } from './duties/role-holders.js';
 import { servedGroup } from './duties/served-group.js';
 import { type AxiosLike, routeAxios } from './http/route-axios.js';
 import { routeFetch } from './http/route-fetch.js';
@@ -65,6 +66,7 @@ export class Corral {
   /** The program may register a server at any time, so its start is complete only then, or after a while. */
   readonly #stopExpectingServer = this.#state.expectServer(this);
   readonly #activity: ServerActivity;
+  readonly #holders: RoleHolders;
   readonly #routes: ServiceRoutes;
   readonly #jobs: ExclusiveJobs;
   readonly #work: BackgroundWork;
@@ -82,10 +84,13 @@ export class Corral {
     this.#log = log;
     this.#localCopy = localCopy;
     this.#uses = { processName, shutdownStreamTimeoutMs, shutdownTimeoutMs };
-    this.#activity = new ServerActivity(ports.connection.clock);
-    this.#routes = new ServiceRoutes(ports.discovery, { services: [], ...http }, { routesPlainNames: true });
-    this.#jobs = new ExclusiveJobs({ ...this.#context, clock: ports.connection.clock });
-    this.#work = new BackgroundWork(log);
+    const { clock } = ports.connection;
+    this.#activity = new ServerActivity(clock);
+    this.#holders = new RoleHolders(ports.coordination, ports.discovery, clock);
+    const routing = { routesPlainNames: true, actives: { holders: this.#holders, clock } };
+    this.#routes = new ServiceRoutes(ports.discovery, { services: [], ...http }, routing);
+    this.#jobs = new ExclusiveJobs(this.#context);
+    this.#work = new BackgroundWork(this.#context);
     this.#state.started();
     supervisorLink()?.attach(
       this.#state,
@@ -140,6 +145,7 @@ export class Corral {
     this.#uses.registerService = { ...options, name };
     this.#activity.attachHttp(server as HttpServer);
     this.#state.attachHttp(server as HttpServer);
+    this.#state.attachRegistrar(this.#registrar);
     this.#stopExpectingServer();
     await registerServer(this.#registrar, server, this.#ports.connection);
   }
@@ -156,7 +162,7 @@ export class Corral {
 
   /**
    * Works like the global `fetch`. A URL such as `http://catalog/products`, whose host has neither a dot nor a port, goes to an instance
-   * of that service. The function is bound, so it can be passed as a callback.
+   * of that service, and `http://GROUP.active/…` to the active of a failover group. The function is bound, so it can be passed as a callback.
    * @throws NoInstanceError
    */
   readonly fetch = (input: string | URL | Request, init: RequestInit = {}): Promise<Response> =>
@@ -193,7 +199,7 @@ export class Corral {
     const job = checkExclusive('job', name, options);
     const fullName = this.#useName('job', name, { scope: job.scope });
     void this.#jobs.resume(fullName, action, job);
-    return () => this.#jobs.run(fullName, Date.now(), action, job) as Promise<Awaited<T> | undefined>;
+    return () => this.#jobs.fire(fullName, action, job) as Promise<Awaited<T> | undefined>;
   }
 
   /**
@@ -227,9 +233,20 @@ export class Corral {
     this.#work.begin(candidacy(this.#context, checkJobName('runWhileActive', group), action, options));
   }
 
-  /** Resolves with the active candidate of a failover group, if it has one. */
+  /**
+   * Resolves with the active candidate of a failover group, if it has one. After the first call, the answer comes from memory, and stays
+   * while Corral is unreachable.
+   */
   activeOf(group: string): Promise<Active | undefined> {
-    return this.#ports.coordination.actives.activeOf(group, { signal: this.#stopping.signal });
+    return this.#holders.activeOf(group);
+  }
+
+  /**
+   * Resolves with the worker that owns the shard of a key, and with its address. After the first call, the answer comes from memory, and
+   * stays while Corral is unreachable.
+   */
+  ownerOf(group: string, key: Key, options: OwnerOptions = {}): Promise<KeyOwner | undefined> {
+    return this.#holders.ownerOf(group, key, options);
   }
 
   /** Calls the handler for each shard that this process owns. With `options`, it creates the group or adds the shards that it lacks. */
@@ -247,8 +264,15 @@ export class Corral {
   async #close(): Promise<void> {
     if (!Number(process.exitCode)) this.#stopExpectingServer();
     this.#state.stopping();
-    const leave = (): Promise<unknown> => Promise.all([this.#registrar?.leave(), this.#work.stop()]);
-    await finishWork({ activity: this.#activity, jobs: this.#jobs, leave }, this.#uses, this.#log);
+    const work = {
+      activity: this.#activity,
+      jobs: this.#jobs,
+      handlers: this.#state.handlers,
+      deregister: () => this.#registrar?.leave(),
+      stopRoles: () => this.#work.stop(),
+    };
+    await finishWork(work, this.#uses, this.#context);
+    this.#holders.close();
     this.#stopping.abort(new Error('the connection to Corral is closed'));
     await Promise.all(this.#subscriptions.map(async (source) => source.close?.({ isFailure: this.#state.hasFailed })));
     await this.#ports.connection.close();
@@ -256,9 +280,11 @@ export class Corral {
 
   get #context(): DutyContext {
     const { host, incarnation, name } = this.#identity;
-    const { coordination } = this.#ports;
+    const { connection, coordination } = this.#ports;
     return {
       coordination,
+      state: this.#state,
+      clock: connection.clock,
       uses: this.#uses,
       registrar: this.#registrar,
       processName: name,

@@ -15,6 +15,7 @@ export * from './direct/direct-coordination.js';
 export * from './duties/candidacy.js';
 export * from './duties/duty-context.js';
 export * from './duties/election.js';
+export * from './duties/role-holders.js';
 export * from './duties/served-group.js';
 export * from './http/http-options.js';
 export * from './http/route-axios.js';

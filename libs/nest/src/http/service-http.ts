@@ -1,17 +1,20 @@
 import {
   type AxiosLike,
+  Connection,
   type CorralOptions,
   Discovery,
+  RoleHolders,
   routeAxios,
   routeFetch,
   ServiceRoutes,
 } from '@corral/sdk/internal';
-import { Inject, Injectable, type OnApplicationShutdown, type OnModuleInit } from '@nestjs/common';
+import { Inject, Injectable, type OnApplicationShutdown, type OnModuleInit, Optional } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';
-import { OPTIONS_IN_FORCE } from '../corral-options.js';
+import { HAS_SDK_DEFAULTS, OPTIONS_IN_FORCE } from '../corral-options.js';
 
 /**
- * Sends HTTP requests by service name, to the services that the option `http` lists. From `onModuleInit` on, every `HttpService` of
+ * Sends HTTP requests by service name, and for `http://GROUP.active/…` to the active of a failover group. With `forRoot('shop/web')`,
+ * every host without a dot or a port is a service; otherwise the option `http` lists them. From `onModuleInit` on, every `HttpService` of
  * @nestjs/axios resolves these names too.
  *
  * @example
@@ -38,8 +41,12 @@ export class ServiceHttp implements OnModuleInit, OnApplicationShutdown {
     private readonly discovery: DiscoveryService,
     @Inject(Discovery) registry: Discovery,
     @Inject(OPTIONS_IN_FORCE) options: Pick<CorralOptions, 'http'>,
+    @Inject(RoleHolders) holders?: RoleHolders,
+    @Inject(Connection) connection?: Connection,
+    @Optional() @Inject(HAS_SDK_DEFAULTS) routesPlainNames?: boolean,
   ) {
-    this.#routes = options.http && new ServiceRoutes(registry, options.http);
+    const actives = holders && connection && { holders, clock: connection.clock };
+    this.#routes = options.http && new ServiceRoutes(registry, options.http, { actives, routesPlainNames });
   }
 
   /**

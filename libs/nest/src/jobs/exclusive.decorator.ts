@@ -1,16 +1,25 @@
 import type { Grant } from '@corral/recipes';
 import { checkExclusive, ExclusiveJobs, type ExclusiveOptions, type JobName } from '@corral/sdk/internal';
 import { Inject, Optional } from '@nestjs/common';
+import { ModulesContainer } from '@nestjs/core';
 import { MethodMarks } from '../method-marks.js';
 import { log } from '../nest-logging.js';
+import { cronDueAtMs, cronJobsIn, type CronOptions } from './cron-due-time.js';
 import { jobArguments } from './job-arguments.js';
 
-/** NestJS injects `ExclusiveJobs` into this hidden property of an instance. */
+/** NestJS injects `ExclusiveJobs` and its own modules into these hidden properties of an instance. */
 const JOBS = Symbol('corral:exclusive-jobs');
+const MODULES = Symbol('corral:modules');
 
 interface ExclusiveMark extends JobName {
   /** Lets the instance finish an interrupted run, if the method has a schedule. */
   readonly resume: (jobs: ExclusiveJobs, instance: object) => void;
+}
+
+interface Schedule {
+  readonly isScheduled: boolean;
+  readonly cron: CronOptions | undefined;
+  readonly intervalMs: number | undefined;
 }
 
 /** The methods with `@Exclusive`. */
@@ -20,13 +29,13 @@ export const exclusiveMethods = new MethodMarks<ExclusiveMark>('@Exclusive');
  * All instances call this method, and one of them runs it: once for each firing of `@Cron`, or once in each period of `@Interval`, in any order
  * of the decorators.
  *
- * The clocks of the instances may differ by up to a minute. If the instance dies or loses its session while it runs the method, another
+ * A firing of `@Cron` is identified by the time at which it was due, however late a replica's timer is. The clocks of the instances may differ by up to a minute. If the instance dies or loses its session while it runs the method, another
  * instance runs it, even one that starts later. A run that throws has failed, and is not repeated.
  * On the instances that do not run the method, the call returns `undefined`.
  * Without `CorralModule`, as in a unit test, every call runs the method.
  *
  * The method gets the arguments of its caller. If there are none, as with a schedule, it gets a `Grant` instead, with `signal` and `fence`.
- * To get both, use `@JobGrant()`. The name alone identifies the job, so two calls within half a second are one firing, whatever their arguments.
+ * To get both, use `@JobGrant()`. The name alone identifies the job, so two calls with arguments within half a second are one firing.
  *
  * @example
  * ```ts
@@ -54,9 +63,14 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
       const run = (grant: Grant): unknown => method.apply(this, jobArguments(prototype, property, args, grant));
       const jobs = this[JOBS];
       if (jobs instanceof ExclusiveJobs) {
-        const { intervalMs = job.intervalMs } = scheduleOf(this[property] ?? exclusive);
-        const hasArguments = args.some((each) => each !== undefined);
-        return jobs.run(jobs.nameOf(job), Date.now(), run, { ...job, intervalMs, hasArguments });
+        const { cron, intervalMs = job.intervalMs } = scheduleOf(this[property] ?? exclusive);
+        const [fullName, hasArguments] = [jobs.nameOf(job), args.some((each) => each !== undefined)];
+        const firing = { ...job, intervalMs, hasArguments };
+        if (cron === undefined && !hasArguments) return jobs.fire(fullName, run, firing);
+        // `@Cron` calls its method with one argument, which is undefined. A call by the application itself is due at once.
+        const isCron = cron !== undefined && args.length === 1 && !hasArguments;
+        const dueAtMs = isCron ? cronDueAtMs(cronJobsIn(this[MODULES] as ModulesContainer), cron, Date.now()) : undefined;
+        return jobs.run(fullName, dueAtMs ?? Date.now(), run, { ...firing, isScheduled: dueAtMs !== undefined });
       }
       if (!hasWarned) log('warn', 'running job without a lock: its class has no CorralModule', { job: name });
       hasWarned = true;
@@ -77,15 +91,18 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
     if (typeof prototype !== 'function') exclusiveMethods.add(prototype, property, { ...job, resume });
     Inject(ExclusiveJobs)(prototype, JOBS);
     Optional()(prototype, JOBS);
+    Inject(ModulesContainer)(prototype, MODULES);
+    Optional()(prototype, MODULES);
     descriptor.value = exclusive;
   };
 }
 
 /** Reads the metadata of `@Cron` and `@Interval` in @nestjs/schedule. */
-function scheduleOf(method: object): { readonly isScheduled: boolean; readonly intervalMs: number | undefined } {
+function scheduleOf(method: object): Schedule {
   const interval = Reflect.getMetadata('SCHEDULE_INTERVAL_OPTIONS', method) as { timeout: number } | undefined;
-  const cron = Reflect.getMetadata('SCHEDULE_CRON_OPTIONS', method) as { disabled?: boolean } | undefined;
+  const cron = Reflect.getMetadata('SCHEDULE_CRON_OPTIONS', method) as CronOptions | undefined;
   return {
+    cron,
     intervalMs: interval?.timeout,
     isScheduled: interval !== undefined || (cron !== undefined && cron.disabled !== true),
   };

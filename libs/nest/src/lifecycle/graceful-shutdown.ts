@@ -1,12 +1,12 @@
-import { type CorralOptions, ExclusiveJobs, finishWork, ServerActivity, supervisorLink } from '@corral/sdk/internal';
 import {
-  type BeforeApplicationShutdown,
-  Inject,
-  Injectable,
-  Module,
-  type OnApplicationBootstrap,
-  type OnModuleDestroy,
-} from '@nestjs/common';
+  Connection,
+  type CorralOptions,
+  ExclusiveJobs,
+  finishWork,
+  ServerActivity,
+  supervisorLink,
+} from '@corral/sdk/internal';
+import { Inject, Injectable, Module, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Server as HttpServer } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -43,28 +43,29 @@ export class FirstToStopModule implements OnApplicationBootstrap, OnModuleDestro
 /** Deregisters, hands work over, and waits for requests and jobs, before any shutdown hook of the application runs. */
 @Injectable()
 export class GracefulShutdown {
-  readonly #leavers: readonly Partial<BeforeApplicationShutdown>[];
   #hasTransport = false;
   #drained: Promise<void> | undefined;
 
   @Inject(HttpAdapterHost) private readonly http!: HttpAdapterHost;
   @Inject(ExclusiveJobs) private readonly jobs!: ExclusiveJobs;
+  @Inject(Connection) private readonly connection!: Connection;
   @Inject(ProcessHealth) private readonly health!: ProcessHealth;
 
   constructor(
     @Inject(ModulesContainer) private readonly modules: ModulesContainer,
     @Inject(OPTIONS_IN_FORCE) private readonly options: CorralOptions,
     @Inject(ServiceRegistrar) private readonly registrar: ServiceRegistrar,
-    @Inject(ShardWorkers) methods: ShardWorkers,
+    @Inject(ShardWorkers) private readonly methods: ShardWorkers,
     @Inject(ServerActivity) private readonly activity: ServerActivity,
   ) {
-    this.#leavers = [registrar, methods];
     // NestJS stops modules by their distance from the root, and global ones last. The order is fixed with the first hook.
     for (const module of modules.values()) if (module.metatype === FirstToStopModule) module.distance = -1;
     onTransportServer(modules, (server) => this.#attach(server));
   }
 
   onModuleInit(): void {
+    // A test may have replaced the registrar with a mock.
+    if (this.registrar instanceof ServiceRegistrar) this.health.attachRegistrar(this.registrar);
     supervisorLink()?.attach(
       this.health,
       () => this.registrar,
@@ -98,9 +99,15 @@ export class GracefulShutdown {
 
   async #drain(): Promise<void> {
     this.health.stopping();
-    const leave = (): Promise<unknown> =>
-      Promise.all(this.#leavers.map(async (leaver): Promise<unknown> => leaver.beforeApplicationShutdown?.()));
-    await finishWork({ activity: this.activity, jobs: this.jobs, leave }, this.options, log);
+    const { activity, jobs, methods, registrar } = this;
+    const work = {
+      activity,
+      jobs,
+      handlers: this.health.handlers,
+      deregister: async () => (registrar as Partial<ServiceRegistrar>).beforeApplicationShutdown?.(),
+      stopRoles: async () => (methods as Partial<ShardWorkers>).beforeApplicationShutdown?.(),
+    };
+    await finishWork(work, this.options, { clock: this.connection.clock, log });
     if (this.#hasTransport) await delay(REPLY_MS);
   }
 }

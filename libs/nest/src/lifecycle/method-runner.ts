@@ -1,7 +1,9 @@
 import type { Client } from '@corral/client';
+import { HostClock } from '@corral/client/internal';
 import {
   BackgroundWork,
   candidacy,
+  Connection,
   Coordination,
   type CorralOptions,
   CorralProcess,
@@ -11,6 +13,7 @@ import {
   election,
   fullNameOf,
   processOf,
+  ProcessState,
   servedGroup,
   type ServedGroup,
 } from '@corral/sdk/internal';
@@ -22,15 +25,18 @@ import { leaderMethods } from '../jobs/leader.decorator.js';
 import { log } from '../nest-logging.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
 import { shardMethods } from '../sharding/serve-shards.decorator.js';
+import { ProcessHealth } from './process-health.js';
 import { StartGuard } from './start-guard.js';
 
 /** Runs the methods with `@Leader`, `@RunWhileActive` and `@ServeShards`, from the start of the application until it shuts down. */
 @Injectable()
 export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationShutdown {
   protected served: readonly ServedGroup[] = [];
-  readonly #work = new BackgroundWork(log);
-  /** The identity is absent if Nest did not create this runner. */
+  #work: BackgroundWork | undefined;
+  /** These three are absent if Nest did not create this runner. */
   @Inject(CorralProcess) private readonly identity?: CorralProcess;
+  @Inject(ProcessHealth) private readonly state?: ProcessState;
+  @Inject(Connection) private readonly link?: Connection;
 
   constructor(
     private readonly discovery: DiscoveryService,
@@ -47,7 +53,10 @@ export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationSh
     const coordination = 'inTurn' in connection ? connection : new DirectCoordination(connection);
     const { host, incarnation, name } = this.identity ?? processOf(this.options);
     const role = { id: registrar.instanceId ?? name, incarnation, host };
-    const context = { coordination, uses: this.options, registrar, processName: name, role, log };
+    const [state, clock] = [this.state ?? new ProcessState(), this.link?.clock ?? HostClock.system];
+    if (this.state === undefined) state.started();
+    const context = { coordination, state, clock, uses: this.options, registrar, processName: name, role, log };
+    this.#work = new BackgroundWork(context);
     try {
       this.served = shardMethods
         .onePerGroup(discovery)
@@ -66,9 +75,9 @@ export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationSh
     }
   }
 
-  /** Hands all work over, so that other instances continue it at once. The method is idempotent. */
-  beforeApplicationShutdown(): Promise<void> {
-    return this.#work.stop();
+  /** Hands all work over, so that other instances continue it at once. Only the first call waits, so that no hook outlasts the time limit. */
+  async beforeApplicationShutdown(): Promise<void> {
+    await this.#work?.stop();
   }
 }
 

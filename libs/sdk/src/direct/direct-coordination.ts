@@ -45,6 +45,11 @@ export class DirectCoordination extends Coordination {
     return new Election(this.#client, `${ELECTIONS_PATH}/${election}`, { id }).run(action, call);
   }
 
+  async *countContenders(election: string, call: Call): AsyncIterable<number> {
+    for await (const list of this.#client.watchChildren(`${ELECTIONS_PATH}/${election}`, call))
+      yield list?.children.length ?? 0;
+  }
+
   inTurn<T>(job: string, action: (turn: JobTurn) => Promise<T>, { signal }: Call): Promise<T> {
     return inJobTurn(this.#client, job, action, signal);
   }

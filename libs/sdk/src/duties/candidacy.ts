@@ -1,49 +1,91 @@
-import { onAbort, unlessAborted } from '@corral/client/internal';
+import { linkSignals, onAbort, pauseUnlessAborted, unlessAborted } from '@corral/client/internal';
 import type { ActiveTerm, CandidateOptions } from '@corral/failover';
+import type { ServiceInstance } from '@corral/registry';
 import type { Duty } from '../lifecycle/background-work.js';
 import type { DutyContext } from './duty-context.js';
 
-/** How this instance takes part in a failover group. */
-export interface ActiveMethodOptions extends Omit<CandidateOptions, 'id' | 'incarnation' | 'host'> {
-  /** Names this instance in the group; the name of the process by default. */
+/** An application without a known server has this long to announce one, before it joins its group without an address. */
+const ANNOUNCE_MS = 1000;
+
+type Inherited = Pick<CandidateOptions, 'fencing' | 'lifecycle' | 'logger' | 'replication' | 'root' | 'wallClockMs'>;
+
+/**
+ * How this instance takes part in a failover group. Give all replicas the same policies. It also accepts `fencing`, `logger` and
+ * `wallClockMs` of the library's `CandidateOptions`, and on a direct connection `lifecycle`, `replication` and `root`.
+ */
+export interface ActiveMethodOptions extends Inherited {
+  /** Names this instance in the group. Default: the name of the process. */
   readonly id?: string;
+  /** Of the ready candidates, the one with the highest priority takes over. Default: 0. */
+  readonly priority?: number;
+  /** The `HOST:PORT` at which callers reach this instance while it is active. Default: its registered address. */
+  readonly address?: string;
+  /** A candidate with a higher priority gets the role back after it was ready for this long. By default, there is no fail-back. */
+  readonly failBackAfterMs?: number;
+  /**
+   * A check in addition to the registered one: `{ probe, intervalMs, timeoutMs, rise, fall }`, where `probe` is an async function that
+   * throws. A candidate that fails it never takes over, even if no other candidate can.
+   */
+  readonly healthCheck?: CandidateOptions['healthCheck'];
+  /** A function that isolates the old active before this candidate acts. Without one, only the fencing token stops the old active. */
+  readonly fence?: CandidateOptions['fence'];
+  /**
+   * How long the method may take to end after its signal. After that, the next candidate takes over if this one fails a health check, if
+   * an operator forces it, or if there is a `fence` function. Default: 10,000.
+   */
+  readonly stopTimeoutMs?: number;
+  /** The number of healthy candidates that an automatic failover requires. Default: 1. */
+  readonly healthyMin?: number;
+  /** Suspends automatic failover after too many: `{ failoversMax, windowMs, quarantineMs, quarantineMsMax }`. By default, it is never suspended. */
+  readonly flapping?: CandidateOptions['flapping'];
 }
 
 /** Calls the action whenever this process is the active one of a failover group. @throws InvalidOptionError */
 export function candidacy(
-  { coordination, log, registrar, role }: DutyContext,
+  context: DutyContext,
   group: string,
   call: (term: ActiveTerm) => unknown,
   options: ActiveMethodOptions,
 ): Duty {
-  const candidate = { logger: log, ...role, ...options, id: options.id ?? role.id };
+  const { clock, coordination, log, registrar, role, state } = context;
+  const candidate = { logger: log, ...role, ...options, id: options.id ?? role.id, condition: state };
   // This call only checks the options, at a time when a mistake still fails the start.
   coordination.candidate(group, candidate);
   const act = async (term: ActiveTerm): Promise<void> => {
-    await call(term);
+    await state.handlers.during(() => call(term));
     // Returning now would let another candidate run its method too.
     await new Promise<void>((resolve) => onAbort(term.signal, resolve));
   };
+  const join = (address: string | undefined, signal: AbortSignal): Promise<void> =>
+    coordination.candidate(group, { ...candidate, address }).run(act, { signal });
+  /** An application without a server may never register, so it takes part without an address until it does. */
+  const joinUntilAnnounced = async (stopping: AbortSignal): Promise<void> => {
+    const over = new AbortController();
+    const { signal } = linkSignals(stopping, over.signal);
+    void state.until(() => registrar?.state !== 'waiting', signal).then(() => over.abort());
+    try {
+      await pauseUnlessAborted(clock, ANNOUNCE_MS, signal);
+      if (!signal.aborted) await join(undefined, signal);
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    } finally {
+      over.abort();
+    }
+  };
   return {
     run: async (signal) => {
-      const address = options.address ?? (await registeredAddress(registrar, signal));
-      const reachable = { ...candidate, ...(address !== undefined && { address }) };
-      await coordination.candidate(group, reachable).run(act, { signal });
+      if (options.address !== undefined || registrar === undefined || registrar.state === 'none')
+        return join(options.address, signal);
+      if (!state.hasServer) await joinUntilAnnounced(signal);
+      const { instance } = await unlessAborted(registrar.whenRegistered, signal);
+      return join(hostPortOf(instance), signal);
     },
     failure: 'the work of the active candidate failed; another candidate takes over',
     facts: { group },
-    stopMsMax: 10_000,
-    stopFailure: 'failed to stop being active; another candidate takes over when this one times out',
   };
 }
 
-/** Returns the `HOST:PORT` at which clients reach this instance, or `undefined` if the instance registers no service or no port. */
-async function registeredAddress(
-  registrar: DutyContext['registrar'],
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  if (registrar === undefined || registrar.state === 'none') return undefined;
-  const { instance } = await unlessAborted(registrar.whenRegistered, signal);
-  const { address, sslPort, port = sslPort } = instance;
+/** Returns the `HOST:PORT` at which clients reach an instance, or `undefined` if it has no port. */
+export function hostPortOf({ address, sslPort, port = sslPort }: ServiceInstance): string | undefined {
   return port === undefined ? undefined : `${address.includes(':') ? `[${address}]` : address}:${port}`;
 }

@@ -1,12 +1,16 @@
+import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import type { ProcessReference } from '@corral/recipes';
 import type { CorralUses } from '../corral-options.js';
+import type { ProcessState } from '../lifecycle/process-state.js';
 import type { Coordination } from '../ports/coordination.js';
 import type { Registrar } from '../registration/registrar.js';
 
 /** What the elections, candidacies and shard workers of a process share. */
 export interface DutyContext {
   readonly coordination: Coordination;
+  readonly state: ProcessState;
+  readonly clock: HostClock;
   readonly uses: CorralUses;
   readonly registrar: Pick<Registrar, 'state' | 'whenRegistered'> | undefined;
   readonly processName: string;

@@ -1,10 +1,14 @@
+import { onAbort } from '@corral/client/internal';
 import type { GroupOptions, ShardHandler, ShardWorker } from '@corral/sharding';
 import type { Duty } from '../lifecycle/background-work.js';
 import { chosenName } from '../lifecycle/corral-process.js';
+import { SHUTDOWN_TIMEOUT_MS_DEFAULT } from '../lifecycle/finish-work.js';
 import type { DutyContext } from './duty-context.js';
 
-/** How long a shutdown waits for other workers to take the shards. After that, the worker gives them up. */
-const DRAIN_MS_MAX = 5000;
+/** Shards move one by one for this share of a shutdown's time limit. The handlers of the remaining ones then get the rest of it. */
+const MOVE_SHARE = 0.25;
+/** Shards that stay in place for a worker's return never move, so a long time limit must not lengthen the wait. */
+const MOVE_MS_MAX = 3000;
 
 export interface ServedGroup extends Duty {
   readonly group: string;
@@ -18,9 +22,22 @@ export function servedGroup(
   call: ShardHandler,
   options: GroupOptions | undefined,
 ): ServedGroup {
-  const { coordination, log, role, uses } = context;
+  const { coordination, log, role, state, uses } = context;
   const { weight, zone } = uses.registerService ?? {};
   const worker = coordination.shardWorker(group, { ...role, weight, zone, logger: log });
+  const handler: ShardHandler = (owned) => state.handlers.during(() => call(owned));
+  const serve = (signal: AbortSignal): void => {
+    let wasReady = true;
+    const report = (): void => {
+      const isReady = state.notReadyReason === undefined;
+      if (isReady !== wasReady) worker.update({ readiness: isReady ? undefined : 'not-ready' });
+      wasReady = isReady;
+    };
+    report();
+    onAbort(signal, state.onChange(report));
+    void worker.serve(handler, { condition: state });
+  };
+  let isServing = false;
   return {
     group,
     worker,
@@ -29,15 +46,19 @@ export function servedGroup(
         // The group is declared first, so that the method is not called for shards of a group with an unexpected shard count.
         if (options !== undefined) await declare(context, group, options, signal);
       } finally {
-        if (!signal.aborted) void worker.serve(call);
+        if (!signal.aborted && !isServing) serve(signal);
+        isServing = !signal.aborted;
       }
     },
     failure: 'failed to declare group of shards',
     facts: { group },
-    // An instance with a chosen name may restart and get its shards back. A random name never returns, so its shards move first.
-    leave: () => (chosenName(uses) === undefined ? worker.drain({ moveTimeoutMs: DRAIN_MS_MAX }) : worker.stop()),
-    stopMsMax: 10_000,
-    stopFailure: 'failed to give up shards; they move when this worker times out',
+    leave: () => {
+      if (!isServing) return worker.stop();
+      const { shutdownTimeoutMs = SHUTDOWN_TIMEOUT_MS_DEFAULT } = uses;
+      const moveTimeoutMs = Math.min(MOVE_MS_MAX, shutdownTimeoutMs * MOVE_SHARE);
+      // An instance with a chosen name may restart and get its shards back. A random name never returns.
+      return worker.drain({ moveTimeoutMs, mayReturn: chosenName(uses) !== undefined });
+    },
   };
 }
 

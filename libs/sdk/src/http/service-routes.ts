@@ -1,5 +1,6 @@
 import { CallFailedError, type InstancePool } from '@corral/registry';
 import type { Discovery } from '../ports/discovery.js';
+import { type ActiveRoutes, callActive } from './call-active.js';
 import { checkHttpOptions, type HttpOptions } from './http-options.js';
 
 /** An HTTP request, described independently of the client that sends it. */
@@ -19,16 +20,29 @@ const TIMEOUT_MARGIN_MS = 1000;
 /** Each pool has a watch, and a program may build its URLs from its input. */
 const POOLS_MAX = 1000;
 const PLAIN_NAME = /^http:\/\/(?!localhost$)[a-z\d][\w-]*$/;
+const ACTIVE_NAME = /^http:\/\/([a-z\d][\w.-]*)\.active$/;
 
-/** Sends requests for `http://SERVICE/…` to instances. Only a request that found no connection is retried. */
+interface RouteOptions {
+  /** Whether every host without a dot and a port is a service. */
+  readonly routesPlainNames?: boolean;
+  /** Without these, `http://GROUP.active` is an ordinary host. */
+  readonly actives?: ActiveRoutes;
+}
+
+/**
+ * Sends requests for `http://SERVICE/…` to instances, and those for `http://GROUP.active/…` to the active of a failover group. Only a request
+ * that no server has acted on is retried.
+ */
 export class ServiceRoutes {
   readonly #pools = new Map<string, InstancePool>();
   readonly #discovery: Discovery;
   readonly #options: HttpOptions;
   readonly #routesPlainNames: boolean;
+  readonly #actives: ActiveRoutes | undefined;
 
-  /** With `routesPlainNames`, every host without a dot and a port is a service. @throws InvalidOptionError, InvalidInstanceError */
-  constructor(discovery: Discovery, options: HttpOptions, { routesPlainNames = false } = {}) {
+  /** @throws InvalidOptionError, InvalidInstanceError */
+  constructor(discovery: Discovery, options: HttpOptions, { actives, routesPlainNames = false }: RouteOptions = {}) {
+    this.#actives = actives;
     this.#discovery = discovery;
     this.#options = checkHttpOptions(options);
     this.#routesPlainNames = routesPlainNames;
@@ -38,6 +52,7 @@ export class ServiceRoutes {
   /** Whether the URL names a service. */
   has(url: string): boolean {
     const origin = URL.canParse(url) ? new URL(url).origin : '';
+    if (this.#actives !== undefined && ACTIVE_NAME.test(origin)) return true;
     return this.#pools.has(origin) || (this.#routesPlainNames && PLAIN_NAME.test(origin));
   }
 
@@ -62,21 +77,23 @@ export class ServiceRoutes {
    */
   async call<T>(url: string, request: RoutedRequest<T>): Promise<T> {
     const { hostname, origin, password, pathname, search, username } = new URL(url);
-    const pool = this.#poolOf(origin, hostname);
     const askedMs = request.timeoutMs && Math.min(TIMER_MS_MAX, Math.ceil(request.timeoutMs) + TIMEOUT_MARGIN_MS);
     const { attemptsMax, timeoutMs = askedMs || TIMEOUT_MS_DEFAULT } = this.#options;
     const { body, signal } = request;
     const isStream = typeof body === 'object' && body !== null && ('pipe' in body || Symbol.asyncIterator in body);
+    const send = (target: string, limit: AbortSignal): Promise<T> => {
+      const address = Object.assign(new URL(`${target}${pathname}${search}`), { username, password });
+      // The caller's signal must still reach the body after the call has returned.
+      return request.send(address.href, signal ? AbortSignal.any([signal, limit]) : limit);
+    };
+    const group = this.#pools.has(origin) ? undefined : ACTIVE_NAME.exec(origin)?.[1];
+    if (group !== undefined && this.#actives !== undefined)
+      return callActive(this.#actives, group, send, { signal, timeoutMs, isRepeatable: !isStream });
+    const pool = this.#poolOf(origin, hostname);
     try {
       if (timeoutMs === TIMER_MS_MAX) await pool.ready({ signal, timeoutMs: TIMEOUT_MS_DEFAULT });
-      return await pool.call(
-        (target) => {
-          const address = Object.assign(new URL(`${target.url}${pathname}${search}`), { username, password });
-          // The caller's signal must still reach the body after the call has returned.
-          return request.send(address.href, signal ? AbortSignal.any([signal, target.signal]) : target.signal);
-        },
-        { signal, timeoutMs, attemptsMax: isStream ? 1 : attemptsMax },
-      );
+      const limits = { signal, timeoutMs, attemptsMax: isStream ? 1 : attemptsMax };
+      return await pool.call((target) => send(target.url, target.signal), limits);
     } catch (error) {
       // Callers expect the errors of their own HTTP client, so the pool's wrapper is removed.
       throw error instanceof CallFailedError ? error.cause : error;

@@ -1,8 +1,14 @@
 import { isProblem } from '@corral/api';
 import { NoAuthError } from '@corral/client';
-import { type HostClock, unlessAborted } from '@corral/client/internal';
+import { onAbort, pauseUnlessAborted, unlessAborted } from '@corral/client/internal';
 import type { Grant } from '@corral/recipes';
-import { type JobHistory, type JobRun, type JobTurn, RUN_ERROR_LENGTH_MAX } from '@corral/recipes/internal';
+import {
+  type JobHistory,
+  type JobRun,
+  type JobTurn,
+  OVERDUE_AFTER_MS,
+  RUN_ERROR_LENGTH_MAX,
+} from '@corral/recipes/internal';
 import type { DutyContext } from '../duties/duty-context.js';
 import { endsWithin } from '../lifecycle/background-work.js';
 import { InProgress } from '../lifecycle/in-progress.js';
@@ -18,12 +24,19 @@ const RESUME_AFTER_MS = 5000;
 /** After an outage, a process that has finished a run meanwhile says so within this time. */
 const LATE_REPORT_MS = 2500;
 const LAST_WRITE_MS = 1000;
+/** A replica that is not ready lets the ready ones go first for this long, or for half the time since its previous firing. */
+const HEAD_START_MS = 2000;
 
-export interface JobParts extends Pick<DutyContext, 'coordination' | 'log' | 'processName' | 'uses'> {
-  readonly clock: HostClock;
-}
+export type JobParts = Pick<DutyContext, 'clock' | 'coordination' | 'log' | 'processName' | 'state' | 'uses'>;
 
 type Job = (grant: Grant) => unknown;
+
+interface ActiveRun {
+  readonly run: JobRun;
+  readonly lock: Grant;
+  /** Whether the process passed its health check when the run began. */
+  readonly wasPassing: boolean;
+}
 
 /** Runs each firing of a job once: all instances wait in line, the first one runs the job, and the others find that it was done. */
 export class ExclusiveJobs {
@@ -31,13 +44,22 @@ export class ExclusiveJobs {
   readonly refusals = new Map<string, string>();
   readonly #parts: JobParts;
   /** The firings in progress, each with its run once that has begun. */
-  readonly #active = new Map<string, { readonly run: JobRun; readonly lock: Grant } | undefined>();
+  readonly #active = new Map<string, ActiveRun | undefined>();
   readonly #runs = new InProgress();
   readonly #stopping = new AbortController();
   readonly #interrupted = new AbortController();
 
+  /** When each job was last called, by the monotonic clock. Before its first call, the start of the process counts. */
+  readonly #calledAtMs = new Map<string, number>();
+  readonly #createdAtMs: number;
+  /** Since when the process fails its health check, by the monotonic clock. */
+  #failsSinceMs: number | undefined;
+
   constructor(parts: JobParts) {
+    const { clock, state } = parts;
     this.#parts = parts;
+    this.#createdAtMs = clock.nowMs();
+    state.onChange(() => (this.#failsSinceMs = state.isFailing ? (this.#failsSinceMs ?? clock.nowMs()) : undefined));
   }
 
   /** Returns the full name of a job, which `run` expects. @throws ConfigUsageError */
@@ -50,14 +72,26 @@ export class ExclusiveJobs {
     return [...this.#active.keys()];
   }
 
+  /** Works like `run`, for a call by a scheduler that does not say when the firing was due. */
+  fire(name: string, job: Job, options: Omit<Firing, 'firedAtMs'>): Promise<unknown> {
+    return this.run(name, Date.now(), job, { ...options, sinceLastCallMs: this.#sinceLastCallMs(name) });
+  }
+
+  #sinceLastCallMs(name: string): number {
+    return this.#parts.clock.nowMs() - (this.#calledAtMs.get(name) ?? this.#createdAtMs);
+  }
+
   /**
    * Runs the job unless an instance has done so for a firing at the same time, or within the interval.
    * @throws what the job throws; GrantLostError
    */
   async run(name: string, firedAtMs: number, job: Job, options: Omit<Firing, 'firedAtMs'> = {}): Promise<unknown> {
-    const { coordination, log } = this.#parts;
+    const { clock, coordination, log, state } = this.#parts;
+    const headStartMs = Math.min(HEAD_START_MS, this.#sinceLastCallMs(name) / 2);
+    this.#calledAtMs.set(name, clock.nowMs());
     if (this.#active.has(name)) {
       log('warn', 'skipped job: its previous run has not ended', { job: name });
+      this.#releaseIfHung(name);
       return undefined;
     }
     const { signal } = this.#stopping;
@@ -65,6 +99,8 @@ export class ExclusiveJobs {
     this.#active.set(name, undefined);
     let hasBegun = false;
     try {
+      if (options.isScheduled === true && !state.hasStarted) await state.until(() => state.hasStarted, signal);
+      if (state.hasStarted && state.notReadyReason !== undefined) await pauseUnlessAborted(clock, headStartMs, signal);
       signal.throwIfAborted();
       const runIfDue = async (turn: JobTurn): Promise<unknown> => {
         this.refusals.delete(name);
@@ -84,6 +120,15 @@ export class ExclusiveJobs {
     }
   }
 
+  /** A run that outlasts its period, while its process has begun to fail its check, probably hangs. It would block every later firing. */
+  #releaseIfHung(name: string): void {
+    const { clock, log } = this.#parts;
+    const [active, failsSinceMs] = [this.#active.get(name), this.#failsSinceMs ?? Infinity];
+    if (active?.wasPassing !== true || !active.lock.isHeld || clock.nowMs() - failsSinceMs < OVERDUE_AFTER_MS) return;
+    log('warn', 'left job to other instances: it has not ended, and this one fails its health check', { job: name });
+    active.lock.release().catch(() => undefined);
+  }
+
   /** Takes part in a run that was due before this process started, so that a rolling update cannot lose it. Never rejects. */
   async resume(name: string, job: Job, options: Omit<Firing, 'firedAtMs'>): Promise<void> {
     const { clock, coordination, log } = this.#parts;
@@ -92,7 +137,7 @@ export class ExclusiveJobs {
       await clock.background.sleep(RESUME_AFTER_MS, signal);
       const open = openRunOf(await coordination.readJob(name, { signal }));
       if (open !== undefined && open.hasArguments !== true && !this.#active.has(name))
-        await this.run(name, open.dueAtMs, job, options);
+        await this.run(name, open.dueAtMs, job, { ...options, isScheduled: true });
     } catch (error) {
       if (!signal.aborted && !this.#noteRefusal(name, error))
         log('error', 'failed to finish an interrupted job', { job: name, error: messageOf(error) });
@@ -161,7 +206,9 @@ export class ExclusiveJobs {
     const { signal: interrupted } = this.#interrupted;
     const lent = jobGrantOf(turn.grant, interrupted);
     let outcome: Pick<JobRun, 'error' | 'state'> | undefined;
-    this.#active.set(name, { run, lock: turn.grant });
+    const { log, state } = this.#parts;
+    this.#active.set(name, { run, lock: turn.grant, wasPassing: !state.isFailing });
+    const stopLogging = onAbort(turn.grant.signal, () => log('warn', 'lost the lock of a running job', { job: name }));
     try {
       const result = await job(lent.grant);
       if (!lent.mayHaveStopped()) outcome = { state: 'finished' };
@@ -170,6 +217,7 @@ export class ExclusiveJobs {
       if (turn.grant.isHeld && !interrupted.aborted) outcome = { state: 'failed', error: storable(messageOf(error)) };
       throw error;
     } finally {
+      stopLogging();
       lent.close();
       this.#active.set(name, undefined);
       if (outcome !== undefined) await this.#end(name, { ...run, ...outcome, endedAtMs: Date.now() }, turn);

@@ -2,11 +2,10 @@
 import { isUnfinished, type JobHistory, type JobRun } from '@corral/recipes/internal';
 import type { JobLimits } from './job-limits.js';
 
-/**
- * Two firings that are closer together than this count as one. Each instance takes the time from the clock by which it fires, so the clocks
- * may differ by more. @nestjs/schedule skips a firing whose timer is more than 250 ms late.
- */
+/** Two firings that are closer together than this always count as one. Each instance takes the time from the clock by which it fires. */
 const SAME_FIRING_MS = 500;
+/** Until the runs show a rhythm, the calls may not come from a schedule at all, so calls that are further apart are separate firings. */
+const LATE_MS_MAX = 30_000;
 const ATTEMPTS_DEFAULT = 3;
 const AGE_MS_DEFAULT = 86_400_000;
 
@@ -14,6 +13,10 @@ export interface Firing extends JobLimits {
   readonly firedAtMs: number;
   /** The period of a job that each replica fires on its own rhythm. */
   readonly intervalMs?: number | undefined;
+  /** The time since this replica's previous call, if the scheduler does not say when the firing was due. It stands in for the period. */
+  readonly sinceLastCallMs?: number | undefined;
+  /** Whether a timer has made the call. Only such a call waits for the end of the start, because a hook of the start may await another. */
+  readonly isScheduled?: boolean | undefined;
   readonly hasArguments?: boolean | undefined;
 }
 
@@ -37,7 +40,7 @@ export function openRunOf({ lastRunMs, runs: [last] }: JobHistory): JobRun | und
 
 export function planRun(history: JobHistory, firing: Firing, nowMs: number): RunPlan {
   const { ageMsMax = AGE_MS_DEFAULT, attemptsMax = ATTEMPTS_DEFAULT, firedAtMs } = firing;
-  const gapMs = gapMsOf(firing.intervalMs);
+  const gapMs = gapMsOf(firing, history.runs);
   const first = { dueAtMs: firedAtMs, attempt: 1 };
   const open = openRunOf(history);
   if (open === undefined) return firedAtMs < lastEndedMs(history) + gapMs ? {} : { next: first };
@@ -55,10 +58,17 @@ export function planRun(history: JobHistory, firing: Firing, nowMs: number): Run
   };
 }
 
-/**
- * Returns the minimum time between two runs. Each instance starts its interval at its own start, so their firings never coincide. The
- * margin allows for timer jitter.
- */
-function gapMsOf(intervalMs: number | undefined): number {
-  return intervalMs === undefined ? SAME_FIRING_MS : intervalMs - Math.min(SAME_FIRING_MS, intervalMs / 10);
+/** Returns how long after the due time of a run a call still belongs to that run. */
+function gapMsOf({ intervalMs, sinceLastCallMs = 0 }: Firing, runs: readonly JobRun[]): number {
+  // Each instance starts its interval at its own start, so their firings never coincide. The margin allows for timer jitter.
+  if (intervalMs !== undefined) return intervalMs - Math.min(SAME_FIRING_MS, intervalMs / 10);
+  const periodMs = periodMsOf(runs) ?? 2 * LATE_MS_MAX;
+  return Math.max(SAME_FIRING_MS, Math.min(sinceLastCallMs, periodMs) / 2);
+}
+
+/** Returns the distance between the last three runs, if they are evenly spaced. */
+function periodMsOf([last, second, third]: readonly JobRun[]): number | undefined {
+  if (last === undefined || second === undefined || third === undefined) return undefined;
+  const [newerMs, olderMs] = [last.dueAtMs - second.dueAtMs, second.dueAtMs - third.dueAtMs];
+  return Math.abs(newerMs - olderMs) <= olderMs / 10 ? newerMs : undefined;
 }

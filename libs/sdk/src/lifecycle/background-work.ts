@@ -1,5 +1,7 @@
-import type { LogFields, Logger } from '@corral/primitives';
+import { pauseUnlessAborted } from '@corral/client/internal';
+import type { LogFields } from '@corral/primitives';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { DutyContext } from '../duties/duty-context.js';
 import { messageOf } from '../message-of.js';
 
 /** How long an instance whose method failed leaves the work to others. */
@@ -14,43 +16,37 @@ export interface Duty {
   readonly facts: LogFields;
   /** Hands the work over, if aborting the signal does not. */
   leave?(): Promise<void>;
-  /** How long a shutdown waits for methods that ignore their signal, and for an unreachable ensemble. */
-  readonly stopMsMax: number;
-  /** The log line if that was not enough. */
-  readonly stopFailure: string;
 }
 
-/** Runs duties from the start of the application until it shuts down. */
+/** Runs duties from the end of the application's start until it shuts down. */
 export class BackgroundWork {
   readonly #shutdown = new AbortController();
   readonly #running: { readonly duty: Duty; readonly ended: Promise<void> }[] = [];
 
-  constructor(private readonly log: Logger) {}
+  constructor(private readonly context: Pick<DutyContext, 'clock' | 'log' | 'state'>) {}
 
   begin(duty: Duty): void {
     this.#running.push({ duty, ended: this.#retry(duty) });
   }
 
-  /** Ends all duties and waits for them. Idempotent. */
+  /** Ends all duties, and resolves when their handlers have returned and their roles are given up. Only the first call waits, without a limit. */
   async stop(): Promise<void> {
     this.#shutdown.abort();
-    const stopped = this.#running.splice(0).map(async ({ duty, ended }) => {
-      if (await endsWithin(duty.stopMsMax, Promise.all([ended, duty.leave?.()]))) return;
-      this.log('warn', duty.stopFailure, { ...duty.facts, waitedMs: duty.stopMsMax });
-    });
-    await Promise.all(stopped);
+    await Promise.all(this.#running.splice(0).map(({ duty, ended }) => Promise.all([ended, duty.leave?.()])));
   }
 
   async #retry(duty: Duty): Promise<void> {
+    const { clock, log, state } = this.context;
     const { signal } = this.#shutdown;
+    if (!state.hasStarted) await state.until(() => state.hasStarted, signal);
     while (!signal.aborted) {
       try {
         await duty.run(signal);
         return;
       } catch (error) {
         if (signal.aborted) return;
-        this.log('error', duty.failure, { ...duty.facts, error: messageOf(error), retryMs: RETRY_MS });
-        await delay(RETRY_MS, undefined, { signal }).catch(() => undefined);
+        log('error', duty.failure, { ...duty.facts, error: messageOf(error), retryMs: RETRY_MS });
+        await pauseUnlessAborted(clock, RETRY_MS, signal);
       }
     }
   }

@@ -1,46 +1,70 @@
+import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import type { CorralUses } from '../corral-options.js';
 import type { ExclusiveJobs } from '../jobs/exclusive-jobs.js';
-import { endsWithin } from './background-work.js';
+import type { InProgress } from './in-progress.js';
 import type { ServerActivity } from './server-activity.js';
 
 /** This default leaves time for the application's hooks within the 30 s that Kubernetes grants by default. */
-const TIMEOUT_MS_DEFAULT = 20_000;
+export const SHUTDOWN_TIMEOUT_MS_DEFAULT = 20_000;
 /** Only a shutdown hook ends an endless stream, so the hooks must not wait long for one. */
 const STREAM_TIMEOUT_MS_DEFAULT = 5000;
 const STREAM_POLL_MS = 100;
+/** After the time limit, a shutdown waits only this long, for the roles whose handlers have ended. */
+const LATE_RELEASE_MS_MAX = 1000;
+/** Giving up a role takes a request or two. If Corral does not answer within this time, the role expires by itself. */
+const RELEASE_MS_MAX = 5000;
 
 export interface RunningWork {
   readonly activity: ServerActivity;
   readonly jobs: ExclusiveJobs;
-  /** Drains the registration, and hands over leaderships and shards. */
-  readonly leave: () => Promise<unknown>;
+  /** The running handlers of leaderships, failover groups and shards. */
+  readonly handlers: InProgress;
+  /** Drains and removes the registration. */
+  readonly deregister: () => Promise<void> | undefined;
+  /** Aborts the signals of the roles, and resolves when each was given up after its handler. */
+  readonly stopRoles: () => Promise<void>;
 }
 
-/** The first half of a graceful shutdown: the process gets no new work, and finishes the requests and jobs that it has. */
+/**
+ * The first half of a graceful shutdown: the process gets no new work, and finishes the requests, jobs and handlers that it has, within
+ * one time limit. The roles stop during the drain, because a drain for DNS clients can outlast the orchestrator's patience.
+ */
 export async function finishWork(
-  { activity, jobs, leave }: RunningWork,
+  { activity, deregister, handlers, jobs, stopRoles }: RunningWork,
   options: CorralUses,
-  log: Logger,
+  { clock, log }: { readonly clock: HostClock; readonly log: Logger },
 ): Promise<void> {
-  const { shutdownStreamTimeoutMs = STREAM_TIMEOUT_MS_DEFAULT, shutdownTimeoutMs = TIMEOUT_MS_DEFAULT } = options;
+  const { shutdownStreamTimeoutMs = STREAM_TIMEOUT_MS_DEFAULT, shutdownTimeoutMs = SHUTDOWN_TIMEOUT_MS_DEFAULT } =
+    options;
   const requests = activity.beginShutdown();
   const streamsEndAtMs = performance.now() + shutdownStreamTimeoutMs;
-  const jobsEnded = jobs.stop();
-  await leave();
-  // The second wait is for requests that arrived during the first.
-  const idle = Promise.all([jobsEnded, requests.ended()]).then(() => requests.ended());
+  const [jobsEnded, released] = [jobs.stop(), stopRoles()];
+  await deregister();
+  // The second wait is for requests that arrived, and shards that were acquired, during the first.
+  const allEnded = (): Promise<unknown> => Promise.all([jobsEnded, requests.ended(), handlers.ended()]);
   const streamTimer = setInterval(() => {
     const streams = performance.now() < streamsEndAtMs ? 0 : requests.releaseStreams();
     if (streams > 0)
       log('info', 'shutting down with open streams; raise shutdownStreamTimeoutMs to wait longer', { streams });
   }, STREAM_POLL_MS);
-  if (!(await endsWithin(shutdownTimeoutMs, idle).finally(() => clearInterval(streamTimer)))) {
+  if (
+    !(await endsInTime(clock, shutdownTimeoutMs, allEnded().then(allEnded)).finally(() => clearInterval(streamTimer)))
+  ) {
     log('warn', 'shutting down with work in progress; raise shutdownTimeoutMs to wait longer', {
       requests: requests.size,
       jobs: jobs.running.join(','),
+      handlers: handlers.size,
       waitedMs: shutdownTimeoutMs,
     });
   }
   await jobs.interrupt();
+  if (!(await endsInTime(clock, handlers.size > 0 ? LATE_RELEASE_MS_MAX : RELEASE_MS_MAX, released)))
+    log('warn', 'failed to give up every role; the rest expire by themselves');
+}
+
+async function endsInTime(clock: HostClock, timeoutMs: number, work: Promise<unknown>): Promise<boolean> {
+  const over = new AbortController();
+  const timeIsUp = pauseUnlessAborted(clock, timeoutMs, over.signal).then(() => false);
+  return Promise.race([work.then(() => true), timeIsUp]).finally(() => over.abort());
 }

@@ -27,6 +27,16 @@ export class InProgress {
     return end;
   }
 
+  /** Counts the action until it has ended. */
+  async during<T>(action: () => T): Promise<Awaited<T>> {
+    const end = this.begin();
+    try {
+      return await action();
+    } finally {
+      end();
+    }
+  }
+
   /** Stops counting the streams, which may never end by themselves. @returns how many there were */
   releaseStreams(): number {
     const streams = [...this.#open].filter(([, isStream]) => isStream?.() === true);

@@ -1,8 +1,19 @@
+/**
+ * The one life cycle of a process: starting, then ready or not ready, then stopping. The application's start, its servers and its
+ * registration feed it, and everything else asks it. Rollouts learn whether a canary works. Leaders, candidates, shard workers and jobs
+ * wait for the start, and leave their role to a ready process while this one is not; see `duties/` and `jobs/`. The shutdown, with its
+ * one time limit, is in `finish-work.ts`.
+ */
+import { onAbort } from '@corral/client/internal';
 import type { RequestOutcome } from '@corral/live-config';
+import { Listeners } from '@corral/primitives';
+import type { ProcessCondition } from '@corral/recipes/internal';
 import { errorMonitor, type EventEmitter } from 'node:events';
 import type { Server } from 'node:http';
 import { type CountingOptions, countRequests } from '../config/request-counting.js';
 import type { Subscription } from '../ports/configuration.js';
+import type { Registrar } from '../registration/registrar.js';
+import { InProgress } from './in-progress.js';
 
 /** A shutdown that begins so soon after an uncaught exception counts as caused by it. */
 const CRASH_MS = 10_000;
@@ -13,16 +24,71 @@ const LISTEN_MS_MAX = 30_000;
 let lastUncaughtAtMs = -Infinity;
 const noteUncaught = (): void => void (lastUncaughtAtMs = performance.now());
 
-/** Tells rollouts whether this application works, so that a canary which never finishes starting, or crashes, passes no stage. */
-export class ProcessState {
+type Registered = Pick<Registrar, 'failsCheck' | 'hasChecks' | 'notServingReason' | 'onChange' | 'state'>;
+
+/** Knows whether this process is starting, ready or stopping. */
+export class ProcessState implements ProcessCondition {
+  /** The running handlers of leaderships, failover groups and shards. A shutdown waits for them. */
+  readonly handlers = new InProgress();
+  readonly #changes = new Listeners();
   readonly #createdAtMs = performance.now();
   readonly #onStartComplete: (() => void)[] = [];
   readonly #subscriptions = new Map<Pick<Subscription, 'countRequest' | 'setHealthy'>, CountingOptions>();
   readonly #httpServers: Server[] = [];
   /** The servers that do not listen yet. */
   readonly #waiting = new Set<object>();
+  #registrar: Registered | undefined;
+  #hasServer = false;
+  #hasStarted = false;
+  #isStopping = false;
   #isStartComplete = false;
   #state: 'starting' | 'running' | 'stopping' | 'failed' = 'starting';
+
+  /** Whether the application's own start has ended. */
+  get hasStarted(): boolean {
+    return this.#hasStarted;
+  }
+
+  /** Whether the application has a server that listens, or is expected to. */
+  get hasServer(): boolean {
+    return this.#hasServer;
+  }
+
+  /** A process is ready while Corral sends it calls. One that has no check to pass is ready from its start. */
+  get notReadyReason(): string | undefined {
+    const registrar = this.#registrar;
+    if (!this.#hasStarted) return 'the application has not started yet';
+    // A shutdown gives the roles up by itself, and its drain must not pass for a failure.
+    if (registrar === undefined || this.#isStopping) return undefined;
+    const isUnregistered = registrar.state === 'waiting' || registrar.state === 'registering';
+    if (isUnregistered && !registrar.hasChecks) return undefined;
+    return registrar.state === 'waiting' && !this.#hasServer ? undefined : registrar.notServingReason;
+  }
+
+  get isFailing(): boolean {
+    return !this.#isStopping && this.#registrar?.failsCheck === true;
+  }
+
+  onChange(listener: () => void): () => void {
+    return this.#changes.add(listener);
+  }
+
+  /** Resolves as soon as the condition holds after a change of this state, or when the signal aborts. */
+  async until(isMet: () => boolean, signal: AbortSignal): Promise<void> {
+    if (isMet()) return;
+    let stops: (() => void)[] = [];
+    await new Promise<void>((resolve) => {
+      stops = [onAbort(signal, resolve), this.onChange(() => void (isMet() && resolve()))];
+    });
+    for (const stop of stops) stop();
+  }
+
+  /** Lets the registration and its health check decide whether the process is ready. */
+  attachRegistrar(registrar: Registered): void {
+    this.#registrar = registrar;
+    registrar.onChange(() => this.#changes.emit());
+    this.#changes.emit();
+  }
 
   /** Calls the listener once the application has started and every server listens. */
   onStartComplete(listener: () => void): void {
@@ -46,6 +112,7 @@ export class ProcessState {
 
   /** Counts the requests of the server, and watches whether it listens, because a release can name a port that is taken. */
   attachHttp(server: Server): void {
+    this.#hasServer = true;
     this.#httpServers.push(server);
     for (const [subscription, counting] of this.#subscriptions) countRequests(server, subscription, counting);
     (server as EventEmitter).on(errorMonitor, () => {
@@ -65,6 +132,7 @@ export class ProcessState {
 
   /** Makes the start wait for a server, and returns the function to call when it listens. */
   expectServer(server: object): () => void {
+    this.#hasServer = true;
     this.#waiting.add(server);
     return () => {
       this.#waiting.delete(server);
@@ -75,13 +143,16 @@ export class ProcessState {
   /** Records that the application's own start has ended. Its servers may begin to listen afterwards. */
   started(): void {
     if (this.#state !== 'starting') return;
+    this.#hasStarted = true;
     this.#become('running');
     if (this.#waiting.size === 0) this.#completeStart();
     else setTimeout(() => this.#completeStart(), LISTEN_MS_MAX).unref();
+    this.#changes.emit();
   }
 
   /** Records that a shutdown begins. Handlers of uncaught exceptions often close the application, which must not hide the crash. */
   stopping(): void {
+    this.#isStopping = true;
     const hasCrashed = lastUncaughtAtMs > Math.max(this.#createdAtMs, performance.now() - CRASH_MS);
     this.#become(this.#state === 'running' && !hasCrashed && !Number(process.exitCode) ? 'stopping' : 'failed');
   }

@@ -100,6 +100,7 @@ function coordinationOf(roles: Roles): Coordination {
   return {
     actives: roles.actives,
     lead: (election, id, action, call) => roles.lead(election, id, action, call),
+    countContenders: (election, call) => roles.countContenders(election, call),
     inTurn: (job, action, call) => roles.inTurn(job, action, call),
     readJob: (job, call) => roles.readJob(job, call),
     storeRun: (job, run, call) => roles.storeRun(job, run, call),

@@ -21,6 +21,8 @@ export abstract class Coordination {
   abstract readonly actives: ActiveFinder;
   /** Runs the action whenever this process leads, until the signal aborts. */
   abstract lead(election: string, id: string, action: (grant: Grant) => Promise<void>, call: Call): Promise<void>;
+  /** Yields how many processes lead or wait in line, now and after each change, until the signal aborts. */
+  abstract countContenders(election: string, call: Call): AsyncIterable<number>;
   /** Waits in line for the lock of a job, and holds it until the action has ended. */
   abstract inTurn<T>(
     job: string,

@@ -1,7 +1,7 @@
 import type { Timers } from '@corral/client';
-import type { Logger } from '@corral/primitives';
+import { Listeners, type Logger } from '@corral/primitives';
 import { type InstanceSpec, type Registration, servingOf } from '@corral/registry';
-import { allChecks, type Probes, reportActivity } from '@corral/registry/internal';
+import { allChecks, hasChecks, type Probes, reportActivity } from '@corral/registry/internal';
 import type { Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { Server as TlsServer } from 'node:tls';
@@ -44,6 +44,7 @@ export class Registrar {
   readonly #parts: RegistrarParts;
   readonly #stop = new AbortController();
   readonly #listeners: Listener[] = [];
+  readonly #changes = new Listeners();
   readonly #left = new AbortController();
   #registration: Registration | undefined;
   /** The attempt to register that is in progress, or has succeeded. */
@@ -99,6 +100,21 @@ export class Registrar {
     return this.#isOverdue ? undefined : 'it is not registered yet';
   }
 
+  /** @internal Whether the service declares a health check. */
+  get hasChecks(): boolean {
+    return this.#options !== undefined && hasChecks(this.#options);
+  }
+
+  /** @internal Whether the health check fails, or has not passed yet. */
+  get failsCheck(): boolean {
+    return this.#startupCheck?.failure !== undefined || this.#registration?.instance.health === 'failing';
+  }
+
+  /** @internal Calls the listener when the state or `notServingReason` may have changed. The returned function removes it. */
+  onChange(listener: () => void): () => void {
+    return this.#changes.add(listener);
+  }
+
   /** Whether no registration has been attempted yet. */
   protected get isUnannounced(): boolean {
     return this.#state === 'waiting' && this.#refusal === undefined;
@@ -134,10 +150,12 @@ export class Registrar {
   async register(server?: Server | Listening): Promise<Registration | undefined> {
     if (this.#options === undefined || this.#state !== 'waiting') return this.#attempt;
     this.#state = 'registering';
+    this.#changes.emit();
     this.#parts.timers.clearTimeout(this.#warningTimer);
     const { name } = this.#options;
     const timer = this.#parts.timers.setTimeout(() => {
       this.#isOverdue = true;
+      this.#changes.emit();
       this.#parts.log('warn', 'Corral is not reachable; the service will be registered later', { service: name });
     }, UNREACHABLE_AFTER_MS);
     try {
@@ -150,6 +168,7 @@ export class Registrar {
       throw error;
     } finally {
       this.#parts.timers.clearTimeout(timer);
+      this.#changes.emit();
     }
   }
 
@@ -188,6 +207,7 @@ export class Registrar {
         // The server keeps ending connections after the deregistration, because calls on them would meet the shutdown hooks.
         activity.setDraining(this.#left.signal.aborted || registration.instance.status !== 'UP');
       registration.onChange(follow);
+      registration.onChange(() => this.#changes.emit());
       follow();
       reportActivity({ registration, activity: () => activity.read(), timers, signal: this.#left.signal });
     }

@@ -28,6 +28,7 @@ export async function start(
   uses: corral.CorralUses,
   parts: ModuleMetadata = {},
   token = 'service',
+  isRegistered = true,
 ) {
   const { cluster } = two.stage;
   if (!added.has(two.tokens)) {
@@ -52,10 +53,11 @@ export async function start(
   const imports = [corral.CorralModule.forRoot({ ...connection, ...uses }), ...(parts.imports ?? [])];
   const root = { module: class Root {}, ...parts, imports };
   const app = await cluster.wait(NestFactory.createApplicationContext(root, { logger, abortOnError: false }));
-  void app
-    .get(corral.ServiceRegistrar)
-    .register()
-    .catch(() => undefined);
+  if (isRegistered)
+    void app
+      .get(corral.ServiceRegistrar)
+      .register()
+      .catch(() => undefined);
   await cluster.sleep(500);
   return { app, host, warnings, close: () => cluster.wait(app.close()) };
 }

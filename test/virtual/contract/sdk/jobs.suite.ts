@@ -19,10 +19,7 @@ async function replica(way: 'session' | 'urls', name: string, log: string[], opt
   };
   const job = started.corral.job('shop-bill', bill, { scope: 'cluster', ...options });
   const stop = async () => {
-    const closed = started.corral.close();
-    // A shutdown measures its limit in real time.
-    await new Promise((resolve) => setTimeout(resolve, 20));
-    await two.stage.wait(closed);
+    await two.stage.wait(started.corral.close());
     exit.abort(new Error('the database was closed'));
   };
   return { ...started, stop, fire: () => void job().catch(() => undefined) };

@@ -1,7 +1,7 @@
 import type { CallOptions } from '@corral/client';
 import { linkSignals, withinTimeout } from '@corral/client/internal';
 import { type Active, ActiveConnection, type ConnectionOptions, type GroupStatus } from '@corral/failover';
-import { unlessMissing } from '../../contract/problem.js';
+import { isProblem, unlessMissing } from '../../contract/problem.js';
 import { remoteFailover } from '../failover.js';
 import { follow, type RoleContext, untilAnswered } from './retries.js';
 
@@ -28,8 +28,10 @@ export class RemoteActives {
     const { closed, connection } = this.context;
     const { release, signal } = linkSignals(closed, call.signal);
     const open = (): AsyncIterable<GroupStatus> => remoteFailover(connection).watch({ group }, { signal });
+    // The first candidate may create a missing group at any time.
+    const onError = (error: unknown): boolean => isProblem(error, 'not-found');
     try {
-      for await (const status of follow(this.context, { subject: { group }, signal, open })) {
+      for await (const status of follow(this.context, { subject: { group }, signal, open, onError })) {
         this.#watched.set(group, status);
         yield status;
       }

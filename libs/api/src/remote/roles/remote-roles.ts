@@ -102,6 +102,13 @@ export class RemoteRoles {
     return lead(this.#context, { name, id }, action, signal);
   }
 
+  async *countContenders(name: string, { signal }: Call): AsyncIterable<number> {
+    const { watch } = routesOf(this.#context.connection, HOLDINGS.election);
+    const open = () => watch({ kind: 'election', name }, { signal });
+    for await (const { data } of follow(this.#context, { subject: { election: name }, signal, open }))
+      yield data.holders.length + data.waiting.length;
+  }
+
   inTurn<T>(
     name: string,
     action: (turn: JobTurn) => Promise<T>,

@@ -1,0 +1,28 @@
+import 'reflect-metadata';
+import { NoInstanceError, Registry } from '@corral/registry';
+import { ExclusiveJobs } from '@corral/sdk/internal';
+import { afterEach, expect, it } from '@jest/globals';
+import { NestFactory } from '@nestjs/core';
+import { LiveConfigService } from '../config/live-config.service.js';
+import { CorralModule } from '../corral.module.js';
+import { ServiceHttp } from '../http/service-http.js';
+import { ServiceRegistrar } from '../registration/service-registrar.js';
+import { startExample, stopExamples } from './example.fake.js';
+
+afterEach(stopExamples);
+
+it("forRoot('shop/pricing') follows the configuration, and names the service and its jobs", async () => {
+  const { observer: client } = await startExample({ values: { discount: 5 } });
+  const imports = [CorralModule.forRoot('shop/pricing', { client, registerService: { drainGraceMs: 0, port: 1 } })];
+  const app = await NestFactory.createApplicationContext({ module: class Root {}, imports }, { logger: false });
+  await app.get(ServiceRegistrar).register({ address: '127.0.0.1' });
+  expect(app.get(LiveConfigService).get('discount')).toBe(5);
+  expect(await app.get(Registry).instances('pricing')).toMatchObject([{ port: 1 }]);
+  expect(app.get(ExclusiveJobs).nameOf({ name: 'report' })).toBe('pricing.report');
+  await expect(app.get(ServiceHttp).fetch('http://catalog/products')).rejects.toThrow(NoInstanceError);
+  await app.close();
+});
+
+it('forRoot rejects a name without a namespace', () => {
+  expect(() => CorralModule.forRoot('pricing')).toThrow('namespace/application');
+});

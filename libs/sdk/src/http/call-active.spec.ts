@@ -1,0 +1,48 @@
+import { HostClock } from '@corral/client/internal';
+import { NoInstanceError } from '@corral/registry';
+import { describe, expect, it } from '@jest/globals';
+import type { Discovery } from '../ports/discovery.js';
+import { ServiceRoutes } from './service-routes.js';
+
+const refused = Object.assign(new Error('connect ECONNREFUSED'), { syscall: 'connect' });
+
+/** The group has these actives in turn, and each of them gives its outcome: a status, or an error. */
+function call(turns: readonly (readonly [address?: string, outcome?: number | Error])[], body?: unknown) {
+  const sent: string[] = [];
+  let turn = -1;
+  const activeOf = async (group: string) => {
+    const address = turns[(turn += 1)]?.[0];
+    return address === undefined ? undefined : { id: group, address, token: turn, sinceMs: 0 };
+  };
+  const options = { services: [], timeoutMs: turns.length === 0 ? 20 : 30_000 };
+  const routes = new ServiceRoutes({} as Discovery, options, {
+    actives: { holders: { activeOf }, clock: HostClock.system },
+  });
+  const send = async (url: string): Promise<Response> => {
+    const outcome = turns[turn]![1];
+    sent.push(url);
+    if (outcome instanceof Error) throw outcome;
+    return new Response(null, { status: outcome });
+  };
+  return {
+    sent,
+    response: routes.call('http://orders.active/add?n=1', { body, send, signal: undefined, timeoutMs: 0 }),
+  };
+}
+
+describe('a request for the active of a failover group', () => {
+  it('waits for an active, and is repeated until one has acted on it', async () => {
+    const { response, sent } = call([['a:1', 421], ['a:1', refused], [], ['b:2', 503]]);
+    expect((await response).status).toBe(503);
+    expect(sent).toEqual(['http://a:1/add?n=1', 'http://a:1/add?n=1', 'http://b:2/add?n=1']);
+  });
+
+  it('is not repeated after a broken connection, or with a stream as its body', async () => {
+    await expect(call([['a:1', new Error('socket hang up')]]).response).rejects.toThrow('socket hang up');
+    expect((await call([['a:1', 421]], new ReadableStream()).response).status).toBe(421);
+  });
+
+  it('fails at its time limit if the group has no active', async () => {
+    await expect(call([]).response).rejects.toThrow(NoInstanceError);
+  });
+});

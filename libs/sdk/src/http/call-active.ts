@@ -1,0 +1,54 @@
+import { type HostClock, withinTimeout } from '@corral/client/internal';
+import { NoInstanceError } from '@corral/registry';
+import { wasNotSent } from '@corral/registry/internal';
+import type { RoleHolders } from '../duties/role-holders.js';
+
+/** HTTP allows a client to repeat any request that has this status, because the server has not acted on it. */
+const MISDIRECTED = 421;
+const RETRY_MS = 100;
+
+export interface ActiveRoutes {
+  readonly holders: Pick<RoleHolders, 'activeOf'>;
+  readonly clock: HostClock;
+}
+
+interface ActiveCall {
+  readonly signal: AbortSignal | undefined;
+  readonly timeoutMs: number;
+  readonly isRepeatable: boolean;
+}
+
+/**
+ * Sends a request to the active of a failover group. It waits while there is none, and repeats a request that no active has acted on.
+ * @throws NoInstanceError if the group has no active within the time limit; what `send` throws
+ */
+export async function callActive<T>(
+  { clock, holders }: ActiveRoutes,
+  group: string,
+  send: (origin: string, signal: AbortSignal) => Promise<T>,
+  { isRepeatable, ...limits }: ActiveCall,
+): Promise<T> {
+  let isVacant = false;
+  const calling = withinTimeout({ timers: clock }, `call to the active of ${group}`, limits, async (limit) => {
+    const signal = limit.signal ?? new AbortController().signal;
+    for (; ; await clock.sleep(RETRY_MS, signal)) {
+      const address = (await holders.activeOf(group, { signal }))?.address;
+      isVacant = address === undefined;
+      if (isVacant) continue;
+      try {
+        const response = await send(`http://${address}`, signal);
+        if (!isRepeatable || !isMisdirected(response)) return response;
+        if (response instanceof Response) response.body?.cancel().catch(() => undefined);
+      } catch (error) {
+        const { response } = Object(error) as { readonly response?: unknown };
+        if (!isRepeatable || !(wasNotSent(error) || isMisdirected(response))) throw error;
+      }
+    }
+  });
+  return calling.catch((error: unknown) => {
+    if (!isVacant || limits.signal?.aborted === true) throw error;
+    throw new NoInstanceError(`${group}.active`, 0, undefined, 'the failover group has no active with an address');
+  });
+}
+
+const isMisdirected = (response: unknown): boolean => (Object(response) as { status?: unknown }).status === MISDIRECTED;

@@ -1,0 +1,338 @@
+/** Every role against every event in the life of a process. The replica `a` starts first, so it has the role first. */
+import 'reflect-metadata';
+import * as corral from '@corral/nest';
+import { ShardGroup } from '@corral/sharding';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { Injectable, type Provider } from '@nestjs/common';
+import { once } from 'node:events';
+import { start, two, type Way } from './replicas.js';
+
+const NAME = 'shop-work';
+const MINUTE_MS = 60_000;
+const ROLES = {
+  leader: () => corral.Leader(NAME),
+  active: () => corral.RunWhileActive(NAME),
+  shard: () => corral.ServeShards(NAME, { shards: 1 }),
+  job: () => corral.Exclusive(NAME),
+};
+type Role = keyof typeof ROLES;
+
+interface Conduct {
+  /** How long the handler needs after its signal, or how long a job runs. */
+  readonly stopMs?: number;
+  readonly first?: 'throws' | 'returns';
+  readonly startMs?: number;
+  readonly isFailing?: boolean;
+  readonly shutdownTimeoutMs?: number;
+}
+
+const sleep = (durationMs: number) => two.stage.sleep(durationMs);
+const nowMs = () => two.stage.clock.nowMs();
+
+/** The replicas of a service, with a log of what their handlers have done. */
+class Service {
+  readonly log: string[] = [];
+  readonly #timesMs = new Map<string, number>();
+
+  constructor(
+    private readonly role: Role,
+    private readonly way: Way,
+  ) {}
+
+  async start(id: string, { first, isFailing = false, shutdownTimeoutMs, startMs = 0, stopMs = 0 }: Conduct = {}) {
+    const { role } = this;
+    const note = (what: string): void => {
+      this.log.push(`${id} ${what}`);
+      this.#timesMs.set(`${id} ${what}`, nowMs());
+    };
+    let callCount = 0;
+    @Injectable()
+    class Work {
+      @(ROLES[role]())
+      async run(grant?: { readonly signal: AbortSignal }) {
+        note('began');
+        callCount += 1;
+        if (first === 'throws' && callCount === 1) throw new Error('no database');
+        if (first === 'returns') return;
+        if (role !== 'job' && !grant!.signal.aborted) await once(grant!.signal, 'abort');
+        await two.stage.clock.sleep(stopMs);
+        note('ended');
+      }
+    }
+    const slowHook = { onApplicationBootstrap: () => two.stage.clock.sleep(startMs).then(() => note('started')) };
+    const providers: Provider[] = [Work, ...(startMs > 0 ? [{ provide: 'hook', useValue: slowHook }] : [])];
+    const checks = [{ name: 'database', kind: 'ttl' as const, ttlMs: 60 * MINUTE_MS }];
+    const registerService = { name: NAME, address: '127.0.0.1', port: id.charCodeAt(0), drainGraceMs: 0, checks };
+    const replica = await start(this.way, { processName: id, registerService, shutdownTimeoutMs }, { providers });
+    const setPassing = (isPassing: boolean) =>
+      two.stage.wait(
+        replica.app
+          .get(corral.ServiceRegistrar)
+          .registration!.report('database', { health: isPassing ? 'passing' : 'failing' }),
+      );
+    await setPassing(!isFailing);
+    await sleep(6000);
+    const work = replica.app.get(Work);
+    return { ...replica, setPassing, fire: () => void work.run().catch(() => undefined) };
+  }
+
+  async pair(conduct: Conduct = {}) {
+    const [a, b] = [await this.start('a', conduct), await this.start('b')];
+    expect(this.take()).toEqual(['a began']);
+    return { a, b };
+  }
+
+  take(): string[] {
+    return this.log.splice(0);
+  }
+
+  /** Returns how long the role was vacant between two lines of the log. */
+  msBetween(from: string, to: string): number {
+    return this.#timesMs.get(to)! - this.#timesMs.get(from)!;
+  }
+}
+
+describe.each<[Role, Way]>([
+  ['leader', 'platform'],
+  ['active', 'platform'],
+  ['shard', 'platform'],
+  ['leader', 'session'],
+  ['active', 'session'],
+  ['shard', 'session'],
+])('the role %s, with a %s', (role, way) => {
+  let service: Service;
+  beforeEach(() => void (service = new Service(role, way)));
+
+  it('passes over a replica that fails its check, and goes to it only when no other is left', async () => {
+    const a = await service.start('a');
+    await service.start('b', { isFailing: true });
+    const c = await service.start('c');
+    await a.close();
+    await sleep(15_000);
+    expect(service.take()).toEqual(['a began', 'a ended', 'c began']);
+    await c.close();
+    await sleep(30_000);
+    expect(service.take()).toEqual(['c ended', 'b began']);
+    expect(service.msBetween('c ended', 'b began')).toBeLessThan(1000);
+  });
+
+  it('is taken from a handler that hangs while its process fails the check', async () => {
+    const { a, b } = await service.pair({ stopMs: 60 * MINUTE_MS });
+    await a.setPassing(false);
+    await sleep(9000);
+    expect(service.take()).toEqual([]);
+    await sleep(8000);
+    expect(service.take()).toEqual(['b began']);
+    expect(b.warnings.join()).toContain('has not ended');
+  });
+
+  it('is served again after its handler has thrown, and logged when it is lost', async () => {
+    const a = await service.start('a', { first: 'throws' });
+    await sleep(3000);
+    two.stage.cluster.cutOff(a.host);
+    await sleep(30_000);
+    expect(service.take()).toEqual(['a began', 'a began', 'a ended']);
+    expect(a.warnings.join()).toMatch(/lost (the leadership|the role of the active|all shards)/);
+  });
+});
+
+// These rules do not depend on the connection.
+describe.each<Role>(['leader', 'active', 'shard'])('the role %s', (role) => {
+  let service: Service;
+  beforeEach(() => void (service = new Service(role, 'platform')));
+
+  it('begins after the last hook of a slow start, and stays with a handler that returns', async () => {
+    await service.start('a', { startMs: 4000, first: 'returns' });
+    await service.start('b');
+    await sleep(20_000);
+    expect(service.take()).toEqual(['a started', 'a began']);
+  });
+
+  it('stays while every check fails, and moves when another replica is ready', async () => {
+    const { a, b } = await service.pair();
+    await b.setPassing(false);
+    await sleep(10_000);
+    await a.setPassing(false);
+    await sleep(30_000);
+    expect(service.take()).toEqual([]);
+    await b.setPassing(true);
+    await sleep(8000);
+    expect(service.take()).toEqual(['a ended', 'b began']);
+  });
+
+  it('leaves a drained replica, however long its handler takes', async () => {
+    // Simulating ten minutes is slow, and every limit of a role is shorter than 40 s.
+    const stopMs = role === 'active' ? 10 * MINUTE_MS : 40_000;
+    await service.pair({ stopMs });
+    const drained = await two.apis[0].send('PATCH', `/v1/registry/services/${NAME}/instances/a/availability`, {
+      status: 'DRAINING',
+    });
+    expect(drained.status).toBe(200);
+    await sleep(stopMs + 8000);
+    expect(service.take()).toEqual(['a ended', 'b began']);
+    expect(service.msBetween('a ended', 'b began')).toBeLessThan(1000);
+  });
+
+  it('is handed over at a shutdown as soon as the work has ended, within shutdownTimeoutMs', async () => {
+    const { a } = await service.pair({ stopMs: 40_000, shutdownTimeoutMs: MINUTE_MS });
+    await a.close();
+    expect(service.log).toContain('a ended');
+    await sleep(1000);
+    expect(service.take()).toEqual(['a ended', 'b began']);
+  });
+
+  it('holds up a shutdown no longer than shutdownTimeoutMs if its handler hangs', async () => {
+    const { a, b } = await service.pair({ stopMs: 60 * MINUTE_MS, shutdownTimeoutMs: 15_000 });
+    const closingMs = await two.timeOf(a.app.close());
+    expect([closingMs >= 15_000, closingMs < 18_000]).toEqual([true, true]);
+    expect(b.warnings.join()).toContain('shutting down with work in progress');
+  });
+
+  it('goes to a process that registers a service but has no server', async () => {
+    @Injectable()
+    class Work {
+      @(ROLES[role]())
+      run() {
+        service.log.push('began');
+      }
+    }
+    const registerService = { name: NAME, check: { kind: 'tcp' as const } };
+    await start('platform', { registerService }, { providers: [Work] }, 'service', false);
+    await sleep(2000);
+    expect(service.take()).toEqual(['began']);
+  });
+});
+
+describe('a failover group of a service', () => {
+  const route = `/v1/failover/${NAME}`;
+
+  it('switches to a standby whose check passes only while it is active, and stays there', async () => {
+    const service = new Service('active', 'platform');
+    const [a, b] = [await service.start('a'), await service.start('b', { isFailing: true })];
+    expect((await two.apis[0].send('POST', `${route}/switchover`, {})).body).toMatchObject({ to: 'b' });
+    await sleep(25_000);
+    await b.setPassing(true);
+    await a.setPassing(false);
+    await sleep(30_000);
+    expect(service.take()).toEqual(['a began', 'a ended', 'b began']);
+  });
+
+  it('is not ready while a handler hangs, until an operator forces the failover', async () => {
+    const service = new Service('active', 'platform');
+    await service.pair({ stopMs: 60 * MINUTE_MS });
+    await two.apis[0].send('POST', `${route}/switchover`, { timeoutMs: 20_000 });
+    expect([service.take(), (await two.apis[0].get(route)).body.readiness.state]).toEqual([[], 'not-ready']);
+    expect((await two.as('root').send('POST', `${route}/failover`, {})).body).toMatchObject({ to: 'b' });
+  });
+
+  it('has an active at once after many failovers, and is counted while it has none', async () => {
+    const service = new Service('active', 'platform');
+    const gauge = async () => /without_active (\d+)/.exec(JSON.stringify(await two.as('root').get('/metrics')))?.[1];
+    const replicas = [];
+    for (const id of ['a', 'b', 'c', 'd', 'e']) replicas.push(await service.start(id));
+    for (const { host } of replicas.slice(0, 4)) {
+      two.stage.cluster.crash(host);
+      await sleep(13_000);
+    }
+    expect([service.log.at(-1), await gauge()]).toEqual(['e began', '0']);
+    await replicas[4]!.close();
+    await sleep(6000);
+    expect(await gauge()).toBe('1');
+    await two.stage.wait(two.stage.client.create(`/failover/${NAME}/pause`, '{}'));
+    await sleep(6000);
+    expect(await gauge()).toBe('0');
+  });
+});
+
+describe('a group of shards', () => {
+  const group = () => new ShardGroup(two.stage.client, NAME);
+
+  it.each<Way>(['platform', 'session'])('takes a shard from a hung handler when told to, with a %s', async (way) => {
+    const service = new Service('shard', way);
+    const { b } = await service.pair({ stopMs: 60 * MINUTE_MS });
+    await two.stage.wait(group().drain('a'));
+    await sleep(30_000);
+    expect(service.take()).toEqual([]);
+    await two.stage.wait(group().reassign());
+    await sleep(1000);
+    await two.stage.wait(group().undrain('a'));
+    await b.close();
+    await sleep(1000);
+    expect(service.take()).toEqual(['b began', 'b ended', 'a began']);
+  });
+
+  it.each([0, 5000])('waits only for patienceMs %d after three of five named workers have left', async (patienceMs) => {
+    @Injectable()
+    class Indexer {
+      @corral.ServeShards(NAME, { shards: 10, patienceMs })
+      index() {}
+    }
+    const workers = [];
+    for (const id of 'abcde') workers.push(await start('platform', { processName: id }, { providers: [Indexer] }));
+    await sleep(5000);
+    await two.stage.wait(Promise.all(workers.slice(2).map(({ app }) => app.close())));
+    const counts = async () => (await two.stage.wait(group().status())).workers.map(({ shardCount }) => shardCount);
+    if (patienceMs > 0) expect(await counts()).toEqual([2, 2, 0, 0, 0]);
+    await sleep(patienceMs + 1000);
+    expect((await counts()).slice(0, 2)).toEqual([5, 5]);
+  });
+});
+
+describe('the role job', () => {
+  let service: Service;
+  beforeEach(() => {
+    service = new Service('job', 'platform');
+    jest.spyOn(Date, 'now').mockImplementation(() => Math.round(two.stage.clock.wallClockMs()));
+  });
+  afterEach(() => void jest.restoreAllMocks());
+
+  async function fire(...replicas: { fire(): void }[]): Promise<string[]> {
+    for (const replica of replicas) replica.fire();
+    await sleep(20_000);
+    return service.take();
+  }
+
+  it('goes to a ready replica, and to another only if none is ready', async () => {
+    const [a, b] = [await service.start('a', { isFailing: true }), await service.start('b')];
+    expect(await fire(a, b)).toEqual(['b began', 'b ended']);
+    await b.close();
+    expect(await fire(a)).toEqual(['a began', 'a ended']);
+  });
+
+  it('runs to its end through a drain and a shutdown', async () => {
+    const a = await service.start('a', { stopMs: 100_000, shutdownTimeoutMs: MINUTE_MS });
+    const b = await service.start('b', { isFailing: true });
+    await fire(a, b);
+    await two.apis[0].send('PATCH', `/v1/registry/services/${NAME}/instances/a/availability`, { status: 'DRAINING' });
+    expect([await fire(a, b), await fire(a, b)]).toEqual([[], []]);
+    await a.close();
+    await sleep(10_000);
+    expect(service.take()).toEqual(['a ended']);
+  });
+
+  it('is taken from a run that hangs beyond its period while its process fails the check', async () => {
+    const [a, b] = [await service.start('a', { stopMs: 60 * MINUTE_MS }), await service.start('b')];
+    a.fire();
+    await sleep(100);
+    await a.setPassing(false);
+    expect(await fire(b)).toEqual(['a began']);
+    expect(await fire(a, b)).toEqual(['b began', 'b ended']);
+  });
+});
+
+describe('a caller', () => {
+  it('finds the active and the owner of a key from memory, also during an outage', async () => {
+    const a = await new Service('active', 'platform').start('a');
+    await new Service('shard', 'platform').start('b');
+    const holders = (await start('platform', {})).app.get(corral.RoleHolders);
+    const addresses = async () => [(await holders.activeOf(NAME))?.address, (await holders.ownerOf(NAME, 7))?.address];
+    expect(await two.stage.wait(addresses())).toEqual(['127.0.0.1:97', '127.0.0.1:98']);
+    await two.stage.wait(addresses());
+    await new Service('active', 'platform').start('c');
+    await a.close();
+    await sleep(1000);
+    for (const platform of two.platforms) platform.crash();
+    await sleep(30_000);
+    expect(await addresses()).toEqual(['127.0.0.1:99', '127.0.0.1:98']);
+  });
+});
