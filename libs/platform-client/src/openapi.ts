@@ -663,6 +663,7 @@ export interface components {
       readonly capacities?: { readonly [key: string]: number };
       readonly shardLoads?: { readonly [key: string]: number };
       readonly isDraining?: boolean;
+      readonly readiness?: 'not-ready' | 'stopping';
       readonly incarnation?: string;
       readonly host?: string;
       readonly id: string;
@@ -688,6 +689,7 @@ export interface components {
       readonly capacities?: { readonly [key: string]: number };
       readonly shardLoads?: { readonly [key: string]: number };
       readonly isDraining?: boolean;
+      readonly readiness?: 'not-ready' | 'stopping';
       readonly incarnation?: string;
       readonly host?: string;
       readonly revision: string;
@@ -1029,6 +1031,7 @@ export interface components {
         readonly priority: number;
         readonly address?: string;
         readonly problem?: string;
+        readonly notReady?: string;
         readonly fencingError?: string;
         readonly obstacle?: string;
         readonly changedAtMs: number;
@@ -1761,6 +1764,7 @@ export interface components {
         readonly tags?: readonly string[];
         readonly capacities?: { readonly [key: string]: number };
         readonly isDraining?: boolean;
+        readonly readiness?: 'not-ready' | 'stopping';
         readonly awaySinceMs?: number;
         readonly incarnation?: string;
         readonly host?: string;
