@@ -43,10 +43,10 @@ describe('a shutdown', () => {
   });
 
   it('goes on after shutdownTimeoutMs if a job does not end', async () => {
-    const { app } = await startExample({ corral: { shutdownTimeoutMs: 1 } });
+    const { app, ensemble } = await startExample({ corral: { shutdownTimeoutMs: 1 } });
     const jobs = app.get(ExclusiveJobs);
     await new Promise((begun) => void jobs.run('endless', 1000, () => new Promise(() => begun(undefined))));
-    await app.close();
+    await ensemble.result(app.close());
     expect(jobs.running).toEqual(['endless']);
   });
 });

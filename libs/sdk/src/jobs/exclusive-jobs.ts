@@ -48,7 +48,6 @@ export class ExclusiveJobs {
   readonly #runs = new InProgress();
   readonly #stopping = new AbortController();
   readonly #interrupted = new AbortController();
-
   /** When each job was last called, by the monotonic clock. Before its first call, the start of the process counts. */
   readonly #calledAtMs = new Map<string, number>();
   readonly #createdAtMs: number;
@@ -91,7 +90,7 @@ export class ExclusiveJobs {
     this.#calledAtMs.set(name, clock.nowMs());
     if (this.#active.has(name)) {
       log('warn', 'skipped job: its previous run has not ended', { job: name });
-      this.#releaseIfHung(name);
+      void this.#abandonIfHung(name);
       return undefined;
     }
     const { signal } = this.#stopping;
@@ -120,13 +119,18 @@ export class ExclusiveJobs {
     }
   }
 
-  /** A run that outlasts its period, while its process has begun to fail its check, probably hangs. It would block every later firing. */
-  #releaseIfHung(name: string): void {
+  /**
+   * A run that outlasts its period, while its process has begun to fail its check, probably hangs, and would block every later firing. It
+   * is not repeated, because it may still finish. Never rejects.
+   */
+  async #abandonIfHung(name: string): Promise<void> {
     const { clock, log } = this.#parts;
     const [active, failsSinceMs] = [this.#active.get(name), this.#failsSinceMs ?? Infinity];
     if (active?.wasPassing !== true || !active.lock.isHeld || clock.nowMs() - failsSinceMs < OVERDUE_AFTER_MS) return;
-    log('warn', 'left job to other instances: it has not ended, and this one fails its health check', { job: name });
-    active.lock.release().catch(() => undefined);
+    const error = 'it had not ended by the next firing, and its process failed the health check';
+    log('error', 'abandoned a run of a job', { job: name, reason: error });
+    await this.#store(name, { ...active.run, state: 'abandoned', endedAtMs: Date.now(), error }, active.lock.signal);
+    await active.lock.release().catch(() => undefined);
   }
 
   /** Takes part in a run that was due before this process started, so that a rolling update cannot lose it. Never rejects. */

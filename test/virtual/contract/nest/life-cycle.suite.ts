@@ -316,7 +316,7 @@ describe('the role job', () => {
     await sleep(100);
     await a.setPassing(false);
     expect(await fire(b)).toEqual(['a began']);
-    expect(await fire(a, b)).toEqual(['b began', 'b ended']);
+    expect([await fire(a, b), await fire(a, b)]).toEqual([[], ['b began', 'b ended']]);
   });
 });
 
