@@ -69,7 +69,9 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
         if (cron === undefined && !hasArguments) return jobs.fire(fullName, run, firing);
         // `@Cron` calls its method with one argument, which is undefined. A call by the application itself is due at once.
         const isCron = cron !== undefined && args.length === 1 && !hasArguments;
-        const dueAtMs = isCron ? cronDueAtMs(cronJobsIn(this[MODULES] as ModulesContainer), cron, Date.now()) : undefined;
+        const dueAtMs = isCron
+          ? cronDueAtMs(cronJobsIn(this[MODULES] as ModulesContainer), cron, Date.now())
+          : undefined;
         return jobs.run(fullName, dueAtMs ?? Date.now(), run, { ...firing, isScheduled: dueAtMs !== undefined });
       }
       if (!hasWarned) log('warn', 'running job without a lock: its class has no CorralModule', { job: name });

@@ -46,7 +46,10 @@ describe('a shutdown', () => {
     const { app, ensemble } = await startExample({ corral: { shutdownTimeoutMs: 1 } });
     const jobs = app.get(ExclusiveJobs);
     await new Promise((begun) => void jobs.run('endless', 1000, () => new Promise(() => begun(undefined))));
-    await ensemble.result(app.close());
+    const closed = app.close();
+    await ensemble.settle();
+    await ensemble.pass(1);
+    await closed;
     expect(jobs.running).toEqual(['endless']);
   });
 });
