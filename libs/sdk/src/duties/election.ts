@@ -8,8 +8,8 @@ import type { DutyContext } from './duty-context.js';
 const CAMPAIGN_MS = 2000;
 
 /**
- * Runs the action whenever this process leads. A process that is not ready does not wait in line: it campaigns only while nobody leads.
- * So whoever stays in line is ready, and a leader that is not ready resigns for it.
+ * Runs the action whenever this process leads. A process that is not ready does not wait in line: it campaigns only while the election has no leader.
+ * So every process that stays in line is ready, and a leader that is not ready resigns for it.
  */
 export function election(context: DutyContext, name: string, action: (leadership: Grant) => unknown): Duty {
   const { coordination, processName, state } = context;
