@@ -6,7 +6,7 @@ import { hash32, whileConnected } from '@corral/recipes/internal';
 
 const RETRY_MS = 5000;
 
-/** Platforms of release 0.4.0 take a platform without this mark for one that answers no roll calls. */
+/** Platforms of release 0.2.0 and earlier lack this mark. They know no roll calls, and each keeps the leases that name it. */
 const MARK = { knowsRollCalls: true };
 
 export interface PlatformDescription {
@@ -39,6 +39,7 @@ export class PlatformMembership {
   #cache: TreeCache | undefined;
   /** The sorted list is cached until the next change, because it is read for every lease and check. */
   #living: readonly string[] | undefined;
+  #earlier: readonly string[] | undefined;
   /** Parsed reports are cached, because a report can have thousands of leases, and several features read it. */
   readonly #parsed = new WeakMap<Znode, unknown>();
   readonly #path: string;
@@ -57,9 +58,11 @@ export class PlatformMembership {
     return (this.#living ??= this.#cache?.children(this.#layout.platforms) ?? []);
   }
 
-  /** @internal @deprecated Always empty, because platforms without roll calls no longer run beside this release. */
+  /** @internal The ids of the living platforms that run a release without roll calls. */
   get earlier(): readonly string[] {
-    return [];
+    const isEarlier = (id: string): boolean =>
+      id !== this.id && (this.reportOf(id) as Partial<typeof MARK> | undefined)?.knowsRollCalls !== true;
+    return (this.#earlier ??= this.living.filter(isEarlier));
   }
 
   /** Whether the list of platforms is current and has this one: only then may it take over the work of others. */
@@ -109,7 +112,7 @@ export class PlatformMembership {
     this.#stopListening();
     this.#cache?.close();
     this.#cache = undefined;
-    this.#living = undefined;
+    this.#living = this.#earlier = undefined;
     const removed = this.#client.delete(this.#path).catch((error: unknown) => {
       this.#logger('debug', 'failed to delete platform; it is removed with its session', { cause: String(error) });
     });
@@ -154,7 +157,7 @@ export class PlatformMembership {
   }
 
   #notifyChange(): void {
-    this.#living = undefined;
+    this.#living = this.#earlier = undefined;
     this.#listeners.emit();
   }
 

@@ -259,9 +259,11 @@ export class Presence {
     this.#participants = [membership.id, ...this.#others.keys()];
     const wasWitness = this.#witnesses;
     const confirming = [...this.#others].filter(([, { isBystander }]) => isBystander !== true).map(([id]) => id);
-    this.#witnesses = new Set(confirming);
-    const gone = [...before.keys()].filter((id) => !this.#others.has(id));
-    if (gone.length > 0) this.#platformsLeft(gone, wasWitness);
+    this.#witnesses = new Set([...confirming, ...membership.earlier]);
+    const gone = new Set(
+      [...before.keys(), ...wasWitness].filter((id) => !this.#others.has(id) && !this.#witnesses.has(id)),
+    );
+    if (gone.size > 0) this.#platformsLeft([...gone], wasWitness);
     for (const id of confirming) if (!wasWitness.has(id)) this.#rollCalls.platformJoined(id);
     for (const [id, { hasWaitingRenewals }] of this.#others) {
       if (hasWaitingRenewals === true && before.get(id)?.hasWaitingRenewals !== true)

@@ -1,8 +1,7 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { ops } from '@corral/client';
 import { type Actor, collect, RegistryStage } from '../registry-stage.fake.js';
-import { LeaseKeeper } from './lease-keeper.js';
-import { kill, platformOn } from './platforms.fake.js';
+import { kill, listAsEarlierPlatform, platformOn } from './platforms.fake.js';
 
 const spec = { service: 'web', id: 'a', address: '127.0.0.1', port: 80 };
 const INSTANCE = '/services/web/a';
@@ -68,13 +67,12 @@ describe('a leased instance whose keeper is gone', () => {
     expect(await stage.result(client.exists(path))).toBeUndefined();
   });
 
-  /** Leaves what a stopped platform of an early release does: an instance that is an ephemeral of its session, which has not expired yet. */
-  async function leftByEarlyRelease() {
+  async function keptByEarlierRelease() {
     const stage = new RegistryStage();
-    const [earlier, granter] = [await stage.actor(), await platformOn(stage)];
-    const { leaseId } = await stage.result(granter.leases.grant(spec, TTL_MS));
-    const { data } = await stage.result(granter.client.get(INSTANCE));
-    kill(stage, granter);
+    const [earlier, heir] = [await stage.actor(), await platformOn(stage)];
+    const { leaseId } = await stage.result(heir.leases.grant(spec, TTL_MS));
+    const { data } = await stage.result(heir.client.get(INSTANCE));
+    await listAsEarlierPlatform(stage, earlier.client);
     const instance: unknown = JSON.parse(data.toString());
     const record = JSON.stringify({ service: 'web', id: 'a', ttlMs: TTL_MS, keeper: 'earlier', instance });
     await stage.result(
@@ -84,56 +82,65 @@ describe('a leased instance whose keeper is gone', () => {
         ops.create(INSTANCE, data, { mode: 'ephemeral' }),
       ]),
     );
-    return { stage, earlier, leaseId, data };
+    await stage.ensemble.pass(1000);
+    expect(await keeperOf(stage, heir, leaseId)).toBe('earlier');
+    return { stage, earlier, heir, leaseId, data };
   }
 
-  it('is taken over from an early release, whose keeper held it as an ephemeral', async () => {
-    const { stage, leaseId, data } = await leftByEarlyRelease();
-    const heir = await platformOn(stage);
+  it('is taken over from an earlier release, whose keeper held it as an ephemeral', async () => {
+    const { stage, earlier, heir, leaseId, data } = await keptByEarlierRelease();
+    await stage.result(earlier.client.delete('/corral/registry/platforms/earlier'));
     await stage.ensemble.settle();
     expect(await keeperOf(stage, heir, leaseId)).toBe(heir.registry.membership.id);
     expect(await stage.result(heir.client.get(INSTANCE))).toMatchObject({ data, stat: { ephemeralOwner: 0n } });
   });
 
   it.each([1, 2])('is back after a takeover if that ephemeral goes before write %i of it', async (write) => {
-    const { stage, earlier, data } = await leftByEarlyRelease();
-    const { client, registry } = await stage.actor();
-    const multi = client.multi.bind(client);
+    const { stage, earlier, heir, data } = await keptByEarlierRelease();
+    const multi = heir.client.multi.bind(heir.client);
     let writes = 0;
-    jest.spyOn(client, 'multi').mockImplementation(async (...args) => {
+    jest.spyOn(heir.client, 'multi').mockImplementation(async (...args) => {
       if ((writes += 1) === write) await earlier.client.delete(INSTANCE);
       return multi(...args);
     });
-    await stage.result(new LeaseKeeper(client, registry, { timers: stage.ensemble.timers }).takenOver(spec));
-    expect(writes).toBeGreaterThanOrEqual(write);
-    expect(await stage.result(client.get(INSTANCE))).toMatchObject({ data, stat: { ephemeralOwner: 0n } });
+    const afterTakeover = async () => {
+      await earlier.client.delete('/corral/registry/platforms/earlier');
+      await heir.client.sync('/');
+      await heir.leases.takenOver(spec);
+      return heir.client.getOrUndefined(INSTANCE);
+    };
+    expect(await stage.result(afterTakeover())).toMatchObject({ data, stat: { ephemeralOwner: 0n } });
   });
 
-  it('is restored by a platform that starts after that ephemeral has gone', async () => {
-    const { stage, earlier, leaseId, data } = await leftByEarlyRelease();
-    kill(stage, earlier);
-    const asked = await platformOn(stage);
+  it.each(['was running', 'starts afterwards', 'has looked for it before'])(
+    'is restored by a platform that %s',
+    async (when) => {
+      const { stage, earlier, heir: running, leaseId, data } = await keptByEarlierRelease();
+      if (when === 'has looked for it before') await stage.result(running.leases.takenOver({ ...spec, id: 'other' }));
+      if (when === 'starts afterwards') kill(stage, running);
+      kill(stage, earlier);
+      const asked = when === 'starts afterwards' ? await platformOn(stage) : running;
+      await stage.result(asked.client.sync('/'));
 
-    const answers = await stage.result(Promise.all([asked.leases.takenOver(spec), asked.leases.takenOver(spec)]));
-    expect(await stage.result(asked.client.get(INSTANCE))).toMatchObject({ data, stat: { ephemeralOwner: 0n } });
-    expect(answers).toMatchObject([{ leaseId }, { leaseId }]);
-    await stage.ensemble.pass(2 * TTL_MS);
-    expect(await stage.result(asked.client.exists(INSTANCE))).toBeUndefined();
-    expect(await stage.result(asked.leases.takenOver(spec))).toBeUndefined();
-  });
+      const answers = await stage.result(Promise.all([asked.leases.takenOver(spec), asked.leases.takenOver(spec)]));
+      expect(await stage.result(asked.client.get(INSTANCE))).toMatchObject({ data, stat: { ephemeralOwner: 0n } });
+      expect(answers).toMatchObject([{ leaseId }, { leaseId }]);
+      await stage.ensemble.pass(2 * TTL_MS);
+      expect(await stage.result(asked.client.exists(INSTANCE))).toBeUndefined();
+      expect(await stage.result(asked.leases.takenOver(spec))).toBeUndefined();
+    },
+  );
 
-  it('is restored on request if it goes only after a search', async () => {
-    const { stage, earlier, leaseId } = await leftByEarlyRelease();
-    const asked = await platformOn(stage);
+  it('is restored on request if it goes only after a search, or while its keeper counts as alive', async () => {
+    const { stage, earlier, heir: asked, leaseId } = await keptByEarlierRelease();
     expect(await stage.result(asked.leases.takenOver({ ...spec, id: 'other' }))).toBeUndefined();
     await stage.result(earlier.client.delete(INSTANCE));
     expect(await stage.result(asked.leases.takenOver(spec))).toMatchObject({ leaseId });
+    expect(await keeperOf(stage, asked, leaseId)).toBe(asked.registry.membership.id);
   });
 
   it('is not searched for again, however many unknown instances are asked for', async () => {
-    const { stage } = await leftByEarlyRelease();
-    const heir = await platformOn(stage);
-    await stage.ensemble.pass(1000);
+    const { stage, heir } = await keptByEarlierRelease();
     const children = jest.spyOn(heir.client, 'children');
     for (const id of ['x', 'y', 'z']) await stage.result(heir.leases.takenOver({ ...spec, id }));
     expect(children).not.toHaveBeenCalledWith('/corral/registry/leases');

@@ -6,6 +6,7 @@ import { limits } from '../instance/limits.js';
 import { LeaseEndings } from './lease-endings.js';
 import type { LeaseOwners } from './lease-owners.js';
 import { type LeaseParts, LeaseRecords } from './lease-records.js';
+import { EarlierKeepers } from './legacy/earlier-keepers.js';
 import { ListedLeases } from './listed-leases.js';
 import { watchRecords } from './record-watch.js';
 import { WorkQueue } from './work-queue.js';
@@ -24,17 +25,21 @@ export class LeaseUpkeep {
   readonly presence: Presence;
   readonly records: LeaseRecords;
   readonly endings: LeaseEndings;
+  readonly earlierKeepers: EarlierKeepers;
   readonly work = new WorkQueue();
   readonly #parts: UpkeepParts;
-  readonly #stopWatching: () => void;
+  readonly #stops: (() => void)[];
   /** The repairs that are under way. */
   readonly #repairs = new Set<Promise<void>>();
+  #earlierPlatforms: readonly string[];
   #isLoaded = false;
   #isStopped = false;
 
   constructor(parts: UpkeepParts) {
     const { client, logger, registry, timers } = (this.#parts = parts);
     const { membership } = registry;
+    this.#earlierPlatforms = membership.earlier;
+    this.earlierKeepers = new EarlierKeepers(client, membership);
     this.listed = new ListedLeases(registry, logger, {
       onListed: ({ lease: { leaseId, ttlMs } }, isNew) => {
         if (isNew) this.presence.notice(leaseId, ttlMs);
@@ -62,9 +67,18 @@ export class LeaseUpkeep {
     const listener = {
       onChanged: (leaseId: string) => this.#recordWritten(leaseId),
       onDeleted: (leaseId: string) => this.#recordDeleted(leaseId),
-      onResync: () => this.presence.askAllAgain(),
+      onResync: (isAfterOutage: boolean) => {
+        // A platform of an earlier release may have stored renewals meanwhile, and answers no roll call about them.
+        if (isAfterOutage && membership.earlier.length > 0)
+          for (const leaseId of this.presence.timed()) this.presence.stored(leaseId);
+        this.presence.askAllAgain();
+        this.earlierKeepers.outdateAll();
+      },
     };
-    this.#stopWatching = watchRecords(client, registry.layout.leases, listener, parts);
+    this.#stops = [
+      membership.onChange(() => this.#platformsChanged()),
+      watchRecords(client, registry.layout.leases, listener, parts),
+    ];
     void listed.services.loaded.then(() => {
       this.#isLoaded = true;
       return presence.joined();
@@ -82,7 +96,7 @@ export class LeaseUpkeep {
 
   stop(): void {
     this.#isStopped = true;
-    this.#stopWatching();
+    for (const stop of this.#stops) stop();
     this.presence.stop();
     this.listed.services.close();
   }
@@ -97,9 +111,10 @@ export class LeaseUpkeep {
       if (isRevoking || search.fallsHere(lease.leaseId)) search.adopt(lease.leaseId, lease.ttlMs);
   }
 
-  /** Every write of a record counts as a renewal, because that is how a platform stores one for a lease that another has doubted. */
+  /** Every write of a record counts as a renewal, because platforms of earlier releases tell of a renewal in no other way. */
   #recordWritten(leaseId: string): void {
     this.presence.stored(leaseId);
+    this.earlierKeepers.outdate(leaseId);
     this.endings.lookForDrain(leaseId);
   }
 
@@ -110,6 +125,7 @@ export class LeaseUpkeep {
   #recordDeleted(leaseId: string): void {
     const instance = this.listed.get(leaseId);
     this.listed.ended(leaseId);
+    this.earlierKeepers.outdate(leaseId);
     if (instance === undefined) return this.presence.forget(leaseId);
     const verify = async (): Promise<void> => {
       const listed = await this.#parts.registry.caughtUp(instance.service, instance.id);
@@ -120,13 +136,22 @@ export class LeaseUpkeep {
     this.#track(verify());
   }
 
+  #platformsChanged(): void {
+    const { earlier, isCurrent } = this.#parts.registry.membership;
+    if (!isCurrent) return;
+    const hasOneLeft = this.#earlierPlatforms.some((id) => !earlier.includes(id));
+    this.#earlierPlatforms = earlier;
+    if (earlier.length === 0) this.earlierKeepers.outdateAll();
+    if (hasOneLeft) this.#track(this.#repairAll());
+  }
+
   #repair(leaseId: string): Promise<void> {
     return this.#runInBackground(leaseId, async () => {
       if ((await this.records.repair(leaseId)) === undefined) this.presence.forget(leaseId);
     });
   }
 
-  /** Finds the records whose instance is missing, or is an ephemeral of an early release. It lists all records, so it runs only at the start. */
+  /** Finds the records whose instance is missing, or is an ephemeral of an early release. It lists all records, so it runs rarely. */
   async #repairAll(): Promise<void> {
     const { client, registry } = this.#parts;
     const { services } = this.listed;

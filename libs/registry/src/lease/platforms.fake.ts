@@ -1,3 +1,4 @@
+import type { Client } from '@corral/client';
 import type { Actor, RegistryStage } from '../registry-stage.fake.js';
 import { LeaseKeeper, type LeaseKeeperOptions } from './lease-keeper.js';
 
@@ -21,4 +22,10 @@ export async function platformOn(
 export function kill({ ensemble }: RegistryStage, { client }: Actor): void {
   ensemble.cut(client);
   ensemble.expire(client);
+}
+
+/** Lists a client as a platform of release 0.2.0, under the id `earlier`. */
+export async function listAsEarlierPlatform(stage: RegistryStage, client: Client): Promise<void> {
+  await stage.result(client.create('/corral/registry/platforms/earlier', '{}', { mode: 'ephemeral' }));
+  await stage.ensemble.settle();
 }
