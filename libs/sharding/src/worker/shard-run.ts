@@ -142,7 +142,8 @@ export class ShardRun implements Holding {
     while (!signal.aborted) {
       const recovered = timers.setTimeout(() => {
         this.#backoff.reset();
-        onProblem(shard, undefined);
+        // A handler that ignores its signal lasts too, but has not recovered.
+        if (!this.#isOverdue) onProblem(shard, undefined);
       }, RETRY_LIMITS.maxMs);
       try {
         await this.#serve();
