@@ -139,6 +139,7 @@ const suites = [
       'platform/process',
       'production',
       'reference/reference',
+      'run/presets',
       'run/run',
       'security/core',
       'tls',
