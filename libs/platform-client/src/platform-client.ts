@@ -309,14 +309,14 @@ export class PlatformClient {
         return { result };
       } catch (error) {
         signal?.throwIfAborted();
-        if (error instanceof PlatformTooOldError) throw error;
         const cause = error as Error;
         const isCutOff =
           cause instanceof NotCurrentError || (cause instanceof PlatformProblemError && cause.kind === 'ensemble-away');
         if (isCutOff && this.#urls.length === 1) this.#transport.closeIdle();
         if (cause instanceof NotCurrentError) continue;
         if (cause instanceof NoAnswerError && this.#urls.length === 1) this.#reconnect();
-        if (!mayRepeat(cause, isIdempotent)) {
+        // A platform that is too old has rejected the request, and another may already be upgraded.
+        if (!(cause instanceof PlatformTooOldError) && !mayRepeat(cause, isIdempotent)) {
           throw cause instanceof PlatformProblemError ? cause : new UnknownOutcomeError(url, cause);
         }
         failures.push({ url, cause });
@@ -336,6 +336,8 @@ export class PlatformClient {
         (await this.#atCurrentPlatform(exchange, read, failures)) ??
         (await this.#atFirstOf(this.#urlsInOrder, exchange, read, failures));
       if (found !== undefined) return found.result;
+      const tooOld = failures.map(({ cause }) => cause).filter((cause) => cause instanceof PlatformTooOldError);
+      if (tooOld[0] !== undefined && tooOld.length === failures.length) throw tooOld[0];
       const problems = failures.map(({ cause }) => cause).filter((cause) => cause instanceof PlatformProblemError);
       if (problems[0] === undefined) throw new PlatformUnreachableError(failures);
       const pauseMs = Math.min(...problems.map(pauseAfter));

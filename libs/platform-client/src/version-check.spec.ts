@@ -25,7 +25,7 @@ const ends: (() => void)[] = [];
 afterEach(() => ends.splice(0).forEach((end) => end()));
 
 /** Serves one answer at `/openapi.json`, and another at every other path. */
-async function serve(answer: Answer, openApi: Answer) {
+async function serve(answer: Answer, openApi: Answer, laterUrls: string[] = []) {
   const served = { answer, openApi, documentCount: 0 };
   const server = createServer(({ url }, response) => {
     const isDocument = url === '/openapi.json';
@@ -35,7 +35,8 @@ async function serve(answer: Answer, openApi: Answer) {
     if (headers['content-type'] !== 'text/event-stream') response.end();
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const client = new PlatformClient({ urls: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`] });
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const client = new PlatformClient({ urls: [url, ...laterUrls] });
   ends.push(
     () => client.close(),
     () => server.close(),
@@ -49,17 +50,26 @@ async function serve(answer: Answer, openApi: Answer) {
       () => 'served',
       ({ name }: Error) => name,
     );
-  return { ask, served };
+  return { ask, served, url };
 }
 
 describe('a platform that is too old', () => {
   it.each([
     ['lacks a route', NO_ROUTE],
+    ['lacks a route, and is too old to give that reason', problem('not-found')],
     ['rejects an input', problem('invalid-input')],
     ['opens a stream', stream()],
   ])('is recognized when it %s', async (_name, answer) => {
     const { ask } = await serve(answer, document('0.3.0'));
     expect(await ask()).toBe('PlatformTooOldError');
+  });
+
+  it('is passed over for an upgraded one, and is no final answer while that one is down', async () => {
+    const upgraded = await serve(page(502), page(502));
+    const { ask } = await serve(stream(), document('0.3.0'), [upgraded.url]);
+    expect(await ask()).toBe('PlatformUnreachableError');
+    upgraded.served.answer = stream({ 'x-corral-version': '0.4.0' });
+    expect(await ask()).toBe('served');
   });
 
   it('is accepted after its upgrade', async () => {
@@ -79,7 +89,7 @@ describe('there is no alarm', () => {
     ],
     ['a stream that names the version', stream({ 'x-corral-version': '0.4.0' }), 'served'],
     ['a stream that applies a preference', stream({ 'preference-applied': 'corral-current' }), 'served'],
-    ['a missing item', problem('not-found'), 'PlatformProblemError'],
+    ['a conflict', problem('conflict'), 'PlatformProblemError'],
     ["a proxy's 404", page(404), 'PlatformUnreachableError'],
     ["a proxy's 502", page(502), 'PlatformUnreachableError'],
   ])('and no further request for %s', async (_name, answer, outcome) => {
@@ -92,8 +102,9 @@ describe('there is no alarm', () => {
     ['is missing, as below a wrong URL', NO_ROUTE],
     ["is a gateway's own", document('0.1.0', 'Shop')],
   ])('if the document %s', async (_name, openApi) => {
-    const { ask } = await serve(NO_ROUTE, openApi);
-    expect(await ask()).toBe('PlatformProblemError');
+    const { ask, served } = await serve(NO_ROUTE, openApi);
+    await ask();
+    expect([await ask(), served.documentCount]).toEqual(['PlatformProblemError', 1]);
   });
 
   it('for the previous release, whose document is read only once', async () => {

@@ -18,14 +18,12 @@ const VERSION_MIN = '0.4.0';
 const DOCUMENT_MS_MAX = 10_000;
 
 /** Whether a platform would give this answer to a request that only later releases know. */
-export const mayShowAge = ({ reason, type }: Schemas['Problem']): boolean =>
-  reason === 'no-route' ||
-  type === 'urn:corral:problem:invalid-input' ||
-  type === 'urn:corral:problem:method-not-allowed';
+export const mayShowAge = ({ type }: Schemas['Problem']): boolean =>
+  ['not-found', 'invalid-input', 'method-not-allowed'].some((kind) => type === `urn:corral:problem:${kind}`);
 
 export class VersionCheck {
   readonly #transport: Transport;
-  /** The URLs that have passed the check. A failure is not remembered, because an upgrade ends it. */
+  /** The URLs that have passed the check, or whose version cannot be read. A failure is not remembered, because an upgrade ends it. */
   readonly #passed = new Set<string>();
 
   constructor(transport: Transport) {
@@ -38,8 +36,8 @@ export class VersionCheck {
     if (headers['preference-applied'] !== undefined) this.#passed.add(url);
     if (this.#passed.has(url)) return;
     const version = headers['x-corral-version'] ?? (await this.#readVersion(url, signal).catch(() => undefined));
-    if (typeof version !== 'string') return;
-    if (version.localeCompare(VERSION_MIN, 'en', { numeric: true }) < 0)
+    signal?.throwIfAborted();
+    if (typeof version === 'string' && version.localeCompare(VERSION_MIN, 'en', { numeric: true }) < 0)
       throw new PlatformTooOldError(url, version, VERSION_MIN);
     this.#passed.add(url);
   }
