@@ -25,7 +25,7 @@ export interface LinkedMember {
 
 export interface LinkedMembers {
   readonly members: readonly LinkedMember[];
-  /** Why some members are missing. `unsupported` means that a server is Apache ZooKeeper, or of an earlier release. */
+  /** Why some members are missing. `unsupported` means that a server is Apache ZooKeeper. */
   readonly gap: 'unreachable' | 'unsupported' | undefined;
 }
 

@@ -14,7 +14,7 @@ export interface MemberRole {
   readonly id: number;
   /** The member's addresses for peers and for clients. */
   readonly hosts: readonly string[];
-  /** The machine that the member says it runs on. This is absent if it does not answer, and for Apache ZooKeeper and earlier releases. */
+  /** The machine that the member says it runs on. This is absent if it does not answer, and for Apache ZooKeeper. */
   readonly host?: LinkedMember['host'];
   readonly votes: boolean;
   /** This is set if the member has answered a survey. */

@@ -58,10 +58,7 @@ export interface GroupStatus {
   readonly maintenance?: Maintenance;
   /** Set once a candidate with a life cycle was promoted. */
   readonly replication?: ReplicationStatus;
-  /**
-   * Whether the group would survive the loss of its active. Only a platform of an earlier release omits the field, and the readiness is
-   * then unknown.
-   */
+  /** Whether the group would survive the loss of its active. */
   readonly readiness?: Readiness;
   /** Whether the ensemble is unreachable, so that this is the last known state. */
   readonly stale: boolean;

@@ -7,7 +7,7 @@ import { decodeStages, encodeStages } from '../layout/stored-stages.js';
 import type { RolloutSpec } from '../rollout/spec.js';
 import { checkPolicy, type NamespacePolicy, NO_POLICY } from './policy.js';
 
-/** A znode below the policy stands for `emergencyRequiresAdmin`, because 0.2.0 takes a policy with an unknown field for damaged. */
+/** A znode below the policy stands for `emergencyRequiresAdmin`, because a direct client of 0.2.0 takes a policy with an unknown field for damaged. */
 const EMERGENCY_MARK = 'emergency-requires-admin';
 /** `environmentKeys` has a znode of its own for the same reason. */
 const ENVIRONMENT_KEYS = 'environment-keys';

@@ -4,7 +4,7 @@ import type { PlatformDescription } from '@corral/presence/internal';
 import { objectIn } from '../instance/curator-json.js';
 import type { Layout } from '../layout.js';
 
-/** Platforms of earlier releases have no description. */
+/** A program that runs an early `LeaseKeeper` is listed too, and has no description. */
 export interface ListedPlatform extends Partial<PlatformDescription> {
   readonly id: string;
 }

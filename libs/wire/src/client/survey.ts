@@ -49,7 +49,7 @@ export interface SurveyResponse {
   readonly isLeader: boolean;
   /** The number of members, including observers. */
   readonly memberCount: number;
-  /** The member's machine. It is absent for a member of release 0.2.0, and for a client that may not read the list of members. */
+  /** The member's machine. It is absent for a client that may not read the list of members. */
   readonly host?: ReportedHost | undefined;
   /** The clients whose final answer was not delivered before. */
   readonly asked: readonly SurveyedSession[];

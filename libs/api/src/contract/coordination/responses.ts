@@ -46,7 +46,7 @@ export interface JobState {
   readonly lastRunMs: number;
   /** The time of the platform in Unix milliseconds, by which a replica can tell whose clock is wrong. */
   readonly serverTimeMs: number;
-  /** The last runs, the newest first. Platforms before 0.4.0 omit the field. */
+  /** The last runs, the newest first. */
   readonly runs?: readonly JobRun[];
 }
 

@@ -120,7 +120,7 @@ export function doubtsAtFormerAddresses(fleet: Fleet, host: string, addresses: r
 }
 
 /**
- * Apache ZooKeeper and earlier releases do not report their host. A host may have more addresses and names than Corral knows, so such a
+ * A member of Apache ZooKeeper does not report its host. A host may have more addresses and names than Corral knows, so such a
  * member is also doubtful under a foreign address or name, while the quorum depends on it because another member is down or evacuated.
  */
 function doubtfulMembers(

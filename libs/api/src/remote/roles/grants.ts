@@ -4,7 +4,6 @@ import { clockedSignal, DerivedGrant, type JobTurn, leadEachTerm, thenRelease } 
 import { HOLDINGS } from '../../contract/coordination/holdings.js';
 import { JOBS } from '../../contract/coordination/jobs.js';
 import type { JobState } from '../../contract/coordination/responses.js';
-import { isProblem, ProblemError } from '../../contract/problem.js';
 import { acquireHold, type Contender } from '../acquire-hold.js';
 import type { LeasedHold } from '../leased-hold.js';
 import { routesOf } from '../routes.js';
@@ -76,15 +75,8 @@ export async function acquire(
   contender: Contender,
   signal: AbortSignal,
 ): Promise<{ grant: Grant; leaseId: string }> {
-  try {
-    const hold = await acquireHold(context.connection, contender, signal);
-    return { grant: grantOf(context, hold), leaseId: hold.leaseId };
-  } catch (cause) {
-    if (!isProblem(cause, 'not-found')) throw cause;
-    throw new ProblemError('not-found', `the platform has no route for ${contender.name}; upgrade the platforms`, {
-      cause,
-    });
-  }
+  const hold = await acquireHold(context.connection, contender, signal);
+  return { grant: grantOf(context, hold), leaseId: hold.leaseId };
 }
 
 function grantOf(context: RoleContext, hold: LeasedHold): Grant {

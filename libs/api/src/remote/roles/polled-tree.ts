@@ -3,7 +3,6 @@ import type { GroupTree, GroupZnode, TreeListener } from '@corral/failover/inter
 import { Listeners } from '@corral/primitives';
 import { FAILOVER_CANDIDATES } from '../../contract/failover/candidates.js';
 import type { GroupZnodes } from '../../contract/failover/responses.js';
-import { isProblem, ProblemError } from '../../contract/problem.js';
 import { routesOf } from '../routes.js';
 import type { RoleContext } from './retries.js';
 
@@ -94,7 +93,7 @@ export class PolledTree implements GroupTree {
       } catch (error) {
         this.#refreshes.push(...refreshes);
         if (signal.aborted) continue;
-        if (!reachability.isOutage(error)) return this.fail(explainMissingRoute(error));
+        if (!reachability.isOutage(error)) return this.fail(error);
         this.isStale = true;
         this.#listeners.emit();
       } finally {
@@ -127,14 +126,4 @@ export class PolledTree implements GroupTree {
     for (const path of new Set([...before.keys(), ...this.#znodes.keys()]))
       this.#listeners.emit({ path, znode: this.get(path) });
   }
-}
-
-/**
- * Turns `not-found` into advice to upgrade. Only a platform that lacks the route gives that answer, because a missing group has an empty
- * list of znodes.
- */
-function explainMissingRoute(error: unknown): unknown {
-  if (!isProblem(error, 'not-found')) return error;
-  const detail = 'the platform has no routes for failover candidates; upgrade the platforms';
-  return new ProblemError('not-found', detail, { cause: error });
 }

@@ -10,7 +10,6 @@ import type { DeclarationResult, GroupOptions, ShardWorkerOptions } from '@corra
 import { HOLDINGS } from '../../contract/coordination/holdings.js';
 import { JOBS } from '../../contract/coordination/jobs.js';
 import { NAMES } from '../../contract/names/names.js';
-import { isProblem } from '../../contract/problem.js';
 import { OpenHandles } from '../../open-handles.js';
 import type { Connection } from '../connection.js';
 import type { Reachability } from '../reachability.js';
@@ -127,14 +126,9 @@ export class RemoteRoles {
 
   async storeRun(name: string, run: JobRun, { signal }: Call): Promise<void> {
     const { connection } = this.#context;
-    try {
-      await untilAnswered(connection, signal, () =>
-        routesOf(connection, JOBS).storeRun({ ...run, name }, { signal, timeoutMs: TTL_MS / 2 }),
-      );
-    } catch (error) {
-      // Platforms before 0.4.0 keep no history.
-      if (!isProblem(error, 'not-found')) throw error;
-    }
+    await untilAnswered(connection, signal, () =>
+      routesOf(connection, JOBS).storeRun({ ...run, name }, { signal, timeoutMs: TTL_MS / 2 }),
+    );
   }
 
   candidate(group: string, options: CandidateOptions): LeasedCandidate {
