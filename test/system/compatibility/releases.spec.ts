@@ -3,18 +3,15 @@
  * upgraded member by member. The servers of earlier ones are stopped, and today's start on their files.
  */
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
 import { copyFileSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
-import { Failover, FailoverGroup } from '@corral/failover';
 import { ConfigStore, publish, subscribe } from '@corral/live-config';
-import { Counter, Queue, StateMachine } from '@corral/recipes';
 import { Registry } from '@corral/registry';
-import { ShardGroup, ShardWorker } from '@corral/sharding';
+import { ShardGroup } from '@corral/sharding';
 import { LmdbTreeStore } from '@corral/storage';
 import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
 import { until } from '../../harness/until.js';
@@ -23,6 +20,7 @@ import { repositoryRoot } from '../../harness/repository.js';
 import { buildRelease, type BuiltRelease } from './build-release.js';
 import { clusterFilesSuite } from './cluster-files.suite.js';
 import { consulKeysSuite } from './consul-keys.suite.js';
+import { coordinationSuite } from './coordination.suite.js';
 import { failoverAgentsSuite } from './failover-agents.suite.js';
 import { fleetDataSuite } from './fleet-data.suite.js';
 import { platformDataSuite } from './platform-data.suite.js';
@@ -404,56 +402,7 @@ function ensembleSuite(release: Release): void {
     expect(JSON.parse(listed)).toMatchObject({ instances: [{ metadata: LARGEST_METADATA }] });
   });
 
-  it("leaves records of recipes that today's library continues", async () => {
-    expect(await new Counter(client, `/${NAME}/counter`).add(1)).toBe(8);
-    expect((await new Queue(client, `/${NAME}/queue`).take()).data.toString()).toBe('first');
-    const machine = new StateMachine(client, `/${NAME}/machine`, {
-      initial: 0,
-      transition: (sum, added: number) => sum + added,
-    });
-    expect(await machine.send(2)).toBe(7);
-  });
-
-  it("shares a failover group and a group of shards with today's library", async () => {
-    const stop = new AbortController();
-    const hold = async ({ signal }: { signal: AbortSignal }) => void (await once(signal, 'abort'));
-    const worker = new ShardWorker(client, NAME, { id: 'new' });
-    const running = Promise.allSettled([
-      new FailoverGroup(client, NAME, { id: 'new' }).run(hold, { signal: stop.signal }),
-      worker.serve(hold),
-    ]);
-    ends.push(
-      () => running,
-      () => stop.abort(),
-      () => worker.stop(),
-    );
-    await sees({ shards: 2 });
-    const failover = new Failover(client);
-    await until(
-      'the new candidate is listed',
-      () => failover.status(NAME),
-      ({ candidates }) => candidates.length === 2,
-    );
-    await failover.switchover(NAME, { to: 'new', askedBy: 'test' });
-    await sees({ isActive: false });
-    await failover.switchover(NAME, { to: 'old', askedBy: 'test' });
-    const steps: string[] = [];
-    const step = (name: string) => async () => steps.push(name);
-    const lifecycle = { promote: step('promote'), demote: step('demote'), follow: step('follow') };
-    const serving = new FailoverGroup(client, NAME, { id: 'stateful', lifecycle }).serve({ signal: stop.signal });
-    ends.push(() => (stop.abort(), serving));
-    await until(
-      'it follows the old candidate',
-      () => failover.status(NAME),
-      ({ candidates }) => candidates.some(({ replication }) => replication?.role === 'standby'),
-    );
-    await failover.switchover(NAME, { to: 'stateful' });
-    await sees({ isActive: false });
-    await failover.switchover(NAME, { to: 'old' });
-    expect(steps.join(' ')).toMatch(/follow .*promote demote/);
-    await new ShardGroup(client, NAME).drain('new');
-    await sees({ isActive: true, shards: 4 });
-  });
+  coordinationSuite({ name: NAME, connected: () => client, sees, ends });
 
   it("leaves a backup that today's command restores", async () => {
     const main = join(repositoryRoot(), 'apps/cli/bin/corral.js');

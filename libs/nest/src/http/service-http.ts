@@ -37,6 +37,7 @@ export class ServiceHttp implements OnModuleInit, OnApplicationShutdown {
   readonly #routes: ServiceRoutes | undefined;
   readonly #attached = new Map<AxiosLike, () => void>();
 
+  // eslint-disable-next-line max-params -- Nest injects these by position, and the first three are released.
   constructor(
     private readonly discovery: DiscoveryService,
     @Inject(Discovery) registry: Discovery,

@@ -150,7 +150,7 @@ export function safeguardsSuite(stage: InterfaceStage): void {
         return [
           (await scene.apply()).code,
           await scene.ports(),
-          (await scene.send('GET', 'applications/web/effective')).values.title,
+          (await scene.send('GET', 'applications/web/effective')).values.title as unknown,
         ];
       };
       await apply(2, 'first');
