@@ -109,7 +109,8 @@ describe('there is no alarm', () => {
 
   it('for the previous release, whose document is read only once', async () => {
     const { ask, served } = await serve(NO_ROUTE, document('0.4.0'));
-    expect([await ask(), await ask(), served.documentCount]).toEqual([
+    expect([...(await Promise.all([ask(), ask()])), await ask(), served.documentCount]).toEqual([
+      'PlatformProblemError',
       'PlatformProblemError',
       'PlatformProblemError',
       1,

@@ -25,6 +25,8 @@ export class VersionCheck {
   readonly #transport: Transport;
   /** The URLs that have passed the check, or whose version cannot be read. A failure is not remembered, because an upgrade ends it. */
   readonly #passed = new Set<string>();
+  /** Concurrent checks of one URL share the reading of its document. */
+  readonly #readings = new Map<string, Promise<unknown>>();
 
   constructor(transport: Transport) {
     this.#transport = transport;
@@ -35,11 +37,21 @@ export class VersionCheck {
     // Platforms apply preferences since 0.4.0.
     if (headers['preference-applied'] !== undefined) this.#passed.add(url);
     if (this.#passed.has(url)) return;
-    const version = headers['x-corral-version'] ?? (await this.#readVersion(url, signal).catch(() => undefined));
+    const version = headers['x-corral-version'] ?? (await this.#versionOf(url, signal));
     signal?.throwIfAborted();
     if (typeof version === 'string' && version.localeCompare(VERSION_MIN, 'en', { numeric: true }) < 0)
       throw new PlatformTooOldError(url, version, VERSION_MIN);
     this.#passed.add(url);
+  }
+
+  #versionOf(url: string, signal: AbortSignal | undefined): Promise<unknown> {
+    const reading =
+      this.#readings.get(url) ??
+      this.#readVersion(url, signal)
+        .catch(() => undefined)
+        .finally(() => this.#readings.delete(url));
+    this.#readings.set(url, reading);
+    return reading;
   }
 
   async #readVersion(url: string, signal: AbortSignal | undefined): Promise<unknown> {
