@@ -11,7 +11,6 @@ import type { Truth } from '../world/truth.js';
 import { type Circumstance, circumstancesOf, Violation } from '../world/violation.js';
 import { keyOf } from '../world/world.js';
 import { circumstancesOfProgram } from './circumstances.js';
-import { mayLackInFirstList } from './views.js';
 
 /** After a fault of the servers, every caller has caught up within this time. */
 const SERVER_RECOVERY_MS = 20_000;
@@ -135,23 +134,13 @@ function isExcusedByServers(
   faults: readonly Interval[],
 ): boolean {
   const { caller, process } = call;
+  if (process !== undefined) return false;
   // A change just before the fault may not have reached the caller either.
   const unheard = { fromMs: Math.min(...faults.map(({ fromMs }) => fromMs)) - DRAIN_MS, toMs: call.toMs };
-  if (process !== undefined) {
-    const wasKnown = (each: Process): boolean =>
-      keyOf(each) === keyOf(process) &&
-      (each.fitness.some((fit) => overlaps(fit, unheard)) || wasTroubled(each, unheard));
-    const isEvacuated = process.machine.downtimes.some((each) => overlaps(each, unheard));
-    return usable.some(wasKnown) && forgives(isEvacuated ? 'evacuation-in-outage' : 'stop-in-outage');
-  }
   const steady = usable.filter((each) => hasServedThroughout(each, unheard));
-  if (steady.length === 0) return forgives('start-in-outage');
-  if (caller.route === 'pool') return false;
+  if (steady.length === 0) return false;
   const hasNoPlatform = truth.platformFaults.every((own) => own.some((each) => isRecent(each, call)));
-  if (caller.route === 'DNS' && hasNoPlatform && forgives('dns-needs-platform')) return true;
-  return steady.every((each) =>
-    truth.platformFaults.some((_, platform) => mayLackInFirstList(truth, each, platform, call.fromMs - DRAIN_MS)),
-  );
+  return caller.route === 'DNS' && hasNoPlatform && forgives('dns-needs-platform');
 }
 
 /** Whether the instance was ready, reachable and in service for the whole time. */

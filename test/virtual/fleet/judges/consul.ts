@@ -5,14 +5,11 @@
  * Nothing excuses the loss of a running program's registration.
  */
 import type { ConsulService } from '../world/consul-service.js';
-import { excusing, forgives } from '../world/excuses.js';
+import { excusing } from '../world/excuses.js';
 import { type Interval, overlaps } from '../world/interval.js';
-import type { Truth } from '../world/truth.js';
 import { Violation } from '../world/violation.js';
 
 const NOTICE_MS = 40_000;
-/** Corral probes a new host within this time. */
-const FIRST_PROBE_MS = 2000;
 const DEREGISTER_MS = 100_000;
 
 export interface ConsulSighting {
@@ -21,12 +18,11 @@ export interface ConsulSighting {
   readonly passes: ReadonlyMap<string, boolean>;
 }
 
-export function checkConsulSighting(truth: Truth, services: readonly ConsulService[], sighting: ConsulSighting): void {
+export function checkConsulSighting(services: readonly ConsulService[], sighting: ConsulSighting): void {
   const { atMs, passes } = sighting;
   const last = (ms: number): Interval => ({ fromMs: atMs - ms, toMs: atMs });
   const isFreeOf = (periods: readonly Interval[], ms: number): boolean =>
     !periods.some((each) => overlaps(each, last(ms)));
-  const faults = [...truth.outages, ...truth.platformFaults.flat()];
   for (const { address, check, cuts, endedAtMs, registeredAtMs } of services) {
     const fail = (invariant: string, what: string): never => {
       throw new Violation(invariant, `the service at ${address} ${what}`);
@@ -34,22 +30,13 @@ export function checkConsulSighting(truth: Truth, services: readonly ConsulServi
     if (registeredAtMs > atMs - NOTICE_MS) continue;
     const isRunning = endedAtMs === Infinity;
     if (isRunning && !passes.has(address)) fail('StaysRegistered', 'is running, but is no longer registered');
-    if (!isFreeOf(faults, NOTICE_MS) && forgives('consul-after-fault')) continue;
     if (isRunning && isFreeOf(cuts, NOTICE_MS) && passes.get(address) !== true)
       fail('LiveInstance', 'is running and reachable, but does not pass');
     const isCutOff = cuts.some(({ fromMs, toMs }) => fromMs < atMs - NOTICE_MS && toMs > atMs);
-    const start = { fromMs: registeredAtMs, toMs: registeredAtMs + FIRST_PROBE_MS };
-    const mayBeUnknown =
-      check === 'none' && [...cuts, ...faults].some((each) => overlaps(each, start)) && forgives('consul-never-probed');
-    if (
-      passes.get(address) === true &&
-      ((isCutOff && !mayBeUnknown) || (check !== 'none' && endedAtMs < atMs - NOTICE_MS))
-    )
+    if (passes.get(address) === true && (isCutOff || (check !== 'none' && endedAtMs < atMs - NOTICE_MS)))
       fail('DeadInstance', 'cannot answer, but passes');
     const isDue =
-      endedAtMs < atMs - DEREGISTER_MS &&
-      isFreeOf(excusing('consul-after-fault', faults), DEREGISTER_MS) &&
-      isFreeOf(excusing('consul-unreachable', cuts), DEREGISTER_MS + NOTICE_MS);
+      endedAtMs < atMs - DEREGISTER_MS && isFreeOf(excusing('consul-unreachable', cuts), DEREGISTER_MS + NOTICE_MS);
     if (check !== 'none' && isDue && passes.has(address))
       fail('Deregistration', 'has long ended, but is still registered');
   }

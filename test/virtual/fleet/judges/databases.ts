@@ -3,7 +3,7 @@
  * limit may excuse a gap in commits, unless the status had said "ready".
  */
 import type { DatabaseEvent, DatabaseGroup, DatabaseServer } from '../world/database.js';
-import { forgives, graceMs } from '../world/excuses.js';
+import { forgives } from '../world/excuses.js';
 import { inSeconds } from '../world/interval.js';
 import { type Circumstance, Violation } from '../world/violation.js';
 import type { World } from '../world/world.js';
@@ -12,8 +12,6 @@ import type { World } from '../world/world.js';
 const SESSION_MS = 10_000;
 /** The longest pause that an application may see if nothing has failed, or only something that the primary does not need. */
 const PAUSE_MS = 4000;
-/** A primary that cannot acknowledge commits has stopped this long after the promotion of its successor. */
-const DEPOSED_MS = 500;
 /** A standby counts as a full member when it has replicated for this long. */
 const JOINING_MS = 5000;
 /** After everything has been repaired, the group is whole and ready again within this time. */
@@ -111,8 +109,7 @@ export class DatabaseJudge {
 
   /** Runs while the group is whole, but its status does not say "ready". */
   checkUnready(sinceMs: number): void {
-    const quarantineMs = 60_000 * (2 ** Math.max(0, this.#group.promotions.length - 4) - 1);
-    if (this.#world.nowMs <= sinceMs + RECOVERY_MS + graceMs('quarantine', quarantineMs)) return;
+    if (this.#world.nowMs <= sinceMs + RECOVERY_MS) return;
     throw new Violation('Recovery', 'the group is whole, but its status does not say "ready"');
   }
 
@@ -130,19 +127,6 @@ export class DatabaseJudge {
     }
   }
 
-  #checkDeposed(old: DatabaseServer, successor: DatabaseServer): void {
-    const [world, { timeline }] = [this.#world, old];
-    const violation = new Violation('OnePrimary', `${successor.id} was promoted while ${old.id} accepts writes`);
-    const canAcknowledge = this.#group.acknowledgingOf(old).length >= old.standbys.synchronousCount;
-    world.judge(() => {
-      if (canAcknowledge || !forgives('deposed-primary')) throw violation;
-    });
-    const checkStopped = (): void => {
-      if (old.state === 'primary' && old.timeline === timeline) throw violation;
-    };
-    world.spawn(world.sleep(DEPOSED_MS).then(() => world.judge(checkStopped)));
-  }
-
   #notePromotion(server: DatabaseServer): void {
     this.#promotionCount += 1;
     this.#world.count('promotions');
@@ -150,12 +134,15 @@ export class DatabaseJudge {
     // The operator has accepted the loss of writes. Two primaries must still not commit side by side.
     if (kinds.includes('failover is forced')) return void (this.#forced ??= server);
     const other = this.#group.servers.find((each) => each !== server && each.state === 'primary');
-    if (other !== undefined) this.#checkDeposed(other, server);
+    this.#world.judge(() => {
+      if (other !== undefined)
+        throw new Violation('OnePrimary', `${server.id} was promoted while ${other.id} accepts writes`);
+    });
     if (this.#settledAtMs !== undefined) this.#world.judge(() => this.#checkPromotion(server, kinds));
   }
 
   #checkPromotion(server: DatabaseServer, kinds: readonly DatabaseEvent['kind'][]): void {
-    const { commits, promotions, servers, synchronousCount } = this.#group;
+    const { commits, servers, synchronousCount } = this.#group;
     // An asynchronous group may lose writes in a failure, but not in planned work.
     const isPlanned = kinds.every((kind) => kind === 'switchover' || kind === 'agent restarts');
     const present = new Set(server.log);
@@ -173,11 +160,7 @@ export class DatabaseJudge {
     const isPlainFailover =
       kinds.every((kind) => kind === 'standby lags' || kind === 'primary dies') &&
       kinds.filter((kind) => kind === 'primary dies').length === 1;
-    if (
-      better !== undefined &&
-      isPlainFailover &&
-      !(better === promotions.at(-2)?.server && forgives('former-primary'))
-    ) {
+    if (better !== undefined && isPlainFailover) {
       throw new Violation('MostAdvanced', `${server.id} was promoted, although ${better.id} has more of the log`);
     }
     if (this.#isHarmless(kinds)) {
@@ -186,12 +169,10 @@ export class DatabaseJudge {
   }
 
   #isHarmless(kinds: readonly DatabaseEvent['kind'][]): boolean {
-    const { servers, synchronousCount } = this.#group;
+    const { synchronousCount } = this.#group;
     if (kinds.length === 1 && isOutage(kinds[0]!)) {
-      if (synchronousCount === 0) return !forgives('asynchronous-primary');
-      return kinds[0] === 'Corral is down' || servers.length - 2 >= synchronousCount || !forgives('no-spare-standby');
+      return synchronousCount > 0 || !forgives('asynchronous-primary');
     }
-    if (kinds.includes('agent is upgraded') && kinds.length > 1 && forgives('upgrade-hands-over')) return false;
     return kinds.every((kind) => HARMLESS.includes(kind));
   }
 
@@ -227,13 +208,9 @@ export class DatabaseJudge {
     if (another !== undefined)
       return forgives('two-database-faults') ? Infinity : Math.max(...events.map(({ kind }) => GAP_MS[kind]));
     const { kind } = event;
-    const { servers, synchronousCount } = this.#group;
-    if (kind === 'network splits' && forgives('database-split')) return Infinity;
+    const { synchronousCount } = this.#group;
     if (isOutage(kind) && synchronousCount === 0 && forgives('asynchronous-primary')) return Infinity;
-    const needsSpare = !['agent is upgraded', 'Corral is down', 'leader changes'].includes(kind);
-    return needsSpare && servers.length - 2 < synchronousCount && forgives('no-spare-standby')
-      ? Infinity
-      : GAP_MS[kind];
+    return GAP_MS[kind];
   }
 
   #recentEvents(): DatabaseEvent[] {

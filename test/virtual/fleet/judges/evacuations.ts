@@ -1,5 +1,5 @@
 /** An evacuation leaves Corral working, and is not refused when it is plainly safe. `calls.ts` judges what it does to callers. */
-import { excusing, forgives, graceMs } from '../world/excuses.js';
+import { excusing, forgives } from '../world/excuses.js';
 import { isOpen } from '../world/interval.js';
 import { type Drain, isSupervised, type Machine, type Process } from '../world/process.js';
 import { circumstancesOf, Violation } from '../world/violation.js';
@@ -27,7 +27,7 @@ export function checkRefusal({ machines, nowMs, plan, truth }: World, machine: M
       .flatMap(({ evacuations }) => evacuations)
       .filter((each) => each !== evacuation)
       .map(({ liftedAtMs }) => liftedAtMs),
-    ...truth.approvedStops.map(({ toMs }) => toMs + graceMs('approval-lingers', 60_000)),
+    ...truth.approvedStops.map(({ toMs }) => toMs),
   ].some((endMs) => endMs > sinceMs);
   // With faults, a database or a caller that needs one version, the refusal may be right, and the judge cannot tell.
   const isPlainFleet =
@@ -40,9 +40,7 @@ export function checkRefusal({ machines, nowMs, plan, truth }: World, machine: M
   });
   const isHere = settled.map((each) => each.machine === machine);
   if (hasOtherWork || !isPlainFleet || !isHere.includes(true) || !isHere.includes(false)) return;
-  const hasOtherNames = plan.members === 'by another name' || truth.processes.some((each) => each.hasOwnHostName);
   if (plan.callers.some(({ route }) => route === 'Envoy with TCP') && forgives('kept-connection')) return;
-  if (hasOtherNames && forgives('unmatched-host')) return;
   throw new Violation(
     'EvacuationGetsThrough',
     `${machine.name} was not evacuated, although other machines have healthy instances`,

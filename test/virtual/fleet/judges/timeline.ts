@@ -29,7 +29,7 @@ export function checkTimeline(truth: Truth, { atMs, database, views }: TimelineR
   }
   const isCalm = truth.outages.length === 0 && truth.platformFaults.flat().length === 0;
   for (const event of events) {
-    if (isTrue(truth, event, isCalm, database)) continue;
+    if (isTrue(truth, event, database)) continue;
     throw new Violation('TimelineIsTrue', `the timeline has ${event.kind}, "${event.text}", which did not happen`);
   }
   if (!isCalm && forgives('timeline-gap')) return;
@@ -39,7 +39,6 @@ export function checkTimeline(truth: Truth, { atMs, database, views }: TimelineR
   for (const process of truth.processes.filter((each) => each.registers && !isSupervised(each))) {
     const { leavingAtMs, life, registeredAtMs } = process;
     if (registeredAtMs + NOTICE_MS > atMs) continue;
-    if (registeredAtMs + NOTICE_MS > life.toMs && forgives('short-life')) continue;
     const has =
       (...kinds: string[]) =>
       (event: TimelineEvent) =>
@@ -65,12 +64,9 @@ const scopeIn = ({ subject }: TimelineEvent): string => subject.name.split('/')[
 const isAbout = (event: TimelineEvent, { incarnation, name }: Process): boolean =>
   event.process === name && (incarnation ?? event.incarnation) === event.incarnation;
 
-function isTrue(truth: Truth, event: TimelineEvent, isCalm: boolean, database: DatabaseGroup | undefined): boolean {
-  const mayBeAbout = (process: Process): boolean =>
-    isAbout(event, process) ||
-    (event.process === process.name && event.incarnation === undefined && forgives('short-life'));
+function isTrue(truth: Truth, event: TimelineEvent, database: DatabaseGroup | undefined): boolean {
   const any = (fits: (process: Process) => boolean): boolean =>
-    truth.processes.some((each) => mayBeAbout(each) && fits(each));
+    truth.processes.some((each) => isAbout(event, each) && fits(each));
   const release = truth.release(scopeIn(event), event.release ?? 0);
   switch (event.kind) {
     case 'instance.registered':
@@ -81,13 +77,10 @@ function isTrue(truth: Truth, event: TimelineEvent, isCalm: boolean, database: D
     case 'instance.lost':
       return any((each) => mayBeLost(truth, each));
     case 'check.failing':
-      return (
-        (!isCalm && forgives('false-failing-check')) ||
-        any(
-          // A process whose token was revoked runs on, but its reports are refused.
-          ({ cutOffs, habits, illnesses, life, revokedAtMs }) =>
-            habits.warmUpMs > 0 || illnesses.length + cutOffs.length > 0 || Math.min(life.toMs, revokedAtMs) < Infinity,
-        )
+      return any(
+        // A process whose token was revoked runs on, but its reports are refused.
+        ({ cutOffs, habits, illnesses, life, revokedAtMs }) =>
+          habits.warmUpMs > 0 || illnesses.length + cutOffs.length > 0 || Math.min(life.toMs, revokedAtMs) < Infinity,
       );
     case 'release.completed':
       return release?.outcome?.kind === 'completed';

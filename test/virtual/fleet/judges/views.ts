@@ -75,8 +75,7 @@ export function checkSighting(truth: Truth, sighting: Sighting): void {
   for (const process of own) {
     if (entries.some((entry) => entry.isServing && keyOf(entry) === keyOf(process))) continue;
     if (seenFor(mustServeFromMs(truth, process, sighting.toMs)) <= LATENCY_MS) continue;
-    if (view === 'Consul' && seenFor(firstVerdictAtMs(truth, process)) <= LATENCY_MS) continue;
-    if (platform !== undefined && mayLackInFirstList(truth, process, platform, sighting.fromMs)) continue;
+    if (view === 'Consul' && seenFor(firstVerdictAtMs(process)) <= LATENCY_MS) continue;
     const wasCutOffAtUndo = process.machine.evacuations.some(({ liftedAtMs }) =>
       process.cutOffs.some(({ fromMs, toMs }) => fromMs <= liftedAtMs && liftedAtMs <= toMs + RETURN_MS),
     );
@@ -105,20 +104,6 @@ export function checkSighting(truth: Truth, sighting: Sighting): void {
   }
 }
 
-/** The judge cannot tell which list of a platform is the first, so it allows the time of a recovery. */
-export function mayLackInFirstList(truth: Truth, process: Process, platform: number, atMs: number): boolean {
-  const long = truth.outages.filter((each) => each.of === 'members' && each.toMs - each.fromMs >= process.ttlMs / 2);
-  const hasJustStarted = long.some((outage) =>
-    truth.platformStartsAtMs[platform]!.some(
-      (startMs) =>
-        startMs > outage.fromMs &&
-        startMs < outage.toMs + RECOVERY_MS &&
-        atMs < Math.max(startMs, outage.toMs) + RECOVERY_MS,
-    ),
-  );
-  return isDirect(process) && hasJustStarted && forgives('first-list');
-}
-
 function isMeant(entry: Entry, process: Process): boolean {
   const { incarnation = entry.incarnation } = process;
   return keyOf(entry) === keyOf(process) && (entry.incarnation ?? incarnation) === incarnation;
@@ -142,11 +127,9 @@ function verdictAtMs(truth: Truth, process: Process, sinceMs: number, count: (ch
 }
 
 /** Consul counts a check without a result as critical. */
-function firstVerdictAtMs(truth: Truth, process: Process): number {
+function firstVerdictAtMs(process: Process): number {
   if (checkOf(process) === undefined || isSupervised(process)) return 0;
-  const readyAtMs = Math.max(process.registeredAtMs, process.fitness[0]?.fromMs ?? 0);
-  const crashes = truth.platformCrashesAtMs.map((fromMs) => ({ fromMs, toMs: noticedAtMs(truth, fromMs) }));
-  return lastOfChain(excusing('first-check-waits', [...takeoversOf(truth), ...crashes]), readyAtMs, LATENCY_MS);
+  return Math.max(process.registeredAtMs, process.fitness[0]?.fromMs ?? 0);
 }
 
 const drainsOf = (process: Process): Drain[] => [...process.drains, ...process.machine.evacuations];
@@ -213,17 +196,8 @@ function objectionToDead(truth: Truth, process: Process, seenFor: SeenFor): Obje
   const deadTogether = truth
     .instancesOf(application)
     .filter((each) => Math.abs(each.life.toMs - life.toMs) <= ttlMs + PRESERVATION_MS);
-  const waitsMs = truth.platformFaults
-    .flat()
-    .filter((each) => !isDirect(process) && overlaps(each, { fromMs: life.toMs, toMs: life.toMs + ttlMs }))
-    .map(({ fromMs, toMs }) => {
-      const untilMs = Math.min(toMs, noticedAtMs(truth, fromMs));
-      return Math.max(TAKEOVER_MS, seenFor(Math.max(fromMs, life.toMs)) - seenFor(untilMs));
-    });
-  // Half a time to live of that wait fits into the deadline.
-  const takeoverMs = graceMs('dead-with-platform', Math.max(0, ...waitsMs.map((waitMs) => waitMs - ttlMs / 2)));
   const preservedMs = deadTogether.length >= MANY ? graceMs('self-preservation', PRESERVATION_MS) : 0;
-  if (seenFor(sinceMs) <= 2 * ttlMs + takeoverMs + preservedMs) return undefined;
+  if (seenFor(sinceMs) <= 2 * ttlMs + preservedMs) return undefined;
   if (isDyingInSeries(truth, process, seenFor) && forgives('dead-in-series')) return undefined;
   const heir = truth.processes.findLast((each) => keyOf(each) === keyOf(process))!;
   return heir.application === application

@@ -68,7 +68,7 @@ class ConsulRun {
       if (passes === undefined) continue;
       world.count('sightings');
       const services = this.#started.map(({ service }) => service);
-      world.judge(() => checkConsulSighting(world.truth, services, { atMs: world.nowMs, passes }));
+      world.judge(() => checkConsulSighting(services, { atMs: world.nowMs, passes }));
     }
   }
 

@@ -13,7 +13,14 @@ import {
 } from '../../world/release.js';
 import type { Truth } from '../../world/truth.js';
 import { Violation } from '../../world/violation.js';
-import { isCalm, LATENCY_MS, mayBePresent, mustBePresent, mustBePresentThroughout, replacedAtMs } from './presence.js';
+import {
+  isConnected,
+  LATENCY_MS,
+  mayBePresent,
+  mustBePresent,
+  mustBePresentThroughout,
+  replacedAtMs,
+} from './presence.js';
 import { canSelectAmong, hasReceived, maySelect, mustSelect, sizeOf, standInsAmong } from './selection.js';
 
 /** The manual allows a seat to change hands this often. */
@@ -21,7 +28,7 @@ const HANDOVERS_MAX = 3;
 
 const hasBeenStable = ({ isStaged, outcome }: Release): boolean => !isStaged || outcome?.kind === 'completed';
 
-/** A process runs only what was stable, or what a stage may select it for. Without faults, it does not start on a withdrawn release. */
+/** A process runs only what was stable, or what a stage may select it for. Unless it is cut off, it does not start on a withdrawn release. */
 export function checkRun(truth: Truth, process: Process, run: Run): void {
   for (const scope of [DEFAULTS, process.application]) {
     const given = truth.releases
@@ -32,10 +39,7 @@ export function checkRun(truth: Truth, process: Process, run: Run): void {
       throw new Violation('Selection', `${describeProcess(process)} runs ${id}, but no stage may select it`);
     }
     const start = { fromMs: process.life.fromMs - LATENCY_MS, toMs: run.fromMs };
-    if (
-      given.every(({ withdrawnAtMs }) => withdrawnAtMs < start.fromMs) &&
-      isCalm(truth, 'withdrawn-at-start', start, process)
-    ) {
+    if (given.every(({ withdrawnAtMs }) => withdrawnAtMs < start.fromMs) && isConnected(process, start)) {
       const what = `${describeProcess(process)} runs ${describeRelease(given.at(-1)!)}, which was withdrawn before its start`;
       throw new Violation('Withdrawal', what);
     }
@@ -78,15 +82,14 @@ export function checkStageSize(truth: Truth, release: Release, application: stri
 export function checkSuccessor(truth: Truth, release: Release, process: Process, run: Run): void {
   // A process that restarts for a release, or that was disturbed, may have been selected long before it runs the release.
   const stage = { fromMs: release.stages.at(-1)!.fromMs, toMs: run.fromMs };
-  if (!run.isReload || isSupervised(process) || !isCalm(truth, 'second-victim', stage, process)) return;
+  if (!run.isReload || isSupervised(process) || !isConnected(process, stage)) return;
   if (hasReceived(process, release, run.fromMs - 1) || mustSelect(truth, release.stages.length - 1, process)) return;
   const victim = truth.subscribersOf(process.application).find((each) =>
     each.runs.some((earlier) => {
       const hasCrashed =
         earlier.crashedBy === release.content && earlier.toMs > stage.fromMs && earlier.toMs < run.fromMs - LATENCY_MS;
       const isKnown =
-        mustBePresent(truth, each, earlier.toMs) &&
-        isCalm(truth, 'second-victim', { ...earlier, toMs: earlier.toMs + LATENCY_MS }, each);
+        mustBePresent(truth, each, earlier.toMs) && isConnected(each, { ...earlier, toMs: earlier.toMs + LATENCY_MS });
       const hasLeft = each.leavingAtMs < Infinity && each.hasGivenUp !== true;
       const hasPassed =
         each.incarnation === undefined &&
@@ -178,13 +181,6 @@ export class VictimJudge {
   #checkCompleted(release: Release, process: Process, rollout: { fromMs: number; toMs: number }): void {
     const { truth } = this;
     if (!mustBePresentThroughout(truth, process, rollout)) return;
-    const canaries = truth
-      .subscribersOf(release.scope)
-      .filter((each) => hasReceived(each, release, rollout.toMs - LATENCY_MS));
-    const isDrained = ({ drains }: Process): boolean =>
-      drains.some(({ doneAtMs, liftAskedAtMs }) => doneAtMs <= rollout.fromMs && liftAskedAtMs >= rollout.toMs);
-    const wereDrained = canaries.length > 0 && canaries.every(isDrained);
-    if (release.content.flaw!.needsCalls === true && !wereDrained && forgives('idle-canary')) return;
     throw new Violation(
       'Victims',
       `${describeRelease(release)} has completed its rollout, and now harms ${describeProcess(process)}`,

@@ -3,7 +3,7 @@
  * time after its start, and its loss only after its time to live.
  */
 import type { KnownLimit } from '../../known-limits.js';
-import { excusing, forgives, graceMs } from '../../world/excuses.js';
+import { excusing, forgives } from '../../world/excuses.js';
 import { type Interval, merged, overlaps } from '../../world/interval.js';
 import { isDirect, isSupervised, type Process } from '../../world/process.js';
 import type { Truth } from '../../world/truth.js';
@@ -16,8 +16,6 @@ const RECOVERY_MS = 8000;
 const TOLERATED_MS = { direct: 6000, hosted: 28_000 };
 /** A process that has gone is lost after at most this time without faults. */
 const LOST_AFTER_MS = { direct: 13_000, hosted: 45_000 };
-/** A platform holds the poll of a vanished host to its end, and the time to live counts from then. */
-const POLL_MS = 20_000;
 /** The default of `corral run --min-healthy`. */
 const MIN_HEALTHY_MS = 1000;
 
@@ -35,6 +33,10 @@ export function disturbances(truth: Truth, limit: KnownLimit, process: Process):
   const outages = truth.outages.filter(({ of }) => of !== 'platforms' || !isDirect(process));
   return withRecovery([...excusing(limit, outages), ...process.cutOffs]);
 }
+
+/** Whether no fault has touched the link of this process. */
+export const isConnected = ({ cutOffs }: Process, interval: Interval): boolean =>
+  !withRecovery(cutOffs).some((each) => overlaps(each, interval));
 
 /** Whether no fault has touched the link of this process, or the servers. A fault of the servers counts only through `limit`. */
 export function isCalm(truth: Truth, limit: KnownLimit, interval: Interval, process?: Process): boolean {
@@ -104,8 +106,7 @@ export function mayBePresent(truth: Truth, process: Process, { fromMs, toMs }: I
   if (life.fromMs > toMs) return false;
   const hasLeft = leavingAtMs < Infinity && isCalm(truth, 'lost-goodbye', { fromMs: leavingAtMs, toMs }, process);
   if (hasLeft) return fromMs < life.toMs + LATENCY_MS;
-  const heldMs = process.transport === 'poll' && process.death === 'vanished' ? graceMs('vanished-poller', POLL_MS) : 0;
-  const silence = { fromMs: fromMs - heldMs - LOST_AFTER_MS[isDirect(process) ? 'direct' : 'hosted'], toMs };
+  const silence = { fromMs: fromMs - LOST_AFTER_MS[isDirect(process) ? 'direct' : 'hosted'], toMs };
   return life.toMs > silence.fromMs || !isCalm(truth, 'stale-report', silence, process);
 }
 

@@ -216,21 +216,7 @@ function mayStandForName(truth: Truth, process: Process, asked: Interval): boole
   const isReplaced = successors.some(
     (each) => each.name === process.name && mustBePresentThroughout(truth, each, asked),
   );
-  return (
-    (!isReplaced || (hasRestartedInTwoFaults(truth, process) && forgives('listed-twice'))) &&
-    mayBePresent(truth, process, asked)
-  );
-}
-
-/** Whether a predecessor's host was cut off, and a platform was failing, from that predecessor's end to the start of this process. */
-function hasRestartedInTwoFaults(truth: Truth, process: Process): boolean {
-  const predecessors = truth.processes.slice(0, truth.processes.indexOf(process));
-  return predecessors.some(
-    ({ cutOffs, life, name }) =>
-      name === process.name &&
-      cutOffs.some(({ fromMs, toMs }) => fromMs <= life.toMs && toMs > process.life.fromMs) &&
-      truth.platformFaults.flat().some(({ fromMs, toMs }) => fromMs < life.toMs && toMs > process.life.fromMs),
-  );
+  return !isReplaced && mayBePresent(truth, process, asked);
 }
 
 /** Whether the last report of the process that Corral can have received may name these releases. */

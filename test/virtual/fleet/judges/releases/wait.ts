@@ -1,7 +1,6 @@
 /** The exit code of `--wait` is true: with 0, 95 % of the subscribers run the release, and a good release gets 0. */
-import { forgives } from '../../world/excuses.js';
 import type { Interval } from '../../world/interval.js';
-import { describeProcess, isSupervised, type Process } from '../../world/process.js';
+import { describeProcess, type Process } from '../../world/process.js';
 import { type Content, describeRelease, holds } from '../../world/release.js';
 import type { Truth } from '../../world/truth.js';
 import { Violation } from '../../world/violation.js';
@@ -47,8 +46,7 @@ export function checkWait(truth: Truth, wait: Wait): void {
   }
   const standIns = truth.releases.filter((each) => each.scope === scope && each.number >= release.number);
   const hasDied = (each: Process): boolean =>
-    each.runs.some(({ crashedBy, toMs }) => crashedBy === content && toMs < wait.toMs - REPORT_MS) &&
-    (isSupervised(each) || !forgives('wait-misses-crash'));
+    each.runs.some(({ crashedBy, toMs }) => crashedBy === content && toMs < wait.toMs - REPORT_MS);
   const hasApplied = (each: Process): boolean =>
     each.runs.some(({ config, toMs }) => toMs > wait.fromMs && standIns.some((one) => holds(config, one, each)));
   const failures = witnesses.filter((each) => !hasApplied(each) || (hasDied(each) && standIns.length === 1));
