@@ -1,6 +1,6 @@
 /**
- * The suites of each tier, in the order in which `.ci/run` runs them, and what CI selects from them. `npm run test:all` ignores the selection.
- * CI selects the specs that guard stored data, access or exclusivity, and a real program for each of Corral's three uses.
+ * The suites of each tier, in the order of their lanes in `.ci/run`, and what CI selects from them. `npm run test:all` ignores the selection.
+ * CI selects the most important specs that guard stored data, access or exclusivity, and a real program for each of Corral's three uses.
  *
  * name       Also the name of the suite's folder, `test/<tier>/<name>`, and of its Jest project. `npm run suite -- NAME` runs it.
  *            The specs beside the code belong to `quick`, or to `slow` if they are named `*.slow.spec.ts`.
