@@ -404,6 +404,10 @@ function ensembleSuite(release: Release): void {
 
   coordinationSuite({ name: NAME, connected: () => client, sees, ends });
 
+  backupSuite(directory, ends);
+}
+
+function backupSuite(directory: string, ends: (() => unknown)[]): void {
   it("leaves a backup that today's command restores", async () => {
     const main = join(repositoryRoot(), 'apps/cli/bin/corral.js');
     const home = join(directory, 'restored');
