@@ -71,6 +71,8 @@ describe('a test cluster', () => {
   }
 
   it('gives the same run for the same seed, and another for another, without a real timer or socket', async () => {
+    // A process does not read again the contents that it has cached, so both compared runs must find them there.
+    await transcript(1);
     const first = await transcript(1);
     expect(first.filter((line) => line.startsWith('201 ')).length).toBeGreaterThan(15);
     const timers = [jest.spyOn(globalThis, 'setTimeout'), jest.spyOn(globalThis, 'setInterval')];

@@ -63,6 +63,7 @@ const shard = { shard: '7', role: 'online', epoch: 7, keys: shardKeys };
 const workerLease = { group: 'indexer', leaseId: 'l-1' };
 const workerFields = {
   incarnation: 'a1',
+  readiness: 'not-ready',
   host: 'web-7',
   zone: 'eu',
   weight: 1,
@@ -277,6 +278,7 @@ const texts: Samples['texts'] = {
   strategy: 'name',
   reason: 'text',
   incarnation: 'name',
+  readiness: 'name',
   host: 'text',
   group: 'name',
   to: 'name',
