@@ -200,7 +200,6 @@ const suites = [
     tier: 'ecosystem',
     timeoutS: 180,
     place: 'offline',
-    ciVariables: { CORRAL_MESH_POLICIES: 2 },
     ci: ['authorization'],
   },
   {
