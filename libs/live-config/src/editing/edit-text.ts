@@ -11,6 +11,7 @@ import { LiveConfigError } from '../errors.js';
 import { parseContent } from '../formats/parse.js';
 import { settleNames } from '../values/merge.js';
 import { checkTree, type ConfigTree, type ConfigValue, isTree } from '../values/tree.js';
+import type { EditedText } from './edited-text.js';
 import { findPath } from './key-path.js';
 import { withProperties } from './properties-edits.js';
 import { reprint } from './reprint.js';
@@ -26,11 +27,6 @@ const SINGLE_EDIT_CHARACTERS_MAX = 400_000;
 
 export type SettableFormat = Exclude<DocumentFormat, 'text'>;
 type NestedFormat = Exclude<SettableFormat, 'properties'>;
-
-export interface EditedText {
-  readonly content: string;
-  readonly tree: ConfigTree;
-}
 
 /**
  * Makes the edits in their order. A caller that has parsed the content passes its values as `tree`.

@@ -3,7 +3,7 @@ import { parseContent, parseTexts } from '../formats/parse.js';
 import { escapePropertyKey, escapePropertyValue, propertyLines } from '../formats/properties-lines.js';
 import { propertiesOf } from '../spring/properties-view.js';
 import { type ConfigTree, type ConfigValue, isTree } from '../values/tree.js';
-import type { EditedText } from './edit-text.js';
+import type { EditedText } from './edited-text.js';
 import { nameOfPath, valueAtPath } from './key-path.js';
 import { copyOf, editTree, type ValueEdit } from './tree-edits.js';
 

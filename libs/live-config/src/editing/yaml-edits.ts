@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ParsedNode, YAMLSeq } from 'yaml';
 import { yamlPackage } from '../formats/yaml-package.js';
 import type { ConfigValue } from '../values/tree.js';
-import type { EditedText } from './edit-text.js';
+import type { EditedText } from './edited-text.js';
 import { isList, type Step, valueAtPath } from './key-path.js';
 import { valueOfJson } from './tree-edits.js';
 import { type Collection, endOfLine, endOfValue, lineStartAt, nodesOf } from './yaml-nodes.js';

@@ -1,4 +1,4 @@
-import type { EditedText } from './edit-text.js';
+import type { EditedText } from './edited-text.js';
 
 /** A line at the left margin that begins no comment and no list item begins the next top-level key. */
 const NEXT_KEY = /\n(?![\s#]|-\s)/gu;
