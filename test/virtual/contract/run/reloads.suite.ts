@@ -146,6 +146,25 @@ export function reloadsSuite(stage: CliStage): void {
     expect([onDisk(), await states()]).toEqual(['one 0', ['1 applied']]);
   });
 
+  it('gives the cause of a failed reload, which Prometheus prints only after it has set its gauge', async () => {
+    let [isSuccessful, loadedAt] = [1, 1];
+    stage.pages.set(
+      'http://127.0.0.1:9090/metrics',
+      () =>
+        `prometheus_config_last_reload_successful ${isSuccessful}\n` +
+        `prometheus_config_last_reload_success_timestamp_seconds ${loadedAt}\n`,
+    );
+    stage.programs.set('prometheus', (server) => {
+      server.handlers.SIGHUP = () => {
+        isSuccessful = Number(!onDisk().includes('bad'));
+        loadedAt += isSuccessful;
+        if (isSuccessful === 0) server.clock.setTimeout(() => server.output.add('not a valid duration\n'), 100);
+      };
+    });
+    await start('ensemble', '--reload SIGHUP --confirm prometheus:http://127.0.0.1:9090 -- prometheus');
+    expect(await set('ensemble', 'state=bad --wait')).toEqual([1, expect.stringContaining('not a valid duration')]);
+  });
+
   it('delivers to a program that it cannot observe, and warns', async () => {
     const run = await start('ensemble', '--confirm nginx -- app');
     await app.allRun(await app.release({ state: 'two' }));

@@ -11,6 +11,8 @@ const POLL_MS_MIN = 10;
 const POLL_MS_MAX = 250;
 /** A reload without evidence is repeated after this delay, which doubles with each repetition. */
 const REPEAT_MS = 1000;
+/** A program may show that its reload has failed before it prints the cause, as Prometheus does. The cause gets this long to arrive. */
+const CAUSE_MS = 1000;
 
 export interface ReloadSteps extends ErrorSources {
   /** Puts the files in place. It is called once the program is ready for a reload. */
@@ -94,7 +96,10 @@ export class Reloader {
       if (evidence.kind === 'loaded') return;
       const { kind, reason } = evidence;
       const nowMs = host.clock.nowMs();
-      if (kind === 'failed') throw withOutput(`the reload failed (${reason})`, this.#program.output);
+      if (kind === 'failed') {
+        await pauseUnlessAborted(host.clock, CAUSE_MS, signal);
+        throw withOutput(`the reload failed (${reason})`, this.#program.output);
+      }
       if (nowMs - startedMs >= timing.startTimeoutMs) {
         throw withOutput(
           `the reload was not confirmed within ${timing.startTimeoutMs} ms (${reason})`,
