@@ -6,7 +6,7 @@ export { FORWARDED_SIGNALS, isKeyboardSignal } from './process/signals.js';
 export type { ProcessExit } from './process/supervised-process.js';
 export { systemProcesses } from './process/system-processes.js';
 export { RunFailedError } from './run/errors.js';
-export { httpGet, httpPost } from './run/http-requests.js';
+export { httpGet, httpPost, HttpStatusError } from './run/http-requests.js';
 export { programNameOf, RELOAD_SIGNALS } from './run/known-programs.js';
 export type * from './run/options.js';
 export { formatValues } from './run/output/formats.js';

@@ -126,7 +126,7 @@ export const providers: Provider[] = [
       if (source !== undefined)
         health.reportTo(source, {
           isFailedStatus: config?.isFailedStatus,
-          nowMs: () => connection.clock.nowMs(),
+          timers: connection.clock.background,
         });
       const service = new LiveConfigService(source, typed, startReads);
       guard.own({ close: () => service.close({ isFailure: true }) });

@@ -424,8 +424,13 @@ export interface components {
       readonly key: string;
       readonly round: number;
       readonly before?: components['schemas']['RequestCountsDto'];
+      readonly failedInRow?: number;
     };
-    readonly AbilitiesDto: { readonly countsRequests: boolean; readonly validates: boolean };
+    readonly AbilitiesDto: {
+      readonly countsRequests: boolean;
+      readonly countProblem?: string;
+      readonly validates: boolean;
+    };
     readonly PreflightAnswerDto: { readonly id: string; readonly error?: string };
     readonly AcknowledgementDto: {
       readonly revision: string;
@@ -1582,6 +1587,8 @@ export interface components {
           readonly before?: { readonly total: number; readonly failed: number; readonly refused?: number };
           readonly result: 'fail' | 'idle' | 'pass' | 'unknown';
           readonly isUncounted?: boolean;
+          readonly countProblem?: string;
+          readonly failedInRow?: number;
           readonly hadRequests?: boolean;
           readonly observedMs?: number;
           readonly refusing?: number;
@@ -1607,6 +1614,7 @@ export interface components {
       readonly stage: number;
       readonly reason: string;
       readonly evidence?: readonly string[];
+      readonly unproven?: readonly string[];
       readonly atMs: number;
     };
     readonly RolloutStage: {

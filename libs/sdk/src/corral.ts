@@ -124,7 +124,7 @@ export class Corral {
     if (source.current.release === 0 && !process.env['CORRAL_LOCAL'])
       log('warn', 'the application has no release yet', { scope });
     const { clock } = this.#ports.connection;
-    this.#state.reportTo(source, { isFailedStatus: options.isFailedStatus, nowMs: () => clock.nowMs() });
+    this.#state.reportTo(source, { isFailedStatus: options.isFailedStatus, timers: clock.background });
     return typed.follow(source);
   }
 

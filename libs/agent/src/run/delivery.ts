@@ -1,5 +1,6 @@
 import { pauseUnlessAborted } from '@corral/client/internal';
 import type { ApplyOutcome } from '@corral/live-config';
+import { throwIfWithdrawn } from '@corral/live-config/internal';
 import { Backoff } from '@corral/primitives';
 import { type Stagger, withLimit } from '@corral/sdk/internal';
 import { isDeepStrictEqual } from 'node:util';
@@ -169,7 +170,7 @@ export class Delivery implements ReleaseTarget {
     stopping.throwIfAborted();
     this.#hasBegun = true;
     try {
-      if (options.once || options.command !== undefined) await this.#startProcess(release, output);
+      if (options.once || options.command !== undefined) await this.#startProcess(release, output, superseded);
       else await this.#attach(release, output, superseded);
     } catch (error) {
       if (error !== superseded.reason) this.#failedStarts.set(release.revision, error);
@@ -179,7 +180,7 @@ export class Delivery implements ReleaseTarget {
     if (!stopping.aborted) void program.enter();
   }
 
-  async #startProcess(release: Release, output: Output): Promise<void> {
+  async #startProcess(release: Release, output: Output, superseded: AbortSignal): Promise<void> {
     const { options, outputs, program, stopping } = this.#parts;
     const restore = outputs.write(output);
     program.start(output.variables);
@@ -193,6 +194,7 @@ export class Delivery implements ReleaseTarget {
     }
     try {
       await program.confirm({ ...this.#trial('start'), whileFailing: () => this.#catchUp(release) }, stopping);
+      if (program.canFallBack) throwIfWithdrawn(superseded);
     } catch (error) {
       // A short command that has finished its work has not failed.
       if (program.hasFinished) return;
@@ -222,7 +224,7 @@ export class Delivery implements ReleaseTarget {
     const isUp = options.check === undefined ? outputs.exist() : (await program.failure(stopping)) === undefined;
     // The sidecar before this one may have ended between its write and its reload.
     const needsReload = options.confirm !== undefined || outputs.differ(first);
-    if (isUp) return needsReload ? this.#reload(first, stopping, true) : void outputs.write(first);
+    if (isUp) return needsReload ? this.#reload(first, stopping, superseded) : void outputs.write(first);
     if (options.check !== undefined) options.logger('info', 'waiting for the program to become healthy');
     let hasWritten = false;
     for (let output = first; ; output = await outputs.prepare(release, stopping).catch(() => output)) {
@@ -262,30 +264,36 @@ export class Delivery implements ReleaseTarget {
       const endTurn = await withLimit(options.host.clock, Infinity, signals, (over) => stagger.takeTurn(restart, over));
       try {
         output = await prepare();
-        await program.changing(() => this.#restart(output));
+        await program.changing(() => this.#restart(output, superseded));
       } finally {
         await endTurn();
       }
     } else if (outputs.differ(output)) {
-      await program.changing(() => this.#reload(output, signal, superseded !== undefined));
+      await program.changing(() => this.#reload(output, signal, superseded));
     }
     this.#current = { release, variables: output.variables };
     if (superseded !== undefined) rejectionRetry.reset();
     outputs.keepOnly(output, rejectionRetry.subjects);
   }
 
-  async #restart(output: Output): Promise<void> {
+  /** Each step can take long, so the restart checks after each that its release is still wanted. */
+  async #restart(output: Output, superseded?: AbortSignal): Promise<void> {
     const { options, outputs, program, stopping } = this.#parts;
     stopping.throwIfAborted();
     options.logger('info', 'restarting the process');
     await program.drain(stopping);
     // If a shutdown has begun, it takes over here, so that the running process gets its full drain time.
     stopping.throwIfAborted();
+    if (superseded?.aborted === true && program.exit === undefined) {
+      await program.enter();
+      superseded.throwIfAborted();
+    }
     await program.stop();
     let restore: (() => void) | undefined;
     try {
+      throwIfWithdrawn(superseded);
       restore = outputs.write(output);
-      await this.#startAgain(output.variables);
+      await this.#startAgain(output.variables, superseded);
     } catch (error) {
       await undo(error, async () => {
         await program.stop();
@@ -295,7 +303,7 @@ export class Delivery implements ReleaseTarget {
     }
   }
 
-  async #startAgain(variables: Variables): Promise<void> {
+  async #startAgain(variables: Variables, superseded?: AbortSignal): Promise<void> {
     const { program, stopping } = this.#parts;
     stopping.throwIfAborted();
     program.start(variables);
@@ -307,11 +315,13 @@ export class Delivery implements ReleaseTarget {
       if (variables === this.#current?.variables && !stopping.aborted) void program.enter();
       throw error;
     }
+    throwIfWithdrawn(superseded);
     await program.enter();
   }
 
-  async #reload(output: Output, signal: AbortSignal, isRelease: boolean): Promise<void> {
+  async #reload(output: Output, signal: AbortSignal, superseded: AbortSignal | undefined): Promise<void> {
     const { options, outputs, program } = this.#parts;
+    const isRelease = superseded !== undefined;
     signal.throwIfAborted();
     let restore: (() => void) | undefined;
     const reload = async (checksum: string | undefined, errors: ErrorSources, write?: () => void): Promise<void> => {
@@ -322,7 +332,10 @@ export class Delivery implements ReleaseTarget {
     };
     try {
       const errors = { errorPattern: options.errorPattern ?? ERROR_PATTERN, readLogs: outputs.followErrorLogs() };
-      await reload(output.checksum, errors, () => (restore = outputs.write(output)));
+      await reload(output.checksum, errors, () => {
+        throwIfWithdrawn(superseded);
+        restore = outputs.write(output);
+      });
     } catch (error) {
       if (restore === undefined) throw error;
       this.#outcome = 'delivered';

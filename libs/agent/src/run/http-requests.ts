@@ -3,6 +3,17 @@ import { withOutput } from '../process/output-tail.js';
 
 const BODY_LENGTH_MAX = 8_000_000;
 
+/** The server has answered with another status than 2xx. */
+export class HttpStatusError extends Error {
+  constructor(
+    message: string,
+    readonly statusCode: number,
+    readonly location?: string | undefined,
+  ) {
+    super(message);
+  }
+}
+
 /** Sends an empty POST. */
 export async function httpPost(url: string, signal: AbortSignal): Promise<void> {
   await send('POST', url, 'the reload request', signal);
@@ -24,8 +35,9 @@ async function send(method: string, url: string, subject: string, signal: AbortS
         if (body.length > BODY_LENGTH_MAX) sent.destroy(new Error(`the answer exceeds ${BODY_LENGTH_MAX} characters`));
       });
       response.on('error', fail).on('end', () => {
-        if (statusCode >= 200 && statusCode < 300) resolve(body);
-        else reject(withOutput(`${subject} was answered with status ${statusCode}`, body));
+        if (statusCode >= 200 && statusCode < 300) return resolve(body);
+        const { message } = withOutput(`${subject} was answered with status ${statusCode}`, body);
+        reject(new HttpStatusError(message, statusCode, response.headers.location));
       });
     });
     sent.on('error', fail).end();

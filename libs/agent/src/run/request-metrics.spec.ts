@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { countsIn } from './request-metrics.js';
+import { countsIn, openRequestsIn } from './request-metrics.js';
 
 const spec = { ignoredPaths: ['/ping'] };
 
@@ -11,7 +11,7 @@ it.each([
   ['rpc_server_duration_milliseconds_count{rpc_grpc_status_code="STATUS"}', '0 16 13'],
 ])('reads %s', (series, statuses) => {
   const page = statuses.split(' ').map((status, i) => `${series.replace('STATUS', status)} ${i + 1}.0e1`);
-  expect(countsIn(page.join('\n'), spec)).toEqual({ served: 10, refused: 20, failed: 30 });
+  expect(countsIn(page.join('\n'), spec)).toEqual({ served: 10, refused: 20, failed: 30, probes: 0 });
 });
 
 it('counts each request once, and no health checks', () => {
@@ -27,6 +27,14 @@ it('tells an idle program from one that does not count by status', () => {
   const declaration = '# TYPE http_requests_total counter\n';
   expect(countsIn(declaration, spec)?.served).toBe(0);
   expect(countsIn(`${declaration}http_requests_total{path="/"} 3`, spec)).toBeUndefined();
+});
+
+it('reads the open requests, with labels or without', () => {
+  const pages = [
+    'http_requests_inprogress 3.0',
+    'http_server_active_requests{a="} 9"} 1\nhttp_server_active_requests{} 2',
+  ];
+  expect([...pages, ''].map(openRequestsIn)).toEqual([3, 3, 0]);
 });
 
 it('reads a counter that is named', () => {

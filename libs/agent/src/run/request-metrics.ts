@@ -3,7 +3,10 @@ import type { RequestOutcome } from '@corral/live-config';
 import { outcomeOfStatus, statusOfGrpcCode } from '@corral/live-config/internal';
 import type { MetricsSpec } from './options.js';
 
-export type OutcomeCounts = Record<RequestOutcome, number>;
+export interface PageCounts extends Record<RequestOutcome, number> {
+  /** The requests that their labels show to be health checks or scrapes. They are in none of the other counts. */
+  probes: number;
+}
 
 /** The usual counters, for HTTP and for gRPC. A program may export several for the same requests, so the first of each list counts. */
 const USUAL_METRICS = [
@@ -16,6 +19,7 @@ const USUAL_METRICS = [
     'http_requests_total', // FastAPI's instrumentator, Go's promhttp
     'http_request_duration_seconds_count', // express-prom-bundle, fastify-metrics, prometheus-net
     'http_server_requests_total', // Rack
+    'flask_http_request_duration_seconds_count', // Unlike Flask's counter, it has the path.
     'flask_http_request_total',
     'django_http_responses_total_by_status_total',
     'starlette_requests_total',
@@ -23,6 +27,16 @@ const USUAL_METRICS = [
     'echo_requests_total',
   ],
   ['grpc_server_handled_total', 'grpc_server_call_duration_seconds_count', 'rpc_server_duration_milliseconds_count'],
+];
+/** The usual gauges of the requests that have begun and not ended. Micrometer's has had three names. */
+const OPEN_METRICS = [
+  'http_server_requests_active_seconds_active_count',
+  'http_server_requests_active_seconds_gcount',
+  'http_server_requests_active_seconds_count',
+  'http_server_active_requests', // OpenTelemetry
+  'http_requests_inprogress', // FastAPI's instrumentator
+  'http_requests_in_progress', // prometheus-net
+  'starlette_requests_in_progress',
 ];
 const STATUS_LABELS = [
   'status',
@@ -37,28 +51,37 @@ const STATUS_LABELS = [
 ];
 /** Health checks and scrapes are left out, because they would give a canary without users the traffic that it needs to pass. */
 const PROBES = /^(?:\/actuator(?:\/.*)?|\/(?:healthz?|livez|readyz|metrics)\/?|grpc\.health\.v1\.Health.*)$/u;
-const SAMPLE = /^([\w:]+)\s*\{(.*?)\}\s+([\d.eE+]+)(?:\s|$)/u;
-const LABEL = /(\w+)="((?:[^"\\]|\\.)*)"/gu;
+const SAMPLE = /^([\w:]+)\s*(?:\{((?:[^"}]|"(?:[^"\\]|\\.)*")*)\}\s*|\s)([\d.][\d.eE+-]*)(?:\s|$)/u;
+const LABEL = /(\w+)\s*=\s*"((?:[^"\\]|\\.)*)"/gu;
 
 /** Returns the totals of the page, or `undefined` if it has no counter of requests by their status. */
 export function countsIn(
   page: string,
   { ignoredPaths, metric, statusLabel }: Omit<MetricsSpec, 'url'>,
-): OutcomeCounts | undefined {
+): PageCounts | undefined {
   const lines = page.split('\n');
   const statusLabels = statusLabel === undefined ? STATUS_LABELS : [statusLabel];
   const families = metric === undefined ? USUAL_METRICS : [[metric, `${metric}_total`, `${metric}_count`]];
-  const counts = { served: 0, refused: 0, failed: 0 };
+  const counts = { served: 0, refused: 0, failed: 0, probes: 0 };
   let isFound = false;
   for (const names of families) {
-    const samples = names.map((name) => samplesOf(lines, name, statusLabels)).find(({ length }) => length > 0);
+    const samples = names
+      .map((name) => samplesOf(lines, name).flatMap((sample) => withStatus(sample, statusLabels)))
+      .find(({ length }) => length > 0);
     isFound ||= samples !== undefined || names.some((name) => isUnused(lines, name));
     for (const { count, labels, status } of samples ?? []) {
-      if (!labels.some((value) => PROBES.test(value) || ignoredPaths.includes(value)))
-        counts[outcomeOfStatus(status)] += count;
+      const isProbe = [...labels.values()].some((value) => PROBES.test(value) || ignoredPaths.includes(value));
+      counts[isProbe ? 'probes' : outcomeOfStatus(status)] += count;
     }
   }
   return isFound ? counts : undefined;
+}
+
+/** Returns how many requests have begun and not ended, or 0 if the page does not say. */
+export function openRequestsIn(page: string): number {
+  const lines = page.split('\n');
+  const samples = OPEN_METRICS.map((name) => samplesOf(lines, name)).find(({ length }) => length > 0) ?? [];
+  return samples.reduce((sum, { count }) => sum + count, 0);
 }
 
 /** A counter with labels has no samples before the first request, but most libraries declare it. */
@@ -74,23 +97,24 @@ const isTypeOf = (name: string, declaration: string): boolean =>
   name.endsWith('_count') !== declaration.trimEnd().endsWith(' counter');
 
 interface Sample {
-  readonly status: number;
   readonly count: number;
-  readonly labels: readonly string[];
+  readonly labels: ReadonlyMap<string, string>;
 }
 
-function samplesOf(lines: readonly string[], name: string, statusLabels: readonly string[]): Sample[] {
+function samplesOf(lines: readonly string[], name: string): Sample[] {
   return lines
     .filter((line) => line.startsWith(name))
     .flatMap((line) => {
       const [, found, text = '', value] = SAMPLE.exec(line) ?? [];
       const labels = new Map([...text.matchAll(LABEL)].map(([, key, each]) => [key!, each!]));
-      const status = statusLabels.map((key) => statusOf(labels.get(key) ?? '')).find((each) => each !== undefined);
       const count = Math.round(Number(value));
-      return found === name && status !== undefined && Number.isSafeInteger(count)
-        ? { status, count, labels: [...labels.values()] }
-        : [];
+      return found === name && Number.isSafeInteger(count) ? { count, labels } : [];
     });
+}
+
+function withStatus(sample: Sample, statusLabels: readonly string[]): (Sample & { readonly status: number })[] {
+  const status = statusLabels.map((key) => statusOf(sample.labels.get(key) ?? '')).find((each) => each !== undefined);
+  return status === undefined ? [] : [{ ...sample, status }];
 }
 
 /** Reads `503`, `5xx`, or a code of gRPC such as `14` or `Unavailable`. */

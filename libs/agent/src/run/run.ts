@@ -19,7 +19,7 @@ import { Program } from './program.js';
 import { Registrar } from './registrar.js';
 import { RejectionRetry } from './rejection-retry.js';
 import { deliverTo, type Release } from './release.js';
-import { scrapeRequests } from './request-scraper.js';
+import { RequestScraper } from './request-scraper.js';
 import { StalenessLog } from './staleness-log.js';
 
 const NO_RELEASE: Release = { revision: '0.0', values: {}, documents: {} };
@@ -47,9 +47,12 @@ export class Run {
   #isStarted = false;
   #isInterrupted = false;
   #isHealthy = false;
+  #checkCount = 0;
 
   constructor(options: RunOptions) {
-    this.#options = { ...options, check: withCompanions(options.check, options.companions ?? []) };
+    const { check, companions = [] } = options;
+    const counted: Probe | undefined = check && ((signal) => check(signal).then(() => void (this.#checkCount += 1)));
+    this.#options = { ...options, check: withCompanions(counted, companions) };
     this.#isServer = (options.check ?? options.instance) !== undefined;
     this.#incarnation = options.incarnation ?? this.#newIncarnation();
     this.#staleness = new StalenessLog(options.logger);
@@ -120,11 +123,8 @@ export class Run {
   #countRequests(): void {
     const [options, subscription] = [this.#options, this.#subscription];
     if (options.metrics === undefined || subscription === undefined) return;
-    void scrapeRequests(
-      options.metrics,
-      { options, subscription, isHealthy: () => this.#isHealthy },
-      this.#stopping.signal,
-    );
+    const parts = { options, subscription, isHealthy: () => this.#isHealthy, checkCount: () => this.#checkCount };
+    void new RequestScraper(options.metrics, parts).run(this.#stopping.signal);
   }
 
   #subscribe(

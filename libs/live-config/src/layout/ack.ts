@@ -9,6 +9,8 @@ const ERROR_LENGTH_MAX = 1000;
 /** What a subscriber can tell about a release. Subscribers up to 0.3.0 do not say. */
 export interface Abilities {
   readonly countsRequests: boolean;
+  /** Why a subscriber that should count its requests cannot do so. */
+  readonly countProblem?: string | undefined;
   /** This is false if the subscriber finds a bad value only by running it, so that its consent in a preflight means nothing. */
   readonly validates: boolean;
 }

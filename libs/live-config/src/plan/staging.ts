@@ -6,6 +6,7 @@ import { beginStage, seatStandIns, selectedOf } from '../rollout/seats.js';
 import { hasLabels } from '../rollout/select.js';
 import { REQUESTS, type StageSpec } from '../rollout/spec.js';
 import { type RolloutState, startRollout } from '../rollout/state.js';
+import { countProblemOf } from '../rollout/requests/survey.js';
 import { evidenceKindOf } from '../store/subscribers/rollout-evidence.js';
 import type { PlannedGroup } from './planned-group.js';
 import type { StagingPlan } from './types.js';
@@ -91,7 +92,9 @@ function planGroup(group: Group, states: readonly RolloutState[]): { group: Plan
   if (canary === undefined && hasSelected === true) warnings.push(`no stage gives ${key} a canary`);
   if (canary !== undefined && canaries.every((one) => members.get(one)!.duty !== 'serving'))
     warnings.push(`the canary ${canary.instanceId} is not serving: ${members.get(canary)!.reason}`);
-  if (canary !== undefined && evidence !== 'requests' && stages.some(({ gate }) => gate === REQUESTS))
+  const countProblem = countProblemOf(canaries);
+  if (countProblem !== undefined) warnings.push(`${key} does not count its requests: ${countProblem}`);
+  else if (canary !== undefined && evidence !== 'requests' && stages.some(({ gate }) => gate === REQUESTS))
     warnings.push(
       `${key} is not known to count its requests, which the gate ${REQUESTS} needs; give "corral run" --metrics, or use the gate auto`,
     );

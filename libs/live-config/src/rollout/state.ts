@@ -71,6 +71,8 @@ export interface RolloutOutcome {
   readonly reason: string;
   /** What the canaries of a completed rollout have shown, in one sentence for each group. */
   readonly evidence?: readonly string[] | undefined;
+  /** The groups of a completed rollout whose canaries have passed without proof that the release works. */
+  readonly unproven?: readonly string[] | undefined;
   readonly atMs: number;
 }
 

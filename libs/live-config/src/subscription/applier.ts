@@ -1,8 +1,15 @@
 import { errorText } from './subscriber-callbacks.js';
-import type { ConfigSnapshot, SubscriptionOptions } from './types.js';
+import type { ConfigSnapshot, ReleaseNumbers, SubscriptionOptions } from './types.js';
 
 export type Application =
   { readonly kind: 'applied' | 'superseded' } | { readonly kind: 'failed'; readonly error: string };
+
+class ReleaseWithdrawnError extends Error {}
+
+/** Throws the reason of `superseded` if the release was withdrawn. One that a newer release has only overtaken may still run. */
+export function throwIfWithdrawn(superseded: AbortSignal | undefined): void {
+  if (superseded?.reason instanceof ReleaseWithdrawnError) superseded.throwIfAborted();
+}
 
 /** Calls the option `apply`. */
 export class Applier {
@@ -26,8 +33,11 @@ export class Applier {
   }
 
   /** Tells the change in progress that another release is wanted. */
-  supersede(): void {
-    this.#superseded.abort();
+  supersede(applying: ReleaseNumbers | undefined, wanted: ReleaseNumbers): void {
+    const goesBack =
+      applying !== undefined &&
+      (wanted.release < applying.release || wanted.defaultsRelease < applying.defaultsRelease);
+    this.#superseded.abort(goesBack ? new ReleaseWithdrawnError('the release was withdrawn') : undefined);
   }
 
   isUnconfirmed(snapshot: ConfigSnapshot): boolean {

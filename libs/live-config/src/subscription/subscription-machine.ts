@@ -2,6 +2,7 @@ import { pauseUnlessAborted } from '@corral/client/internal';
 import { Backoff } from '@corral/primitives';
 import { LocalCopy } from '@corral/recipes/internal';
 import { isDeepStrictEqual } from 'node:util';
+import { cutError } from '../layout/ack.js';
 import { RequestCounter } from '../rollout/requests/request-counter.js';
 import { Applier } from './applier.js';
 import { effectiveSnapshot } from './effective-snapshot.js';
@@ -90,6 +91,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   #hasConfirmed = false;
   #isHealthy: boolean;
   #countsRequests = false;
+  #countProblem: string | undefined;
   /** Whether the process has been healthy at some time. Until then, nothing says that it can start on its release. */
   #hasStarted: boolean;
   #cancelSaveRetry: (() => void) | undefined;
@@ -163,7 +165,11 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       isHarmed: rejected !== undefined && this.#harmfulRelease !== undefined && isSame(rejected, this.#harmfulRelease),
       isDeferring: this.#deferred !== undefined,
       isHealthy: this.#isHealthy,
-      abilities: { countsRequests: this.#countsRequests, validates: this.#settings.validates !== false },
+      abilities: {
+        countsRequests: this.#countsRequests && this.#countProblem === undefined,
+        countProblem: this.#countProblem,
+        validates: this.#settings.validates !== false,
+      },
       isStarting: !this.#hasStarted && this.#replaced === undefined,
       hasJudged: this.#judged !== undefined,
     };
@@ -244,6 +250,16 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.requests.count(outcome === 'refused' || outcome === 'served' ? outcome : outcome ? 'failed' : 'served', count);
     if (this.#countsRequests) return;
     this.#countsRequests = true;
+    this.#reportAbilities();
+  }
+
+  setCountProblem(problem: string | undefined): void {
+    const before = this.#countProblem;
+    this.#countProblem = problem && cutError(problem);
+    if (this.#countProblem !== before) this.#reportAbilities();
+  }
+
+  #reportAbilities(): void {
     if (this.#applied !== undefined && this.#judged !== undefined && !this.closed.aborted) this.source.report();
   }
 
@@ -278,7 +294,8 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     const { wanted } = source;
     if (this.#unsaved !== undefined) void this.#save();
     if (wanted === undefined || this.#isJudged(wanted)) return;
-    if (!source.isSame(this.#judging, wanted)) this.#applier?.supersede();
+    if (!source.isSame(this.#judging, wanted))
+      this.#applier?.supersede(this.#judging && source.numbersOf(this.#judging), source.numbersOf(wanted));
     this.#schedule.want();
   }
 

@@ -10,7 +10,11 @@ it('counts the error of a resolver that Nest calls as GraphQL does, although the
   const app = await NestFactory.createApplicationContext({ module: class Empty {} }, { logger: false });
   const [server, outcomes] = [new EventEmitter(), [] as unknown[]];
   observeThrownErrors();
-  countRequests(server as Server, { countRequest: (each, count) => count ?? outcomes.push(each) }, { nowMs: () => 0 });
+  countRequests(
+    server as Server,
+    { countRequest: (each, count) => count ?? outcomes.push(each) },
+    { timers: { setTimeout: () => undefined } },
+  );
   const resolver = { price: () => Promise.reject(new UnauthorizedException()) };
   const resolve = app
     .get(ExternalContextCreator)

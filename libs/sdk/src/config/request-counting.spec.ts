@@ -5,11 +5,11 @@ import { countRequests, noteThrownError } from './request-counting.js';
 
 function start() {
   const server = new EventEmitter();
-  const state = { nowMs: 0, outcomes: [] as unknown[] };
+  const state = { timers: [] as (() => void)[], outcomes: [] as unknown[] };
   countRequests(
     server as Server,
     { countRequest: (each, count) => count ?? state.outcomes.push(each) },
-    { nowMs: () => state.nowMs },
+    { timers: { setTimeout: (run) => state.timers.push(run) } },
   );
   const request = (fields: object, headers = {}) => {
     const response = Object.assign(new EventEmitter(), { statusCode: 200, req: { headers } }, fields);
@@ -37,15 +37,15 @@ it.each([
   expect(state.outcomes).toEqual([outcome]);
 });
 
-it('counts a request that hangs as failed while it is still open, and only once', () => {
+it('counts a request that hangs as failed while it is still open, only once, and without another request', () => {
   const { request, state } = start();
   const [hanging, download] = [request({ headersSent: false }), request({ headersSent: true })];
-  for (const nowMs of [5000, 10_000]) {
-    expect(state.outcomes).toEqual([]);
-    state.nowMs = nowMs;
-    request({}, { 'user-agent': 'kube-probe/1.34' });
+  request({ headersSent: false }, { 'user-agent': 'kube-probe/1.34' });
+  for (const outcomes of [[], ['failed'], ['failed']]) {
+    state.timers.shift()!();
+    expect(state.outcomes).toEqual(outcomes);
   }
-  expect(state.outcomes).toEqual(['failed']);
+  expect(state.timers).toEqual([]);
   hanging.emit('close');
   Object.assign(download, { writableEnded: true }).emit('close');
   expect(state.outcomes).toEqual(['failed', 'served']);

@@ -1,4 +1,5 @@
 import type { Server, ServerResponse } from 'node:http';
+import type { Timers } from '@corral/client';
 import type { ConfigSubscription } from '@corral/live-config';
 import { outcomeOfStatus, statusOfError } from '@corral/live-config/internal';
 import { CHECK_USER_AGENT } from '@corral/registry/internal';
@@ -17,8 +18,8 @@ const ANSWER_PERIOD_MS = 5000;
 export interface CountingOptions {
   /** Tells whether an HTTP status counts as a failure. Default: 500 and above. */
   readonly isFailedStatus?: ((status: number) => boolean) | undefined;
-  /** Reads a monotonic clock. */
-  readonly nowMs: () => number;
+  /** These timers must not keep the process alive. */
+  readonly timers: Pick<Timers, 'setTimeout'>;
 }
 
 const thrownStatuses = new WeakMap<object, number>();
@@ -39,27 +40,33 @@ const isCutShort = (response: ServerResponse): boolean =>
 export function countRequests(
   server: Server,
   subscription: Pick<ConfigSubscription, 'countRequest'>,
-  { isFailedStatus, nowMs }: CountingOptions,
+  { isFailedStatus, timers }: CountingOptions,
 ): void {
   subscription.countRequest('served', 0);
   const requests = OpenRequests.of(server);
-  // The first request after a period ends that period, so no request needs a timer.
+  // One timer serves all requests, and runs only while some may be waiting for their answer.
   let period = 0;
-  let periodEndMs = -Infinity;
+  let isTiming = false;
+  function timePeriod(): void {
+    isTiming = true;
+    timers.setTimeout(endPeriod, ANSWER_PERIOD_MS);
+  }
   function endPeriod(): void {
-    for (const open of requests.all) {
-      if (open.period === undefined || open.period === period || open.response.headersSent) continue;
+    const waiting = requests.all.filter((open) => open.period !== undefined && !open.response.headersSent);
+    for (const open of waiting.filter((each) => each.period !== period)) {
       open.period = undefined;
       subscription.countRequest('failed');
     }
     period += 1;
-    periodEndMs = nowMs() + ANSWER_PERIOD_MS;
+    isTiming = false;
+    if (waiting.length > 0) timePeriod();
   }
   requests.observe({
     began: (open) => {
-      if (nowMs() >= periodEndMs) endPeriod();
       const agent = open.request.headers['user-agent'] ?? '';
-      if (agent !== CHECK_USER_AGENT && !CHECKERS.test(agent)) open.period = period;
+      if (agent === CHECK_USER_AGENT || CHECKERS.test(agent)) return;
+      open.period = period;
+      if (!isTiming) timePeriod();
     },
     ended: ({ period: begunIn, request, response }) => {
       if (begunIn === undefined) return;

@@ -22,6 +22,8 @@ export class FakeProcess implements StartedProcess {
   peers: readonly string[] | undefined;
   /** What the traffic of those connections shows. It is absent on a machine without `ss`. */
   traffic: { readonly calls?: number; readonly isOnlyPolled?: boolean } | undefined;
+  /** How many health checks the process has passed. */
+  checkCount = 0;
   exit: ProcessExit | undefined;
   endedAtMs: number | undefined;
   #resolve!: (exit: ProcessExit) => void;

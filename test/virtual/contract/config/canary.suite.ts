@@ -37,8 +37,13 @@ describe('the strategy canary', () => {
   }
 
   it.each<[string, Traffic, string, object?]>([
-    ['is busy', () => ({ served: 8, refused: 2 }), 'failed 0.0 % and refused 20.0 % of', {}],
-    ['is idle', () => ({ served: 0 }), 'cart has no traffic', {}],
+    [
+      'is busy',
+      () => ({ served: 8, refused: 2 }),
+      'stayed healthy; the canaries of cart failed 0.0 % and refused 20.0 % of',
+      {},
+    ],
+    ['is idle', () => ({ served: 0 }), 'is unproven: it passed on its health alone; cart has no traffic', {}],
     ['has a standby as its canary', (isOn) => ({ served: isOn ? 0 : 10 }), 'reported no requests', {}],
     ['cannot count', () => ({}), 'cart does not count its requests', {}],
     ['has few requests', (_isOn, second) => ({ served: Number(second % 20 === 0) }), 'failed 0.0 % of', {}],
@@ -53,7 +58,12 @@ describe('the strategy canary', () => {
     ['fails requests', (isOn) => (isOn ? { failed: 2, served: 8 } : { served: 10 })],
     ['refuses requests', refusing],
     ['is hidden by an outage at first', (isOn, second) => (isOn || second < 90 ? { failed: 10 } : { served: 10 })],
-    ['makes requests hang', (isOn) => ({ served: isOn ? 0 : 10 })],
+    [
+      'fails three requests in its warm-up, and then gets none',
+      (isOn, second) => (isOn ? { failed: Number(second >= 3 && second < 6) } : { served: 1 }),
+    ],
+    ['refuses a request a minute', (isOn, second) => ({ [isOn ? 'refused' : 'served']: Number(second % 60 === 20) })],
+    ['fails a request a minute', (isOn, second) => ({ [isOn ? 'failed' : 'served']: Number(second % 60 === 20) })],
     [
       'fails the few requests that there are',
       (isOn, second) => (isOn ? { failed: Number(second % 30 === 0) } : { served: Number(second % 30 === 15) }),
@@ -61,6 +71,16 @@ describe('the strategy canary', () => {
   ])('keeps a release that %s on one canary', async (_what, traffic) => {
     for (const { handle } of replicas) handle.countRequest('served', 40);
     expect(await release(traffic)).toMatchObject({ reached: 1, reason: expect.stringContaining('gate auto failed') });
+  });
+
+  it.each<[string, Traffic]>([
+    ['callers keep their connections to the others', (isOn) => ({ served: isOn ? 0 : 10 })],
+    ['it fails only during its warm-up', (isOn, second) => (isOn && second < 6 ? { failed: 5 } : { served: 1 })],
+  ])('completes for a canary that had traffic if %s, and calls that unproven', async (_what, traffic) => {
+    for (const { handle } of replicas) handle.countRequest('served', 40);
+    const startMs = two.stage.clock.nowMs();
+    expect(await release(traffic)).toMatchObject({ outcome: 'completed', unproven: ['cart'] });
+    expect(two.stage.clock.nowMs() - startMs).toBeLessThan(80_000);
   });
 
   it('stops a single replica that fails every request within a minute', async () => {

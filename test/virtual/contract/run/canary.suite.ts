@@ -51,6 +51,28 @@ export function canarySuite(stage: CliStage): void {
       expect([await stage.result(job.exited), job.processes.length]).toEqual([7, 1]);
     });
 
+    it.each([
+      ['drains', 2000, ['one']],
+      ['stops', 7000, ['one', 'one']],
+      ['starts', 10_000, ['one', 'two', 'one']],
+    ])('gives no calls to a release that is aborted while the canary %s', async (_step, afterMs, started) => {
+      const [replicas, canary] = await startTwo(via);
+      const first = canary.process;
+      first.handlers.SIGTERM = () => void first.clock.setTimeout(() => first.exitWith(0), 4000);
+      await replicas.release({ state: 'two' }, { rollout });
+      await stage.until('it drains', () => canary.stderr.includes('restarting the process'));
+      await stage.pass(afterMs);
+      await stage.result(replicas.store.abort(replicas.scope, 'second thoughts'));
+      const registry = new Registry(stage.client);
+      const served: unknown[] = [];
+      for (let i = 0; i < 60; i += 1) {
+        await stage.pass(250);
+        const instances = await stage.result(registry.instances(replicas.name));
+        if (instances.some(({ id, status }) => id === 'r0' && status === 'UP')) served.push(replicas.states[0]);
+      }
+      expect([new Set(served), canary.processes.map(({ env }) => env['STATE'])]).toEqual([new Set(['one']), started]);
+    });
+
     it('soaks from zero after one failed check', async () => {
       const [replicas, canary] = await startSoaking(via);
       await stage.pass(SOAK_MS - 5000);

@@ -1,5 +1,7 @@
+import { HttpStatusError } from '@corral/agent/internal';
 import { expect, it } from '@jest/globals';
 import type { CliStage } from '../cli/cli-stage.js';
+import type { FakeProcess } from '../cli/fake-process.js';
 import { Replicas } from './replicas.js';
 
 export function metricsSuite(stage: CliStage): void {
@@ -23,6 +25,56 @@ export function metricsSuite(stage: CliStage): void {
     await stage.becomes(async () => (await app.store.status(app.scope)).lastRollout !== undefined, true, 100_000);
     const { lastRollout, release } = await stage.result(app.store.status(app.scope));
     expect([release, JSON.stringify(lastRollout)]).toEqual([inForce, expect.stringMatching(words)]);
+  });
+
+  /** Starts two replicas whose page is `page`, releases a value with `--canary`, and resolves with how that has ended. */
+  async function releaseTo(page: (replica: FakeProcess, path: string) => string, flags = '') {
+    const app = new Replicas(stage);
+    for (const i of [0, 1])
+      for (const path of ['/metrics', '/metrics/'])
+        stage.pages.set(`http://127.0.0.1:${10_000 + i}${path}`, () => page(app.commands[i]!.process, path));
+    await app.start('platform', 2, { flags: `--metrics /metrics ${flags}` });
+    await stage.pass(20_000);
+    const changes = [{ name: 'main', format: 'yaml', content: 'state: two' } as const];
+    const { warnings } = await stage.result(app.store.planRelease({ scope: app.scope, changes, strategy: 'canary' }));
+    await app.release({ state: 'two' }, { strategy: 'canary' });
+    const ended = await stage.until('it ends', async () => (await app.store.status(app.scope)).lastRollout, 400_000);
+    return { ...ended, warnings, log: app.commands[0]!.stderr };
+  }
+  const ageS = ({ startedAtMs }: FakeProcess): number => Math.floor((stage.nowMs - startedAtMs) / 1000);
+
+  it('comes from a page behind a redirect', async () => {
+    const ended = await releaseTo((replica, path) => {
+      if (path === '/metrics') throw new HttpStatusError('redirected', 307, '/metrics/');
+      return `http_requests_total{code="${replica.env['STATE'] === 'two' ? 500 : 200}"} ${10 * ageS(replica)}\n`;
+    });
+    expect(ended).toMatchObject({ outcome: 'rolled-back', reason: expect.stringContaining('failed 100.0 %') });
+  });
+
+  it("is missing if a counter without paths has only the run's own requests", async () => {
+    const scrapes = new Map<FakeProcess, number>();
+    const ended = await releaseTo((replica) => {
+      scrapes.set(replica, (scrapes.get(replica) ?? 0) + 1);
+      return `http_requests_total{code="200"} ${scrapes.get(replica)! + replica.checkCount}\n`;
+    }, '--check-interval 100ms');
+    expect(ended).toMatchObject({ outcome: 'completed', evidence: [expect.stringMatching(/unproven.*no traffic/)] });
+  });
+
+  it('includes the requests that pile up in a canary', async () => {
+    const ended = await releaseTo((replica) => {
+      const [served, open] = replica.env['STATE'] === 'two' ? [0, ageS(replica)] : [5 * ageS(replica), 1];
+      return `http_requests_total{code="200"} ${served}\nhttp_requests_inprogress ${open}\n`;
+    });
+    expect(ended).toMatchObject({ outcome: 'rolled-back', reason: expect.stringContaining('failed 100.0 %') });
+  });
+
+  it('is missing if the page cannot be read, and the log, the plan and the outcome say why', async () => {
+    const ended = await releaseTo(() => {
+      throw new HttpStatusError('the request was answered with status 403: SECRET_KEY=hunter2', 403);
+    });
+    const why = expect.stringContaining('failed to read /metrics (status 403)');
+    expect(ended).toMatchObject({ warnings: [why], evidence: [why], log: expect.stringContaining('status 403') });
+    expect(JSON.stringify(ended)).not.toContain('hunter2');
   });
 
   it('is unknown in a preflight without --validate', async () => {

@@ -35,6 +35,7 @@ export class Replicas {
       return stage.listeners.set(Number(server.command[1]), () => {
         if (server.exit !== undefined || stage.nowMs < listensAtMs(server)) throw new Error('connect ECONNREFUSED');
         if (this.sick.has(server)) throw new Error('answered with status 503');
+        server.checkCount += 1;
       });
     });
   }

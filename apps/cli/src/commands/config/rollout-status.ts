@@ -1,7 +1,7 @@
 import type { Command } from '@commander-js/extra-typings';
 import { stuckInWords } from '@corral/api/internal';
 import type { ScopeStatus } from '@corral/live-config';
-import { checkScope, surveyOf } from '@corral/live-config/internal';
+import { checkScope, surveyOf, withWarmUp } from '@corral/live-config/internal';
 import { notes } from '../../command-line/help-text.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
@@ -9,7 +9,7 @@ import { printable } from './as-code/plan-lines.js';
 import { ofScope } from './document-options.js';
 import { requireReleases, withStore } from './with-store.js';
 
-const VERDICTS = { fail: 'worse', idle: 'no traffic', pass: 'no worse', unknown: 'too few requests' };
+const VERDICTS = { fail: 'worse', idle: 'unproven: no traffic', pass: 'no worse', unknown: 'unproven' };
 
 export function defineRolloutStatus(parent: Command): void {
   ofScope(parent, 'rollout', 'show the running rollout, or how the last one ended')
@@ -48,11 +48,11 @@ function statusLines({ lastRollout, rollout }: ScopeStatus): string[] {
     );
   else if (canaries.length > 0) lines.push(`named canaries: ${canaries.join(', ')}`);
   const rows = (surveyOf(rollout)?.groups ?? []).map(
-    ({ before, canaries: own, group, isUncounted, others, result }) => [
+    ({ before, canaries: own, failedInRow, group, isUncounted, others, result }) => [
       group,
-      failures(own),
+      failures(withWarmUp({ canaries: own, failedInRow })),
       before === undefined ? failures(others) : `${failures(before)}, before the release`,
-      isUncounted === true ? 'not counted' : VERDICTS[result],
+      isUncounted === true ? 'unproven: not counted' : VERDICTS[result],
     ],
   );
   return rows.length === 0

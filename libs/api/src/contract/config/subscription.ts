@@ -73,6 +73,8 @@ export interface ConfigSubscriptionHandle extends AsyncDisposable {
    * increments counters, so it can be called for every request. A `count` of 0 tells plans that an idle process can count.
    */
   countRequest(outcome: RequestOutcome | boolean, count?: number): void;
+  /** Says why the process cannot count its requests, which plans and outcomes then show. `undefined` says that it can again. */
+  setCountProblem?(problem: string | undefined): void;
   /** Whether a gate is reading the counts now. A process that has to fetch its counts should then do so every second. */
   readonly isAskedForCounts?: boolean;
   /** Validates the newest release again, if `validate` has rejected it. Call it when the cause may have passed. */

@@ -47,6 +47,8 @@ const PERIOD_LOG_RATIO_MAX = 3.5;
 export const REQUESTS_MIN = 200;
 const LOSS_MAX = 0.05;
 const STANDARD_ERRORS = 3;
+/** Canaries may lose this share by chance during an outage, because it begins and ends within their periods. */
+const LOSS_MIN = 0.02;
 
 export const NO_EVIDENCE: Evidence = { logRatios: WORSE_ODDS.map(() => 0), expected: 0, succeeded: 0, variance: 0 };
 export const NO_REQUESTS: RequestCounts = { total: 0, failed: 0 };
@@ -98,7 +100,7 @@ export function withPeriod(
   };
 }
 
-export const ratioOf = (logRatios: readonly number[]): number =>
+const ratioOf = (logRatios: readonly number[]): number =>
   logRatios.reduce((sum, each) => sum + Math.exp(each), 0) / logRatios.length;
 
 /** Returns how much better a bad release explains these sums than a harmless one. It is 1 if they say nothing. */
@@ -110,6 +112,10 @@ export function resultOf({ expected, logRatios, succeeded, variance }: Evidence)
   const lostMax = expected - succeeded + STANDARD_ERRORS * Math.sqrt(variance);
   return succeeded >= REQUESTS_MIN && lostMax < LOSS_MAX * expected ? 'pass' : 'unknown';
 }
+
+/** Whether the canaries have, with high confidence, lost requests that would have succeeded on their peers. */
+export const servesFewer = ({ expected, succeeded, variance }: Evidence): boolean =>
+  expected - succeeded - STANDARD_ERRORS * Math.sqrt(variance) > LOSS_MIN * expected;
 
 /**
  * Returns the log likelihood that the observed number of a period's failures fell on the canaries, if their odds are higher by this factor.

@@ -12,6 +12,8 @@ export interface CountQuestion {
 export interface CountAnswer extends CountQuestion, RequestCounts {
   /** The requests that the process has served on its previous release. */
   readonly before?: RequestCounts | undefined;
+  /** The failures on this release, including those of the warm-up. The field is set only while the process has served no request. */
+  readonly failedInRow?: number | undefined;
 }
 
 /** The requests of one group's canaries in the current stage, beside those of its other members in the same periods. */
@@ -25,7 +27,11 @@ export interface RequestComparison {
   readonly result: 'fail' | 'idle' | 'pass' | 'unknown';
   /** Set if the canaries cannot count their requests. */
   readonly isUncounted?: boolean | undefined;
-  /** Whether the canaries had a share of the traffic before the release. */
+  /** Why a canary that should count its requests cannot do so. */
+  readonly countProblem?: string | undefined;
+  /** The failures of the canaries that have served no request on the release, including those of their warm-up. */
+  readonly failedInRow?: number | undefined;
+  /** Whether the canaries had a share of the traffic before the release. No gate depends on it. */
   readonly hadRequests?: boolean | undefined;
   /** For how long the canaries have been asked while they ran the release. */
   readonly observedMs?: number | undefined;

@@ -56,7 +56,8 @@ export class RequestCounter {
       if (last?.round === round) return before.filter((each) => each.key === key);
       if (last?.round !== round - 1 || last.atMs < this.#releaseSinceMs + WARM_UP_MS) return [];
       const [total, failed, refused] = [now.total - last.total, now.failed - last.failed, now.refused - last.refused!];
-      return [{ key, round, total, failed, refused, before: this.#before }];
+      const failedInRow = now.failed > 0 && now.failed + now.refused === now.total ? now.failed : undefined;
+      return [{ key, round, total, failed, refused, before: this.#before, failedInRow }];
     });
     return this.#answers.some((each) => !before.includes(each));
   }

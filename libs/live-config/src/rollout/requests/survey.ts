@@ -12,12 +12,12 @@ import {
   RATIO_MIN,
   type RequestCounts,
   REQUESTS_MIN,
-  resultOf,
   sumOf,
   suspicionOf,
   withPeriod,
 } from './comparison.js';
 import type { CountAnswer, RequestComparison, RequestSurvey } from './records.js';
+import { verdictOf } from './verdict.js';
 
 /** This many canaries and this many peers are asked, over all groups. Each answer is a write, so a large fleet is only sampled. */
 const ASKED_MAX = 24;
@@ -30,8 +30,7 @@ const PERIODS_PER_SOAK = 12;
 const EARLIER_REQUESTS_MIN = 10;
 /** Canaries may refuse this much more of their requests, because one caller with a bad token may keep its connection to one replica. */
 const REFUSED_SHARE_MARGIN = 0.05;
-/** Refusals fail a release only after this time, in which the peers would have met a cause that they share with the canaries. */
-export const OBSERVED_MS_MIN = 30_000;
+const RESULTS = { failed: 'fail', passed: 'pass', unproven: 'unknown' } as const;
 
 /**
  * Returns the survey of the current stage. One of an earlier stage is ignored, because it stays in the state until the next one replaces
@@ -73,7 +72,8 @@ export function nextSurvey(trial: Trial, all: readonly Group[]): RequestSurvey {
     if (running.length === 0) return known;
     const observedMs = (known.observedMs ?? 0) + Math.round(periodMsOf(state, all));
     const isUncounted = running.every(({ details }) => !details || details.abilities?.countsRequests === false);
-    return withAnswers({ ...known, observedMs, isUncounted }, canaries!, others!, state);
+    const countProblem = countProblemOf(running);
+    return withAnswers({ ...known, observedMs, isUncounted, countProblem }, canaries!, others!, state);
   });
   // A group without a canary keeps its comparison, because the canary may only be restarting.
   const absent = last?.groups.filter(
@@ -84,7 +84,11 @@ export function nextSurvey(trial: Trial, all: readonly Group[]): RequestSurvey {
   return { stage: state.stage, groups: [...comparisons, ...(absent ?? [])], round, asked, namedCount };
 }
 
-const emptyComparison = (group: string): RequestComparison => ({
+/** Returns why one of these subscribers cannot count its requests, if one has said so. */
+export const countProblemOf = (subscribers: readonly Ack[]): string | undefined =>
+  subscribers.map(({ details }) => details?.abilities?.countProblem).find((each) => typeof each === 'string');
+
+export const emptyComparison = (group: string): RequestComparison => ({
   group,
   canaries: NO_REQUESTS,
   others: NO_REQUESTS,
@@ -110,11 +114,12 @@ function refusalSuspicionOf({ refused = 0, total }: RequestCounts, baseline: Req
   return suspicionOf({ total, failed: refused }, { total: baseline.total, failed: tolerated });
 }
 
-function withAnswers(
+/** Adds the answers of one period to the sums of a group. */
+export function withAnswers(
   known: RequestComparison,
   ofCanaries: readonly CountAnswer[],
   ofOthers: readonly CountAnswer[],
-  { allowRefusals }: RolloutState,
+  { allowRefusals }: Pick<RolloutState, 'allowRefusals'>,
 ): RequestComparison {
   if (ofCanaries.length === 0) return known;
   const [canaries, others] = [sumOf(ofCanaries), sumOf(ofOthers)];
@@ -133,8 +138,10 @@ function withAnswers(
     allowRefusals === true
       ? 0
       : Math.min(RATIO_MIN, ...baselines.map((each) => refusalSuspicionOf(sums.canaries, each)));
-  let result: RequestComparison['result'] = sums.canaries.total + sums.others.total === 0 ? 'idle' : resultOf(evidence);
-  if (refusing > 1 && result !== 'fail')
-    result = refusing === RATIO_MIN && known.observedMs! >= OBSERVED_MS_MIN ? 'fail' : 'unknown';
-  return { ...known, ...sums, before, result, evidence, refusing, hadRequests: earlier.total >= EARLIER_REQUESTS_MIN };
+  const inRow = ofCanaries.map(({ failedInRow }) => (Number.isSafeInteger(failedInRow) ? failedInRow! : 0));
+  const failedInRow = inRow.reduce((sum, count) => sum + Math.max(0, count), 0) || undefined;
+  const hadRequests = earlier.total >= EARLIER_REQUESTS_MIN;
+  const counted = { ...known, ...sums, before, evidence, refusing, failedInRow, hadRequests };
+  const isIdle = sums.canaries.total + sums.others.total === 0;
+  return { ...counted, result: isIdle ? 'idle' : RESULTS[verdictOf(counted, false)] };
 }

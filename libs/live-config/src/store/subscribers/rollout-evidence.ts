@@ -21,16 +21,24 @@ export function evidenceKindOf(canaries: readonly Ack[]): EvidenceKind {
 export function withEvidence(outcome: RolloutOutcome, trial: Trial, groups: readonly Group[]): RolloutOutcome {
   const canariesOf = ({ members }: Group): Ack[] => [...members.keys()].filter((one) => isRunning(trial, one));
   const tried = groups.filter((group) => canariesOf(group).length > 0);
-  const evidence = tried.slice(0, GROUPS_MAX).map((group) => {
+  const sentences = tried.slice(0, GROUPS_MAX).map((group) => {
+    const { key } = group;
     if (evidenceKindOf(canariesOf(group)) === 'presence')
-      return `${group.key} is unproven: its canaries stayed connected, but cannot confirm their health`;
-    const comparison = surveyOf(trial.state)?.groups.find((each) => each.group === group.key);
-    return `${group.key} stayed healthy${comparison === undefined ? '' : `; ${comparisonInWords(comparison)}`}`;
+      return { key, unproven: 'its canaries stayed connected, but cannot confirm their health' };
+    const comparison = surveyOf(trial.state)?.groups.find((each) => each.group === key);
+    if (comparison === undefined) return { key, shown: 'stayed healthy' };
+    const counts = comparisonInWords(comparison);
+    return comparison.result === 'pass'
+      ? { key, shown: `stayed healthy; ${counts}` }
+      : { key, unproven: `it passed on its health alone; ${counts}` };
   });
+  const evidence = sentences.map(({ key, shown, unproven }) => `${key} ${shown ?? `is unproven: ${unproven}`}`);
+  const unproven = sentences.flatMap(({ key, shown }) => (shown === undefined ? key : []));
   const delivered = tried.flatMap(canariesOf).flatMap((one) => (one.unconfirmed === true ? one.instanceId : []));
   return {
     ...outcome,
     evidence,
+    ...(unproven.length > 0 && { unproven }),
     ...(delivered.length > 0 && { reason: `${outcome.reason}; ${deliveredInWords(delivered)}` }),
   };
 }

@@ -8,7 +8,14 @@ export function LastRollout({ status }: { readonly status: ScopeStatus }): React
   // A release that came later is the news.
   if (lastRollout?.release !== lastRelease) return null;
   if (lastRollout.outcome === 'completed') {
-    const { evidence = [] } = lastRollout;
+    const { evidence = [], unproven } = lastRollout;
+    if (unproven !== undefined) {
+      return (
+        <Alert color="yellow" title={`Release ${lastRollout.release} went to all replicas without proof`}>
+          {evidence.join('. ')}.
+        </Alert>
+      );
+    }
     return evidence.length === 0 ? null : (
       <Text size="sm" c="dimmed">
         Evidence of the canaries: {evidence.join('. ')}.

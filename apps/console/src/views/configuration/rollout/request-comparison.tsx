@@ -5,9 +5,9 @@ type Comparison = NonNullable<RolloutState['requests']>['groups'][number];
 
 const VERDICTS: Record<Comparison['result'], { readonly color: string; readonly text: string }> = {
   fail: { color: 'red', text: 'worse' },
-  idle: { color: 'gray', text: 'no traffic' },
+  idle: { color: 'gray', text: 'unproven: no traffic' },
   pass: { color: 'teal', text: 'no worse' },
-  unknown: { color: 'gray', text: 'too few requests' },
+  unknown: { color: 'gray', text: 'unproven' },
 };
 
 /** Shows the failed requests of the canaries beside those of their peers, while the gate `requests` counts them. */
@@ -37,7 +37,7 @@ export function RequestComparison({ rollout }: { readonly rollout: RolloutState 
               </Table.Td>
               <Table.Td>
                 <Badge color={VERDICTS[result].color} variant="light" tt="none">
-                  {isUncounted === true ? 'not counted' : VERDICTS[result].text}
+                  {isUncounted === true ? 'unproven: not counted' : VERDICTS[result].text}
                 </Badge>
               </Table.Td>
             </Table.Tr>

@@ -3,6 +3,7 @@
 export interface Abilities {
   countsRequests?: boolean;
   validates?: boolean;
+  countProblem?: string;
 }
 
 export interface Acknowledgement {
@@ -63,6 +64,7 @@ export interface CountAnswer {
   failed?: number;
   refused?: number;
   before?: RequestCounts | null;
+  failedInRow?: number;
 }
 
 export interface CountQuestion {

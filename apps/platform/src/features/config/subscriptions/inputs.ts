@@ -162,6 +162,9 @@ export class AbilitiesDto {
   @FlagField({ description: 'It counts its requests for the gates' })
   readonly countsRequests!: boolean;
 
+  @TextField({ description: 'Why it cannot count them, although it should', optional: true, min: 1, max: 1000 })
+  readonly countProblem?: string;
+
   @Converted({ mayBeEmpty: true })
   @FlagField({ description: 'false: it finds a bad value only by running it, so preflights list it as unknown' })
   readonly validates!: boolean;
@@ -178,6 +181,14 @@ export class CountAnswerDto extends RequestCountsDto {
 
   @PartField(() => RequestCountsDto, { description: 'Its requests on the previous release', optional: true })
   readonly before?: RequestCountsDto;
+
+  @IntegerField({
+    description: 'Its failures on this release, including the first 10 s, as long as it has served no request',
+    optional: true,
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+  })
+  readonly failedInRow?: number;
 }
 
 /** The query of a single read, which may also ask for an earlier release. */
