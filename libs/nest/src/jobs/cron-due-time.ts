@@ -1,5 +1,6 @@
 /** Finds when a firing of `@Cron` was due. The file asks the schedule's own job, so that Corral needs no parser of cron expressions. */
 import type { ModulesContainer } from '@nestjs/core';
+import { executionAsyncResource } from 'node:async_hooks';
 
 /** No firing is this late, so the search ends here. */
 const LATE_MS_MAX = 86_400_000;
@@ -36,12 +37,26 @@ export interface CronOptions {
 
 export type CronJobs = ReadonlyMap<string, CronJob>;
 
-/** Returns the jobs of `ScheduleModule` by their names. */
-export function cronJobsIn(modules: ModulesContainer): CronJobs {
+interface SchedulerRegistry {
+  getCronJobs(): CronJobs;
+  getIntervals(): string[];
+  getInterval(name: string): unknown;
+}
+
+function schedulerIn(modules: ModulesContainer): Partial<SchedulerRegistry> | undefined {
   const wrappers = [...modules.values()].flatMap(({ providers }) => [...providers.values()]);
-  const registry = wrappers.find(({ name }) => name === 'SchedulerRegistry')?.instance as
-    { getCronJobs?(): CronJobs } | undefined;
-  return registry?.getCronJobs?.() ?? new Map();
+  return wrappers.find(({ name }) => name === 'SchedulerRegistry')?.instance as Partial<SchedulerRegistry> | undefined;
+}
+
+/** Returns the jobs of `ScheduleModule` by their names. */
+export const cronJobsIn = (modules: ModulesContainer): CronJobs => schedulerIn(modules)?.getCronJobs?.() ?? new Map();
+
+/** Whether a timer of `@Interval` has made the present call, and not the application itself. */
+export function isIntervalFiring(modules: ModulesContainer): boolean {
+  const scheduler = schedulerIn(modules);
+  return (
+    scheduler?.getIntervals?.().some((name) => scheduler.getInterval?.(name) === executionAsyncResource()) === true
+  );
 }
 
 /** Returns when the firing of a call at `nowMs` was due, or `undefined` if no timer of the schedule has just fired. */

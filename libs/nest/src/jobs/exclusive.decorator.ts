@@ -4,7 +4,7 @@ import { Inject, Optional } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { MethodMarks } from '../method-marks.js';
 import { log } from '../nest-logging.js';
-import { cronDueAtMs, cronJobsIn, type CronOptions } from './cron-due-time.js';
+import { cronDueAtMs, cronJobsIn, type CronOptions, isIntervalFiring } from './cron-due-time.js';
 import { jobArguments } from './job-arguments.js';
 
 /** NestJS injects `ExclusiveJobs` and its own modules into these hidden properties of an instance. */
@@ -63,15 +63,15 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
       const run = (grant: Grant): unknown => method.apply(this, jobArguments(prototype, property, args, grant));
       const jobs = this[JOBS];
       if (jobs instanceof ExclusiveJobs) {
-        const { cron, intervalMs = job.intervalMs } = scheduleOf(this[property] ?? exclusive);
+        const { cron, intervalMs = job.intervalMs, isScheduled } = scheduleOf(this[property] ?? exclusive);
         const [fullName, hasArguments] = [jobs.nameOf(job), args.some((each) => each !== undefined)];
         const firing = { ...job, intervalMs, hasArguments };
-        if (cron === undefined && !hasArguments) return jobs.fire(fullName, run, firing);
+        const modules = this[MODULES] as ModulesContainer;
+        if (cron === undefined && !hasArguments)
+          return jobs.fire(fullName, run, { ...firing, isScheduled: isScheduled && isIntervalFiring(modules) });
         // `@Cron` calls its method with one argument, which is undefined. A call by the application itself is due at once.
         const isCron = cron !== undefined && args.length === 1 && !hasArguments;
-        const dueAtMs = isCron
-          ? cronDueAtMs(cronJobsIn(this[MODULES] as ModulesContainer), cron, Date.now())
-          : undefined;
+        const dueAtMs = isCron ? cronDueAtMs(cronJobsIn(modules), cron, Date.now()) : undefined;
         return jobs.run(fullName, dueAtMs ?? Date.now(), run, { ...firing, isScheduled: dueAtMs !== undefined });
       }
       if (!hasWarned) log('warn', 'running job without a lock: its class has no CorralModule', { job: name });

@@ -3,7 +3,8 @@ import type { Grant } from '@corral/recipes';
 import { ExclusiveJobs } from '@corral/sdk/internal';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { Injectable, SetMetadata } from '@nestjs/common';
-import { Interval } from '@nestjs/schedule';
+import { Interval, ScheduleModule } from '@nestjs/schedule';
+import { setTimeout as delay } from 'node:timers/promises';
 import { startExample, stopExamples } from '../examples/example.fake.js';
 import { Exclusive } from './exclusive.decorator.js';
 import { JobGrant } from './job-arguments.js';
@@ -118,6 +119,37 @@ describe('@Exclusive', () => {
     for (nowMs of [0, 1800, 3600, 5990, 7800, 9600, 12_010]) await poller.poll();
     clock.mockRestore();
     expect(poller.runs).toEqual([0, 5990, 12_010]);
+  });
+
+  it('lets a firing of @Interval wait for a slow start, but not a call by a hook', async () => {
+    const log: string[] = [];
+    const { promise: polled, resolve } = withResolver<void>();
+
+    @Injectable()
+    class Poller {
+      @Interval(5)
+      @Exclusive('poll')
+      poll(): void {
+        log.push('poll');
+        resolve();
+      }
+
+      @Interval(3_600_000)
+      @Exclusive('load')
+      async load(): Promise<void> {
+        log.push('load');
+      }
+
+      async onApplicationBootstrap(): Promise<void> {
+        await delay(200);
+        await this.load();
+        log.push('started');
+      }
+    }
+
+    await startExample({ imports: [ScheduleModule.forRoot()], providers: [Poller] });
+    await polled;
+    expect(log.slice(0, 3)).toEqual(['load', 'started', 'poll']);
   });
 
   it('runs again after a run with a clock that was far ahead, but not on a clock that is behind', async () => {
