@@ -56,6 +56,7 @@ export class CandidateZnode {
   #reportedCzxid: number | undefined;
   /** The token of the term in which this candidate's process was last ready. */
   #readyToken: number | undefined;
+  #hasBegunUnready = false;
 
   constructor(seat: CandidateSeat, view: GroupView, path: string, settings: CandidateSettings) {
     this.#seat = seat;
@@ -93,9 +94,15 @@ export class CandidateZnode {
     return this.#problem === undefined && this.#condition.notReady !== undefined;
   }
 
+  /** Whether the candidate's process was not ready when its last term began. */
+  get hasBegunUnready(): boolean {
+    return this.#hasBegunUnready;
+  }
+
   update(change: CandidateCondition): void {
     const [before, { notReady }] = [this.#problem, this.#condition];
     this.#condition = { ...this.#condition, ...change };
+    if (change.isSettling === true) this.#hasBegunUnready = notReady !== undefined;
     if (notReady === undefined && this.#condition.notReady !== undefined)
       this.#readyToken = activeIn(this.#view.state)?.token;
     if (this.#problem !== before || this.#condition.notReady !== notReady)
@@ -130,8 +137,8 @@ export class CandidateZnode {
     const [active, { id }] = [activeIn(state), this.#settings];
     const { handover, transitions } = state.record === 'damaged' ? NEW_GROUP : state.record;
     const change = active === undefined ? handover : transitions.at(-1);
-    // An operator's choice stands until it has been ready, because its check may pass only once it is active.
-    const isChosen = change?.to === id && (change.cause === 'switchover' || change.cause === 'failover');
+    // The choice of an operator or of a priority stands until it has been ready, because its check may pass only once it is active.
+    const isChosen = change?.to === id && ['switchover', 'failover', 'fail-back'].includes(change.cause);
     if (isChosen && (active === undefined || this.#readyToken !== active.token)) return undefined;
     const hasReadyStandby = state.candidates.some(
       (each) => each.id !== id && each.id !== active?.id && (each.problem ?? each.notReady) === undefined,

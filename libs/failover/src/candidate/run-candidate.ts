@@ -65,7 +65,8 @@ export async function runCandidate<T>(
     const { condition } = settings;
     if (condition !== undefined)
       stops.push(condition.onChange(() => own.update({ notReady: condition.notReadyReason })));
-    const decisions = new Decisions(view, policy, timers, wallClockMs);
+    const hasBegunUnready = (): boolean => own.hasBegunUnready;
+    const decisions = new Decisions(view, { ...policy, hasBegunUnready }, timers, wallClockMs);
     const parts = { access, group, settings, view, decisions, znode: own };
     stops.push(reportObstacles(parts));
     stops.push(

@@ -24,6 +24,8 @@ export interface FailoverPolicy {
   readonly flapping: FlappingPolicy;
   /** Whether a quarantine only ranks the candidates. Those without data risk nothing by a failover, so their group must not go without an active. */
   readonly quarantineOnlyRanks?: boolean;
+  /** Whether the active's process was not ready when its term began. Such a service may be ready only while it is active. */
+  readonly hasBegunUnready?: () => boolean;
 }
 
 /** What has to happen next in a group, and why. At `untilMs`, the decision changes even if the state does not. */
@@ -106,7 +108,8 @@ function withActive(
     );
   }
 
-  const isPreferred = best !== undefined && best.priority > own.priority && best.notReady === undefined;
+  const mayServe = best?.notReady === undefined || policy.hasBegunUnready?.() === true;
+  const isPreferred = best !== undefined && best.priority > own.priority && mayServe;
   if (!isPreferred || policy.failBackAfterMs === undefined) {
     return { kind: 'stay', reason: 'the active is healthy' };
   }

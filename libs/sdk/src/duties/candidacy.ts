@@ -20,7 +20,10 @@ export interface ActiveMethodOptions extends Inherited {
   readonly priority?: number;
   /** The `HOST:PORT` at which callers reach this instance while it is active. Default: its registered address. */
   readonly address?: string;
-  /** A candidate with a higher priority gets the role back after it was ready for this long. By default, there is no fail-back. */
+  /**
+   * A candidate with a higher priority gets the role back after it was ready for this long. It need not be ready if the active was not ready
+   * either when it took over, because the check may pass only on the active. By default, there is no fail-back.
+   */
   readonly failBackAfterMs?: number;
   /**
    * A check in addition to the registered one: `{ probe, intervalMs, timeoutMs, rise, fall }`, where `probe` is an async function that

@@ -11,7 +11,7 @@ const NAME = 'shop-work';
 const MINUTE_MS = 60_000;
 const ROLES = {
   leader: () => corral.Leader(NAME),
-  active: () => corral.RunWhileActive(NAME),
+  active: (options?: corral.ActiveMethodOptions) => corral.RunWhileActive(NAME, options),
   shard: () => corral.ServeShards(NAME, { shards: 1 }),
   job: () => corral.Exclusive(NAME),
 };
@@ -24,6 +24,7 @@ interface Conduct {
   readonly startMs?: number;
   readonly isFailing?: boolean;
   readonly shutdownTimeoutMs?: number;
+  readonly options?: corral.ActiveMethodOptions;
 }
 
 const sleep = (durationMs: number) => two.stage.sleep(durationMs);
@@ -39,7 +40,8 @@ class Service {
     private readonly way: Way,
   ) {}
 
-  async start(id: string, { first, isFailing = false, shutdownTimeoutMs, startMs = 0, stopMs = 0 }: Conduct = {}) {
+  async start(id: string, conduct: Conduct = {}) {
+    const { first, isFailing = false, options, shutdownTimeoutMs, startMs = 0, stopMs = 0 } = conduct;
     const { role } = this;
     const note = (what: string): void => {
       this.log.push(`${id} ${what}`);
@@ -48,7 +50,7 @@ class Service {
     let callCount = 0;
     @Injectable()
     class Work {
-      @(ROLES[role]())
+      @(ROLES[role](options))
       async run(grant?: { readonly signal: AbortSignal }) {
         note('began');
         callCount += 1;
@@ -217,6 +219,27 @@ describe('a failover group of a service', () => {
     expect(service.take()).toEqual(['a began', 'a ended', 'b began']);
   });
 
+  it.each([
+    ['fails back to a standby whose check passes only while it is active', true, ['a began', 'a ended', 'b began']],
+    ['does not fail back to a standby that fails the check which the active passed as a standby', false, []],
+  ])('%s', async (_name, isReadyOnlyIfActive, expected) => {
+    const service = new Service('active', 'platform');
+    const options = (priority: number) => ({ priority, failBackAfterMs: 20_000 });
+    const first = isReadyOnlyIfActive ? undefined : await service.start('c');
+    const a = await service.start('a', { isFailing: isReadyOnlyIfActive, options: options(1) });
+    await first?.close();
+    await a.setPassing(true);
+    await sleep(2000);
+    if (!isReadyOnlyIfActive) service.take();
+    const b = await service.start('b', { isFailing: true, options: options(2) });
+    await sleep(16_000);
+    if (isReadyOnlyIfActive) await b.setPassing(true).then(() => a.setPassing(false));
+    await sleep(30_000);
+    expect(service.take()).toEqual(expected);
+    const causes = JSON.stringify((await two.apis[0].get(`${route}/history`)).body);
+    expect(causes.includes('fail-back')).toBe(isReadyOnlyIfActive);
+  });
+
   it('is not ready while a handler hangs, until an operator forces the failover', async () => {
     const service = new Service('active', 'platform');
     await service.pair({ stopMs: 60 * MINUTE_MS });
@@ -297,6 +320,11 @@ describe('the role job', () => {
     expect(await fire(a, b)).toEqual(['b began', 'b ended']);
     await b.close();
     expect(await fire(a)).toEqual(['a began', 'a ended']);
+  });
+
+  it('runs again at the next firing after it has thrown', async () => {
+    const a = await service.start('a', { first: 'throws' });
+    expect([await fire(a), await fire(a)]).toEqual([['a began'], ['a began', 'a ended']]);
   });
 
   it('runs to its end through a drain and a shutdown', async () => {
