@@ -94,7 +94,7 @@ export class CandidateZnode {
     return this.#problem === undefined && this.#condition.notReady !== undefined;
   }
 
-  /** Whether the candidate's process was not ready when its last term began. */
+  /** Whether the candidate's process was not ready in the first seconds of its last term. */
   get hasBegunUnready(): boolean {
     return this.#hasBegunUnready;
   }
@@ -102,7 +102,8 @@ export class CandidateZnode {
   update(change: CandidateCondition): void {
     const [before, { notReady }] = [this.#problem, this.#condition];
     this.#condition = { ...this.#condition, ...change };
-    if (change.isSettling === true) this.#hasBegunUnready = notReady !== undefined;
+    if (change.isSettling === true) this.#hasBegunUnready = false;
+    this.#hasBegunUnready ||= this.#condition.isSettling === true && this.#condition.notReady !== undefined;
     if (notReady === undefined && this.#condition.notReady !== undefined)
       this.#readyToken = activeIn(this.#view.state)?.token;
     if (this.#problem !== before || this.#condition.notReady !== notReady)

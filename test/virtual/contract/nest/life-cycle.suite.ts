@@ -229,14 +229,15 @@ describe('a failover group of a service', () => {
     const a = await service.start('a', { isFailing: isReadyOnlyIfActive, options: options(1) });
     await first?.close();
     await a.setPassing(true);
-    await sleep(2000);
+    // A process learns the result of this check with its next heartbeat.
+    await sleep(6000);
     if (!isReadyOnlyIfActive) service.take();
     const b = await service.start('b', { isFailing: true, options: options(2) });
-    await sleep(16_000);
+    await sleep(40_000);
     if (isReadyOnlyIfActive) await b.setPassing(true).then(() => a.setPassing(false));
     await sleep(30_000);
     expect(service.take()).toEqual(expected);
-    const causes = JSON.stringify((await two.apis[0].get(`${route}/history`)).body);
+    const causes = JSON.stringify((await two.apis[0].get(route)).body);
     expect(causes.includes('fail-back')).toBe(isReadyOnlyIfActive);
   });
 
