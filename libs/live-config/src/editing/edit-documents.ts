@@ -10,7 +10,7 @@ import { valueAt } from '../values/look-up.js';
 import { REMOVE_MARK } from '../values/removals.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
 import { editText } from './edit-text.js';
-import { findPath, valueAtPath } from './key-path.js';
+import { findPath, isList, listNameIn, valueAtPath } from './key-path.js';
 import type { ValueEdit } from './tree-edits.js';
 import { typedValueOf } from './typed-value.js';
 
@@ -83,6 +83,11 @@ export function editDocuments({ documents, edits, inherited, schemas }: EditTask
       schemas: [schemas.get(target.name), schemas.get('*')],
       isUntyped: target.format === 'properties',
     });
+    const listName = listNameIn(name);
+    if (listName !== undefined && !has(target, listName)) {
+      const list = valueAt(seen.findLast((each) => has(each, listName))?.tree, listName) ?? inherited.get(listName);
+      if (isList(list)) warnings.push(checkHiddenList(edit, listName, list, edits));
+    }
     target.edits.push({ name, path, json });
     if (warning !== undefined) warnings.push(warning);
     for (const other of targets) {
@@ -90,7 +95,29 @@ export function editDocuments({ documents, edits, inherited, schemas }: EditTask
     }
   }
   const edited = targets.filter((target) => target.edits.length > 0).map(rewrite);
-  return { edited, warnings: warnings.slice(0, WARNINGS_MAX), replaced };
+  return { edited, warnings: [...new Set(warnings)].slice(0, WARNINGS_MAX), replaced };
+}
+
+/**
+ * An item of a list that only a weaker document has would begin a new list, which hides the old one whole. That is allowed, with the
+ * returned warning, only if the edits give a complete item. @throws InvalidInputError
+ */
+function checkHiddenList(
+  { name }: KeyEdit,
+  listName: string,
+  list: readonly ConfigValue[],
+  edits: readonly KeyEdit[],
+): string {
+  const [item = '', index] = /^\[(\d+)\]/u.exec(name.slice(listName.length)) ?? [];
+  const [itemName, old] = [listName + item, list[Number(index)]];
+  const isGiven = (key: string): boolean =>
+    edits.some((edit) => edit.name === itemName || edit.name.startsWith(`${itemName}.${key}`));
+  if (index === undefined || (isTree(old) && !Object.keys(old).every(isGiven)))
+    throw new InvalidInputError(
+      name,
+      `is in the list ${listName}, which this profile or application only inherits; edit it where it is set, or set the whole list`,
+    );
+  return `${listName} now hides the inherited list with all its items, because lists replace each other whole`;
 }
 
 function candidatesOf({ document, profile }: KeyEdit, targets: readonly Target[]): Target[] {

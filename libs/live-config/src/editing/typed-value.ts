@@ -49,6 +49,11 @@ export function typedValueOf(
       warning: `${name} stays a string; to change its type, give the type json, as with --type json`,
     };
   }
+  if (replaced === undefined && typeof value === 'object' && value !== null && /^[A-Z][A-Z\d_]*$/u.test(name))
+    return {
+      ...asJson,
+      warning: `${name} becomes one variable for each of its parts; for one variable with this text, give the type string, as with --type string`,
+    };
   if (typeof replaced === 'number' || !isRespelled(text.trim(), value)) return asJson;
   return { ...asString, warning: `${name} is set to a string; write a number without trailing zeros or an exponent` };
 }

@@ -11,7 +11,7 @@ import {
   type EditedDocuments,
   type EditTask,
 } from '../editing/edit-documents.js';
-import { quotedPathIn } from '../editing/key-path.js';
+import { listNameIn, quotedPathIn } from '../editing/key-path.js';
 import { isAmbiguous } from '../editing/typed-value.js';
 import { valueCache } from '../ensemble/content-cache.js';
 import { hasCode } from '../ensemble/client-port.js';
@@ -43,7 +43,7 @@ export async function resolveEdits(
   context: SecretsContext,
   budget: TimeBudget,
 ): Promise<ResolvedEdits> {
-  const documents = await readEditable(base, changes, context, budget);
+  const documents = await readEditable(base, { changes, edits }, context, budget);
   const { edited, ...notes } = await editInBackground(
     { documents, edits, ...(await readTypeHints(base, edits, context)) },
     budget,
@@ -113,7 +113,7 @@ function checkEdit(edit: KeyEdit, field: string): KeyEdit {
 
 async function readEditable(
   base: ReleaseRecord,
-  changes: readonly DocumentChange[],
+  { changes, edits }: { readonly changes: readonly DocumentChange[]; readonly edits: readonly KeyEdit[] },
   { inline, keys, reader, scope, signal }: SecretsContext,
   budget: TimeBudget,
 ): Promise<EditableDocument[]> {
@@ -121,6 +121,9 @@ async function readEditable(
   const documents: EditableDocument[] = [];
   for (const entry of base.documents.filter((each) => !replaced.has(documentId(each)))) {
     const { encrypted, format, name, profile } = entry;
+    // A writer without keys may still edit the other documents.
+    const isReached = edits.some((edit) => edit.profile === profile && (edit.document ?? name) === name);
+    if (encrypted && keys === undefined && !isReached) continue;
     const stored = {
       ...entry,
       content: format === 'text' ? '' : await reader.content(scope, entry.content, inline, signal),
@@ -136,13 +139,13 @@ async function readEditable(
   return documents;
 }
 
-/** Reads what decides the type of a text that could be JSON. */
+/** Reads what decides the type of a text that could be JSON, and the inherited lists whose items are edited. */
 async function readTypeHints(
   base: ReleaseRecord,
   edits: readonly KeyEdit[],
   { keys: ring, reader, scope, signal }: SecretsContext,
 ): Promise<Pick<EditTask, 'inherited' | 'schemas'>> {
-  const ambiguous = edits.filter(({ text = '' }) => isAmbiguous(text));
+  const ambiguous = edits.filter(({ name, text = '' }) => isAmbiguous(text) || listNameIn(name) !== undefined);
   const hints = { schemas: new Map<string, unknown>(), inherited: new Map<string, ConfigValue>() };
   if (ambiguous.length === 0) return hints;
   for (const [name, ref] of Object.entries(base.schemas))
@@ -152,7 +155,7 @@ async function readTypeHints(
   try {
     for (const { tree } of (await readLayers({ reader, ring }, { namespace: scope.namespace }, profiles, signal))
       .layers)
-      for (const { name } of ambiguous) {
+      for (const name of ambiguous.flatMap((edit) => [edit.name, listNameIn(edit.name) ?? edit.name])) {
         const value = valueAt(tree, name);
         if (value !== undefined) hints.inherited.set(name, value);
       }

@@ -11,6 +11,7 @@ import { InvalidInputError, LiveConfigError } from '../errors.js';
 import type { Ack } from '../layout/ack.js';
 import { isApplicationNode } from '../layout/paths.js';
 import type { ReleaseRecord } from '../layout/record.js';
+import { withHoldMark } from '../legacy/held-plan.js';
 import { checkScope, describeScope, documentId, type Scope } from '../names.js';
 import { PolicyStore } from '../policy/policy-store.js';
 import { type NamespacePolicy, rolloutUnder } from '../policy/policy.js';
@@ -105,7 +106,7 @@ export class Planner {
     const unchanged = loaded.filter(
       (one) => one.desired && !hasChanges(one) && one.errors.length + (one.kept?.length ?? 0) === 0,
     );
-    return { hash: hashOf(request, loaded, keys), scopes, unchanged: unchanged.length };
+    return { hash: hashOf(request, loaded, keys), scopes: scopes.map(withHoldMark), unchanged: unchanged.length };
   }
 
   async #withStaging(

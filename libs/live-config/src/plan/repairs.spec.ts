@@ -1,6 +1,7 @@
 import { beforeEach, expect, it } from '@jest/globals';
 import type { DocumentWrite } from '../documents.js';
 import { KeyRing } from '../encryption/key-ring.js';
+import { withoutHoldMark } from '../legacy/held-plan.js';
 import type { ConfigStore } from '../store/config-store.js';
 import type { ReleaseRequest } from '../store/types.js';
 import { client, stage } from '../store-stage.fake.js';
@@ -27,9 +28,13 @@ const set = (name: string, text: string, more: Partial<ReleaseRequest> = { emerg
   stage.run(store.publish({ scope, changes: [], edits: [{ name, text }], ...more }));
 
 /** Applies a folder as the command does, and returns the names of the kept keys. */
-async function apply(document: DocumentWrite, more: Partial<ReleaseRequest> = {}): Promise<string[]> {
-  const desired = { application: 'web', documents: [document] };
-  const [plan] = (await stage.run(store.plan({ namespace: 'shop', scopes: [desired], prune: true }))).scopes;
+async function apply(
+  documents: DocumentWrite | DocumentWrite[],
+  more: Partial<ReleaseRequest> = {},
+): Promise<string[]> {
+  const desired = { application: 'web', documents: [documents].flat() };
+  const { scopes } = await stage.run(store.plan({ namespace: 'shop', scopes: [desired], prune: true }));
+  const [plan] = scopes.map(withoutHoldMark);
   if (plan !== undefined && (hasChanges(plan) || plan.adopted))
     await stage.run(
       store.publish({ ...plannedRelease(plan, desired), source: { plan: 'p', kept: plan.kept }, ...more }),
@@ -87,4 +92,64 @@ it('replaces an ordinary edit, and records without approval that the folder has 
   await stage.run(store.setPolicy('shop', { requireApproval: true }));
   for (let i = 0; i < 2; i += 1) await apply(main('a: 3'));
   expect((await stage.run(store.history(scope)))[0]).toMatchObject({ release: 5, changes: [] });
+});
+
+it.each(['a rollback', 'an abort'])(
+  'releases a whole change once the folder corrects one of its keys after %s',
+  async (how) => {
+    const rollout = { stages: [{ select: { percent: 50 }, soakMs: 0, promote: 'manual' as const }] };
+    await apply(main('host: old\npw: old'));
+    await apply(main('host: nwe\npw: new'), how === 'an abort' ? { rollout } : {});
+    await stage.run<unknown>(how === 'an abort' ? store.abort(scope, 'failed') : store.rollback(scope, 1));
+    expect(await apply(main('host: nwe\npw: new\nn: 1'))).toEqual(['host', 'pw']);
+    expect([await apply(main('host: new\npw: new')), await values()]).toEqual([[], { host: 'new', pw: 'new' }]);
+  },
+);
+
+it.each<[string, string, [string, string], DocumentWrite[], object]>([
+  [
+    'another item of its list changes',
+    'dbs: [{ pw: leak }, { pool: 1 }]',
+    ['dbs[0].pw', 'fresh'],
+    [main('dbs: [{ pw: leak }, { pool: 2 }]')],
+    { dbs: [{ pw: 'fresh' }, { pool: 1 }] },
+  ],
+  ['its list grows', 'keys: [leak, b]', ['keys', '["b"]'], [main('keys: [leak, b, c]')], { keys: ['b'] }],
+  ['it has added an item', 'bans: [a]', ['bans', '["a","b"]'], [main('bans: [a, c]')], { bans: ['a', 'b'] }],
+  ['the old value is encrypted', 'pw: 123456', ['pw', 'fresh'], [main('pw: "{encrypt}123456"')], { pw: 'fresh' }],
+  [
+    'the key moves to a stronger file',
+    'pw: leak\nn: 1',
+    ['pw', 'fresh'],
+    [main('n: 2'), main('pw: leak\nm: 1', { name: 'secrets' })],
+    { pw: 'fresh', n: 2, m: 1 },
+  ],
+  ['its file is renamed', 'pw: leak', ['pw', 'fresh'], [main('pw: leak', { name: 'web' })], { pw: 'fresh' }],
+])('keeps an emergency if %s', async (_what, first, [name, text], folder, expected) => {
+  await apply(main(first));
+  await set(name, text);
+  for (let run = 0; run < 2; run += 1)
+    expect([(await apply(folder)).length > 0, await values()]).toEqual([true, expected]);
+});
+
+it('releases a list once the folder has the repair too', async () => {
+  await apply(main('keys: [leak, b]'));
+  await set('keys', '["b"]');
+  expect([await apply(main('keys: [b, c]')), await values()]).toEqual([[], { keys: ['b', 'c'] }]);
+});
+
+it('keeps an emergency if the key moves to the defaults', async () => {
+  await apply(main('pw: leak\nn: 1'));
+  await set('pw', 'fresh');
+  const scopes = [{ documents: [main('pw: "{encrypt}leak"')] }, { application: 'web', documents: [main('n: 1')] }];
+  const plan = await stage.run(store.plan({ namespace: 'shop', scopes }));
+  expect(plan.scopes.at(-1)).toMatchObject({ kept: [{ name: 'pw' }] });
+});
+
+it('shows the apply of 0.4.0 a change, because it holds back only scopes that have one', async () => {
+  await apply(main('a: 1'));
+  await set('a', '2');
+  const scopes = [{ application: 'web', documents: [main('a: 1')] }];
+  const [plan] = (await stage.run(store.plan({ namespace: 'shop', scopes }))).scopes;
+  expect([hasChanges(plan!), plan!.held]).toEqual([true, expect.stringContaining('--reapply')]);
 });

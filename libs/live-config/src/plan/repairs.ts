@@ -2,11 +2,15 @@
  * A pipeline applies its whole folder, so its next run would undo whatever an operator has repaired by hand. The rule against that is a
  * three-way merge of keys, as in `kubectl apply`: a key that an emergency or a rollback has set stays until the folder changes that key.
  *
+ * The keys that one rollback has set in one document belong together, because nobody knows which of them was bad. A folder that changes one
+ * of them has corrected its change, and gets all. An emergency names its keys, so each stays alone, also if its old value moves within a list or to another file.
+ *
  * This file finds those keys in the history, which it reads back to the last release from a folder. That release records the keys that it
  * has kept, so they stay protected however many others follow. `restore-keys.ts` puts their values into the folder's documents.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { rewriteSecrets } from '../background/offload.js';
+import { isList } from '../editing/key-path.js';
 import { type EncryptableDocument, hasEncryptedValues } from '../encryption/encrypted-document.js';
 import { IntegrityError, KeyMissingError } from '../errors.js';
 import { type FlatKeys, flatKeysOf } from '../keys/key-names.js';
@@ -15,7 +19,7 @@ import { documentId } from '../names.js';
 import { readIntact, type SecretsContext } from '../store/publishing/secret-holders.js';
 import { releasesBackwards } from '../store/reading/withdrawals.js';
 import type { KeptKey } from '../store/types.js';
-import { isTree } from '../values/tree.js';
+import { type ConfigValue, isTree } from '../values/tree.js';
 import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
 
 type Documents = ReadonlyMap<string, EncryptableDocument>;
@@ -28,23 +32,33 @@ export interface RepairVerdict {
   readonly adopted: readonly string[];
 }
 
-/** `present` are the documents of the scope, and `wanted` are those of the folder. */
-export async function judgeRepairs(
-  present: Documents,
-  wanted: Documents,
-  isManaged: (id: string) => boolean,
-  context: SecretsContext,
-): Promise<RepairVerdict> {
+/** The documents that a plan compares. `wanted` are those of the folder, and `inherited` those that the defaults will have. */
+export interface Compared {
+  readonly present: Documents;
+  readonly wanted: Documents;
+  readonly inherited: readonly EncryptableDocument[];
+  readonly isManaged: (id: string) => boolean;
+}
+
+export async function judgeRepairs(compared: Compared, context: SecretsContext): Promise<RepairVerdict> {
   const history = new KeyReader(context);
-  const kept: KeptKey[] = [];
+  const undone: { readonly key: KeptKey; readonly holder: string | undefined }[] = [];
   const adopted: string[] = [];
+  const corrected = new Set<string>();
   for (const key of await findRepairs(history, context)) {
-    const { document, name, outdated } = key;
-    if (!isManaged(document)) continue;
-    const value = (await history.keysOf(wanted.get(document))).get(name);
+    const { cause, document, name, outdated } = key;
+    if (!compared.isManaged(document)) continue;
     const old: (FlatKeys | undefined)[] = [];
     for (const release of outdated) old.push(await history.keysIn(release, document));
-    const isOutdated = old.some((keys) => keys !== undefined && isDeepStrictEqual(keys.get(name), value));
+    const mayHaveMoved = old.some((keys) => keys?.has(name) === true);
+    const { holder, value } = await findInFolder(key, mayHaveMoved, compared, history);
+    const repaired = (await history.keysOf(compared.present.get(document))).get(name);
+    const isOutdated = old.some(
+      (keys) =>
+        keys !== undefined &&
+        (isDeepStrictEqual(keys.get(name), value) ||
+          (cause === 'emergency' && undoes(value, keys.get(name), repaired))),
+    );
     // A release may have been collected, or its encryption key retired. The folder may then be unchanged, so the repair stays.
     const isUnknown = old.some(
       (keys) =>
@@ -52,11 +66,52 @@ export async function judgeRepairs(
         (context.keys !== undefined &&
           hasEncryptedValues(JSON.stringify(keys.get(name) ?? keys.get(WHOLE_DOCUMENT) ?? ''))),
     );
-    if (!isDeepStrictEqual((await history.keysOf(present.get(document))).get(name), value)) {
-      if (isOutdated || isUnknown) kept.push(key);
-    } else if (!isOutdated) adopted.push(name || document);
+    const isInForce = isDeepStrictEqual(repaired, value);
+    if (!isInForce && (isOutdated || isUnknown)) undone.push({ key, holder });
+    if (isInForce && !isOutdated) adopted.push(name || document);
+    if (cause !== 'emergency' && !isOutdated && !isUnknown) corrected.add(`${key.release} ${document}`);
   }
-  return { kept, adopted };
+  const kept = undone
+    .filter(({ key }) => !corrected.has(`${key.release} ${key.document}`))
+    .flatMap(({ holder, key }) => (holder === undefined ? [key] : [key, { ...key, document: holder }]));
+  return { kept: joined(kept), adopted };
+}
+
+/** Finds the folder's value of a key. If that has moved to another document of the scope, `holder` names it. */
+async function findInFolder(
+  { document, name }: KeptKey,
+  mayHaveMoved: boolean,
+  { inherited, wanted }: Compared,
+  history: KeyReader,
+): Promise<{ readonly value: ConfigValue | undefined; readonly holder?: string | undefined }> {
+  const value = (await history.keysOf(wanted.get(document))).get(name);
+  if (value !== undefined || !mayHaveMoved || name === WHOLE_DOCUMENT) return { value };
+  for (const other of [...wanted.values(), ...inherited]) {
+    const isOwn = !inherited.includes(other);
+    const isPeer = documentId({ ...other, name: document.split('/').at(-1)! }) === document;
+    const moved = isPeer ? (await history.keysOf(other, isOwn)).get(name) : undefined;
+    if (moved !== undefined) return { value: moved, holder: isOwn ? documentId(other) : undefined };
+  }
+  return { value };
+}
+
+/** Whether `wanted` has a part of `old` that the repair has taken out, or lacks a part of a list that the repair has only added. */
+function undoes(
+  wanted: ConfigValue | undefined,
+  old: ConfigValue | undefined,
+  repaired: ConfigValue | undefined,
+): boolean {
+  const [inWanted, inOld, inRepaired] = [leavesOf(wanted), leavesOf(old), leavesOf(repaired)];
+  const removed = inOld.filter((leaf) => !inRepaired.includes(leaf));
+  if (removed.length > 0 || !isList(old)) return removed.some((leaf) => inWanted.includes(leaf));
+  return inRepaired.some((leaf) => !inOld.includes(leaf) && !inWanted.includes(leaf));
+}
+
+/** Lists the single values as texts, with their names but without their positions, which change when a list grows. */
+function leavesOf(value: ConfigValue | undefined, name = ''): string[] {
+  if (isList(value)) return value.flatMap((item) => leavesOf(item, name));
+  if (isTree(value)) return Object.entries(value).flatMap(([key, each]) => leavesOf(each, `${name}.${key}`));
+  return value === undefined ? [] : [`${name}=${String(value)}`];
 }
 
 async function findRepairs(history: KeyReader, { reader, scope, signal }: SecretsContext): Promise<KeptKey[]> {
@@ -98,9 +153,10 @@ class KeyReader {
   constructor(private readonly context: SecretsContext) {}
 
   /** A secret that cannot be decrypted keeps its ciphertext. */
-  async keysOf(document: EncryptableDocument | undefined): Promise<FlatKeys> {
+  async keysOf(document: EncryptableDocument | undefined, isOwn = true): Promise<FlatKeys> {
     if (document === undefined) return new Map();
-    const { keys, scope } = this.context;
+    const { keys } = this.context;
+    const scope = isOwn ? this.context.scope : { namespace: this.context.scope.namespace };
     const known = this.#byContent.get(document.content);
     if (known !== undefined) return known;
     const clear = await rewriteSecrets('decrypt', document, scope, keys).catch((error: unknown) => {

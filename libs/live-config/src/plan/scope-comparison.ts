@@ -62,7 +62,9 @@ export async function compareScope(
   const old = new Map(before.documents.map((document) => [documentId(document), document]));
   const { forms: wanted, warnings } = await storedFormsOf(desired, old, record, context);
   const fresh = new Map(prune ? wanted : [...old, ...wanted]);
-  const repairs = keepsRepairs ? await judgeRepairs(old, wanted, (id) => prune || wanted.has(id), context) : undefined;
+  const isManaged = (id: string): boolean => prune || wanted.has(id);
+  const compared = { present: old, wanted, inherited: context.inherited, isManaged };
+  const repairs = keepsRepairs ? await judgeRepairs(compared, context) : undefined;
   for (const id of new Set(repairs?.kept.map(({ document }) => document))) {
     const kept = repairs!.kept.filter(({ document }) => document === id);
     const restored = await restoreKeys(fresh.get(id), old.get(id), kept, context);

@@ -1,7 +1,7 @@
 /** Every safeguard of a release against every way of publishing. Secrets have such a table of their own. */
 import { ConfigStore, type ConfigSubscription, subscribe } from '@corral/live-config';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Body } from '../support/http-api.js';
 import { type InterfaceStage, tokenOf } from './interface-stage.js';
@@ -158,6 +158,60 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       for (const title of ['second', 'third']) expect(await apply(2, title)).toEqual([1, [5, 5], title]);
       expect(await apply(5, 'third')).toEqual([0, [5, 5], 'third']);
       expect(await apply(2, 'third')).toEqual([0, [2, 2], 'third']);
+    });
+
+    it('keep an emergency through the emergency of another application, and warn before --reapply', async () => {
+      scene.write(2);
+      await scene.apply();
+      await scene.config(`set ${scene.web} server.port=5 --emergency overload`);
+      scene.write(7, 'worker');
+      expect([await scene.apply('--emergency down'), await scene.ports()]).toMatchObject([
+        { code: 1, stdout: expect.stringMatching(/released \S+worker 1/) },
+        [5, 5],
+      ]);
+      expect((await scene.apply('--reapply')).stderr).toContain(`an emergency has set: server.port of ${scene.web}`);
+    });
+
+    it('let set put a new key into main, where the next apply leaves it', async () => {
+      const file = scene.write(2, 'worker');
+      renameSync(file, file.replace('main.yaml', 'server.yaml'));
+      await scene.apply();
+      await scene.config(`set ${scene.namespace}/worker server.password=s`);
+      await scene.config(`set ${scene.namespace}/worker server.port=3`);
+      await scene.apply();
+      const { values } = await scene.send('GET', 'applications/worker/effective');
+      expect(values).toEqual({ 'server.port': 2, server: { password: 's' } });
+    });
+
+    it('let set store an array as a string in a new key of properties, and replace a list', async () => {
+      const changes = [{ name: 'main', format: 'properties', content: 'old[0]=a' }];
+      await scene.send('POST', 'applications/worker/releases', { changes });
+      await stage.sleep(1000);
+      await scene.config(`set ${scene.namespace}/worker old=["b"] new=["c"]`);
+      await stage.sleep(1000);
+      expect((await scene.send('GET', 'applications/worker/effective')).values).toEqual({ old: ['b'], new: '["c"]' });
+    });
+
+    it('refuse a part of an item of an inherited list, and warn of a whole one', async () => {
+      await scene.config(`set ${scene.namespace} routes=[{"id":"a","uri":"x"},{"id":"b","uri":"y"}]`);
+      for (const name of ['routes[0].uri', 'routes.1.uri'])
+        expect(await scene.config(`set ${scene.web} ${name}=z`)).toMatchObject({
+          code: 1,
+          stderr: expect.stringContaining('only inherits'),
+        });
+      const whole = await scene.config(`set ${scene.web} routes[0].id=c routes[0].uri=z`);
+      expect(whole).toMatchObject({ code: 0, stderr: expect.stringContaining('hides the inherited list') });
+    });
+
+    it('warn that JSON in a new variable is split, and let a writer without keys edit beside a secret document', async () => {
+      const changes = [{ name: 'secrets', format: 'yaml', content: 'pw: s', encrypted: true }];
+      await scene.send('POST', 'applications/web/releases', { changes });
+      await stage.sleep(1000);
+      const edits = [{ name: 'ORIGINS', text: '["a"]', document: 'main' }];
+      const { warnings } = await stage.wait(
+        new ConfigStore(stage.client).publish({ scope: scene.web, changes: [], edits }),
+      );
+      expect(warnings).toContainEqual(expect.stringContaining('--type string'));
     });
 
     it('say after each rollback what is in force, and how to go further', async () => {

@@ -1,5 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { checkScope, quotedPathIn } from '@corral/live-config/internal';
+import { type ConfigApi, unlessMissing } from '@corral/api';
+import type { KeyEdit } from '@corral/live-config';
+import { checkScope, isWithin, jsonIn, quotedPathIn } from '@corral/live-config/internal';
 import { notes } from '../../command-line/help-text.js';
 import {
   emergencyOption,
@@ -11,7 +13,7 @@ import {
   rolloutOf,
 } from './document-options.js';
 import { dryRunOption, publishOrPlan } from './dry-run.js';
-import { warnIfSimilar, withStore } from './with-store.js';
+import { documentIfAny, warnIfSimilar, withWritableStore } from './with-store.js';
 
 const DESCRIPTION = `Set keys in the documents that have them, and publish the result. Other values and
 comments are kept. Text that replaces a string stays a string, unless a schema or --type
@@ -39,11 +41,12 @@ export function defineSet(parent: Command): void {
     )
     .action(async (scope, values, { comment, document, emergency, profile, type, ...options }) => {
       const key = document === undefined ? { name: undefined, profile } : keyOf(document, profile);
-      const edits = values.map(({ name, value: text }) => {
+      const given = values.map(({ name, value: text }) => {
         const path = quotedPathIn(name);
         return { name: path?.join('.') ?? name, path, text, type, document: key.name, profile: key.profile };
       });
-      const result = await withStore(options, async (store) => {
+      const result = await withWritableStore(options, scope, async (store) => {
+        const edits = await withDefaults(store, scope, given);
         const request = { ...checkScope(scope), changes: [], edits, comment, emergency, ...rolloutOf(options) };
         const made = await publishOrPlan(store, options, request);
         const lastRelease = 'base' in made ? made.base : made.release.parent;
@@ -52,6 +55,28 @@ export function defineSet(parent: Command): void {
       });
       await printRelease(options, scope, result);
     });
+}
+
+/** Unlike the API, this command puts a new key into `main`, and stores a JSON array as a string in a new key of a properties document. */
+async function withDefaults(store: ConfigApi, scope: string, edits: readonly KeyEdit[]): Promise<KeyEdit[]> {
+  const mayBeList = ({ text = '', type }: KeyEdit): boolean => type === undefined && Array.isArray(jsonIn(text));
+  const { document: named, profile } = edits[0]!;
+  if (named !== undefined && !edits.some(mayBeList)) return [...edits];
+  const profiles = profile === undefined ? [] : [profile];
+  const table = await store.keys({ ...checkScope(scope), profiles }).catch(unlessMissing);
+  const own = table?.keys.filter((each) => each.profile === profile && each.isInherited !== true) ?? [];
+  const isNew = ({ name }: KeyEdit): boolean =>
+    !own.some(
+      (each) =>
+        isWithin(each.name, name) || (Array.isArray(each.value) && isWithin(name.replaceAll('[', '.'), each.name)),
+    );
+  const document = named ?? 'main';
+  const hasNewList = edits.some((edit) => isNew(edit) && mayBeList(edit));
+  const isUntyped =
+    hasNewList && (await documentIfAny(store, scope, { name: document, profile }))?.format === 'properties';
+  return edits.map((edit) =>
+    isNew(edit) ? { ...edit, document, type: isUntyped && mayBeList(edit) ? 'string' : edit.type } : edit,
+  );
 }
 
 interface Assignment {

@@ -1,6 +1,6 @@
 import { Button, Group, Stack } from '@mantine/core';
 import { modals } from '@mantine/modals';
-import type { ReactNode } from 'react';
+import { Fragment, type ReactNode } from 'react';
 import type { Problem } from '../api/problem.js';
 import { inEnvironment } from '../environment.js';
 import { ProblemNotice } from './problem-notice.js';
@@ -50,12 +50,15 @@ export function Form(props: FormProps): React.JSX.Element {
   );
 }
 
+let openedCount = 0;
+
 /** Opens a form above the page. It is given what closes it. */
 export function openForm(title: string, form: (close: () => void) => ReactNode, size: 'lg' | 'md' | 'xl' = 'md'): void {
   const id = modals.open({
     title: inEnvironment(title),
     size,
     closeButtonProps: { 'aria-label': 'Close' },
-    children: form(() => modals.close(id)),
+    // Without a key of its own, a form would get the state of the one that is still closing.
+    children: <Fragment key={(openedCount += 1)}>{form(() => modals.close(id))}</Fragment>,
   });
 }

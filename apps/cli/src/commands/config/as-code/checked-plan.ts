@@ -1,6 +1,6 @@
 import type { ConfigApi, RequestOf } from '@corral/api';
 import type { PlanRequest, ScopePlan } from '@corral/live-config';
-import { documentId, hasChanges, plannedRelease } from '@corral/live-config/internal';
+import { documentId, hasChanges, plannedRelease, withoutHoldMark } from '@corral/live-config/internal';
 import { isRejection } from '../with-store.js';
 import { yamlDoubts } from '../yaml-doubts.js';
 import type { CheckedPlan } from './plan-lines.js';
@@ -44,7 +44,7 @@ export async function checkedPlan(store: ConfigApi, request: PlanRequest, prefli
 /** A hold is among the errors only for earlier clients, which would not know it otherwise. Kept keys hold back only those clients. */
 const withoutHolds = (plan: CheckedPlan): CheckedPlan => ({
   ...plan,
-  scopes: plan.scopes.map((scope) => ({
+  scopes: plan.scopes.map(withoutHoldMark).map((scope) => ({
     ...scope,
     held: (scope.rollingOut !== undefined && hasChanges(scope)) || scope.kept === undefined ? scope.held : undefined,
     errors: scope.errors.filter((error) => error !== scope.held),

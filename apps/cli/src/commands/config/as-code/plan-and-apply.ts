@@ -1,18 +1,26 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { ConfigApi } from '@corral/api';
-import type { PlanRequest } from '@corral/live-config';
+import type { NamespacePlan, PlanRequest } from '@corral/live-config';
 import { describeScope, hasChanges } from '@corral/live-config/internal';
 import { CommandFailedError, Exit, ExitCode } from '../../../command.js';
 import { notes } from '../../../command-line/help-text.js';
 import { type OutputOptions, outputOption, show } from '../../../output/output-option.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
 import { waitingOf } from '../await-release.js';
-import { canaryOption, emergencyOption, keyFileOption, releasing, rolloutOf, stagesOf } from '../document-options.js';
+import {
+  canaryOption,
+  emergencyOption,
+  keyFileOption,
+  printWarnings,
+  releasing,
+  rolloutOf,
+  stagesOf,
+} from '../document-options.js';
 import { withStore, withWritableStore } from '../with-store.js';
 import { type Applied, applyPlan } from './apply-plan.js';
 import { checkedPlan } from './checked-plan.js';
 import { commitOf } from './commit-of.js';
-import { type CheckedPlan, planLines } from './plan-lines.js';
+import { type CheckedPlan, planLines, printable } from './plan-lines.js';
 import { readFolder } from './read-folder.js';
 
 export const APPLY_EXIT_CODES = { [ExitCode.awaitsApproval]: 'changes await approval' };
@@ -43,14 +51,12 @@ export function definePlanAndApply(parent: Command): void {
       }),
     )
     .action(async (folder, { namespace, preflight = false, prune, ...options }) => {
-      const request: PlanRequest = {
-        namespace,
-        scopes: readFolder(folder),
-        prune,
-        reapply: options.reapply,
-        ...stagesOf(options),
-      };
-      const plan = await withStore(options, (store) => checkedPlan(store, request, preflight));
+      const desired = { namespace, scopes: readFolder(folder), prune, reapply: options.reapply };
+      const plan = await withStore(options, async (store) => {
+        const request = { ...desired, ...stagesOf(options) };
+        await warnOfEmergencies(store, request);
+        return checkedPlan(store, request, preflight);
+      });
       await show(options, plan, () => planLines(plan));
       if (hasErrors(plan)) throw new Exit();
       if (plan.scopes.some((scope) => hasChanges(scope) || scope.kept)) throw new Exit(ExitCode.hasChanges);
@@ -68,16 +74,11 @@ export function definePlanAndApply(parent: Command): void {
     )
     .action(
       async (folder, { comment, commit, namespace, plan: expected, preflight = false, prune, wait, ...options }) => {
-        const request: PlanRequest = {
-          namespace,
-          scopes: readFolder(folder),
-          prune,
-          resumes: expected,
-          reapply: options.reapply,
-          ...stagesOf(options),
-        };
-        const note = { comment, emergency: options.emergency, ...rolloutOf(options) };
+        const desired = { namespace, scopes: readFolder(folder), prune, resumes: expected, reapply: options.reapply };
         await withWritableStore(options, namespace, async (store) => {
+          const request = { ...desired, ...stagesOf(options) };
+          const note = { comment, emergency: options.emergency, ...rolloutOf(options) };
+          await warnOfEmergencies(store, request);
           const plan = await (options.emergency === undefined ? checkedPlan : emergencyPlan)(store, request, preflight);
           await reviewPlan(options, plan);
           if ((expected ?? plan.hash) !== plan.hash) {
@@ -96,10 +97,24 @@ export function definePlanAndApply(parent: Command): void {
     );
 }
 
-/** An emergency has no stages, and insists on its changes. */
+/** An emergency has no stages. It insists against rollbacks, but must not undo the repair of another emergency. */
 async function emergencyPlan(store: ConfigApi, request: PlanRequest, preflight: boolean): Promise<CheckedPlan> {
-  const plan = await checkedPlan(store, { ...request, reapply: true }, preflight);
+  const reapply = request.reapply === true || emergencyKeysIn(await store.plan(request)).length === 0;
+  const plan = await checkedPlan(store, { ...request, reapply }, preflight);
   return { ...plan, scopes: plan.scopes.map((scope) => ({ ...scope, stages: undefined, groups: undefined })) };
+}
+
+const emergencyKeysIn = ({ scopes }: NamespacePlan): string[] =>
+  scopes.flatMap(({ kept = [], scope }) =>
+    kept.flatMap(({ cause, document, name }) =>
+      cause === 'emergency' ? `${name || document} of ${describeScope(scope)}` : [],
+    ),
+  );
+
+/** `--reapply` covers the whole namespace, so a writer who means one application has to learn of the others. */
+async function warnOfEmergencies(store: ConfigApi, request: PlanRequest): Promise<void> {
+  const keys = request.reapply === true ? emergencyKeysIn(await store.plan({ ...request, reapply: false })) : [];
+  if (keys.length > 0) printWarnings([`--reapply replaces what an emergency has set: ${keys.join(', ')}`]);
 }
 
 const hasErrors = ({ scopes }: CheckedPlan): boolean => scopes.some(({ errors }) => errors.length > 0);
@@ -126,9 +141,13 @@ export async function showResults(
   if (having('held').length > 0)
     throw new CommandFailedError(`held back ${having('held').join(', ')}; the plan says why`);
   const kept = plan.scopes.flatMap(({ kept: keys, scope }) => (keys === undefined ? [] : describeScope(scope)));
+  const urgent = emergencyKeysIn(plan).join(', ');
+  const remedy = urgent === '' ? ', or pass --reapply' : `; --reapply would undo the emergency's change of ${urgent}`;
   if (kept.length > 0)
     throw new CommandFailedError(
-      `the folder is not fully in force, because repairs of ${kept.join(', ')} were kept; change those keys in the folder, or pass --reapply`,
+      printable(
+        `the folder is not fully in force, because repairs of ${kept.join(', ')} were kept; change those keys in the folder${remedy}`,
+      ),
     );
   if (having('awaiting-approval').length > 0) throw new Exit(ExitCode.awaitsApproval);
 }
