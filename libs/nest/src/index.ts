@@ -1,6 +1,7 @@
 export { ConfigNotReadyError } from '@corral/live-config';
 export type { ActiveTerm } from '@corral/failover';
 export type { Grant } from '@corral/recipes';
+export type { FiringGrant } from '@corral/sdk';
 export { NoInstanceError } from '@corral/registry';
 export {
   type ActiveMethodOptions,

@@ -24,6 +24,7 @@ import { type AxiosLike, routeAxios } from './http/route-axios.js';
 import { routeFetch } from './http/route-fetch.js';
 import { ServiceRoutes } from './http/service-routes.js';
 import { ExclusiveJobs } from './jobs/exclusive-jobs.js';
+import type { FiringGrant } from './jobs/job-grant.js';
 import { checkExclusive, type ExclusiveOptions } from './jobs/job-limits.js';
 import { BackgroundWork } from './lifecycle/background-work.js';
 import type { CorralProcess } from './lifecycle/corral-process.js';
@@ -193,7 +194,7 @@ export class Corral {
    */
   job<T>(
     name: string,
-    action: (grant: Grant) => T,
+    action: (grant: FiringGrant) => T,
     options: ExclusiveOptions = {},
   ): () => Promise<Awaited<T> | undefined> {
     const job = checkExclusive('job', name, options);

@@ -1,6 +1,7 @@
 export type { ActiveTerm } from '@corral/failover';
 export { ConfigNotReadyError } from '@corral/live-config';
 export type { Grant } from '@corral/recipes';
+export type { FiringGrant } from './jobs/job-grant.js';
 export { NoInstanceError } from '@corral/registry';
 export type { OwnedShard } from '@corral/sharding';
 export type { FollowOptions, LiveConfig } from './config/live-config.js';

@@ -1,4 +1,5 @@
 import type { Grant } from '@corral/recipes';
+import type { FiringGrant } from '@corral/sdk';
 import { checkExclusive, ExclusiveJobs, type ExclusiveOptions, type JobName } from '@corral/sdk/internal';
 import { Inject, Optional } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
@@ -34,7 +35,7 @@ export const exclusiveMethods = new MethodMarks<ExclusiveMark>('@Exclusive');
  * On the instances that do not run the method, the call returns `undefined`.
  * Without `CorralModule`, as in a unit test, every call runs the method.
  *
- * The method gets the arguments of its caller. If there are none, as with a schedule, it gets a `Grant` instead, with `signal` and `fence`.
+ * The method gets the arguments of its caller. If there are none, as with a schedule, it gets a `FiringGrant` instead, with `signal`, `fence` and `dueAtMs`.
  * To get both, use `@JobGrant()`. The name alone identifies the job, so two calls with arguments within half a second are one firing.
  *
  * @example
@@ -114,11 +115,12 @@ function scheduleOf(method: object): Schedule {
  * Returns a grant for a run without `CorralModule`. The grant is never lost. Its fence names no znode, so a server rejects writes that
  * carry it.
  */
-function standInGrant(name: string): Grant {
+function standInGrant(name: string): FiringGrant {
   const release = (): Promise<void> => Promise.resolve();
   return {
     signal: new AbortController().signal,
     fence: { token: 0, path: `/corral/jobs/${name}/lock/none` },
+    dueAtMs: Date.now(),
     isHeld: true,
     throwIfLost: () => undefined,
     release,

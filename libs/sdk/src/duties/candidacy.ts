@@ -6,6 +6,8 @@ import type { DutyContext } from './duty-context.js';
 
 /** An application without a known server has this long to announce one, before it joins its group without an address. */
 const ANNOUNCE_MS = 1000;
+/** Callers find the active without the registry, so a drain does not wait for them. They get this long to learn of a handover. */
+const CALLERS_MS_MAX = 1000;
 
 type Inherited = Pick<CandidateOptions, 'fencing' | 'lifecycle' | 'logger' | 'replication' | 'root' | 'wallClockMs'>;
 
@@ -50,17 +52,28 @@ export function candidacy(
   call: (term: ActiveTerm) => unknown,
   options: ActiveMethodOptions,
 ): Duty {
-  const { clock, coordination, log, registrar, role, state } = context;
+  const { clock, coordination, log, registrar, role, state, uses } = context;
   const candidate = { logger: log, ...role, ...options, id: options.id ?? role.id, condition: state };
   // This call only checks the options, at a time when a mistake still fails the start.
   coordination.candidate(group, candidate);
-  const act = async (term: ActiveTerm): Promise<void> => {
-    await state.handlers.during(() => call(term));
-    // Returning now would let another candidate run its method too.
-    await new Promise<void>((resolve) => onAbort(term.signal, resolve));
+  const join = async (address: string | undefined, signal: AbortSignal): Promise<void> => {
+    let hasHandedOver = false;
+    const act = async (term: ActiveTerm): Promise<void> => {
+      try {
+        await state.handlers.during(() => call(term));
+        // Returning now would let another candidate run its method too.
+        await new Promise<void>((resolve) => onAbort(term.signal, resolve));
+      } finally {
+        hasHandedOver = signal.aborted;
+      }
+    };
+    try {
+      await coordination.candidate(group, { ...candidate, address }).run(act, { signal });
+    } finally {
+      const graceMs = Math.min(CALLERS_MS_MAX, uses.registerService?.drainGraceMs ?? Infinity);
+      if (hasHandedOver && address !== undefined && state.hasServer && graceMs > 0) await clock.sleep(graceMs);
+    }
   };
-  const join = (address: string | undefined, signal: AbortSignal): Promise<void> =>
-    coordination.candidate(group, { ...candidate, address }).run(act, { signal });
   /** An application without a server may never register, so it takes part without an address until it does. */
   const joinUntilAnnounced = async (stopping: AbortSignal): Promise<void> => {
     const over = new AbortController();

@@ -14,7 +14,7 @@ import { endsWithin } from '../lifecycle/background-work.js';
 import { InProgress } from '../lifecycle/in-progress.js';
 import { messageOf } from '../message-of.js';
 import { fullNameOf, type JobName } from '../names/job-scope.js';
-import { jobGrantOf } from './job-grant.js';
+import { type FiringGrant, jobGrantOf } from './job-grant.js';
 import { type Firing, lastEndedMs, openRunOf, planRun } from './plan-run.js';
 
 /** A last run that lies further than this in the future was recorded by a wrong clock. */
@@ -29,7 +29,7 @@ const HEAD_START_MS = 2000;
 
 export type JobParts = Pick<DutyContext, 'clock' | 'coordination' | 'log' | 'processName' | 'state' | 'uses'>;
 
-type Job = (grant: Grant) => unknown;
+type Job = (grant: FiringGrant) => unknown;
 
 interface ActiveRun {
   readonly run: JobRun;
@@ -208,7 +208,7 @@ export class ExclusiveJobs {
   /** An attempt that stores no outcome leaves the run to the next in line. */
   async #attempt(name: string, run: JobRun, job: Job, turn: JobTurn): Promise<unknown> {
     const { signal: interrupted } = this.#interrupted;
-    const lent = jobGrantOf(turn.grant, interrupted);
+    const lent = jobGrantOf(turn.grant, run.dueAtMs, interrupted);
     let outcome: Pick<JobRun, 'error' | 'state'> | undefined;
     const { log, state } = this.#parts;
     this.#active.set(name, { run, lock: turn.grant, wasPassing: !state.isFailing });

@@ -2,15 +2,21 @@ import { onAbort } from '@corral/client/internal';
 import type { Grant } from '@corral/recipes';
 import { clockedSignal, DerivedGrant } from '@corral/recipes/internal';
 
+/** The argument of a job. */
+export interface FiringGrant extends Grant {
+  /** When the firing was due. Every attempt of one firing gets the same time, so it can be the key that makes a job idempotent. */
+  readonly dueAtMs: number;
+}
+
 /** The grant that a job gets. It also ends when a shutdown cannot wait any longer. */
 export interface JobGrant {
-  readonly grant: Grant;
+  readonly grant: FiringGrant;
   /** Whether the job can have seen the grant end. If so, its return does not show that its work is done. */
   mayHaveStopped(): boolean;
   close(): void;
 }
 
-export function jobGrantOf(lock: Grant, interrupted: AbortSignal): JobGrant {
+export function jobGrantOf(lock: Grant, dueAtMs: number, interrupted: AbortSignal): JobGrant {
   const ended = new AbortController();
   let [isUsed, hasEnded] = [false, false];
   const stops = [lock.signal, interrupted].map((signal) =>
@@ -24,9 +30,9 @@ export function jobGrantOf(lock: Grant, interrupted: AbortSignal): JobGrant {
     lock.fence,
     () => lock.release(),
   );
-  const grant = new Proxy(derived, {
+  const grant = new Proxy(Object.assign(derived, { dueAtMs }), {
     get: (target, name): unknown => {
-      isUsed = true;
+      isUsed ||= name !== 'dueAtMs';
       const value: unknown = Reflect.get(target, name);
       return typeof value === 'function' ? value.bind(target) : value;
     },

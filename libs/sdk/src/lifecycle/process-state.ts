@@ -41,6 +41,7 @@ export class ProcessState implements ProcessCondition {
   #hasServer = false;
   #hasStarted = false;
   #isStopping = false;
+  #wasFailing = false;
   #isStartComplete = false;
   #state: 'starting' | 'running' | 'stopping' | 'failed' = 'starting';
 
@@ -65,8 +66,9 @@ export class ProcessState implements ProcessCondition {
     return registrar.state === 'waiting' && !this.#hasServer ? undefined : registrar.notServingReason;
   }
 
+  /** A shutdown keeps the result that it began with, because many checks fail on purpose during one. */
   get isFailing(): boolean {
-    return !this.#isStopping && this.#registrar?.failsCheck === true;
+    return this.#isStopping ? this.#wasFailing : this.#registrar?.failsCheck === true;
   }
 
   onChange(listener: () => void): () => void {
@@ -152,6 +154,7 @@ export class ProcessState implements ProcessCondition {
 
   /** Records that a shutdown begins. Handlers of uncaught exceptions often close the application, which must not hide the crash. */
   stopping(): void {
+    this.#wasFailing = this.isFailing;
     this.#isStopping = true;
     const hasCrashed = lastUncaughtAtMs > Math.max(this.#createdAtMs, performance.now() - CRASH_MS);
     this.#become(this.#state === 'running' && !hasCrashed && !Number(process.exitCode) ? 'stopping' : 'failed');

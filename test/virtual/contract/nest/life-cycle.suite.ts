@@ -190,6 +190,15 @@ describe.each<Role>(['leader', 'active', 'shard'])('the role %s', (role) => {
     expect(b.warnings.join()).toContain('shutting down with work in progress');
   });
 
+  it('is taken from a handler that hangs in a shutdown, if its process had failed the check', async () => {
+    const { a, b } = await service.pair({ stopMs: 60 * MINUTE_MS, shutdownTimeoutMs: MINUTE_MS });
+    for (const each of [b, a]) await each.setPassing(false).then(() => sleep(6000));
+    const closing = a.app.close();
+    await sleep(25_000);
+    expect(service.take()).toEqual(['b began']);
+    await two.stage.wait(closing);
+  });
+
   it('goes to a process that registers a service but has no server', async () => {
     @Injectable()
     class Work {
