@@ -106,3 +106,4 @@ export { SharedPools } from './pool/shared-pools.js';
 export { type DrainDependencies, drainRegistration } from './registration/drain-registration.js';
 export { withOwnStatus } from './registration/patched-status.js';
 export { wasNotSent } from './pool/http.js';
+export { watchRedirects } from './pool/redirects.js';

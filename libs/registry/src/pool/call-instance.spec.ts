@@ -125,6 +125,18 @@ describe('a call of a pool', () => {
     expect(new Set(idsOf())).toEqual(new Set(['a', 'b', 'c'].filter((id) => id !== tried[0])));
   });
 
+  it('lets an instance rest that outlasts the time limit in the signal of its caller', async () => {
+    const end = new AbortController();
+    const late = pool.call(
+      script(() => new Promise(() => undefined)),
+      { signal: end.signal },
+    );
+    await stage.ensemble.settle();
+    end.abort(new DOMException('too late', 'TimeoutError'));
+    await expect(late).rejects.toThrow('too late');
+    expect([1, 2, 3].map(() => pool.pick().instance.id)).not.toContain(tried[0]);
+  });
+
   it('leaves an instance that does not answer for another, when that is harmless', async () => {
     const silent = (): Promise<string> => new Promise(() => undefined);
     const called = pool.call(

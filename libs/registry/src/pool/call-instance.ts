@@ -9,6 +9,7 @@ import { checkOptionNames, POOL_CALL_OPTIONS } from '../option-names.js';
 import type { CallTarget, InstancePool, PickedInstance, PickOptions, PoolCallOptions } from '../types.js';
 import { CONNECT_MS_MAX, limitConnecting } from './connect-limit.js';
 import { discard, isClientError, isServerError, urlOf, wasNotSent } from './http.js';
+import { watchRedirects } from './redirects.js';
 import type { RetryBudget } from './retry-budget.js';
 
 /** What the calls of one pool share. */
@@ -57,6 +58,7 @@ export async function callInstance<T>(
       other?.done('ignored');
       return other !== undefined;
     });
+    const redirects = watchRedirects(urlOf(instance, portName));
     const startedMs = timers.nowMs();
     const leftMs = Math.max(1, endsAtMs - startedMs);
     const limitMs = Math.ceil(idempotent ? leftMs / (attemptsMax - failed.length) : leftMs);
@@ -65,17 +67,18 @@ export async function callInstance<T>(
       `call to ${instance.id}`,
       { signal, timeoutMs: limitMs },
       (call) => attempt(send, instance, portName, call.signal ?? new AbortController().signal),
-    ).finally(endLimit);
+    ).finally(() => (endLimit(), redirects.end()));
     const isGivenUp = isFailure && signal?.aborted === true;
-    picked.done(isGivenUp ? 'ignored' : isFailure ? 'failure' : 'success');
+    picked.done(isGivenUp && !isTimeout(signal.reason) ? 'ignored' : isFailure ? 'failure' : 'success');
     if (isGivenUp) throw signal.reason;
     if (answer !== undefined && !isFailure) return answer.value;
     if (!isFailure) throw error;
     tried.add(instance.id);
     failed.push({ instanceId: instance.id, error });
+    const isUnsent = wasNotSent(error) && !redirects.hasRedirected;
     // All calls to a vanished host fail together, which would exhaust the budget. They have waited, and have added no load.
-    const isFree = wasNotSent(error) && timers.nowMs() - startedMs > CONNECT_MS_MAX / 2;
-    const isSafe = idempotent || wasNotSent(error);
+    const isFree = isUnsent && timers.nowMs() - startedMs > CONNECT_MS_MAX / 2;
+    const isSafe = idempotent || isUnsent;
     const mayRetry = isSafe && (isFree || retries.isOpen) && failed.length < attemptsMax && timers.nowMs() < endsAtMs;
     const next = mayRetry ? pickAnother(pool, { key, exclude: tried }) : undefined;
     if (next !== undefined) {
@@ -102,6 +105,9 @@ async function attempt<T>(
     return { error, isFailure: !isClientError(error) };
   }
 }
+
+/** An instance that outlasts the caller's time limit has failed. Any other abort says nothing about it. */
+const isTimeout = (reason: unknown): boolean => (Object(reason) as Partial<Error>).name === 'TimeoutError';
 
 /** `undefined` when all that take work have been tried. */
 function pickAnother(pool: InstancePool, options: PickOptions): PickedInstance | undefined {

@@ -1,6 +1,6 @@
 import { type HostClock, withinTimeout } from '@corral/client/internal';
 import { NoInstanceError } from '@corral/registry';
-import { wasNotSent } from '@corral/registry/internal';
+import { wasNotSent, watchRedirects } from '@corral/registry/internal';
 import type { RoleHolders } from '../duties/role-holders.js';
 
 /** HTTP allows a client to repeat any request that has this status, because the server has not acted on it. */
@@ -35,13 +35,17 @@ export async function callActive<T>(
       const address = (await holders.activeOf(group, { signal }))?.address;
       isVacant = address === undefined;
       if (isVacant) continue;
+      const redirects = watchRedirects(`http://${address}`);
+      const mayRepeat = (): boolean => isRepeatable && !redirects.hasRedirected;
       try {
         const response = await send(`http://${address}`, signal);
-        if (!isRepeatable || !isMisdirected(response)) return response;
+        if (!mayRepeat() || !isMisdirected(response)) return response;
         if (response instanceof Response) response.body?.cancel().catch(() => undefined);
       } catch (error) {
         const { response } = Object(error) as { readonly response?: unknown };
-        if (!isRepeatable || !(wasNotSent(error) || isMisdirected(response))) throw error;
+        if (!mayRepeat() || !(wasNotSent(error) || isMisdirected(response))) throw error;
+      } finally {
+        redirects.end();
       }
     }
   });

@@ -1,3 +1,5 @@
+import { anySignal } from './any-signal.js';
+import { directAxiosOptions, isProxyExcluded } from './no-proxy.js';
 import type { ServiceRoutes } from './service-routes.js';
 
 /** The fields of a request's configuration that are read here. */
@@ -36,11 +38,15 @@ export function routeAxios(axios: AxiosLike, routes: ServiceRoutes): () => void 
     const url = bare.getUri({ allowAbsoluteUrls, baseURL, url: path });
     try {
       if (!isAttached || !routes.has(url)) return withConfig(await send({}), config);
+      // A proxy or an agent that the program has set itself stays in force.
+      const direct = Object.entries(isProxyExcluded(url) ? directAxiosOptions() : {}).filter(
+        ([name]) => Reflect.get(config, name) === undefined,
+      );
       const response = await routes.call(url, {
         signal: signalOf(config),
         body: data,
         timeoutMs: Number(config.timeout) || (config.signal && Infinity),
-        send: (address, signal) => send({ url: address, baseURL: undefined, signal }),
+        send: (address, signal) => send({ ...Object.fromEntries(direct), url: address, baseURL: undefined, signal }),
       });
       return withConfig(response, config);
     } catch (error) {
@@ -68,5 +74,5 @@ function signalOf({ cancelToken, signal }: AxiosConfig): AbortSignal | undefined
   if (cancelToken == null) return signal;
   const cancelled = new AbortController();
   void cancelToken.promise.then((reason) => cancelled.abort(reason));
-  return signal ? AbortSignal.any([signal, cancelled.signal]) : cancelled.signal;
+  return signal ? anySignal(signal, cancelled.signal) : cancelled.signal;
 }

@@ -1,24 +1,40 @@
+import { unlessAborted } from '@corral/client/internal';
+import { signalOfRequest } from './any-signal.js';
+import { directFetchOptions, isProxyExcluded } from './no-proxy.js';
 import type { ServiceRoutes } from './service-routes.js';
+
+/** The options of the Fetch standard. A `Request` inherits them as getters, so a spread would miss them. */
+const FIELDS =
+  'body cache credentials duplex headers integrity keepalive method mode redirect referrer referrerPolicy signal'.split(
+    ' ',
+  );
 
 /** Works like the global `fetch`, and sends a request for a service to one of its instances. @throws NoInstanceError */
 export async function routeFetch(
   routes: ServiceRoutes | undefined,
   input: string | URL | Request,
-  init: RequestInit,
+  init: RequestInit | null,
 ): Promise<Response> {
   const url = input instanceof Request ? input.url : String(input);
-  if (routes?.has(url) !== true) return fetch(input, init);
-  const request = input instanceof Request ? { ...(await initOf(input)), ...init } : init;
+  if (routes?.has(url) !== true) return fetch(input, init ?? undefined);
+  const [inherited, given] = [input instanceof Request ? optionsOf(input) : {}, optionsOf(init ?? {})];
+  const request = { ...(isProxyExcluded(url) && directFetchOptions()), ...inherited, ...given };
+  // Nothing tells whether the body of a Request is a stream. Once it is read, it has a length and can be sent to another instance.
+  if (input instanceof Request && input.body !== null && given.body == null)
+    request.body = await unlessAborted(input.arrayBuffer(), request.signal ?? undefined);
   return routes.call(url, {
     signal: request.signal ?? undefined,
     body: request.body,
     // Every Request has a signal, so only one in the options shows that the caller sets a limit.
-    timeoutMs: init.signal ? Infinity : undefined,
+    timeoutMs: given.signal ? Infinity : undefined,
     send: (address, signal) => fetch(address, { ...request, signal }),
   });
 }
 
-async function initOf(request: Request): Promise<RequestInit> {
-  const { body, headers, method, redirect, signal } = request;
-  return { headers, method, redirect, signal, body: body && (await request.arrayBuffer()) };
+function optionsOf(source: RequestInit | Request): RequestInit {
+  const isRequest = source instanceof Request;
+  const names = isRequest ? FIELDS : [...FIELDS, ...Object.keys(source)];
+  const entries = names.map((name): [string, unknown] => [name, Reflect.get(source, name)]);
+  const options = Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+  return isRequest ? { ...options, signal: signalOfRequest(source) } : options;
 }

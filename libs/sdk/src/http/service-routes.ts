@@ -1,5 +1,6 @@
 import { CallFailedError, type InstancePool } from '@corral/registry';
 import type { Discovery } from '../ports/discovery.js';
+import { anySignal } from './any-signal.js';
 import { type ActiveRoutes, callActive } from './call-active.js';
 import { checkHttpOptions, type HttpOptions } from './http-options.js';
 
@@ -84,7 +85,7 @@ export class ServiceRoutes {
     const send = (target: string, limit: AbortSignal): Promise<T> => {
       const address = Object.assign(new URL(`${target}${pathname}${search}`), { username, password });
       // The caller's signal must still reach the body after the call has returned.
-      return request.send(address.href, signal ? AbortSignal.any([signal, limit]) : limit);
+      return request.send(address.href, signal ? anySignal(signal, limit) : limit);
     };
     const group = this.#pools.has(origin) ? undefined : ACTIVE_NAME.exec(origin)?.[1];
     if (group !== undefined && this.#actives !== undefined)
