@@ -103,10 +103,20 @@ async function prepare(
   const encrypted = source.encrypted || isToken;
   const given = { ...key, format, content: isToken ? content.trim() : content, encrypted };
   await pace.before(rewriteWorkOf(given));
-  return {
-    ...(await prepareWrite(given, scope, keys, budget, parsed)),
-    inheritsEncryption: change.encrypted === undefined,
-  };
+  const prepared = await prepareWrite(given, scope, keys, budget, parsed);
+  const warnings = [...prepared.warnings, ...(source.format === 'env' ? deploymentWarnings(id, content) : [])];
+  return { ...prepared, warnings, inheritsEncryption: change.encrypted === undefined };
+}
+
+/** A `.env` file is written for dotenv, where the environment wins. A release wins instead, so some of its lines do harm. */
+function deploymentWarnings(id: string, json: string): string[] {
+  return Object.entries(JSON.parse(json) as Record<string, string>)
+    .filter(([name, value]) => name === 'PORT' || name === 'NODE_ENV' || value === '')
+    .slice(0, WARNINGS_MAX)
+    .map(
+      ([name]) =>
+        `${id}/${name} overrides the variable ${name} of every replica; remove it if the deployment sets that`,
+    );
 }
 
 /** Encrypts, parses and encodes one document. @throws every error of a bad document */
