@@ -1,7 +1,5 @@
 import { Worker } from 'node:worker_threads';
 
-/** Built code, also for programs that run from the sources. */
-const WORKER = new URL('../../dist/background/worker.js', import.meta.url);
 /** A document within its limits needs less. */
 const HEAP_MB_MAX = 1024;
 /** An idle thread keeps its heap, so it is stopped after this time. */
@@ -29,7 +27,9 @@ export function giveBack(thread: Worker): void {
 }
 
 function startThread(): Worker {
-  const thread = new Worker(WORKER, { execArgv: [], resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX } });
+  // The thread runs built code, also in a program that runs from the sources.
+  const file = new URL('../../dist/background/worker.js', import.meta.url);
+  const thread = new Worker(file, { execArgv: [], resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX } });
   return thread.on('error', () => forget(thread)).on('exit', () => forget(thread));
 }
 

@@ -1,10 +1,9 @@
 import { createRequire } from 'node:module';
 import type * as Yaml from 'yaml';
 
-const require = createRequire(import.meta.url);
 let loaded: typeof Yaml | undefined;
 
-/** The package `yaml`, loaded with the first document: a start reads 70 files less. */
+/** The package `yaml`, loaded with the first document: a start reads 70 files less. A CommonJS bundle has no `import.meta.url`, so only a call may read it. */
 export function yamlPackage(): typeof Yaml {
-  return (loaded ??= require('yaml') as typeof Yaml);
+  return (loaded ??= createRequire(import.meta.url)('yaml') as typeof Yaml);
 }

@@ -14,9 +14,6 @@ export interface SchemaIssue {
 /** A schema that can be asked. */
 export type CompiledSchema = (value: ConfigValue) => readonly SchemaIssue[];
 
-/** Ajv and its formats are 140 files, so they are loaded with the first schema. */
-const require = createRequire(import.meta.url);
-
 const OPTIONS: Options = {
   allErrors: true,
   verbose: true,
@@ -78,11 +75,14 @@ function fitsMetaSchema(schema: AnySchema, isDraft: boolean): boolean {
   }
 }
 
+/** Ajv and its formats are 140 files, so they are loaded with the first schema. */
 function createAjv(isDraft: boolean, options: Options = {}): Ajv {
-  const { default: Draft } = (isDraft ? require('ajv') : require('ajv/dist/2020.js')) as {
+  const { default: Draft } = (
+    isDraft ? createRequire(import.meta.url)('ajv') : createRequire(import.meta.url)('ajv/dist/2020.js')
+  ) as {
     default: new (options: Options) => Ajv;
   };
-  const { default: addFormats } = require('ajv-formats') as { default: (ajv: Ajv) => Ajv };
+  const { default: addFormats } = createRequire(import.meta.url)('ajv-formats') as { default: (ajv: Ajv) => Ajv };
   return addFormats(new Draft({ ...OPTIONS, ...options }));
 }
 
