@@ -52,3 +52,4 @@ export * from './restarts/waiting.js';
 export * from './variables/config-of-environment.js';
 export * from './variables/loaded-variables.js';
 export * from './variables/protected-variables.js';
+export { warnOfOverrides } from './variables/variables.js';

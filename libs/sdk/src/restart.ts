@@ -1,28 +1,33 @@
 /**
  * With `node --import @corral/sdk/restart`, this process never reaches the application. It runs the same command line as its child, and
- * restarts that when a variable changes.
+ * restarts that when a variable changes. Threads, cluster workers and the child itself inherit the option, so they run this file too.
  */
+import cluster from 'node:cluster';
 import { isMainThread } from 'node:worker_threads';
 import { SUPERVISOR, type SupervisorInfo } from './restarts/messages.js';
-import { setLoadedVariables } from './variables/loaded-variables.js';
+import { reportToSupervisor } from './restarts/report-to-supervisor.js';
+import { loadedVariables, READER, setLoadedVariables } from './variables/loaded-variables.js';
+
+/** Only its primary can give a cluster worker the shared port, so the application must run in this very process. */
+async function loadIntoWorker(): Promise<void> {
+  // pm2 passes a worker's environment in this variable, and copies it over `process.env` after the preloads.
+  const pm2 = JSON.parse(process.env['pm2_env'] ?? '{}') as { readonly env?: object };
+  Object.assign(process.env, pm2.env);
+  await import('./env.js');
+  const overrides = Object.entries(loadedVariables()?.values ?? {}).filter(([name]) => name in (pm2.env ?? {}));
+  if (overrides.length > 0) process.env['pm2_env'] = JSON.stringify({ ...pm2, ...Object.fromEntries(overrides) });
+  const { logWarnings } = await import('@corral/client/internal');
+  logWarnings('warn', 'a cluster worker cannot restart itself; restart it by hand when a variable changes', {});
+}
 
 const described = process.env[SUPERVISOR];
 
 if (described !== undefined) {
   const { pid, variables } = JSON.parse(described) as SupervisorInfo;
   setLoadedVariables({ values: Object.fromEntries(variables.map((name) => [name, process.env[name] ?? ''])) });
-  // An application whose supervisor was killed would keep its port, and get no more releases.
-  if (pid === process.ppid && isMainThread)
-    process.once('disconnect', () => process.kill(process.pid, 'SIGTERM')).channel?.unref();
-} else if (process.env['CORRAL_LOCAL']) {
-  await import('./env.js');
-} else {
-  const [{ Supervisor }, { openOwnConnection }] = await Promise.all([
-    import('./restarts/supervisor.js'),
-    import('./variables/own-connection.js'),
-  ]);
-  const supervisor = new Supervisor(await openOwnConnection());
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR2'] as const)
-    process.on(signal, () => supervisor.onSignal(signal));
-  process.exit(await supervisor.run());
+  if (pid === process.ppid && isMainThread) reportToSupervisor();
+} else if (process.env[READER] === undefined) {
+  if (process.env['CORRAL_LOCAL'] || !isMainThread) await import('./env.js');
+  else if (cluster.isWorker) await loadIntoWorker();
+  else await (await import('./restarts/supervise.js')).supervise();
 }

@@ -6,6 +6,7 @@ import { OutputTap } from './output-tap.js';
 import { ProcessTree } from './process-tree.js';
 
 const POLL_MS = 25;
+const SAME_SIGNAL_MS = 100;
 /** A process in an uninterruptible system call outlasts SIGKILL. */
 const KILL_MS_MAX = 2000;
 
@@ -87,7 +88,10 @@ export class SupervisedProcess {
     const killer = setTimeout(() => this.signalAll('SIGKILL'), timeoutMs);
     const giveUpAtMs = performance.now() + timeoutMs + KILL_MS_MAX;
     this.#tree?.scan();
-    this.signal(signal);
+    // systemd and pm2 may signal every process of a service. The watchdog then dies of that signal, which shows that the program has got
+    // it too. A second one would end many programs in their cleanup.
+    if (this.#watchdog !== undefined) await Promise.race([this.exited, delay(SAME_SIGNAL_MS)]);
+    if (this.#watchdog?.signalCode !== signal) this.signal(signal);
     const exit = await this.exited;
     this.signalAll('SIGTERM');
     while (this.#tree?.isAlive === true && performance.now() < giveUpAtMs) await delay(POLL_MS);
@@ -122,7 +126,8 @@ function notStarted(program: string, error: NodeJS.ErrnoException): ProcessExit 
 /** A shell that waits for the end of a pipe from this process. It takes a fortieth of the memory of another Node.js. */
 function startWatchdog(target: number): ChildProcess {
   const script = 'read -r _; kill -s TERM -- "$1"';
-  const watchdog = spawn('/bin/sh', ['-c', script, 'corral-watchdog', String(target)], {
+  // Its name must not match a `pkill -f corral`, which would pass for a signal to the program.
+  const watchdog = spawn('/bin/sh', ['-c', script, 'watchdog', String(target)], {
     env: {},
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,

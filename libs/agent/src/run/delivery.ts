@@ -259,7 +259,9 @@ export class Delivery implements ReleaseTarget {
     } else if (hasNewVariables || (options.reload.kind === 'restart' && outputs.differ(output))) {
       const restart = { from: numbersOf(this.#current!.release), to: numbersOf(release) };
       const signals = [signal, ...(superseded ? [superseded] : [])];
-      const endTurn = await withLimit(options.host.clock, Infinity, signals, (over) => stagger.takeTurn(restart, over));
+      const endTurn = await withLimit(options.host.clock, Infinity, signals, (over) =>
+        stagger.takeTurnUnlessDrained(restart, over),
+      );
       try {
         output = await prepare();
         await program.changing(() => this.#restart(output));

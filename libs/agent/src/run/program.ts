@@ -1,5 +1,5 @@
 import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
-import { withLimit } from '@corral/sdk/internal';
+import { warnOfOverrides, withLimit } from '@corral/sdk/internal';
 import { withOutput } from '../process/output-tail.js';
 import type { StartedProcess } from '../process/processes.js';
 import type { ProcessExit } from '../process/supervised-process.js';
@@ -99,6 +99,7 @@ export class Program {
   start(variables: Variables): void {
     const { keepsOutput, onExit, options, presence, sharesTerminal } = this.#parts;
     if (options.command === undefined) return;
+    warnOfOverrides(variables, options.logger);
     const env = { ...process.env, ...variables };
     const alive = (this.#alive = new AbortController());
     this.#isStopping = false;

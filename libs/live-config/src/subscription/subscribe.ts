@@ -20,13 +20,14 @@ export async function subscribe(
   scope: Scope | string,
   { signal, timeoutMs = TIMEOUT_MS_DEFAULT, ...options }: SubscribeOptions = {},
 ): Promise<ConfigSubscription> {
-  checkMs('timeoutMs', timeoutMs);
+  if (timeoutMs !== Infinity) checkMs('timeoutMs', timeoutMs);
   const subscription = new ConfigSubscription(client, scope, options).start();
   const late = new AbortController();
-  const cancel = clockOf(client, options.clock).after(timeoutMs, () => {
+  const giveUp = (): void => {
     const fault = subscription.lastFailure?.error ?? subscription.damage;
     late.abort(startTimedOut(checkScope(scope), timeoutMs, client.lifetime.unreached, fault));
-  });
+  };
+  const cancel = timeoutMs === Infinity ? undefined : clockOf(client, options.clock).after(timeoutMs, giveUp);
   try {
     await subscription.started({ signal: signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]) });
     return subscription;
@@ -34,6 +35,6 @@ export async function subscribe(
     await subscription.close();
     throw error;
   } finally {
-    cancel();
+    cancel?.();
   }
 }

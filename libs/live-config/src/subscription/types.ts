@@ -120,7 +120,7 @@ export interface SubscriptionView {
 /** How `subscribe` waits for the first configuration. */
 export interface SubscribeOptions extends SubscriptionOptions {
   readonly signal?: AbortSignal | undefined;
-  /** The timeout for the first configuration. Default: 30 s. */
+  /** The timeout for the first configuration, or `Infinity` for none. Default: 30 s. */
   readonly timeoutMs?: number | undefined;
 }
 

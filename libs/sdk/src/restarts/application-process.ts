@@ -1,80 +1,142 @@
+import type { HostClock } from '@corral/client/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
-import { type ChildProcess, spawn } from 'node:child_process';
+import { restartReason } from '@corral/live-config/internal';
+import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
-import { endsWithin } from '../lifecycle/background-work.js';
-import { variablesOf } from '../variables/variables.js';
-import { type Message, type Questions, type SentSnapshot, SUPERVISOR, type SupervisorInfo } from './messages.js';
+import { changesBetween } from '../config/tree-changes.js';
+import { type Variables, variablesOf } from '../variables/variables.js';
+import { HEARTBEAT_MS, type Message, type Questions, type SentSnapshot, type Verdict } from './messages.js';
 
-/** The application limits its drain by its own options. This limit is for one whose event loop hangs. */
-const DRAIN_MS_MAX = 600_000;
-const HOOKS_MS_MAX = 30_000;
+/** An application's event loop counts as blocked when so many of its heartbeats are missing. */
+const MISSED_HEARTBEATS_MAX = 5;
+/** A signal that both processes get within this time has been sent to the whole service. */
+const SAME_SIGNAL_MS = 250;
+/** An application that has not subscribed after this time is taken for one that never does. */
+const SUBSCRIBE_MS = 30_000;
+
+export interface Exit {
+  /** For a death by a signal, this is the code that a shell reports. */
+  readonly code: number;
+  readonly signal?: NodeJS.Signals | undefined;
+}
 
 // eslint-disable-next-line @typescript-eslint/unbound-method -- The method is only left out.
 export const toSend = ({ get: _get, masked: _masked, ...sent }: ConfigSnapshot): SentSnapshot => sent;
+export const exitBy = (signal: NodeJS.Signals): Exit => ({ code: 128 + constants.signals[signal], signal });
 
 /** One start of the application: this same command line, with the variables of a release. */
 export class ApplicationProcess {
-  /** Resolves with the exit code, which for a signal is that of a shell. */
-  readonly exited: Promise<number>;
+  readonly exited: Promise<Exit>;
   exitCode: number | undefined;
   /** Why the application has rejected the release on which it was started. */
   refusal: string | undefined;
   readonly #child: ChildProcess;
-  readonly #waiting = new Map<number | undefined, (answer: never) => void>();
+  readonly #clock: HostClock;
+  readonly #variables: Variables;
+  readonly #waiting = new Map<number | undefined, { readonly question: string; settle(answer: unknown): void }>();
+  /** When the application last got each signal from someone else. */
+  readonly #signalledAtMs = new Map<unknown, number>();
+  /** The signals that we have sent, and that the application has not reported yet. */
+  readonly #ownSignals = new Set<unknown>();
+  /** The release that the application gets when it subscribes. */
+  #release: ConfigSnapshot;
   #lastId = 0;
-  #hasSubscribed = false;
+  #isSubscribed = false;
+  #subscribesByMs: number;
+  #missedHeartbeats = 0;
+  #isStopping = false;
 
-  constructor(release: ConfigSnapshot, processName: string) {
-    const variables = variablesOf(release.values);
-    const info: SupervisorInfo = { pid: process.pid, processName, variables: Object.keys(variables) };
-    this.#child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
-      env: { ...process.env, ...variables, [SUPERVISOR]: JSON.stringify(info) },
-      stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
-      serialization: 'advanced',
+  constructor(child: ChildProcess, release: ConfigSnapshot, clock: HostClock) {
+    this.#child = child;
+    this.#clock = clock;
+    this.#release = release;
+    this.#variables = variablesOf(release.values);
+    this.#subscribesByMs = clock.nowMs() + SUBSCRIBE_MS;
+    // Heartbeats are counted instead of timed, so that a pause of the supervisor is not blamed on the application.
+    const stopCounting = clock.every(HEARTBEAT_MS, () => {
+      this.#missedHeartbeats += 1;
+      if (this.isBlocked) this.#forget((question) => question === 'drain' || question === 'status');
     });
-    this.exited = new Promise<number>((resolve) => {
-      this.#child.on('error', () => this.#child.pid === undefined && resolve(1));
-      this.#child.once('exit', (code, signal) => resolve(code ?? 128 + constants.signals[signal!]));
-    }).then((code) => {
-      this.exitCode = code;
-      this.#forgetQuestions();
-      return code;
+    this.exited = new Promise<Exit>((resolve) => {
+      child.on('error', () => child.pid === undefined && resolve({ code: 1 }));
+      child.once('exit', (code, signal) => resolve(code === null ? exitBy(signal!) : { code }));
+    }).then((exit) => {
+      this.exitCode = exit.code;
+      stopCounting();
+      this.#forget(() => true);
+      return exit;
     });
-    this.#child.on('message', (message) => {
-      const { body, corral, id } = Object(message) as Partial<Message>;
-      if (corral === undefined) process.send?.(message);
-      if (corral === 'answer') this.#waiting.get(id)?.(body as never);
-      if (corral !== 'subscribed') return;
-      this.#hasSubscribed = true;
-      this.#forgetQuestions();
-      void this.ask('apply', toSend(release)).then((verdict) => (this.refusal = verdict?.error));
-    });
+    child.on('message', (message) => this.#receive(message));
   }
 
-  /** Resolves with `undefined` if the application has not subscribed yet, or has exited. */
+  get isBlocked(): boolean {
+    return this.#missedHeartbeats > MISSED_HEARTBEATS_MAX;
+  }
+
+  /** Whether the application runs without following its configuration, so that it will never say that it has started. */
+  get runsUnsubscribed(): boolean {
+    return this.#clock.nowMs() >= this.#subscribesByMs && !this.isBlocked;
+  }
+
+  /** Resolves with `undefined` if the application is not subscribed. A drain and a status also end so if it is blocked. */
   async ask<Name extends keyof Questions>(
-    corral: Name,
+    question: Name,
     body: Parameters<Questions[Name]>[0],
   ): Promise<Awaited<ReturnType<Questions[Name]>> | undefined> {
-    if (!this.#hasSubscribed || this.exitCode !== undefined) return undefined;
+    if (!this.#isSubscribed || this.exitCode !== undefined) return undefined;
+    // Questions would pile up in the channel.
+    if (this.isBlocked && question === 'status') return undefined;
     const id = (this.#lastId += 1);
-    this.#child.send({ corral, id, body } satisfies Message, () => undefined);
-    return new Promise<never>((resolve) => this.#waiting.set(id, resolve)).finally(() => this.#waiting.delete(id));
+    this.#child.send({ corral: question, id, body } satisfies Message, () => undefined);
+    const answer = new Promise<never>((settle) => this.#waiting.set(id, { question, settle }));
+    return answer.finally(() => this.#waiting.delete(id));
   }
 
-  signal(signal: NodeJS.Signals): void {
+  /** Offers a release, and resolves with `undefined` if the application has exited. One that is not subscribed uses only variables. */
+  async apply(release: ConfigSnapshot): Promise<Verdict | undefined> {
+    const verdict = await this.ask('apply', toSend(release));
+    if (verdict?.error === undefined) this.#release = release;
+    if (verdict !== undefined || this.exitCode !== undefined) return verdict;
+    const names = changesBetween(this.#variables, variablesOf(release.values)).map(({ keys }) => keys.join('.'));
+    return names.length > 0 ? { isRestartPending: true, restartReason: restartReason(names) } : { isUnconfirmed: true };
+  }
+
+  /** Sends a signal after `first`, unless the application has got it too: a second one would end a `process.once` handler in its cleanup. */
+  async signal(signal: NodeJS.Signals, first?: Promise<unknown>): Promise<void> {
+    const sinceMs = this.#clock.nowMs() - SAME_SIGNAL_MS;
+    await Promise.all([first, this.#clock.sleep(SAME_SIGNAL_MS)]);
+    await this.#clock.nextTurn();
+    if ((this.#signalledAtMs.get(signal) ?? -Infinity) >= sinceMs) return;
+    this.#ownSignals.add(signal);
     this.#child.kill(signal);
   }
 
-  /** The drain comes before the signal, because many applications have no handler for that. */
-  async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<number> {
-    await endsWithin(DRAIN_MS_MAX, this.ask('drain', undefined));
-    this.signal(signal);
-    if (!(await endsWithin(HOOKS_MS_MAX, this.exited))) this.signal('SIGKILL');
+  /** The drain comes before the signal, because many applications have no handler for that. This method is idempotent, and has no limit. */
+  stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<Exit> {
+    if (!this.#isStopping) void this.signal(signal, this.ask('drain', undefined));
+    this.#isStopping = true;
     return this.exited;
   }
 
-  #forgetQuestions(): void {
-    for (const settle of this.#waiting.values()) settle(undefined as never);
+  kill(): void {
+    this.#child.kill('SIGKILL');
+  }
+
+  #receive(message: unknown): void {
+    const { body, corral, id } = Object(message) as Partial<Message>;
+    this.#missedHeartbeats = 0;
+    if (corral === undefined) process.send?.(message);
+    if (corral === 'answer') this.#waiting.get(id)?.settle(body);
+    if (corral === 'signalled' && !this.#ownSignals.delete(body)) this.#signalledAtMs.set(body, this.#clock.nowMs());
+    if (corral !== 'subscribed' && corral !== 'unsubscribed') return;
+    this.#isSubscribed = corral === 'subscribed';
+    this.#subscribesByMs = Infinity;
+    // A drain ends the subscription itself, and is answered afterwards.
+    this.#forget((question) => question !== 'drain');
+    void this.ask('apply', toSend(this.#release)).then((verdict) => verdict && (this.refusal = verdict.error));
+  }
+
+  #forget(isOver: (question: string) => boolean): void {
+    for (const waiting of this.#waiting.values()) if (isOver(waiting.question)) waiting.settle(undefined);
   }
 }

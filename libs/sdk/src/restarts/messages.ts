@@ -6,6 +6,11 @@ import type { Subscription } from '../ports/configuration.js';
 /** The supervisor describes itself to its application in this variable, as JSON. */
 export const SUPERVISOR = 'CORRAL_SUPERVISOR';
 
+/** The signals that a supervisor passes on. */
+export const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;
+/** An application says this often that its event loop runs. */
+export const HEARTBEAT_MS = 1000;
+
 export interface SupervisorInfo {
   readonly pid: number;
   readonly processName: string;
@@ -21,7 +26,9 @@ export interface Verdict extends Reservations {
 }
 
 export interface ApplicationStatus {
-  /** Whether the application has started, and gets calls if it is a service. */
+  /** Whether the application has completed its start, and has not failed since. */
+  readonly hasStarted: boolean;
+  /** Whether it would also get calls, if no operator had a say. */
   readonly isReady: boolean;
   readonly isHealthy: boolean;
   readonly service: string | undefined;
@@ -39,7 +46,10 @@ export interface Questions {
 
 /** The field `corral` tells these messages from those that the application sends for a process manager. */
 export interface Message {
-  readonly corral: keyof Questions | 'answer' | 'subscribed';
+  readonly corral: keyof Questions | 'alive' | 'answer' | 'signalled' | 'subscribed' | 'unsubscribed';
   readonly id?: number | undefined;
   readonly body?: unknown;
 }
+
+/** Sends a message to the supervisor, unless that has ended. */
+export const send = (message: Message): void => void process.send?.(message, undefined, undefined, () => undefined);

@@ -2,9 +2,11 @@ import { type Api, type Hold, isProblem, isTransient } from '@corral/api';
 import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import { isSame, type ReleaseNumbers } from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
+import { servingOf } from '@corral/registry';
 import { within } from './waiting.js';
 
 const RETRY_MS = 1000;
+const DRAINED_MS = 5000;
 const RANDOM_DELAY_MS_MAX = 10_000;
 const RELEASE_MS_MAX = 5000;
 
@@ -49,6 +51,36 @@ export class Stagger {
     this.#options = options;
     this.#id = instance?.id ?? config?.instanceId;
     this.#lockNames = [`restart.${group}`, `${group}.restart`];
+  }
+
+  /** Whether an operator has taken this replica out of service. A restart would undo that, whereas an evacuation outlasts it. */
+  async isDrained(signal?: AbortSignal): Promise<boolean> {
+    const { api, instance } = this.#options;
+    if (instance === undefined) return false;
+    const instances = await api.registry
+      .instances({ service: instance.service }, { signal, isObserver: true })
+      .catch(() => []);
+    const own = instances.find(({ id }) => id === instance.id);
+    const serving = own && servingOf(own);
+    if (serving?.isServing !== false) return false;
+    if (serving.cause !== 'drained') return serving.cause === 'disabled';
+    const evacuated = await api.hosts.evacuations({}, { signal }).then(
+      ({ evacuations }) => evacuations,
+      () => [],
+    );
+    return !evacuated.some(({ host }) => host === own!.host);
+  }
+
+  /** Resolves when it is this replica's turn to restart, and it is not drained. */
+  async takeTurnUnlessDrained(restart: Restart, signal: AbortSignal): Promise<EndTurn> {
+    for (;;) {
+      const endTurn = await this.takeTurn(restart, signal);
+      if (!(await this.isDrained(signal)) && !signal.aborted) return endTurn;
+      await endTurn();
+      signal.throwIfAborted();
+      this.#options.logger('warn', 'put off the restart, because it would end the drain; enable the instance', {});
+      while (await this.isDrained(signal)) await this.#options.host.clock.sleep(DRAINED_MS, signal);
+    }
   }
 
   /** Resolves when this replica may restart. */

@@ -8,6 +8,7 @@ import {
   type SubscriptionFailure,
 } from '@corral/live-config';
 import { type Reservations, SubscriberCallbacks, valueAt } from '@corral/live-config/internal';
+import { ownStatusOf } from '@corral/registry/internal';
 import { isMainThread } from 'node:worker_threads';
 import { ConfigUsageError } from '../config/config-errors.js';
 import type { CorralUses } from '../corral-options.js';
@@ -19,6 +20,7 @@ import {
   type Message,
   type Questions,
   type RequestOutcome,
+  send,
   type SentSnapshot,
   SUPERVISOR,
   type SupervisorInfo,
@@ -44,7 +46,6 @@ export function supervisedName(uses: CorralUses): string | undefined {
   );
 }
 
-const send = (message: Message): void => void process.send?.(message, undefined, undefined, () => undefined);
 const snapshotOf = (sent: SentSnapshot): ConfigSnapshot => ({
   ...sent,
   get: ((path: string) => valueAt(sent.values, path)) as ConfigSnapshot['get'],
@@ -72,8 +73,13 @@ export class SupervisorLink implements Subscription {
       const [registrar, requests] = [this.#application?.registrar(), this.#requests];
       // The outcomes stay, because a count of 0 says that an idle application can count.
       this.#requests = new Map([...requests.keys()].map((outcome) => [outcome, 0]));
-      const isReady = this.#hasStarted && this.#isHealthy && registrar?.notServingReason === undefined;
-      return { isReady, isHealthy: this.#isHealthy, service: registrar?.registration?.instance.service, requests };
+      const [hasStarted, instance] = [this.#hasStarted && this.#isHealthy, registrar?.registration?.instance];
+      const wouldServe =
+        instance === undefined
+          ? registrar?.notServingReason === undefined
+          : ownStatusOf(instance) === 'UP' && !registrar!.failsCheck;
+      const isReady = hasStarted && wouldServe;
+      return { hasStarted, isReady, isHealthy: this.#isHealthy, service: instance?.service, requests };
     },
   };
 
@@ -127,6 +133,7 @@ export class SupervisorLink implements Subscription {
     this.#callbacks = undefined;
     this.#hasStarted = false;
     process.off('message', this.#answer).channel?.unref();
+    send({ corral: 'unsubscribed' });
   }
 
   async #apply(next: ConfigSnapshot): Promise<Verdict> {

@@ -2,28 +2,31 @@ import { logWarnings as log, pauseUnlessAborted } from '@corral/client/internal'
 import type { ConfigSnapshot } from '@corral/live-config';
 import type { Reservations } from '@corral/live-config/internal';
 import { servingOf } from '@corral/registry';
+import type { ChildProcess } from 'node:child_process';
 import type { ConfigIssue } from '../config/config-errors.js';
 import { messageOf } from '../message-of.js';
 import type { FullSubscription } from '../ports/configuration.js';
 import type { OwnConnection } from '../variables/own-connection.js';
 import { checkIsReleased } from '../variables/read-variables.js';
-import { variablesOf } from '../variables/variables.js';
-import { ApplicationProcess, toSend } from './application-process.js';
-import type { ApplicationStatus } from './messages.js';
+import { type Variables, variablesOf, warnOfOverrides } from '../variables/variables.js';
+import { ApplicationProcess, type Exit, exitBy, toSend } from './application-process.js';
+import { type ApplicationStatus, SUPERVISOR, type SupervisorInfo } from './messages.js';
 import { Stagger } from './stagger.js';
 
 /** The first and the last of these times matter only to replicas that may not take the restart lock. */
 const TIMING = { drainMs: 5000, minHealthyMs: 3000, startTimeoutMs: 120_000, stopTimeoutMs: 30_000 };
 const STATUS_MS = 250;
-/** The last replica that serves looks this often for another. */
-const ALONE_MS = 5000;
+/** A replica that may not restart yet looks this often whether it may. */
+const RETRY_MS = 5000;
 const FIRST_RELEASE_MS_MAX = 30_000;
-/** The first start has no limit of its own, because an orchestrator decides how long it may take. A subscription allows no more. */
-const FIRST_START_MS_MAX = 3_600_000;
+/** No orchestrator knows of a restart, so only this limit ends an application that ignores its SIGTERM. The user can change it. */
+const STOP_TIMEOUT_MS_DEFAULT = 600_000;
+const TIMER_MS_MAX = 0x7fff_ffff;
 
 /** Runs the application, and restarts it for values that it cannot change while it runs. */
 export class Supervisor {
   readonly #own: OwnConnection;
+  readonly #spawn: (variables: Variables) => ChildProcess;
   readonly #stopping = new AbortController();
   readonly #reservations = new WeakMap<ConfigSnapshot, Reservations>();
   #subscription: FullSubscription | undefined;
@@ -36,12 +39,14 @@ export class Supervisor {
   #cancelRetry: (() => void) | undefined;
   #stopSignal: NodeJS.Signals | undefined;
 
-  constructor(own: OwnConnection) {
+  /** `spawn` starts the application, with these variables added to the environment. */
+  constructor(own: OwnConnection, spawn: (variables: Variables) => ChildProcess) {
     this.#own = own;
+    this.#spawn = spawn;
   }
 
-  /** Resolves with the exit code of the application. */
-  async run(): Promise<number> {
+  /** Resolves with the exit of the application. */
+  async run(): Promise<Exit> {
     const { signal } = this.#stopping;
     const { clock, servers } = this.#own.connection;
     const tried = servers.map(({ host, port }) => `${host}:${port}`).join(', ');
@@ -56,7 +61,8 @@ export class Supervisor {
     try {
       this.#subscription = await this.#own.subscribe({
         signal,
-        timeoutMs: FIRST_START_MS_MAX,
+        // The orchestrator decides how long the first start may take.
+        timeoutMs: Infinity,
         validators: [this.#check],
         apply: this.#apply,
       });
@@ -68,18 +74,18 @@ export class Supervisor {
     }
     this.#stopping.abort();
     const isFailure = this.#stopSignal === undefined && this.#application?.exitCode !== 0;
-    const [, code = 1] = await Promise.all([
+    const [, exit] = await Promise.all([
       this.#subscription?.close?.({ isFailure }),
       this.#application?.stop(this.#stopSignal),
     ]);
     await this.#own.connection.close();
-    return code;
+    return exit ?? (this.#stopSignal === undefined ? { code: 1 } : exitBy(this.#stopSignal));
   }
 
   /** A first SIGTERM or SIGINT drains the application. Every other signal goes straight to it. */
   onSignal(signal: NodeJS.Signals): void {
     if (this.#stopping.signal.aborted || !['SIGINT', 'SIGTERM'].includes(signal))
-      return this.#application?.signal(signal);
+      return void this.#application?.signal(signal);
     this.#stopSignal = signal;
     this.#stopping.abort();
   }
@@ -93,25 +99,38 @@ export class Supervisor {
 
   readonly #apply = async (release: ConfigSnapshot, superseded: AbortSignal): Promise<void> => {
     this.#cancelRetry?.();
-    const verdict = await this.#application?.ask('apply', toSend(release));
+    const verdict = await this.#application?.apply(release);
     if (verdict === undefined) return this.#replace(release);
     if (verdict.error !== undefined) throw new Error(verdict.error);
     this.#reservations.set(release, verdict);
     if (verdict.isRestartPending !== true) return void (this.#good = release);
-    if (await this.#restartInTurn(release, superseded)) return void this.#reservations.delete(release);
+    const obstacle = await this.#restartInTurn(release, superseded);
+    if (obstacle === undefined) return void this.#reservations.delete(release);
     if (superseded.aborted) return;
-    const restartReason = verdict.restartReason && `${verdict.restartReason}, and no other replica serves meanwhile`;
+    const restartReason = verdict.restartReason && `${verdict.restartReason}, and ${obstacle}`;
     this.#reservations.set(release, { ...verdict, restartReason });
-    this.#cancelRetry = this.#own.connection.clock.every(ALONE_MS, () => {
-      void this.#mayStop().then((mayStop) => mayStop && this.#subscription?.applyAgain());
+    this.#cancelRetry = this.#own.connection.clock.every(RETRY_MS, () => {
+      void this.#obstacle().then((still) => still ?? this.#subscription?.applyAgain());
     });
   };
 
-  /** Resolves with `false` if the restart has to wait. @throws Error if the application does not start on the release */
-  async #restartInTurn(release: ConfigSnapshot, superseded: AbortSignal): Promise<boolean> {
+  /** Resolves with the reason if the restart has to wait. @throws Error if the application does not start on the release */
+  async #restartInTurn(release: ConfigSnapshot, superseded: AbortSignal): Promise<string | undefined> {
+    const endTurn = await this.#stagger.takeTurn({ from: this.#good!, to: release }, superseded).catch(() => undefined);
+    try {
+      const obstacle = await this.#obstacle();
+      if (endTurn === undefined || superseded.aborted) return 'it has not got its turn';
+      if (obstacle === undefined) await this.#replace(release);
+      return obstacle;
+    } finally {
+      await endTurn?.();
+    }
+  }
+
+  get #stagger(): Stagger {
     const { api, config, connection, identity } = this.#own;
     const service = this.#status?.service;
-    const stagger = new Stagger({
+    return new Stagger({
       api,
       config: { ...config, instanceId: identity.name },
       instance: service === undefined ? undefined : { service, id: identity.name },
@@ -120,52 +139,74 @@ export class Supervisor {
       maxUnavailable: { count: 1 },
       timing: TIMING,
     });
-    const endTurn = await stagger.takeTurn({ from: this.#good!, to: release }, superseded).catch(() => undefined);
-    try {
-      if (endTurn === undefined || !(await this.#mayStop()) || superseded.aborted) return false;
-      await this.#replace(release);
-      return true;
-    } finally {
-      await endTurn?.();
-    }
   }
 
-  /** Whether this replica gets no calls, or another one can take them. */
-  async #mayStop(): Promise<boolean> {
+  /** Resolves with the reason why this replica may not restart now, if there is one. */
+  async #obstacle(): Promise<string | undefined> {
     const { api, identity } = this.#own;
     const service = this.#status?.service;
-    if (service === undefined) return true;
+    if (service === undefined) return undefined;
+    if (await this.#stagger.isDrained()) return 'a restart would end its drain; enable the instance';
     const instances = await api.registry.instances({ service }, { isObserver: true }).catch(() => undefined);
     const serving = instances?.filter((instance) => servingOf(instance).isServing);
-    return serving !== undefined && !(serving.length === 1 && serving[0]!.id === identity.name);
+    const isNeeded = serving === undefined || (serving.length === 1 && serving[0]!.id === identity.name);
+    return isNeeded ? 'no other replica serves meanwhile' : undefined;
   }
 
   /** Starts the application on a release. If that fails, it returns to the last good one. @throws Error */
   async #replace(release: ConfigSnapshot): Promise<void> {
     const good = this.#good;
+    // Some applications never get calls, such as a worker that shares the code of a service. No release is to blame for that.
+    const mustBeReady = good !== undefined && this.#status?.isReady === true;
     this.#isChanging = true;
     this.#subscription?.setHealthy(false);
     try {
       if (good !== undefined) log('warn', 'restarting the application', { release: release.release });
-      await this.#start(release);
+      await this.#start(release, mustBeReady);
     } catch (error) {
       if (good === undefined && this.#application?.exitCode === 0) this.#stopping.abort();
-      if (good !== undefined) await this.#start(good).catch(() => this.#stopping.abort());
+      if (good !== undefined) await this.#start(good, mustBeReady).catch((cause: unknown) => this.#notRestored(cause));
       throw error;
     } finally {
       this.#isChanging = false;
     }
   }
 
-  async #start(release: ConfigSnapshot): Promise<void> {
+  /** An application that is only slow keeps running, because it may yet recover. */
+  #notRestored(cause: unknown): void {
+    if (this.#stopping.signal.aborted) return;
+    log('error', 'failed to start the application on its previous release', { error: messageOf(cause) });
+    if (this.#application?.exitCode !== undefined) this.#stopping.abort();
+  }
+
+  async #stopForRestart(application: ApplicationProcess): Promise<void> {
+    const timeoutMs = Math.min(Number(process.env['CORRAL_STOP_TIMEOUT_MS']) || STOP_TIMEOUT_MS_DEFAULT, TIMER_MS_MAX);
+    const cancel = this.#own.connection.clock.after(timeoutMs, () => {
+      if (this.#stopping.signal.aborted) return;
+      log('error', 'killed the application; exit at SIGTERM, or raise CORRAL_STOP_TIMEOUT_MS', { timeoutMs });
+      application.kill();
+    });
+    await application.stop().finally(cancel);
+  }
+
+  async #start(release: ConfigSnapshot, mustBeReady: boolean): Promise<void> {
     const { clock } = this.#own.connection;
     const { signal } = this.#stopping;
-    await this.#application?.stop();
+    if (this.#application !== undefined) await this.#stopForRestart(this.#application);
     signal.throwIfAborted();
-    const application = (this.#application = new ApplicationProcess(release, this.#own.identity.name));
+    const variables = variablesOf(release.values);
+    warnOfOverrides(variables, log);
+    const info: SupervisorInfo = {
+      pid: process.pid,
+      processName: this.#own.identity.name,
+      variables: Object.keys(variables),
+    };
+    const child = this.#spawn({ ...variables, [SUPERVISOR]: JSON.stringify(info) });
+    const application = (this.#application = new ApplicationProcess(child, release, clock));
     this.#status = undefined;
     void this.#watch(application);
-    const isReady = (): boolean => this.#status?.isReady === true;
+    const isReady = (): boolean =>
+      mustBeReady ? this.#status?.isReady === true : (this.#status?.hasStarted ?? application.runsUnsubscribed);
     const endsAtMs = this.#good === undefined ? Infinity : clock.nowMs() + TIMING.startTimeoutMs;
     for (let readyMs = 0; readyMs < TIMING.minHealthyMs; readyMs = isReady() ? readyMs + STATUS_MS : 0) {
       await clock.sleep(STATUS_MS, signal);
@@ -185,7 +226,7 @@ export class Supervisor {
       const { isStale = false, lastFailure } = this.#subscription ?? {};
       const status = await application.ask('status', { isStale, lastFailure });
       if (status !== undefined) this.#status = status;
-      this.#subscription?.setHealthy(status?.isHealthy === true && !this.#isChanging);
+      this.#subscription?.setHealthy((status?.isHealthy ?? application.runsUnsubscribed) && !this.#isChanging);
       for (const [outcome, count] of status?.requests ?? []) this.#subscription?.countRequest(outcome, count);
       await this.#own.connection.clock.sleep(STATUS_MS);
     }

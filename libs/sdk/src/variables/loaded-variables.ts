@@ -4,6 +4,9 @@ import type { Variables } from './variables.js';
 /** The state is global, because a bundler may give a program several copies of this module. */
 const LOADED = Symbol.for('corral:loaded-variables');
 
+/** This variable is set in the process that reads the variables for `@corral/sdk/env`. */
+export const READER = 'CORRAL_READS_VARIABLES';
+
 export interface LoadedVariables {
   /** The values are absent in the local mode, in which they never change. */
   readonly values?: Variables | undefined;

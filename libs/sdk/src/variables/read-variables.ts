@@ -1,8 +1,9 @@
+import { logWarnings } from '@corral/client/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
 import type { ConfigOptions } from '../corral-options.js';
 import { messageOf } from '../message-of.js';
 import { openOwnConnection } from './own-connection.js';
-import { type Variables, variablesOf } from './variables.js';
+import { type Variables, variablesOf, warnOfOverrides } from './variables.js';
 
 export type ReadResult = { readonly values: Variables } | { readonly error: string };
 
@@ -16,7 +17,9 @@ export async function readVariables(): Promise<ReadResult> {
     });
     await own.connection.close();
     checkIsReleased(current, own.config);
-    return { values: variablesOf(current.values) };
+    const values = variablesOf(current.values);
+    if (!process.env['CORRAL_LOCAL']) warnOfOverrides(values, logWarnings);
+    return { values };
   } catch (error) {
     return { error: messageOf(error) };
   }

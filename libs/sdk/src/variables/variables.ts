@@ -1,4 +1,5 @@
 import type { ConfigTree } from '@corral/live-config';
+import type { Logger } from '@corral/primitives';
 import { PROTECTED_VARIABLES } from './protected-variables.js';
 
 export type Variables = Readonly<Record<string, string>>;
@@ -19,4 +20,10 @@ export function variablesOf(values: ConfigTree): Variables {
     return [[name, String(value)]];
   });
   return Object.fromEntries(entries);
+}
+
+/** Logs the variables of this process's environment to which a release gives another value. The values may be secrets, so it logs names. */
+export function warnOfOverrides(variables: Variables, log: Logger): void {
+  const names = Object.keys(variables).filter((name) => (process.env[name] ?? variables[name]) !== variables[name]);
+  if (names.length > 0) log('warn', 'the release overrides variables of the environment', { names: names.join(',') });
 }

@@ -35,20 +35,21 @@ export async function subscribeAsLibrary(
   scope: Scope,
   { signal, timeoutMs = TIMEOUT_MS_DEFAULT, ...options }: SubscribeOptions,
 ): Promise<StartedSubscription> {
-  checkMs('timeoutMs', timeoutMs);
+  if (timeoutMs !== Infinity) checkMs('timeoutMs', timeoutMs);
   const { clock, handles, platform, random } = connection;
   const settings = subscriptionSettings({ clock, newId: randomUUID, random }, scope, options);
   const parts = { platform, heartbeat: ProcessHeartbeat.of(connection), settings, onStale: undefined };
   const subscription = new RemoteSubscription(settings, (subscriber) => new PlatformSource(subscriber, parts)).start();
   handles.add(subscription.closed, () => subscription.close());
   const late = new AbortController();
-  const cancel = clock.after(timeoutMs, () => {
+  const giveUp = (): void => {
     const { failure, refusal } = connection.reachability;
     const outage = refusal ?? failure ?? subscription.outage ?? `no answer from ${platform.urls.join(', ')}`;
     const remedy =
       options.localCopy === undefined && refusal === undefined ? '; to start during an outage, set localCopy' : '';
     late.abort(startTimedOut(scope, timeoutMs, [], subscription.lastFailure?.error ?? outage + remedy));
-  });
+  };
+  const cancel = timeoutMs === Infinity ? undefined : clock.after(timeoutMs, giveUp);
   const limit = linkSignals(late.signal, signal);
   try {
     await subscription.started({ signal: limit.signal });
@@ -59,7 +60,7 @@ export async function subscribeAsLibrary(
     connection.reachability.noteError(error);
     throw new ProblemError(error.kind, connection.reachability.refusal ?? error.message, error.extras);
   } finally {
-    cancel();
+    cancel?.();
     limit.release();
   }
 }
