@@ -13,11 +13,11 @@ const HAS_EFFECTS = /\/dist\/(?:env|restart|background\/worker)\.js$/;
 const WORKER = 'dist/background/worker.js';
 
 /** Replaces the code in a staged package. Each entry point keeps its file, which then leads into `dist/merged`. */
-export async function mergeModules(home, manifest) {
-  const folders = [home, ...manifest.bundleDependencies.map((name) => join(home, 'node_modules', name))];
+export async function mergeModules(home, libraries) {
+  const folders = [home, ...libraries.map((name) => join(home, 'dist/node_modules', name))];
   const input = {
     ...Object.fromEntries(folders.flatMap(entriesOf)),
-    worker: join(home, 'node_modules/@corral/live-config', WORKER),
+    worker: join(home, 'dist/node_modules/@corral/live-config', WORKER),
   };
   const build = await rolldown({
     input,
@@ -29,9 +29,8 @@ export async function mergeModules(home, manifest) {
   // Names are kept, because NestJS shows the names of classes.
   const { output } = await build.generate({ keepNames: true, comments: false });
   await build.close();
-  for (const dist of folders.map((folder) => join(folder, 'dist'))) {
-    for (const path of readdirSync(dist, { recursive: true })) if (path.endsWith('.js')) rmSync(join(dist, path));
-  }
+  const dist = join(home, 'dist');
+  for (const path of readdirSync(dist, { recursive: true })) if (path.endsWith('.js')) rmSync(join(dist, path));
   const merged = join(home, 'dist/merged');
   mkdirSync(merged);
   for (const { code, fileName } of output) writeFileSync(join(merged, fileName), code);
@@ -43,10 +42,8 @@ export async function mergeModules(home, manifest) {
 /** Returns a name and the file of each entry point of a package. */
 function entriesOf(folder) {
   const { exports, name } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  return Object.entries(exports)
-    .filter(([path]) => !path.startsWith('./bundled/'))
-    .map(([path, conditions]) => [
-      `${name.slice('@corral/'.length)}-${path.slice(2) || 'index'}`,
-      join(folder, conditions.default),
-    ]);
+  return Object.entries(exports).map(([path, conditions]) => [
+    `${name.slice('@corral/'.length)}-${path.slice(2) || 'index'}`,
+    join(folder, conditions.default),
+  ]);
 }

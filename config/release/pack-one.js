@@ -1,12 +1,13 @@
 /**
  * Packs `@corral/nest` or `@corral/sdk` as one tarball that contains the libraries that it imports. Corral is in no registry, so a package manager could not
- * fetch them.
+ * fetch them. They are in `dist/node_modules`, where Node.js and TypeScript find them and the manifest need not name them. Yarn and Bun
+ * would ask the registry for a package in `bundleDependencies`.
  *
  * A project may import one of those libraries too, as it does to inject `Registry`. A second copy would have other classes, which are other
  * injection tokens. So each library also gets a small package of its own name, which only exports the copy inside.
  */
 
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { mergeModules } from './merge-modules.js';
 import { finish, packFolders, stageWithoutSources } from './pack.js';
@@ -25,15 +26,19 @@ export async function packOne(outerName, into) {
 async function stageAll(outerName, staging) {
   const home = stageWithoutSources(outerName, staging);
   const manifest = readManifest(home);
-  Object.assign(manifest, { bundleDependencies: [], files: [...manifest.files, 'bundled'] });
-  const forwarders = clientPackages(outerName)
+  const libraries = clientPackages(outerName)
     .filter((name) => name !== outerName)
-    .map((name) => {
-      const library = moveInto(home, manifest, stageWithoutSources(name, staging));
-      return stageForwarder(library, home, manifest, join(staging, name));
-    });
+    .map((name) => moveInto(home, manifest, stageWithoutSources(name, staging)));
   finish(home, manifest);
-  await mergeModules(home, manifest);
+  await mergeModules(
+    home,
+    libraries.map(({ name }) => name),
+  );
+  const forwarders = libraries.map((library) =>
+    stageForwarder(library, home, manifest, join(staging, basename(library.name))),
+  );
+  manifest.typesVersions['*']['bundled/*'] = ['dist/bundled/*'];
+  finish(home, manifest);
   return [home, ...forwarders];
 }
 
@@ -44,12 +49,12 @@ function moveInto(home, outer, folder) {
   delete library.peerDependencies;
   // Package managers do not install the dependencies of a bundled package, so the outer package must list them.
   const missing = Object.entries(dependencies ?? {}).filter(([name]) => outer.peerDependencies[name] === undefined);
-  Object.assign(outer.dependencies, Object.fromEntries(missing), { [library.name]: library.version });
-  outer.bundleDependencies.push(library.name);
+  Object.assign(outer.dependencies, Object.fromEntries(missing));
   delete outer.peerDependencies[library.name];
   finish(folder, library);
-  mkdirSync(join(home, 'node_modules/@corral'), { recursive: true });
-  renameSync(folder, join(home, 'node_modules', library.name));
+  rmSync(join(folder, 'dist/testing'), { recursive: true, force: true });
+  mkdirSync(join(home, 'dist/node_modules/@corral'), { recursive: true });
+  renameSync(folder, join(home, 'dist/node_modules', library.name));
   return library;
 }
 
@@ -59,7 +64,7 @@ function stageForwarder({ engines, exports: entries, license, name, version }, h
   for (const path of Object.keys(entries)) {
     const entry = path === '.' ? 'index' : path.slice('./'.length);
     const bundled = `bundled/${name.slice('@corral/'.length)}-${entry}`;
-    outer.exports[`./${bundled}`] = writeReexport(home, bundled, name + path.slice(1));
+    outer.exports[`./${bundled}`] = writeReexport(home, `dist/${bundled}`, name + path.slice(1));
     exports[path] = writeReexport(folder, entry, `${outer.name}/${bundled}`);
   }
   const description = `Exports the ${name} that is inside ${outer.name}.`;
