@@ -169,9 +169,10 @@ const suites = [
   ...['20.19', '26'].map((version) => ({
     name: `node-${version}`,
     tier: 'system',
-    // The smoke tests run on the oldest Node.js that Corral supports, and on that of the image. `.ci/run` installs the versions that are
-    // named here.
-    command: `PATH=/opt/corral-node-${version}/bin:$PATH; node --version | grep -F v${version}. && npm run -s jest -- test/virtual/quick/ "$@"`,
+    // The smoke tests and the comparison of the wrappers run on the oldest Node.js that Corral supports, and on that of the image.
+    // `.ci/run` installs the versions that are named here.
+    command: `PATH=/opt/corral-node-${version}/bin:$PATH; node --version | grep -F v${version}. && npm run -s jest -- test/virtual/quick/ test/system/e2e/wrappers/$WRAPPERS "$@"`,
+    ciVariables: { WRAPPERS: 'essentials' },
     place: 'offline',
     ci: ALL,
   })),

@@ -155,6 +155,17 @@ describe.each(VIAS)('corral run through the %s', (via) => {
     expect([a.exitCode, await statuses()]).toEqual([143, []]);
   });
 
+  it('does not restart a drained instance until it is enabled', async () => {
+    const [a, b] = await twoInstances();
+    stage.start(via, `service drain ${name} a`);
+    await registered('a DRAINING', 'b UP');
+    await release({ state: 'two', ...SECRET });
+    await stage.pass(60_000);
+    expect([a.processes.length, b.processes.length, await statuses()]).toEqual([1, 2, ['a DRAINING', 'b UP']]);
+    stage.start(via, `service enable ${name} a`);
+    await allRun(2, 2);
+  });
+
   it('restarts instances one at a time, each when the one before is healthy again', async () => {
     await release({ state: 'one', ...SECRET });
     const flags = `--config ${scope} --env --drain 1000`;
