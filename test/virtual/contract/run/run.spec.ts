@@ -104,6 +104,21 @@ const serve = (via: Via, id: keyof typeof PORTS, flags = ''): TestCommand =>
     `--service ${name} --id ${id} --address 127.0.0.1 --port ${PORTS[id]} --check /health ${flags} -- app ${PORTS[id]}`,
   );
 
+it.each(VIAS)('corral run through the %s does not restart a drained instance until it is enabled', async (via) => {
+  await release({ state: 'one', ...SECRET });
+  const flags = `--config ${scope} --env --drain 1000`;
+  const [a, b] = [serve(via, 'a', flags), serve(via, 'b', flags)];
+  await registered('a UP', 'b UP');
+  await allRun(1, 1);
+  stage.start(via, `service drain ${name} a`);
+  await registered('a DRAINING', 'b UP');
+  await release({ state: 'two', ...SECRET });
+  await stage.pass(60_000);
+  expect([a.processes.length, b.processes.length, await statuses()]).toEqual([1, 2, ['a DRAINING', 'b UP']]);
+  stage.start(via, `service enable ${name} a`);
+  await allRun(2, 2);
+});
+
 describe.each(VIAS)('corral run through the %s', (via) => {
   /** A canary and another instance, both on release 1. */
   async function twoInstances(): Promise<[TestCommand, TestCommand]> {
@@ -153,17 +168,6 @@ describe.each(VIAS)('corral run through the %s', (via) => {
     expect(a.process.signals).toEqual([]);
     await stage.pass(200);
     expect([a.exitCode, await statuses()]).toEqual([143, []]);
-  });
-
-  it('does not restart a drained instance until it is enabled', async () => {
-    const [a, b] = await twoInstances();
-    stage.start(via, `service drain ${name} a`);
-    await registered('a DRAINING', 'b UP');
-    await release({ state: 'two', ...SECRET });
-    await stage.pass(60_000);
-    expect([a.processes.length, b.processes.length, await statuses()]).toEqual([1, 2, ['a DRAINING', 'b UP']]);
-    stage.start(via, `service enable ${name} a`);
-    await allRun(2, 2);
   });
 
   it('restarts instances one at a time, each when the one before is healthy again', async () => {
