@@ -33,11 +33,14 @@ export async function supervise(): Promise<never> {
  * Node.js has run in this process too. Such a server is usually unreferenced, so only the inspector can find it.
  */
 async function releasePorts(): Promise<void> {
+  const inspector = await import('node:inspector/promises');
+  inspector.close();
+  // The search walks the whole heap, which is not worth its time if Corral is the only preload.
+  const options = [...process.execArgv, process.env['NODE_OPTIONS']].join(' ');
+  if (options.match(/(?:^|[\s"])(?:-r|--require|--import)\b/g)?.length === 1) return;
   Server.prototype.listen = function (this: Server): Server {
     return this;
   };
-  const inspector = await import('node:inspector/promises');
-  inspector.close();
   const session = new inspector.Session();
   session.connect();
   const expression = "process.getBuiltinModule('node:net').Server.prototype";
