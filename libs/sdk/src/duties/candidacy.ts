@@ -71,7 +71,8 @@ export function candidacy(
       await coordination.candidate(group, { ...candidate, address }).run(act, { signal });
     } finally {
       const graceMs = Math.min(CALLERS_MS_MAX, uses.registerService?.drainGraceMs ?? Infinity);
-      if (hasHandedOver && address !== undefined && state.hasServer && graceMs > 0) await clock.sleep(graceMs);
+      const isServer = state.hasServer || uses.registerService !== undefined;
+      if (hasHandedOver && address !== undefined && isServer && graceMs > 0) await clock.sleep(graceMs);
     }
   };
   /** An application without a server may never register, so it takes part without an address until it does. */

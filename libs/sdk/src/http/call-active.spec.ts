@@ -2,6 +2,7 @@ import { HostClock } from '@corral/client/internal';
 import { NoInstanceError } from '@corral/registry';
 import { describe, expect, it } from '@jest/globals';
 import type { Discovery } from '../ports/discovery.js';
+import { callActive } from './call-active.js';
 import { ServiceRoutes } from './service-routes.js';
 
 const refused = Object.assign(new Error('connect ECONNREFUSED'), { syscall: 'connect' });
@@ -35,6 +36,26 @@ describe('a request for the active of a failover group', () => {
     const { response, sent } = call([['a:1', 421], ['a:1', refused], [], ['b:2', 503]]);
     expect((await response).status).toBe(503);
     expect(sent).toEqual(['http://a:1/add?n=1', 'http://a:1/add?n=1', 'http://b:2/add?n=1']);
+  });
+
+  it('asks a stopping active ever more rarely, and its successor at once', async () => {
+    let nowMs = 0;
+    const clock = {
+      nowMs: () => nowMs,
+      sleep: async (ms: number) => void (nowMs += ms),
+      setTimeout() {},
+      clearTimeout() {},
+    };
+    const activeOf = async () => ({
+      id: 'x',
+      sinceMs: 0,
+      ...(nowMs < 4000 ? { address: 'a:1', token: 1 } : { address: 'b:2', token: 2 }),
+    });
+    const sentAtMs: number[] = [];
+    const send = async (origin: string) => ({ status: sentAtMs.push(nowMs) && origin === 'http://a:1' ? 421 : 200 });
+    const limits = { signal: undefined, timeoutMs: 30_000, isRepeatable: true };
+    await callActive({ clock: clock as unknown as HostClock, holders: { activeOf } }, 'orders', send, limits);
+    expect(sentAtMs).toEqual([0, 60, 160, 360, 760, 1560, 3160, 4000]);
   });
 
   it('is not repeated after a broken connection, or with a stream as its body', async () => {

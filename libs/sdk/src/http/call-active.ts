@@ -5,7 +5,10 @@ import type { RoleHolders } from '../duties/role-holders.js';
 
 /** HTTP allows a client to repeat any request that has this status, because the server has not acted on it. */
 const MISDIRECTED = 421;
-const RETRY_MS = 100;
+/** The group is followed in memory, so looking for a new active costs no request. */
+const POLL_MS = 20;
+/** An active that has refused a request may be starting or stopping. Each refusal in its term doubles the pause before it is asked again. */
+const RETRY_LIMITS = { minMs: 50, maxMs: 2000 };
 
 export interface ActiveRoutes {
   readonly holders: Pick<RoleHolders, 'activeOf'>;
@@ -31,10 +34,12 @@ export async function callActive<T>(
   let isVacant = false;
   const calling = withinTimeout({ timers: clock }, `call to the active of ${group}`, limits, async (limit) => {
     const signal = limit.signal ?? new AbortController().signal;
-    for (; ; await clock.sleep(RETRY_MS, signal)) {
-      const address = (await holders.activeOf(group, { signal }))?.address;
+    let refusal: { readonly token: number | undefined; readonly pauseMs: number; readonly untilMs: number } | undefined;
+    for (; ; await clock.sleep(POLL_MS, signal)) {
+      const { address, token } = (await holders.activeOf(group, { signal })) ?? {};
       isVacant = address === undefined;
-      if (isVacant) continue;
+      const last = refusal?.token === token ? refusal : undefined;
+      if (isVacant || clock.nowMs() < (last?.untilMs ?? -Infinity)) continue;
       const redirects = watchRedirects(`http://${address}`);
       const mayRepeat = (): boolean => isRepeatable && !redirects.hasRedirected;
       try {
@@ -47,6 +52,8 @@ export async function callActive<T>(
       } finally {
         redirects.end();
       }
+      const pauseMs = last === undefined ? RETRY_LIMITS.minMs : Math.min(RETRY_LIMITS.maxMs, 2 * last.pauseMs);
+      refusal = { token, pauseMs, untilMs: clock.nowMs() + pauseMs };
     }
   });
   return calling.catch((error: unknown) => {

@@ -22,6 +22,7 @@ interface Conduct {
   readonly stopMs?: number;
   readonly first?: 'throws' | 'returns';
   readonly startMs?: number;
+  readonly drainGraceMs?: number;
   readonly isFailing?: boolean;
   readonly shutdownTimeoutMs?: number;
   readonly options?: corral.ActiveMethodOptions;
@@ -41,7 +42,7 @@ class Service {
   ) {}
 
   async start(id: string, conduct: Conduct = {}) {
-    const { first, isFailing = false, options, shutdownTimeoutMs, startMs = 0, stopMs = 0 } = conduct;
+    const { drainGraceMs = 0, first, isFailing = false, options, shutdownTimeoutMs, startMs = 0, stopMs = 0 } = conduct;
     const { role } = this;
     const note = (what: string): void => {
       this.log.push(`${id} ${what}`);
@@ -64,7 +65,7 @@ class Service {
     const slowHook = { onApplicationBootstrap: () => two.stage.clock.sleep(startMs).then(() => note('started')) };
     const providers: Provider[] = [Work, ...(startMs > 0 ? [{ provide: 'hook', useValue: slowHook }] : [])];
     const checks = [{ name: 'database', kind: 'ttl' as const, ttlMs: 60 * MINUTE_MS }];
-    const registerService = { name: NAME, address: '127.0.0.1', port: id.charCodeAt(0), drainGraceMs: 0, checks };
+    const registerService = { name: NAME, address: '127.0.0.1', port: id.charCodeAt(0), drainGraceMs, checks };
     const replica = await start(this.way, { processName: id, registerService, shutdownTimeoutMs }, { providers });
     const setPassing = (isPassing: boolean) =>
       two.stage.wait(
@@ -248,6 +249,14 @@ describe('a failover group of a service', () => {
     expect(service.take()).toEqual(expected);
     const causes = JSON.stringify((await two.apis[0].get(route)).body);
     expect(causes.includes('fail-back')).toBe(isReadyOnlyIfActive);
+  });
+
+  it('keeps listening for a second after it has handed over in a shutdown, because no drain knows its callers', async () => {
+    const service = new Service('active', 'platform');
+    const { a } = await service.pair({ stopMs: 4000, drainGraceMs: 1000 });
+    expect(await two.timeOf(a.app.close())).toBeGreaterThanOrEqual(5000);
+    expect(service.take()).toEqual(['a ended', 'b began']);
+    expect(service.msBetween('a ended', 'b began')).toBeLessThan(1000);
   });
 
   it('is not ready while a handler hangs, until an operator forces the failover', async () => {
