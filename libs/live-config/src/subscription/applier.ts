@@ -4,7 +4,8 @@ import type { ConfigSnapshot, ReleaseNumbers, SubscriptionOptions } from './type
 export type Application =
   { readonly kind: 'applied' | 'superseded' } | { readonly kind: 'failed'; readonly error: string };
 
-class ReleaseWithdrawnError extends Error {}
+/** The reason of `superseded` if subscribers are to go back to an earlier release. */
+export class ReleaseWithdrawnError extends Error {}
 
 /** Throws the reason of `superseded` if the release was withdrawn. One that a newer release has only overtaken may still run. */
 export function throwIfWithdrawn(superseded: AbortSignal | undefined): void {

@@ -1,6 +1,6 @@
 import { HostClock } from '@corral/client/internal';
 import type { ConfigSnapshot, SubscribeOptions } from '@corral/live-config';
-import type { Reservations } from '@corral/live-config/internal';
+import { ReleaseWithdrawnError, type Reservations } from '@corral/live-config/internal';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import type { ChildProcess } from 'node:child_process';
 import { EventEmitter } from 'node:events';
@@ -63,8 +63,9 @@ function supervise(...statuses: (ApplicationStatus | undefined)[]) {
   let options: SubscribeOptions;
   let reservationsOf: (release: ConfigSnapshot) => Reservations = () => ({});
   let wanted = releaseOf(1, { PASS: 'old' });
+  const superseded = new AbortController();
   const apply = async (): Promise<void> => {
-    await options.apply!(wanted, new AbortController().signal);
+    await options.apply!(wanted, superseded.signal);
     state.reservations = reservationsOf(wanted);
   };
   const subscription = {
@@ -104,7 +105,7 @@ function supervise(...statuses: (ApplicationStatus | undefined)[]) {
     return apply().then(() => 'accepted', String);
   };
   const starts = (): unknown[] => children.map(({ variables }) => variables['PASS']);
-  return { children, exited: supervisor.run(), own, release, starts, state, supervisor };
+  return { children, exited: supervisor.run(), own, release, starts, state, superseded, supervisor };
 }
 
 beforeEach(() => {
@@ -236,4 +237,15 @@ it('signals a blocked application, which cannot drain', async () => {
   supervisor.onSignal('SIGTERM');
   await pass(7000);
   expect(children[0]!.signals).toEqual(['SIGTERM']);
+});
+
+it('does not start a release that was aborted while the application stopped', async () => {
+  const { children, release, starts, superseded } = supervise(SERVING);
+  await pass(5000);
+  children[0]!.exitsAfterMs = 10_000;
+  void release({ PASS: 'new' });
+  await pass(5000);
+  superseded.abort(new ReleaseWithdrawnError());
+  await pass(15_000);
+  expect(starts()).toEqual(['old', 'old']);
 });

@@ -1,6 +1,6 @@
 import { logWarnings as log, pauseUnlessAborted } from '@corral/client/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
-import type { Reservations } from '@corral/live-config/internal';
+import { type Reservations, throwIfWithdrawn } from '@corral/live-config/internal';
 import { servingOf } from '@corral/registry';
 import type { ChildProcess } from 'node:child_process';
 import type { ConfigIssue } from '../config/config-errors.js';
@@ -120,7 +120,7 @@ export class Supervisor {
     try {
       const obstacle = await this.#obstacle();
       if (endTurn === undefined || superseded.aborted) return 'it has not got its turn';
-      if (obstacle === undefined) await this.#replace(release);
+      if (obstacle === undefined) await this.#replace(release, superseded);
       return obstacle;
     } finally {
       await endTurn?.();
@@ -154,7 +154,7 @@ export class Supervisor {
   }
 
   /** Starts the application on a release. If that fails, it returns to the last good one. @throws Error */
-  async #replace(release: ConfigSnapshot): Promise<void> {
+  async #replace(release: ConfigSnapshot, superseded?: AbortSignal): Promise<void> {
     const good = this.#good;
     // Some applications never get calls, such as a worker that shares the code of a service. No release is to blame for that.
     const mustBeReady = good !== undefined && this.#status?.isReady === true;
@@ -162,7 +162,7 @@ export class Supervisor {
     this.#subscription?.setHealthy(false);
     try {
       if (good !== undefined) log('warn', 'restarting the application', { release: release.release });
-      await this.#start(release, mustBeReady);
+      await this.#start(release, mustBeReady, superseded);
     } catch (error) {
       if (good === undefined && this.#application?.exitCode === 0) this.#stopping.abort();
       if (good !== undefined) await this.#start(good, mustBeReady).catch((cause: unknown) => this.#notRestored(cause));
@@ -189,11 +189,12 @@ export class Supervisor {
     await application.stop().finally(cancel);
   }
 
-  async #start(release: ConfigSnapshot, mustBeReady: boolean): Promise<void> {
+  async #start(release: ConfigSnapshot, mustBeReady: boolean, superseded?: AbortSignal): Promise<void> {
     const { clock } = this.#own.connection;
     const { signal } = this.#stopping;
     if (this.#application !== undefined) await this.#stopForRestart(this.#application);
     signal.throwIfAborted();
+    throwIfWithdrawn(superseded);
     const variables = variablesOf(release.values);
     warnOfOverrides(variables, log);
     const info: SupervisorInfo = {

@@ -1,4 +1,4 @@
-import type { ExclusiveOptions } from '@corral/sdk';
+import type { ExclusiveOptions, FiringGrant } from '@corral/sdk';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { start, two } from './replicas.js';
 
@@ -8,11 +8,14 @@ const events = async () =>
     ({ kind }) => kind !== 'timeline.gap',
   );
 
+const dueTimes: number[] = [];
+
 /** Starts a replica whose job takes three minutes, and ends with its process. */
 async function replica(way: 'session' | 'urls', name: string, log: string[], options: ExclusiveOptions = {}) {
   const started = await start(way, name);
   const exit = new AbortController();
-  const bill = async () => {
+  const bill = async ({ dueAtMs }: FiringGrant) => {
+    dueTimes.push(dueAtMs);
     log.push(`${name} began`);
     await started.host.clock.sleep(180_000, exit.signal);
     log.push(`${name} finished`);
@@ -32,6 +35,8 @@ describe('jobs', () => {
   it.each(['session', 'urls'] as const)('finish once through more shutdowns than attempts, with %s', async (way) => {
     const log: string[] = [];
     let current = await replica(way, 'a', log, { attemptsMax: 1 });
+    const firedAtMs = Date.now();
+    dueTimes.length = 0;
     current.fire();
     for (const name of ['b', 'c']) {
       await two.stage.sleep(20_000);
@@ -42,6 +47,7 @@ describe('jobs', () => {
     await replica(way, 'd', log);
     await two.stage.sleep(10_000);
     expect(log).toEqual(['a began', 'b began', 'c began', 'c finished']);
+    expect(dueTimes).toEqual([firedAtMs, firedAtMs, firedAtMs]);
     expect([await runs(), await events()]).toMatchObject([[{ state: 'finished', process: 'c' }], []]);
   });
 
