@@ -134,7 +134,7 @@ export { isWithin, jsonIn, matchesKey } from './keys/key-names.js';
 export { chooseDifferences, portableKeyOf } from './keys/promotion.js';
 export { choicesUnder } from './policy/policy.js';
 export { needsRestart, type Reservations, restartReason } from './subscription/needs-restart.js';
-export { ReleaseWithdrawnError, throwIfWithdrawn } from './subscription/applier.js';
+export { ReleaseWithdrawnError, withdrawalOf } from './subscription/applier.js';
 export type { CountQuestion } from './rollout/requests/records.js';
 export { comparisonInWords } from './rollout/requests/requests-gate.js';
 export { surveyOf } from './rollout/requests/survey.js';

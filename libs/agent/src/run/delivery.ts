@@ -1,6 +1,6 @@
 import { pauseUnlessAborted } from '@corral/client/internal';
 import type { ApplyOutcome } from '@corral/live-config';
-import { throwIfWithdrawn } from '@corral/live-config/internal';
+import { withdrawalOf } from '@corral/live-config/internal';
 import { Backoff } from '@corral/primitives';
 import { type Stagger, withLimit } from '@corral/sdk/internal';
 import { isDeepStrictEqual } from 'node:util';
@@ -193,8 +193,7 @@ export class Delivery implements ReleaseTarget {
         : undefined;
     }
     try {
-      await program.confirm({ ...this.#trial('start'), whileFailing: () => this.#catchUp(release) }, stopping);
-      if (program.canFallBack) throwIfWithdrawn(superseded);
+      await this.#confirmStart(program.canFallBack ? superseded : undefined, () => this.#catchUp(release));
     } catch (error) {
       // A short command that has finished its work has not failed.
       if (program.hasFinished) return;
@@ -293,7 +292,7 @@ export class Delivery implements ReleaseTarget {
     await program.stop();
     let restore: (() => void) | undefined;
     try {
-      throwIfWithdrawn(superseded);
+      withdrawalOf(superseded).throwIfAborted();
       restore = outputs.write(output);
       await this.#startAgain(output.variables, superseded);
     } catch (error) {
@@ -311,14 +310,21 @@ export class Delivery implements ReleaseTarget {
     program.start(variables);
     this.#outcome = 'applied';
     try {
-      await program.confirm(this.#trial('start'), stopping);
+      await this.#confirmStart(superseded);
     } catch (error) {
       // A restored process that is slow to recover must still be registered when it has.
       if (variables === this.#current?.variables && !stopping.aborted) void program.enter();
       throw error;
     }
-    throwIfWithdrawn(superseded);
     await program.enter();
+  }
+
+  /** Waits until the started program is healthy, unless its release is withdrawn first. */
+  #confirmStart(superseded: AbortSignal | undefined, whileFailing?: () => Promise<void>): Promise<void> {
+    const { options, program, stopping } = this.#parts;
+    const trial = { ...this.#trial('start'), ...(whileFailing && { whileFailing }) };
+    const signals = [stopping, withdrawalOf(superseded)];
+    return withLimit(options.host.clock, Infinity, signals, (signal) => program.confirm(trial, signal));
   }
 
   async #reload(output: Output, signal: AbortSignal, superseded: AbortSignal | undefined): Promise<void> {
@@ -335,7 +341,7 @@ export class Delivery implements ReleaseTarget {
     try {
       const errors = { errorPattern: options.errorPattern ?? ERROR_PATTERN, readLogs: outputs.followErrorLogs() };
       await reload(output.checksum, errors, () => {
-        throwIfWithdrawn(superseded);
+        withdrawalOf(superseded).throwIfAborted();
         restore = outputs.write(output);
       });
     } catch (error) {

@@ -11,7 +11,7 @@ it.each([
   ['rpc_server_duration_milliseconds_count{rpc_grpc_status_code="STATUS"}', '0 16 13'],
 ])('reads %s', (series, statuses) => {
   const page = statuses.split(' ').map((status, i) => `${series.replace('STATUS', status)} ${i + 1}.0e1`);
-  expect(countsIn(page.join('\n'), spec)).toEqual({ served: 10, refused: 20, failed: 30, probes: 0 });
+  expect(countsIn(page.join('\n'), spec)).toMatchObject({ served: 10, refused: 20, failed: 30 });
 });
 
 it('counts each request once, and no health checks', () => {
@@ -21,6 +21,14 @@ it('counts each request once, and no health checks', () => {
     ),
   );
   expect(countsIn(page.join('\n'), spec)?.served).toBe(5);
+});
+
+it("leaves out Django's views for checks and metrics", () => {
+  const views = ['shop.views.order', 'health_records', 'ping', 'shop.views.health', 'prometheus-django-metrics'];
+  const page = views.map(
+    (view) => `django_http_responses_total_by_status_view_method_total{status="200",view="${view}"} 1`,
+  );
+  expect(countsIn(page.join('\n'), spec)).toEqual({ served: 2, refused: 0, failed: 0, hasPaths: false });
 });
 
 it('tells an idle program from one that does not count by status', () => {

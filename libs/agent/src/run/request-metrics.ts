@@ -4,8 +4,8 @@ import { outcomeOfStatus, statusOfGrpcCode } from '@corral/live-config/internal'
 import type { MetricsSpec } from './options.js';
 
 export interface PageCounts extends Record<RequestOutcome, number> {
-  /** The requests that their labels show to be health checks or scrapes. They are in none of the other counts. */
-  probes: number;
+  /** Whether the counter has paths, so that the counts leave out health checks and scrapes. */
+  hasPaths: boolean;
 }
 
 /** The usual counters, for HTTP and for gRPC. A program may export several for the same requests, so the first of each list counts. */
@@ -21,6 +21,7 @@ const USUAL_METRICS = [
     'http_server_requests_total', // Rack
     'flask_http_request_duration_seconds_count', // Unlike Flask's counter, it has the path.
     'flask_http_request_total',
+    'django_http_responses_total_by_status_view_method_total',
     'django_http_responses_total_by_status_total',
     'starlette_requests_total',
     'gin_requests_total',
@@ -51,6 +52,7 @@ const STATUS_LABELS = [
 ];
 /** Health checks and scrapes are left out, because they would give a canary without users the traffic that it needs to pass. */
 const PROBES = /^(?:\/actuator(?:\/.*)?|\/(?:healthz?|livez|readyz|metrics)\/?|grpc\.health\.v1\.Health.*)$/u;
+const PROBE_VIEWS = /^(?:prometheus-django-metrics|health[_-]?check\w*)$/iu;
 const SAMPLE = /^([\w:]+)\s*(?:\{((?:[^"}]|"(?:[^"\\]|\\.)*")*)\}\s*|\s)([\d.][\d.eE+-]*)(?:\s|$)/u;
 const LABEL = /(\w+)\s*=\s*"((?:[^"\\]|\\.)*)"/gu;
 
@@ -62,7 +64,7 @@ export function countsIn(
   const lines = page.split('\n');
   const statusLabels = statusLabel === undefined ? STATUS_LABELS : [statusLabel];
   const families = metric === undefined ? USUAL_METRICS : [[metric, `${metric}_total`, `${metric}_count`]];
-  const counts = { served: 0, refused: 0, failed: 0, probes: 0 };
+  const counts = { served: 0, refused: 0, failed: 0, hasPaths: false };
   let isFound = false;
   for (const names of families) {
     const samples = names
@@ -70,11 +72,20 @@ export function countsIn(
       .find(({ length }) => length > 0);
     isFound ||= samples !== undefined || names.some((name) => isUnused(lines, name));
     for (const { count, labels, status } of samples ?? []) {
-      const isProbe = [...labels.values()].some((value) => PROBES.test(value) || ignoredPaths.includes(value));
-      counts[isProbe ? 'probes' : outcomeOfStatus(status)] += count;
+      counts.hasPaths ||= [...labels.values()].some((value) => value.startsWith('/'));
+      if (!isProbe(labels, ignoredPaths)) counts[outcomeOfStatus(status)] += count;
     }
   }
   return isFound ? counts : undefined;
+}
+
+function isProbe(labels: ReadonlyMap<string, string>, ignoredPaths: readonly string[]): boolean {
+  // The root is also a path of users.
+  const isProbed = (path: string): boolean => PROBES.test(path) || (path !== '/' && ignoredPaths.includes(path));
+  // Django has the name of a view instead of its path, and that is mostly the path's last part.
+  const view = labels.get('view')?.split(/[.:]/u).at(-1);
+  const isProbedView = view !== undefined && (PROBE_VIEWS.test(view) || isProbed(`/${view}`) || isProbed(`/${view}/`));
+  return isProbedView || [...labels.values()].some(isProbed);
 }
 
 /** Returns how many requests have begun and not ended, or 0 if the page does not say. */

@@ -11,18 +11,24 @@ import { HangingRequests, UserRequests } from './user-requests.js';
 const TICK_MS = 1000;
 /** Outside a rollout, the counts are needed only to compare a single replica with its own past. */
 const QUIET_INTERVAL_MS = 15_000;
-/** A few failures in a row are ordinary, because releases restart the program, and some counters appear only after a request. */
+/** Failures are ordinary for this long, because releases restart the program, and some counters appear only after a request. */
+const TOLERATED_MS = 10_000;
+/** A program that serves users may be too busy for a few reads, so it gets this many. */
 const FAILURES_TOLERATED = 10;
+/** Counters fall when a process restarts. If they do so this often within that many readings, several workers answer in turn. */
+const FALLS_MAX = 3;
+const FALLS_READINGS = 30;
 /** Prometheus follows as many. */
 const REDIRECTS_MAX = 10;
-const NO_COUNTS: PageCounts = { served: 0, refused: 0, failed: 0, probes: 0 };
+const NO_COUNTS: PageCounts = { served: 0, refused: 0, failed: 0, hasPaths: false };
 const NO_COUNTER = 'the page has no known counter of requests by status; name one with --request-metric';
+const FALLING = 'its counters rise and fall; let the page show the sum of all worker processes';
 
 export interface ScraperParts {
-  readonly options: Pick<RunOptions, 'host' | 'logger' | 'timing'>;
+  readonly options: Pick<RunOptions, 'check' | 'host' | 'logger' | 'timing'>;
   readonly subscription: Pick<ConfigSubscriptionHandle, 'countRequest' | 'isAskedForCounts' | 'setCountProblem'>;
   readonly isHealthy: () => boolean;
-  /** Returns how many health checks of the run have passed so far. */
+  /** Returns how many calls of `options.check` have passed so far. */
   readonly checkCount: () => number;
 }
 
@@ -36,8 +42,11 @@ export class RequestScraper {
   /** The end of the redirects is kept, so that each reading is one request. */
   #url: string;
   #checkCount = 0;
-  #failureCount = 0;
+  #falls: boolean[] = [];
+  #failures: { readonly sinceMs: number; count: number; isLogged?: boolean } | undefined;
   #hasCounted = false;
+  /** Whether the process has served a user since a gate began to ask. Its open requests are then streams or slow ones, and no sign of a hang. */
+  #hasServed = false;
 
   constructor(spec: MetricsSpec, parts: ScraperParts) {
     this.#spec = spec;
@@ -50,48 +59,78 @@ export class RequestScraper {
     const { isHealthy, options, subscription } = this.#parts;
     const { clock } = options.host;
     for (let dueAtMs = -Infinity; !signal.aborted; await pauseUnlessAborted(clock, TICK_MS, signal)) {
+      this.#hasServed &&= isHealthy() && subscription.isAskedForCounts === true;
       if (!isHealthy()) {
         // The checks that fail or wait for a start are in the counters too, so the counting begins again after them.
-        [this.#requests, this.#failureCount, dueAtMs] = [undefined, 0, -Infinity];
+        [this.#requests, this.#failures, dueAtMs] = [undefined, undefined, -Infinity];
       } else if (subscription.isAskedForCounts === true || clock.nowMs() >= dueAtMs) {
-        const problem = await this.#scrape(signal);
-        this.#failureCount = problem === undefined ? 0 : this.#failureCount + 1;
-        if (problem !== undefined && this.#failureCount < FAILURES_TOLERATED) continue;
-        if (this.#failureCount === FAILURES_TOLERATED)
-          options.logger('warn', 'failed to read request counts', { error: problem });
-        subscription.setCountProblem?.(problem && `failed to read ${new URL(this.#spec.url).pathname} (${problem})`);
-        dueAtMs = clock.nowMs() + QUIET_INTERVAL_MS;
+        if (await this.#scrape(signal)) dueAtMs = clock.nowMs() + QUIET_INTERVAL_MS;
       }
     }
   }
 
-  /** Resolves with why there are no counts, if there are none. */
-  async #scrape(signal: AbortSignal): Promise<string | undefined> {
-    const { checkCount, options, subscription } = this.#parts;
-    let page: string;
+  /** Resolves with `false` if the reading has failed, and is to be repeated at once. */
+  async #scrape(signal: AbortSignal): Promise<boolean> {
+    const { options, subscription } = this.#parts;
+    const startedMs = options.host.clock.nowMs();
+    let [problem, isSilent]: [string | undefined, boolean] = [undefined, false];
     try {
-      page = await withLimit(options.host.clock, options.timing.checkTimeoutMs, [signal], (limit) => this.#get(limit));
+      problem = await this.#count(signal);
     } catch (error) {
       this.#url = this.#spec.url;
-      // A healthy program whose endpoint has stopped answering must not pass for an idle one.
-      if (this.#hasCounted && this.#failureCount + 1 >= FAILURES_TOLERATED) subscription.countRequest('failed');
       // Every viewer can read the problem, and an error page may show the program's secrets.
-      return error instanceof HttpStatusError ? `status ${error.statusCode}` : messageOf(error);
+      [problem, isSilent] = [error instanceof HttpStatusError ? `status ${error.statusCode}` : messageOf(error), true];
     }
-    const [counts, checksBefore] = [countsIn(page, this.#spec), this.#checkCount];
-    this.#checkCount = checkCount();
-    const grown = counts && this.#requests?.since(counts, this.#checkCount - checksBefore);
+    const failures = problem === undefined ? undefined : (this.#failures ?? { sinceMs: startedMs, count: 0 });
+    this.#failures = failures;
+    if (failures !== undefined) {
+      failures.count += 1;
+      const isLong = options.host.clock.nowMs() - failures.sinceMs >= TOLERATED_MS;
+      if (failures.count < FAILURES_TOLERATED && (this.#hasServed || !isLong)) return false;
+      // A healthy program whose endpoint has stopped answering must not pass for an idle one.
+      if (isSilent && this.#hasCounted) subscription.countRequest('failed');
+      if (failures.isLogged !== true) options.logger('warn', 'failed to read request counts', { error: problem });
+      failures.isLogged = true;
+    }
+    subscription.setCountProblem?.(problem && `failed to read ${new URL(this.#spec.url).pathname} (${problem})`);
+    return true;
+  }
+
+  /** Resolves with why the page gives no counts, if it does not. */
+  async #count(signal: AbortSignal): Promise<string | undefined> {
+    const { checkCount, subscription } = this.#parts;
+    const pages = await this.#read(signal);
+    const [first, second, third] = pages.map((page) => countsIn(page, this.#spec));
+    if (first && second && third) this.#requests?.measure(first, second, third);
+    const [counts, checks] = [third ?? first, checkCount() - this.#checkCount];
+    this.#checkCount += checks;
+    const grown = counts && this.#requests?.since(counts, { checks, scrapes: pages.length });
+    if (counts && this.#requests) this.#falls = [...this.#falls, grown === undefined].slice(-FALLS_READINGS);
     // A counter that appears later has started at zero, so its first requests count too.
-    if (grown === undefined) this.#requests = new UserRequests(counts ?? NO_COUNTS);
+    if (grown === undefined)
+      this.#requests = new UserRequests(counts ?? NO_COUNTS, this.#spec.ignoredPaths.includes('/'));
     if (counts === undefined) return NO_COUNTER;
+    if (this.#falls.filter(Boolean).length >= FALLS_MAX) return FALLING;
+    const isAsked = subscription.isAskedForCounts === true;
     this.#hasCounted = true;
+    this.#hasServed ||= isAsked && (grown?.served ?? 0) > 0;
     for (const [outcome, count] of Object.entries(grown ?? {}))
       subscription.countRequest(outcome as RequestOutcome, count);
-    subscription.countRequest(
-      'failed',
-      this.#hanging.next(openRequestsIn(page), subscription.isAskedForCounts === true),
-    );
+    const hanging = this.#hanging.next(this.#spec.metric === undefined ? openRequestsIn(pages.at(-1)!) : 0, isAsked);
+    subscription.countRequest('failed', this.#hasServed ? 0 : hanging);
     return undefined;
+  }
+
+  /** Reads the page once, or three times if it is not known yet which of the run's own requests the program counts. */
+  async #read(signal: AbortSignal): Promise<string[]> {
+    const { check, host, timing } = this.#parts.options;
+    const limited = <T>(step: (limit: AbortSignal) => Promise<T>): Promise<T> =>
+      withLimit(host.clock, timing.checkTimeoutMs, [signal], step);
+    const get = (): Promise<string> => limited((limit) => this.#get(limit));
+    if (this.#requests?.needsMeasurement !== true) return [await get()];
+    const pages = [await get(), await get()];
+    if (check !== undefined) await limited(check);
+    return [...pages, await get()];
   }
 
   async #get(signal: AbortSignal): Promise<string> {

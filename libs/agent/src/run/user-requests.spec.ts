@@ -1,43 +1,47 @@
 import { describe, expect, it } from '@jest/globals';
 import { HangingRequests, UserRequests } from './user-requests.js';
 
-const NONE = { served: 0, refused: 0, failed: 0, probes: 0 };
+const NONE = { served: 0, refused: 0, failed: 0, hasPaths: false };
 
 describe('a counter', () => {
-  /** Reads once a second for two minutes, with a check every two seconds. From the tenth second on, a user comes every `gapS`. */
-  function usersFound(scrapes: string, checks: string, gapS: number): number {
-    const page: Record<string, number> & typeof NONE = { ...NONE, uncounted: 0 };
-    const requests = new UserRequests({ ...page });
-    let found = 0;
-    for (let second = 1; second <= 130; second += 1) {
-      const checkCount = second % 2;
-      page[scrapes]! += 1;
-      page[checks]! += checkCount;
-      if (second > 10 && second % gapS === 0) page.served += 1;
-      found += requests.since({ ...page }, checkCount)!.served;
+  /** Reads once a second for two minutes, with a check every two seconds, and `perSecond` users in between. */
+  function usersFound(perScrape: number, perCheck: number, hasPaths: boolean, perSecond: number): number {
+    const requests = new UserRequests({ ...NONE, hasPaths }, perCheck > 0);
+    let [served, found] = [0, 0];
+    const read = (more = 0) => ({ ...NONE, hasPaths, served: (served += more + perScrape) });
+    for (let second = 1; second <= 120; second += 1) {
+      const checks = second % 2;
+      const first = read(checks * perCheck + perSecond);
+      const third = requests.needsMeasurement ? ([read(), read(perCheck)] as const) : undefined;
+      if (third !== undefined) requests.measure(first, ...third);
+      found += requests.since(third?.[1] ?? first, {
+        scrapes: third ? 3 : 1,
+        checks: checks + (third ? 1 : 0),
+      })!.served;
     }
     return found;
   }
 
   it.each([
-    ['has no paths', 'served', 'served'],
-    ['has no paths, and leaves out scrapes', 'uncounted', 'served'],
-    ['has no paths, and leaves out checks', 'served', 'uncounted'],
-    ['leaves out both', 'uncounted', 'uncounted'],
-    ['has paths', 'probes', 'probes'],
-    ['has paths, with a check of the root', 'probes', 'served'],
-  ])('that %s gives the requests of users, and no others', (_name, scrapes, checks) => {
-    expect([Infinity, 5, 1].map((gapS) => usersFound(scrapes, checks, gapS))).toEqual([0, 24, 120]);
+    ['has no paths', 1, 1, false],
+    ['has no paths, and leaves out scrapes', 0, 1, false],
+    ['has no paths, and leaves out checks', 1, 0, false],
+    ['leaves out both', 0, 0, false],
+    ['has paths', 0, 0, true],
+    ['has paths, with a check of the root', 0, 1, true],
+  ])('that %s gives the requests of users, and no others', (_name, perScrape, perCheck, hasPaths) => {
+    expect([0, 1, 3].map((perSecond) => usersFound(perScrape, perCheck, hasPaths, perSecond))).toEqual([0, 120, 360]);
   });
 
   it('that shows a check one reading late gives no request', () => {
-    const requests = new UserRequests(NONE);
-    const served = [requests.since({ ...NONE, served: 1 }, 1), requests.since({ ...NONE, served: 3 }, 0)];
+    const requests = new UserRequests(NONE, false);
+    const served = [1, 3].map((count, i) => requests.since({ ...NONE, served: count }, { scrapes: 1, checks: 1 - i }));
     expect(served).toMatchObject([{ served: 0 }, { served: 0 }]);
   });
 
   it('that has fallen gives nothing', () => {
-    expect(new UserRequests({ ...NONE, failed: 2 }).since({ ...NONE, served: 9 }, 0)).toBeUndefined();
+    const requests = new UserRequests({ ...NONE, failed: 2 }, false);
+    expect(requests.since({ ...NONE, served: 9 }, { scrapes: 1, checks: 0 })).toBeUndefined();
   });
 });
 

@@ -2,49 +2,58 @@
 import type { RequestOutcome } from '@corral/live-config';
 import type { PageCounts } from './request-metrics.js';
 
-const FIELDS = ['served', 'refused', 'failed', 'probes'] as const;
-/** A program may count a check one reading later than the run does, but it never stays further behind than this. */
-const OWED_MAX = 2;
+const OUTCOMES = ['served', 'refused', 'failed'] as const;
+/** A user's request may fall into a measurement, so it is made up to this often. */
+const MEASUREMENTS_MAX = 3;
 /** A request hangs when it has been open at this many readings, which a gate takes once a second. */
 const HANGING_READINGS = 10;
 /** Outside a rollout, this many readings cover a minute. */
 const USUAL_READINGS = 4;
 
-/** Assumes which of the run's own requests a program counts. */
-interface Assumption {
-  readonly countsScrapes: boolean;
-  readonly countsChecks: boolean;
-  /** The own requests that the counter has yet to show. */
-  owed: number;
+/** The requests that the run itself has made since the last reading. */
+export interface OwnRequests {
+  readonly scrapes: number;
+  readonly checks: number;
 }
 
 /**
  * Takes the run's own scrapes and checks out of the counter of one process, because they would pass for users if it has no paths. Programs
- * differ in which of the two they count. So this class subtracts both, until the counter has grown too little for that to be true.
+ * differ in which of the two they count, so the run measures that by making them in quick succession.
  */
 export class UserRequests {
   #last: PageCounts;
-  #assumptions: Assumption[] = [true, false].flatMap((countsScrapes) =>
-    [true, false].map((countsChecks) => ({ countsScrapes, countsChecks, owed: 0 })),
-  );
+  #perScrape: number;
+  #perCheck: number;
+  #measurementCount = 0;
+  /** A program may count a check one reading later than the run does. */
+  #lateChecks = 0;
 
-  constructor(first: PageCounts) {
+  /** A check of the root shares its path with users, so even a counter with paths does not tell it apart. */
+  constructor(first: PageCounts, checksRoot: boolean) {
     this.#last = first;
+    this.#perScrape = Number(!first.hasPaths);
+    this.#perCheck = Number(!first.hasPaths || checksRoot);
   }
 
-  /** Returns the requests since the last reading, or `undefined` if a count has fallen, because a new process has it then. */
-  since(now: PageCounts, checkCount: number): Record<RequestOutcome, number> | undefined {
-    const [served = 0, refused = 0, failed = 0, probes = 0] = FIELDS.map((each) => now[each] - this.#last[each]);
-    if (Math.min(served, refused, failed, probes) < 0) return undefined;
+  get needsMeasurement(): boolean {
+    return this.#perScrape + this.#perCheck > 0 && this.#measurementCount < MEASUREMENTS_MAX;
+  }
+
+  /** Takes three readings in a row, with a check between the last two. */
+  measure(first: PageCounts, second: PageCounts, third: PageCounts): void {
+    this.#measurementCount += 1;
+    if (second.served === first.served) this.#perScrape = 0;
+    if (third.served - second.served <= this.#perScrape) this.#perCheck = 0;
+  }
+
+  /** Returns the requests since the last reading, or `undefined` if a count has fallen, because another process has it then. */
+  since(now: PageCounts, { checks, scrapes }: OwnRequests): Record<RequestOutcome, number> | undefined {
+    const [served = 0, refused = 0, failed = 0] = OUTCOMES.map((each) => now[each] - this.#last[each]);
+    if (Math.min(served, refused, failed) < 0) return undefined;
     this.#last = now;
-    let ofUsers = served;
-    for (const each of this.#assumptions) {
-      const surplus = served + probes - each.owed - Number(each.countsScrapes) - (each.countsChecks ? checkCount : 0);
-      each.owed = Math.max(0, -surplus);
-      if (each.owed <= OWED_MAX) ofUsers = Math.min(ofUsers, Math.max(0, surplus));
-    }
-    this.#assumptions = this.#assumptions.filter(({ owed }) => owed <= OWED_MAX);
-    return { served: ofUsers, refused, failed };
+    const surplus = served - this.#lateChecks - scrapes * this.#perScrape - checks * this.#perCheck;
+    this.#lateChecks = surplus < 0 && checks > 0 ? this.#perCheck : 0;
+    return { served: Math.max(0, surplus), refused, failed };
   }
 }
 

@@ -7,9 +7,14 @@ export type Application =
 /** The reason of `superseded` if subscribers are to go back to an earlier release. */
 export class ReleaseWithdrawnError extends Error {}
 
-/** Throws the reason of `superseded` if the release was withdrawn. One that a newer release has only overtaken may still run. */
-export function throwIfWithdrawn(superseded: AbortSignal | undefined): void {
-  if (superseded?.reason instanceof ReleaseWithdrawnError) superseded.throwIfAborted();
+/** Returns a signal that aborts with `superseded`, but only if the release was withdrawn. One that is only overtaken may still run. */
+export function withdrawalOf(superseded: AbortSignal | undefined): AbortSignal {
+  const withdrawal = new AbortController();
+  const follow = (): void =>
+    void (superseded?.reason instanceof ReleaseWithdrawnError && withdrawal.abort(superseded.reason));
+  superseded?.addEventListener('abort', follow, { once: true });
+  follow();
+  return withdrawal.signal;
 }
 
 /** Calls the option `apply`. */

@@ -1,6 +1,6 @@
 import { logWarnings as log, pauseUnlessAborted } from '@corral/client/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
-import { type Reservations, throwIfWithdrawn } from '@corral/live-config/internal';
+import { type Reservations, withdrawalOf } from '@corral/live-config/internal';
 import { servingOf } from '@corral/registry';
 import type { ChildProcess } from 'node:child_process';
 import type { ConfigIssue } from '../config/config-errors.js';
@@ -194,7 +194,8 @@ export class Supervisor {
     const { signal } = this.#stopping;
     if (this.#application !== undefined) await this.#stopForRestart(this.#application);
     signal.throwIfAborted();
-    throwIfWithdrawn(superseded);
+    const withdrawal = withdrawalOf(superseded);
+    withdrawal.throwIfAborted();
     const variables = variablesOf(release.values);
     warnOfOverrides(variables, log);
     const info: SupervisorInfo = {
@@ -211,6 +212,7 @@ export class Supervisor {
     const endsAtMs = this.#good === undefined ? Infinity : clock.nowMs() + TIMING.startTimeoutMs;
     for (let readyMs = 0; readyMs < TIMING.minHealthyMs; readyMs = isReady() ? readyMs + STATUS_MS : 0) {
       await clock.sleep(STATUS_MS, signal);
+      withdrawal.throwIfAborted();
       if (application.exitCode !== undefined)
         throw new Error(
           application.refusal ?? `the application exited with ${application.exitCode} during its start; see its log`,

@@ -32,7 +32,7 @@ export class CliStage {
   /** The handlers of health checks and reload requests, by port. A handler fails a request by throwing. */
   readonly listeners = new Map<number, () => void>();
   /** The answers to GET requests, by URL. */
-  readonly pages = new Map<string, () => string>();
+  readonly pages = new Map<string, () => string | Promise<string>>();
   readonly keys = KeyRing.parse(KEYS);
   cluster!: TestCluster;
   /** The test's own client. */

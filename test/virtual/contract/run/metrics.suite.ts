@@ -28,7 +28,7 @@ export function metricsSuite(stage: CliStage): void {
   });
 
   /** Starts two replicas whose page is `page`, releases a value with `--canary`, and resolves with how that has ended. */
-  async function releaseTo(page: (replica: FakeProcess, path: string) => string, flags = '') {
+  async function releaseTo(page: (replica: FakeProcess, path: string) => string | Promise<string>, flags = '') {
     const app = new Replicas(stage);
     for (const i of [0, 1])
       for (const path of ['/metrics', '/metrics/'])
@@ -66,6 +66,33 @@ export function metricsSuite(stage: CliStage): void {
       return `http_requests_total{code="200"} ${served}\nhttp_requests_inprogress ${open}\n`;
     });
     expect(ended).toMatchObject({ outcome: 'rolled-back', reason: expect.stringContaining('failed 100.0 %') });
+  });
+
+  it('leaves out the streams that open in a canary which serves other requests', async () => {
+    const ended = await releaseTo((replica) => {
+      const open = replica.env['STATE'] === 'two' ? ageS(replica) : 1;
+      return `http_requests_total{path="/a",code="200"} ${ageS(replica) >> 3}\nhttp_requests_inprogress ${open}\n`;
+    });
+    expect(ended).toMatchObject({ outcome: 'completed', evidence: [expect.stringContaining('failed 0.0 %')] });
+  });
+
+  it('shows a canary whose only worker hangs, so that each read takes its whole time limit', async () => {
+    const ended = await releaseTo(async (replica) => {
+      if (replica.env['STATE'] !== 'two' || ageS(replica) < 15)
+        return `http_requests_total{path="/a",code="200"} ${replica.env['STATE'] === 'two' ? 0 : ageS(replica)}\n`;
+      await stage.clock.sleep(6000);
+      throw new Error('no answer');
+    });
+    expect(ended).toMatchObject({ outcome: 'rolled-back', reason: expect.stringContaining('failed to read') });
+  });
+
+  it('is missing if several workers answer in turn, each with its own counters', async () => {
+    let readCount = 0;
+    const ended = await releaseTo(() => {
+      const failed = Number((readCount += 1) % 3 === 0);
+      return `http_requests_total{path="/a",code="500"} ${failed}\n`;
+    });
+    expect(ended).toMatchObject({ outcome: 'completed', evidence: [expect.stringContaining('sum of all worker')] });
   });
 
   it('is missing if the page cannot be read, and the log, the plan and the outcome say why', async () => {

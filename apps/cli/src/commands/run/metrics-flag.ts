@@ -24,6 +24,5 @@ export function metricsOf(
   const probed = [url, check ?? '']
     .filter((each) => isUrl(each) || each.startsWith('/'))
     .map((each) => new URL(each, url).pathname);
-  // A check of the root shares its path with the requests of users.
-  return { url, metric, statusLabel, ignoredPaths: probed.filter((path) => path !== '/') };
+  return { url, metric, statusLabel, ignoredPaths: probed };
 }
