@@ -100,7 +100,7 @@ export function editDocuments({ documents, edits, inherited, schemas }: EditTask
 
 /**
  * An item of a list that only a weaker document has would begin a new list, which hides the old one whole. That is allowed, with the
- * returned warning, only if the edits give a complete item. @throws InvalidInputError
+ * returned warning, only if the edits give a complete item, or the list has no others. @throws InvalidInputError
  */
 function checkHiddenList(
   { name }: KeyEdit,
@@ -112,7 +112,7 @@ function checkHiddenList(
   const [itemName, old] = [listName + item, list[Number(index)]];
   const isGiven = (key: string): boolean =>
     edits.some((edit) => edit.name === itemName || edit.name.startsWith(`${itemName}.${key}`));
-  if (index === undefined || (isTree(old) && !Object.keys(old).every(isGiven)))
+  if (index === undefined || (list.length > 1 && isTree(old) && !Object.keys(old).every(isGiven)))
     throw new InvalidInputError(
       name,
       `is in the list ${listName}, which this profile or application only inherits; edit it where it is set, or set the whole list`,

@@ -153,3 +153,18 @@ it('shows the apply of 0.4.0 a change, because it holds back only scopes that ha
   const [plan] = (await stage.run(store.plan({ namespace: 'shop', scopes }))).scopes;
   expect([hasChanges(plan!), plan!.held]).toEqual([true, expect.stringContaining('--reapply')]);
 });
+
+it('releases no half of a change to two files', async () => {
+  const folder = (host: string, pw: string) => [main(`host: ${host}`), main(`pw: ${pw}`, { name: 'secrets' })];
+  await apply(folder('old', 'old'));
+  await apply(folder('nwe', 'new'));
+  await stage.run(store.rollback(scope, 1));
+  expect([await apply(folder('new', 'new')), await values()]).toEqual([['host', 'pw'], { host: 'old', pw: 'old' }]);
+  expect([await apply(folder('new', 'next')), await values()]).toEqual([[], { host: 'new', pw: 'next' }]);
+});
+
+it('lets a folder revert its own emergency', async () => {
+  await apply(main('p: 1'));
+  await apply(main('p: 2'), { emergency: 'incident' });
+  expect([await apply(main('p: 1')), await values()]).toEqual([[], { p: 1 }]);
+});

@@ -2,15 +2,15 @@
  * A pipeline applies its whole folder, so its next run would undo whatever an operator has repaired by hand. The rule against that is a
  * three-way merge of keys, as in `kubectl apply`: a key that an emergency or a rollback has set stays until the folder changes that key.
  *
- * The keys that one rollback has set in one document belong together, because nobody knows which of them was bad. A folder that changes one
- * of them has corrected its change, and gets all. An emergency names its keys, so each stays alone, also if its old value moves within a list or to another file.
+ * The keys of one rollback stay or go together, because half of a change is something that nobody has written. They go once the folder has
+ * changed one of them in each of their documents. An emergency names its keys, so each stays alone, also if its old value moves within a list
+ * or to another file. An emergency from a folder is that folder's own change, and needs no protection from it.
  *
  * This file finds those keys in the history, which it reads back to the last release from a folder. That release records the keys that it
  * has kept, so they stay protected however many others follow. `restore-keys.ts` puts their values into the folder's documents.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { rewriteSecrets } from '../background/offload.js';
-import { isList } from '../editing/key-path.js';
 import { type EncryptableDocument, hasEncryptedValues } from '../encryption/encrypted-document.js';
 import { IntegrityError, KeyMissingError } from '../errors.js';
 import { type FlatKeys, flatKeysOf } from '../keys/key-names.js';
@@ -21,6 +21,7 @@ import { releasesBackwards } from '../store/reading/withdrawals.js';
 import type { KeptKey } from '../store/types.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
 import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
+import { undoes } from './undoes.js';
 
 type Documents = ReadonlyMap<string, EncryptableDocument>;
 
@@ -42,7 +43,7 @@ export interface Compared {
 
 export async function judgeRepairs(compared: Compared, context: SecretsContext): Promise<RepairVerdict> {
   const history = new KeyReader(context);
-  const undone: { readonly key: KeptKey; readonly holder: string | undefined }[] = [];
+  const differing: { readonly key: KeptKey; readonly holder: string | undefined; readonly isUndone: boolean }[] = [];
   const adopted: string[] = [];
   const corrected = new Set<string>();
   for (const key of await findRepairs(history, context)) {
@@ -67,12 +68,14 @@ export async function judgeRepairs(compared: Compared, context: SecretsContext):
           hasEncryptedValues(JSON.stringify(keys.get(name) ?? keys.get(WHOLE_DOCUMENT) ?? ''))),
     );
     const isInForce = isDeepStrictEqual(repaired, value);
-    if (!isInForce && (isOutdated || isUnknown)) undone.push({ key, holder });
+    if (!isInForce) differing.push({ key, holder, isUndone: isOutdated || isUnknown });
     if (isInForce && !isOutdated) adopted.push(name || document);
     if (cause !== 'emergency' && !isOutdated && !isUnknown) corrected.add(`${key.release} ${document}`);
   }
-  const kept = undone
-    .filter(({ key }) => !corrected.has(`${key.release} ${key.document}`))
+  const undone = differing.filter(({ isUndone, key }) => isUndone && !corrected.has(`${key.release} ${key.document}`));
+  const held = new Set(undone.map(({ key }) => key.release));
+  const kept = differing
+    .filter(({ isUndone, key }) => (key.cause === 'emergency' ? isUndone : held.has(key.release)))
     .flatMap(({ holder, key }) => (holder === undefined ? [key] : [key, { ...key, document: holder }]));
   return { kept: joined(kept), adopted };
 }
@@ -95,25 +98,6 @@ async function findInFolder(
   return { value };
 }
 
-/** Whether `wanted` has a part of `old` that the repair has taken out, or lacks a part of a list that the repair has only added. */
-function undoes(
-  wanted: ConfigValue | undefined,
-  old: ConfigValue | undefined,
-  repaired: ConfigValue | undefined,
-): boolean {
-  const [inWanted, inOld, inRepaired] = [leavesOf(wanted), leavesOf(old), leavesOf(repaired)];
-  const removed = inOld.filter((leaf) => !inRepaired.includes(leaf));
-  if (removed.length > 0 || !isList(old)) return removed.some((leaf) => inWanted.includes(leaf));
-  return inRepaired.some((leaf) => !inOld.includes(leaf) && !inWanted.includes(leaf));
-}
-
-/** Lists the single values as texts, with their names but without their positions, which change when a list grows. */
-function leavesOf(value: ConfigValue | undefined, name = ''): string[] {
-  if (isList(value)) return value.flatMap((item) => leavesOf(item, name));
-  if (isTree(value)) return Object.entries(value).flatMap(([key, each]) => leavesOf(each, `${name}.${key}`));
-  return value === undefined ? [] : [`${name}=${String(value)}`];
-}
-
 async function findRepairs(history: KeyReader, { reader, scope, signal }: SecretsContext): Promise<KeptKey[]> {
   const found: KeptKey[] = [];
   for await (const { record, withdrawal } of releasesBackwards(reader, scope, signal)) {
@@ -123,7 +107,7 @@ async function findRepairs(history: KeyReader, { reader, scope, signal }: Secret
       if (source !== undefined)
         for (const key of await history.changedBy(record))
           found.push({ ...key, cause: 'abort', release, outdated: [release] });
-    } else if (emergency === true || rollbackOf !== undefined) {
+    } else if ((emergency === true && source === undefined) || rollbackOf !== undefined) {
       const cause = rollbackOf === undefined ? 'emergency' : 'rollback';
       for (const key of await history.changedBy(record)) found.push({ ...key, cause, release, outdated: [parent] });
     } else if (source !== undefined) {

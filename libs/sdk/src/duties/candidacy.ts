@@ -7,7 +7,9 @@ import type { DutyContext } from './duty-context.js';
 /** An application without a known server has this long to announce one, before it joins its group without an address. */
 const ANNOUNCE_MS = 1000;
 /** Callers find the active without the registry, so a drain does not wait for them. They get this long to learn of a handover. */
-const CALLERS_MS_MAX = 1000;
+const CALLERS_MS = 1000;
+/** `drainGraceMs` changes that time, up to this much, because a shutdown waits only 5 s for its roles to be given up. */
+const CALLERS_MS_MAX = 4000;
 
 type Inherited = Pick<CandidateOptions, 'fencing' | 'lifecycle' | 'logger' | 'replication' | 'root' | 'wallClockMs'>;
 
@@ -70,7 +72,7 @@ export function candidacy(
     try {
       await coordination.candidate(group, { ...candidate, address }).run(act, { signal });
     } finally {
-      const graceMs = Math.min(CALLERS_MS_MAX, uses.registerService?.drainGraceMs ?? Infinity);
+      const graceMs = Math.min(CALLERS_MS_MAX, uses.registerService?.drainGraceMs ?? CALLERS_MS);
       const isServer = state.hasServer || uses.registerService !== undefined;
       if (hasHandedOver && address !== undefined && isServer && graceMs > 0) await clock.sleep(graceMs);
     }

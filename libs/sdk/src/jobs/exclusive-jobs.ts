@@ -89,7 +89,7 @@ export class ExclusiveJobs {
     const headStartMs = Math.min(HEAD_START_MS, this.#sinceLastCallMs(name) / 2);
     this.#calledAtMs.set(name, clock.nowMs());
     if (this.#active.has(name)) {
-      log('warn', 'skipped job: its previous run has not ended', { job: name });
+      if (state.hasStarted) log('warn', 'skipped job: its previous run has not ended', { job: name });
       void this.#abandonIfHung(name);
       return undefined;
     }

@@ -65,18 +65,24 @@ async function withDefaults(store: ConfigApi, scope: string, edits: readonly Key
   const profiles = profile === undefined ? [] : [profile];
   const table = await store.keys({ ...checkScope(scope), profiles }).catch(unlessMissing);
   const own = table?.keys.filter((each) => each.profile === profile && each.isInherited !== true) ?? [];
-  const isNew = ({ name }: KeyEdit): boolean =>
-    !own.some(
-      (each) =>
-        isWithin(each.name, name) || (Array.isArray(each.value) && isWithin(name.replaceAll('[', '.'), each.name)),
-    );
+  const holdersOf = ({ name }: KeyEdit): string[] =>
+    own
+      .filter(
+        (each) =>
+          isWithin(each.name, name) || (Array.isArray(each.value) && isWithin(name.replaceAll('[', '.'), each.name)),
+      )
+      .map((each) => each.document);
+  const isNew = (edit: KeyEdit): boolean => holdersOf(edit).length === 0;
   const document = named ?? 'main';
   const hasNewList = edits.some((edit) => isNew(edit) && mayBeList(edit));
   const isUntyped =
     hasNewList && (await documentIfAny(store, scope, { name: document, profile }))?.format === 'properties';
-  return edits.map((edit) =>
-    isNew(edit) ? { ...edit, document, type: isUntyped && mayBeList(edit) ? 'string' : edit.type } : edit,
-  );
+  return edits.map((edit) => {
+    if (isNew(edit)) return { ...edit, document, type: isUntyped && mayBeList(edit) ? 'string' : edit.type };
+    // An edit that names its document needs no keys for the encrypted ones beside it.
+    const [holder, ...others] = new Set(holdersOf(edit));
+    return { ...edit, document: named ?? (others.length === 0 ? holder : undefined) };
+  });
 }
 
 interface Assignment {

@@ -104,12 +104,14 @@ async function emergencyPlan(store: ConfigApi, request: PlanRequest, preflight: 
   return { ...plan, scopes: plan.scopes.map((scope) => ({ ...scope, stages: undefined, groups: undefined })) };
 }
 
-const emergencyKeysIn = ({ scopes }: NamespacePlan): string[] =>
-  scopes.flatMap(({ kept = [], scope }) =>
+function emergencyKeysIn({ scopes }: NamespacePlan): string[] {
+  const names = scopes.flatMap(({ kept = [], scope }) =>
     kept.flatMap(({ cause, document, name }) =>
       cause === 'emergency' ? `${name || document} of ${describeScope(scope)}` : [],
     ),
   );
+  return [...new Set(names)];
+}
 
 /** `--reapply` covers the whole namespace, so a writer who means one application has to learn of the others. */
 async function warnOfEmergencies(store: ConfigApi, request: PlanRequest): Promise<void> {
