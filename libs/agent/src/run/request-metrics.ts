@@ -52,7 +52,7 @@ const STATUS_LABELS = [
 ];
 /** Health checks and scrapes are left out, because they would give a canary without users the traffic that it needs to pass. */
 const PROBES = /^(?:\/actuator(?:\/.*)?|\/(?:healthz?|livez|readyz|metrics)\/?|grpc\.health\.v1\.Health.*)$/u;
-const PROBE_VIEWS = /^(?:prometheus-django-metrics|health[_-]?check\w*)$/iu;
+const PROBE_VIEWS = /^prometheus-django-metrics$|health[_-]?(?:check\w*|view)?$/iu;
 const SAMPLE = /^([\w:]+)\s*(?:\{((?:[^"}]|"(?:[^"\\]|\\.)*")*)\}\s*|\s)([\d.][\d.eE+-]*)(?:\s|$)/u;
 const LABEL = /(\w+)\s*=\s*"((?:[^"\\]|\\.)*)"/gu;
 

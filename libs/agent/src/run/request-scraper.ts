@@ -6,23 +6,21 @@ import { messageOf } from './errors.js';
 import { HttpStatusError } from './http-requests.js';
 import type { MetricsSpec, RunOptions } from './options.js';
 import { countsIn, openRequestsIn, type PageCounts } from './request-metrics.js';
-import { HangingRequests, UserRequests } from './user-requests.js';
+import { HangingRequests, HighestCounts, UserRequests } from './user-requests.js';
 
 const TICK_MS = 1000;
 /** Outside a rollout, the counts are needed only to compare a single replica with its own past. */
 const QUIET_INTERVAL_MS = 15_000;
 /** Failures are ordinary for this long, because releases restart the program, and some counters appear only after a request. */
 const TOLERATED_MS = 10_000;
-/** A program that serves users may be too busy for a few reads, so it gets this many. */
+/** One slow request may block the page for a while, so it takes this many reads until each counts as a failure. */
 const FAILURES_TOLERATED = 10;
-/** Counters fall when a process restarts. If they do so this often within that many readings, several workers answer in turn. */
-const FALLS_MAX = 3;
-const FALLS_READINGS = 30;
 /** Prometheus follows as many. */
 const REDIRECTS_MAX = 10;
 const NO_COUNTS: PageCounts = { served: 0, refused: 0, failed: 0, hasPaths: false };
 const NO_COUNTER = 'the page has no known counter of requests by status; name one with --request-metric';
-const FALLING = 'its counters rise and fall; let the page show the sum of all worker processes';
+const FALLING =
+  'its counters keep falling, so only some requests count; let the page show the sum of all worker processes';
 
 export interface ScraperParts {
   readonly options: Pick<RunOptions, 'check' | 'host' | 'logger' | 'timing'>;
@@ -37,16 +35,14 @@ export class RequestScraper {
   readonly #spec: MetricsSpec;
   readonly #parts: ScraperParts;
   readonly #hanging = new HangingRequests();
+  readonly #highest = new HighestCounts();
   /** It is absent until the first reading of a process. */
   #requests: UserRequests | undefined;
   /** The end of the redirects is kept, so that each reading is one request. */
   #url: string;
   #checkCount = 0;
-  #falls: boolean[] = [];
   #failures: { readonly sinceMs: number; count: number; isLogged?: boolean } | undefined;
   #hasCounted = false;
-  /** Whether the process has served a user since a gate began to ask. Its open requests are then streams or slow ones, and no sign of a hang. */
-  #hasServed = false;
 
   constructor(spec: MetricsSpec, parts: ScraperParts) {
     this.#spec = spec;
@@ -59,10 +55,10 @@ export class RequestScraper {
     const { isHealthy, options, subscription } = this.#parts;
     const { clock } = options.host;
     for (let dueAtMs = -Infinity; !signal.aborted; await pauseUnlessAborted(clock, TICK_MS, signal)) {
-      this.#hasServed &&= isHealthy() && subscription.isAskedForCounts === true;
       if (!isHealthy()) {
         // The checks that fail or wait for a start are in the counters too, so the counting begins again after them.
         [this.#requests, this.#failures, dueAtMs] = [undefined, undefined, -Infinity];
+        for (const each of [this.#hanging, this.#highest]) each.reset();
       } else if (subscription.isAskedForCounts === true || clock.nowMs() >= dueAtMs) {
         if (await this.#scrape(signal)) dueAtMs = clock.nowMs() + QUIET_INTERVAL_MS;
       }
@@ -86,9 +82,10 @@ export class RequestScraper {
     if (failures !== undefined) {
       failures.count += 1;
       const isLong = options.host.clock.nowMs() - failures.sinceMs >= TOLERATED_MS;
-      if (failures.count < FAILURES_TOLERATED && (this.#hasServed || !isLong)) return false;
-      // A healthy program whose endpoint has stopped answering must not pass for an idle one.
-      if (isSilent && this.#hasCounted) subscription.countRequest('failed');
+      if (failures.count < FAILURES_TOLERATED && !isLong) return false;
+      // A healthy program whose endpoint has stopped answering must not pass for an idle one. The first failure makes the gate wait.
+      const counts = failures.isLogged !== true || failures.count >= FAILURES_TOLERATED;
+      if (isSilent && this.#hasCounted && counts) subscription.countRequest('failed');
       if (failures.isLogged !== true) options.logger('warn', 'failed to read request counts', { error: problem });
       failures.isLogged = true;
     }
@@ -102,23 +99,24 @@ export class RequestScraper {
     const pages = await this.#read(signal);
     const [first, second, third] = pages.map((page) => countsIn(page, this.#spec));
     if (first && second && third) this.#requests?.measure(first, second, third);
-    const [counts, checks] = [third ?? first, checkCount() - this.#checkCount];
+    const [newest, checks] = [third ?? first, checkCount() - this.#checkCount];
     this.#checkCount += checks;
+    const counts = newest && this.#highest.next(newest);
     const grown = counts && this.#requests?.since(counts, { checks, scrapes: pages.length });
-    if (counts && this.#requests) this.#falls = [...this.#falls, grown === undefined].slice(-FALLS_READINGS);
     // A counter that appears later has started at zero, so its first requests count too.
     if (grown === undefined)
       this.#requests = new UserRequests(counts ?? NO_COUNTS, this.#spec.ignoredPaths.includes('/'));
     if (counts === undefined) return NO_COUNTER;
-    if (this.#falls.filter(Boolean).length >= FALLS_MAX) return FALLING;
-    const isAsked = subscription.isAskedForCounts === true;
     this.#hasCounted = true;
-    this.#hasServed ||= isAsked && (grown?.served ?? 0) > 0;
     for (const [outcome, count] of Object.entries(grown ?? {}))
       subscription.countRequest(outcome as RequestOutcome, count);
-    const hanging = this.#hanging.next(this.#spec.metric === undefined ? openRequestsIn(pages.at(-1)!) : 0, isAsked);
-    subscription.countRequest('failed', this.#hasServed ? 0 : hanging);
-    return undefined;
+    const open = this.#spec.metric === undefined ? openRequestsIn(pages.at(-1)!) : 0;
+    if (subscription.isAskedForCounts !== true) this.#hanging.noteUsual(open);
+    subscription.countRequest(
+      'failed',
+      subscription.isAskedForCounts ? this.#hanging.next(open, grown?.served ?? 0) : 0,
+    );
+    return this.#highest.areFalling ? FALLING : undefined;
   }
 
   /** Reads the page once, or three times if it is not known yet which of the run's own requests the program counts. */

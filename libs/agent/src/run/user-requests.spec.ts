@@ -39,6 +39,14 @@ describe('a counter', () => {
     expect(served).toMatchObject([{ served: 0 }, { served: 0 }]);
   });
 
+  it('that counts only checks is not misjudged because a stray request falls into a measurement', () => {
+    const requests = new UserRequests(NONE, false);
+    const at = (served: number) => ({ ...NONE, served });
+    requests.measure(at(0), at(1), at(2));
+    requests.measure(at(2), at(2), at(3));
+    expect(requests.since(at(3), { scrapes: 6, checks: 3 })).toMatchObject({ served: 0 });
+  });
+
   it('that has fallen gives nothing', () => {
     const requests = new UserRequests({ ...NONE, failed: 2 }, false);
     expect(requests.since({ ...NONE, served: 9 }, { scrapes: 1, checks: 0 })).toBeUndefined();
@@ -46,17 +54,24 @@ describe('a counter', () => {
 });
 
 describe('open requests', () => {
-  const hangingAmong = (before: number[], during: (second: number) => number): number => {
+  /** Returns how many have counted as failed after one minute, and after five. */
+  function hangingAmong(before: number[], during: (second: number) => number, servedAtS = -1): number[] {
     const requests = new HangingRequests();
-    for (const open of before) requests.next(open, false);
-    return Array.from({ length: 60 }, (_, second) => requests.next(during(second), true)).reduce((a, b) => a + b);
-  };
+    for (const open of before) requests.noteUsual(open);
+    const added = Array.from({ length: 300 }, (_, second) =>
+      requests.next(during(second), Number(second === servedAtS)),
+    );
+    return [added.slice(0, 60), added].map((each) => each.reduce((a, b) => a + b));
+  }
+  const pilingUp = (second: number): number => 1 + Math.floor(second / 10);
 
-  it.each<[string, number[], (second: number) => number, number]>([
-    ['hang if they pile up', [1], (second) => 1 + Math.floor(second / 10), 5],
-    ['do not hang if they come and go', [1], (second) => 1 + (second % 5), 0],
-    ['do not hang if they are streams that return after a restart', [40, 41, 1], (second) => Math.min(41, second), 0],
-  ])('%s', (_name, before, during, expected) => {
-    expect(hangingAmong(before, during)).toBe(expected);
-  });
+  it('hang if they pile up', () => expect(hangingAmong([1], pilingUp)).toEqual([1, 29]));
+
+  it('are streams if the process serves a request after all', () =>
+    expect(hangingAmong([1], pilingUp, 120)).toEqual([1, 1]));
+
+  it('do not hang if they come and go', () => expect(hangingAmong([1], (second) => 1 + (second % 5))).toEqual([0, 0]));
+
+  it('do not hang if they are streams that return after a restart', () =>
+    expect(hangingAmong([40, 41, 1], (second) => Math.min(41, second))).toEqual([0, 0]));
 });

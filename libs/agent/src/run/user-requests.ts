@@ -7,6 +7,11 @@ const OUTCOMES = ['served', 'refused', 'failed'] as const;
 const MEASUREMENTS_MAX = 3;
 /** A request hangs when it has been open at this many readings, which a gate takes once a second. */
 const HANGING_READINGS = 10;
+/** A quiet service has had an ordinary request after this many readings, and the gate has not given its last verdict yet. */
+const LATE_READINGS = 200;
+/** Counters fall when a process restarts. If they do so this often within that many readings, several workers answer in turn. */
+const FALLS_MAX = 3;
+const FALLS_READINGS = 30;
 /** Outside a rollout, this many readings cover a minute. */
 const USUAL_READINGS = 4;
 
@@ -22,8 +27,10 @@ export interface OwnRequests {
  */
 export class UserRequests {
   #last: PageCounts;
+  /** The least that a scrape alone, and a check with a scrape, have added to the counter. Only other requests can make them add more. */
   #perScrape: number;
-  #perCheck: number;
+  #perBoth = Infinity;
+  readonly #perCheckMax: number;
   #measurementCount = 0;
   /** A program may count a check one reading later than the run does. */
   #lateChecks = 0;
@@ -32,7 +39,11 @@ export class UserRequests {
   constructor(first: PageCounts, checksRoot: boolean) {
     this.#last = first;
     this.#perScrape = Number(!first.hasPaths);
-    this.#perCheck = Number(!first.hasPaths || checksRoot);
+    this.#perCheckMax = Number(!first.hasPaths || checksRoot);
+  }
+
+  get #perCheck(): number {
+    return Math.min(this.#perCheckMax, Math.max(0, this.#perBoth - this.#perScrape));
   }
 
   get needsMeasurement(): boolean {
@@ -42,8 +53,8 @@ export class UserRequests {
   /** Takes three readings in a row, with a check between the last two. */
   measure(first: PageCounts, second: PageCounts, third: PageCounts): void {
     this.#measurementCount += 1;
-    if (second.served === first.served) this.#perScrape = 0;
-    if (third.served - second.served <= this.#perScrape) this.#perCheck = 0;
+    this.#perScrape = Math.min(this.#perScrape, Math.max(0, second.served - first.served));
+    this.#perBoth = Math.min(this.#perBoth, third.served - second.served);
   }
 
   /** Returns the requests since the last reading, or `undefined` if a count has fallen, because another process has it then. */
@@ -57,24 +68,64 @@ export class UserRequests {
   }
 }
 
-/** Finds requests that hang, which no counter shows. Streams stay open too, so only those count that exceed the number before the rollout. */
+/**
+ * Finds requests that hang, which no counter shows. Streams stay open too, so open requests count only beyond their number before the rollout,
+ * and only while the process serves nothing. The first counts at once, which makes the gate wait, and the others count late.
+ */
 export class HangingRequests {
   #usual: number[] = [];
   #recent: number[] = [];
-  #explained = 0;
+  #readingCount = 0;
+  #countedCount = 0;
+  #hasServed = false;
 
-  /** Takes a reading of the open requests, and returns how many have turned out to hang. `isAsked` says whether a gate reads the counts. */
-  next(open: number, isAsked: boolean): number {
-    if (!isAsked) {
-      this.#usual = [...this.#usual, open].slice(-USUAL_READINGS);
-      [this.#recent, this.#explained] = [[], Math.max(...this.#usual)];
-      return 0;
-    }
+  /** Takes a reading while no gate asks. */
+  noteUsual(open: number): void {
+    this.#usual = [...this.#usual, open].slice(-USUAL_READINGS);
+    this.reset();
+  }
+
+  reset(): void {
+    [this.#recent, this.#readingCount, this.#countedCount, this.#hasServed] = [[], 0, 0, false];
+  }
+
+  /** Takes a reading for a gate, and returns how many more requests count as failed. */
+  next(open: number, servedCount: number): number {
+    this.#hasServed ||= servedCount > 0;
+    this.#readingCount += 1;
     this.#recent = [...this.#recent, open].slice(-HANGING_READINGS);
+    if (this.#hasServed || this.#recent.length < HANGING_READINGS) return 0;
     // The scrape itself may be open, also if there has been no reading before the rollout.
-    const explained = Math.max(1, this.#explained);
-    const hanging = this.#recent.length < HANGING_READINGS ? 0 : Math.max(0, Math.min(...this.#recent) - explained);
-    this.#explained = explained + hanging;
-    return hanging;
+    const hanging = Math.min(...this.#recent) - Math.max(1, ...this.#usual);
+    const added = Math.max(
+      0,
+      Math.min(hanging, this.#readingCount < LATE_READINGS ? 1 : Infinity) - this.#countedCount,
+    );
+    this.#countedCount += added;
+    return added;
+  }
+}
+
+/** Evens out the counters of several workers that answer in turn, by keeping the highest value of each. */
+export class HighestCounts {
+  #falls: boolean[] = [];
+  #last: PageCounts | undefined;
+  #highest: PageCounts | undefined;
+
+  /** Whether the counters fall too often for restarts. */
+  get areFalling(): boolean {
+    return this.#falls.filter(Boolean).length >= FALLS_MAX;
+  }
+
+  reset(): void {
+    this.#last = this.#highest = undefined;
+  }
+
+  next(counts: PageCounts): PageCounts {
+    const [last = counts, highest = counts] = [this.#last, this.#highest];
+    this.#falls = [...this.#falls, OUTCOMES.some((each) => counts[each] < last[each])].slice(-FALLS_READINGS);
+    this.#last = counts;
+    const [served = 0, refused = 0, failed = 0] = OUTCOMES.map((each) => Math.max(counts[each], highest[each]));
+    return (this.#highest = this.areFalling ? { ...counts, served, refused, failed } : counts);
   }
 }

@@ -86,13 +86,22 @@ export function metricsSuite(stage: CliStage): void {
     expect(ended).toMatchObject({ outcome: 'rolled-back', reason: expect.stringContaining('failed to read') });
   });
 
-  it('is missing if several workers answer in turn, each with its own counters', async () => {
+  it('counts a failure once if several workers answer in turn, each with its own counters', async () => {
     let readCount = 0;
     const ended = await releaseTo(() => {
       const failed = Number((readCount += 1) % 3 === 0);
       return `http_requests_total{path="/a",code="500"} ${failed}\n`;
     });
     expect(ended).toMatchObject({ outcome: 'completed', evidence: [expect.stringContaining('sum of all worker')] });
+  });
+
+  it('still shows a failing release if several workers answer in turn', async () => {
+    let readCount = 0;
+    const ended = await releaseTo((replica) => {
+      const count = ageS(replica) * (1 + (Math.floor((readCount += 1) / 2) % 3));
+      return `http_requests_total{path="/a",code="${replica.env['STATE'] === 'two' ? 500 : 200}"} ${count}\n`;
+    });
+    expect(ended.outcome).toBe('rolled-back');
   });
 
   it('is missing if the page cannot be read, and the log, the plan and the outcome say why', async () => {
