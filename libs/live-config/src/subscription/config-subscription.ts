@@ -193,6 +193,11 @@ export class ConfigSubscription implements AsyncIterable<ConfigSnapshot>, AsyncD
   }
 
   /** @internal */
+  setBlocked(isBlocked: boolean): void {
+    this.#machine.setBlocked(isBlocked);
+  }
+
+  /** @internal */
   applyAgain(): void {
     this.#machine.applyAgain();
   }

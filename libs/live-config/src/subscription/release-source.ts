@@ -39,6 +39,8 @@ export interface SubscriberStatus {
   /** Whether the rejected release failed in the process, and not only in its validation. */
   readonly isHarmed: boolean;
   readonly isDeferring: boolean;
+  /** Whether the process gives no sign of life, although it may only be busy. */
+  readonly isBlocked?: boolean;
   readonly abilities: Abilities;
   /** Whether the process passes its checks. */
   readonly isHealthy: boolean;

@@ -4,6 +4,8 @@ import type { SubscriberStatus } from './release-source.js';
 
 interface Timer {
   cancel: () => void;
+  /** Whether the soak time has passed. It counts only once the process is not blocked, because a block may never end. */
+  isDue: boolean;
   isSoaked: boolean;
 }
 
@@ -12,6 +14,7 @@ export class SoakTimers {
   readonly #clock: HostClock;
   readonly #onSoaked: () => void;
   readonly #timers = new Map<string, Timer>();
+  #isBlocked = false;
 
   constructor(clock: HostClock, onSoaked: () => void) {
     this.#clock = clock;
@@ -25,7 +28,8 @@ export class SoakTimers {
   }
 
   /** Call it whenever the stages or the status change. */
-  follow(soaks: readonly Soak[], { isHealthy, retracted, running }: SubscriberStatus): void {
+  follow(soaks: readonly Soak[], { isBlocked = false, isHealthy, retracted, running }: SubscriberStatus): void {
+    this.#isBlocked = isBlocked;
     const isCounting = isHealthy && running !== undefined && retracted === undefined;
     const counting = isCounting ? soaks.filter(({ level, release }) => releaseAt(level, running) === release) : [];
     for (const [key, { cancel }] of this.#timers) {
@@ -34,6 +38,13 @@ export class SoakTimers {
       this.#timers.delete(key);
     }
     for (const { key, soakMs } of counting) if (!this.#timers.has(key)) this.#timers.set(key, this.#start(soakMs));
+    for (const timer of this.#timers.values()) this.#completeIfDue(timer);
+  }
+
+  #completeIfDue(timer: Timer): void {
+    if (!timer.isDue || timer.isSoaked || this.#isBlocked) return;
+    timer.isSoaked = true;
+    this.#onSoaked();
   }
 
   close(): void {
@@ -42,13 +53,13 @@ export class SoakTimers {
 
   /** Starts a timer in several steps, because a soak time may be longer than one timer can wait. */
   #start(soakMs: number): Timer {
-    const timer: Timer = { cancel: () => undefined, isSoaked: false };
+    const timer: Timer = { cancel: () => undefined, isDue: false, isSoaked: false };
     const wait = (leftMs: number): void => {
       const stepMs = Math.min(leftMs, 2 ** 31 - 1);
       timer.cancel = this.#clock.after(stepMs, () => {
         if (leftMs > stepMs) return wait(leftMs - stepMs);
-        timer.isSoaked = true;
-        this.#onSoaked();
+        timer.isDue = true;
+        this.#completeIfDue(timer);
       });
     };
     wait(soakMs);

@@ -90,6 +90,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   /** Whether the program has ever given evidence of running a release. */
   #hasConfirmed = false;
   #isHealthy: boolean;
+  #isBlocked = false;
   #countsRequests = false;
   #countProblem: string | undefined;
   /** Whether the process has been healthy at some time. Until then, nothing says that it can start on its release. */
@@ -165,6 +166,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       isHarmed: rejected !== undefined && this.#harmfulRelease !== undefined && isSame(rejected, this.#harmfulRelease),
       isDeferring: this.#deferred !== undefined,
       isHealthy: this.#isHealthy,
+      isBlocked: this.#isBlocked,
       abilities: {
         countsRequests: this.#countsRequests && this.#countProblem === undefined,
         countProblem: this.#countProblem,
@@ -224,6 +226,12 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#hasStarted = true;
     if (this.#judged !== undefined) this.source.report();
     if (this.#unsaved !== undefined) void this.#save();
+  }
+
+  setBlocked(isBlocked: boolean): void {
+    if (isBlocked === this.#isBlocked || this.#abort.signal.aborted) return;
+    this.#isBlocked = isBlocked;
+    this.source.healthChanged();
   }
 
   /** Sets the function that tells what a process which applies only a part of a release leaves out. */

@@ -69,7 +69,7 @@ export async function callInstance<T>(
       (call) => attempt(send, instance, portName, call.signal ?? new AbortController().signal),
     ).finally(() => (endLimit(), redirects.end()));
     const isGivenUp = isFailure && signal?.aborted === true;
-    picked.done(isGivenUp && !isTimeout(signal.reason) ? 'ignored' : isFailure ? 'failure' : 'success');
+    picked.done(isGivenUp && !isNewTimeout(signal.reason, instance.id) ? 'ignored' : isFailure ? 'failure' : 'success');
     if (isGivenUp) throw signal.reason;
     if (answer !== undefined && !isFailure) return answer.value;
     if (!isFailure) throw error;
@@ -106,8 +106,17 @@ async function attempt<T>(
   }
 }
 
-/** An instance that outlasts the caller's time limit has failed. Any other abort says nothing about it. */
-const isTimeout = (reason: unknown): boolean => (Object(reason) as Partial<Error>).name === 'TimeoutError';
+/** The instances that have outlasted each time limit, by the reason of its signal. */
+const outlasted = new WeakMap<object, Set<string>>();
+
+/** An instance that outlasts the caller's time limit has failed, but only once for all calls under that limit. Other aborts say nothing about it. */
+function isNewTimeout(reason: unknown, instanceId: string): boolean {
+  const error = Object(reason) as Partial<Error>;
+  const known = outlasted.get(error) ?? new Set();
+  if (error.name !== 'TimeoutError' || known.has(instanceId)) return false;
+  outlasted.set(error, known.add(instanceId));
+  return true;
+}
 
 /** `undefined` when all that take work have been tried. */
 function pickAnother(pool: InstancePool, options: PickOptions): PickedInstance | undefined {

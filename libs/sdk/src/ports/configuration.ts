@@ -29,7 +29,7 @@ export interface ConfigSource {
 export type Subscription = ConfigSource & Pick<ConfigSubscription, 'countRequest' | 'setHealthy' | 'setReservations'>;
 
 /** A supervisor needs these methods too, because it restarts the program that uses the values. */
-export type FullSubscription = Subscription & Pick<ConfigSubscription, 'applyAgain' | 'rejectCandidate'>;
+export type FullSubscription = Subscription & Pick<ConfigSubscription, 'applyAgain' | 'setBlocked' | 'rejectCandidate'>;
 
 /** Subscribes to the configuration of an application. */
 export abstract class Configuration {

@@ -5,7 +5,14 @@ import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { changesBetween } from '../config/tree-changes.js';
 import { type Variables, variablesOf } from '../variables/variables.js';
-import { HEARTBEAT_MS, type Message, type Questions, type SentSnapshot, type Verdict } from './messages.js';
+import {
+  type ApplicationStatus,
+  HEARTBEAT_MS,
+  type Message,
+  type Questions,
+  type SentSnapshot,
+  type Verdict,
+} from './messages.js';
 
 /** An application's event loop counts as blocked when so many of its heartbeats are missing. */
 const MISSED_HEARTBEATS_MAX = 5;
@@ -41,10 +48,11 @@ export class ApplicationProcess {
   /** The release that the application gets when it subscribes. */
   #release: ConfigSnapshot;
   #lastId = 0;
+  #isConnected = false;
   #isSubscribed = false;
   #subscribesByMs: number;
   #missedHeartbeats = 0;
-  #isStopping = false;
+  #drained: Promise<unknown> | undefined;
 
   constructor(child: ChildProcess, release: ConfigSnapshot, clock: HostClock) {
     this.#child = child;
@@ -75,15 +83,24 @@ export class ApplicationProcess {
 
   /** Whether the application runs without following its configuration, so that it will never say that it has started. */
   get runsUnsubscribed(): boolean {
-    return this.#clock.nowMs() >= this.#subscribesByMs && !this.isBlocked;
+    return this.#clock.nowMs() >= this.#subscribesByMs;
   }
 
-  /** Resolves with `undefined` if the application is not subscribed. A drain and a status also end so if it is blocked. */
+  /** Asks for the status. An application that is not subscribed knows only which service it has registered. */
+  async status(source: Parameters<Questions['status']>[0]): Promise<ApplicationStatus | undefined> {
+    const status = await this.ask('status', source);
+    if (status === undefined || this.#isSubscribed) return status;
+    const { runsUnsubscribed } = this;
+    return { ...status, hasStarted: runsUnsubscribed, isHealthy: runsUnsubscribed, isReady: false };
+  }
+
+  /** Resolves with `undefined` if the application cannot answer. A drain and a status also end so if it is blocked. */
   async ask<Name extends keyof Questions>(
     question: Name,
     body: Parameters<Questions[Name]>[0],
   ): Promise<Awaited<ReturnType<Questions[Name]>> | undefined> {
-    if (!this.#isSubscribed || this.exitCode !== undefined) return undefined;
+    const canAnswer = this.#isSubscribed || (this.#isConnected && (question === 'drain' || question === 'status'));
+    if (!canAnswer || this.exitCode !== undefined) return undefined;
     // Questions would pile up in the channel.
     if (this.isBlocked && question === 'status') return undefined;
     const id = (this.#lastId += 1);
@@ -113,9 +130,13 @@ export class ApplicationProcess {
 
   /** The drain comes before the signal, because many applications have no handler for that. This method is idempotent, and has no limit. */
   stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<Exit> {
-    if (!this.#isStopping) void this.signal(signal, this.ask('drain', undefined));
-    this.#isStopping = true;
+    if (this.#drained === undefined) void this.signal(signal, (this.#drained = this.ask('drain', undefined)));
     return this.exited;
+  }
+
+  /** Resolves when the drain of `stop` is over. */
+  get drained(): Promise<unknown> | undefined {
+    return this.#drained;
   }
 
   kill(): void {
@@ -126,6 +147,7 @@ export class ApplicationProcess {
     const { body, corral, id } = Object(message) as Partial<Message>;
     this.#missedHeartbeats = 0;
     if (corral === undefined) process.send?.(message);
+    if (corral === 'connected') this.#isConnected = true;
     if (corral === 'answer') this.#waiting.get(id)?.settle(body);
     if (corral === 'signalled' && !this.#ownSignals.delete(body)) this.#signalledAtMs.set(body, this.#clock.nowMs());
     if (corral !== 'subscribed' && corral !== 'unsubscribed') return;

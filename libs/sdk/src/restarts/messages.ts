@@ -36,7 +36,7 @@ export interface ApplicationStatus {
   readonly requests: ReadonlyMap<RequestOutcome, number>;
 }
 
-/** What the supervisor asks. An application answers nothing before it has subscribed. */
+/** What the supervisor asks. An application answers `status` and `drain` once it has connected, and the others once it has subscribed. */
 export interface Questions {
   check(snapshot: SentSnapshot): Promise<Verdict>;
   apply(snapshot: SentSnapshot): Promise<Verdict>;
@@ -46,7 +46,7 @@ export interface Questions {
 
 /** The field `corral` tells these messages from those that the application sends for a process manager. */
 export interface Message {
-  readonly corral: keyof Questions | 'alive' | 'answer' | 'signalled' | 'subscribed' | 'unsubscribed';
+  readonly corral: keyof Questions | 'alive' | 'answer' | 'connected' | 'signalled' | 'subscribed' | 'unsubscribed';
   readonly id?: number | undefined;
   readonly body?: unknown;
 }

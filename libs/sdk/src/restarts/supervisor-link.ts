@@ -93,6 +93,8 @@ export class SupervisorLink implements Subscription {
   attach(state: ProcessState, registrar: () => Registrar | undefined, drain: () => Promise<void>): void {
     this.#application = { registrar, drain };
     state.onStartComplete(() => (this.#hasStarted = true));
+    process.off('message', this.#answer).on('message', this.#answer);
+    send({ corral: 'connected' });
   }
 
   /** Resolves with the release on which the supervisor has started this process. @throws ConfigNotReadyError */
@@ -100,7 +102,7 @@ export class SupervisorLink implements Subscription {
     if (this.#callbacks !== undefined)
       throw new ConfigUsageError('a process that restarts itself can follow CORRAL_CONFIG only once at a time');
     this.#callbacks = new SubscriberCallbacks(validators, HostClock.system);
-    process.on('message', this.#answer).channel?.ref();
+    process.off('message', this.#answer).on('message', this.#answer).channel?.ref();
     send({ corral: 'subscribed' });
     const error = await new Promise<string | undefined>((resolve) => (this.#onFirst = resolve));
     this.#onFirst = undefined;
@@ -132,7 +134,7 @@ export class SupervisorLink implements Subscription {
   async close(): Promise<void> {
     this.#callbacks = undefined;
     this.#hasStarted = false;
-    process.off('message', this.#answer).channel?.unref();
+    process.channel?.unref();
     send({ corral: 'unsubscribed' });
   }
 

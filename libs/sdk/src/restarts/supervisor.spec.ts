@@ -22,7 +22,7 @@ async function pass(ms: number): Promise<void> {
 const releaseOf = (release: number, values: object): ConfigSnapshot =>
   ({ release, defaultsRelease: 0, values }) as ConfigSnapshot;
 
-/** An application that subscribes if it has a status, and needs a restart for every release after its first. */
+/** An application that connects if it has a status, subscribes if that says so, and needs a restart for every release after its first. */
 class FakeChild extends EventEmitter {
   readonly signals: string[] = [];
   isBlocked = false;
@@ -35,7 +35,8 @@ class FakeChild extends EventEmitter {
   ) {
     super();
     setInterval(() => this.tell({ corral: 'alive' }), 1000);
-    if (status !== undefined) setTimeout(() => this.tell({ corral: 'subscribed' }), 100);
+    const first = status?.hasStarted === false ? 'connected' : 'subscribed';
+    if (status !== undefined) setTimeout(() => this.tell({ corral: first }), 100);
   }
 
   tell(message: Message): void {
@@ -59,7 +60,7 @@ class FakeChild extends EventEmitter {
 function supervise(...statuses: (ApplicationStatus | undefined)[]) {
   const children: FakeChild[] = [];
   const own = { id: 'a', host: 'web-1', status: 'UP', ownStatus: 'UP', health: 'passing', weight: 1 };
-  const state = { isHealthy: false, evacuations: [] as object[], reservations: {} as Reservations };
+  const state = { isBlocked: false, isHealthy: false, evacuations: [] as object[], reservations: {} as Reservations };
   let options: SubscribeOptions;
   let reservationsOf: (release: ConfigSnapshot) => Reservations = () => ({});
   let wanted = releaseOf(1, { PASS: 'old' });
@@ -70,6 +71,7 @@ function supervise(...statuses: (ApplicationStatus | undefined)[]) {
   };
   const subscription = {
     setHealthy: (isHealthy: boolean) => (state.isHealthy = isHealthy),
+    setBlocked: (isBlocked: boolean) => (state.isBlocked = isBlocked),
     setReservations: (given: typeof reservationsOf) => (reservationsOf = given),
     applyAgain: () => void apply(),
   };
@@ -128,17 +130,22 @@ it('leaves it to the orchestrator how long a shutdown may take', async () => {
 });
 
 it.each([
-  [undefined, ['SIGTERM']],
-  ['20000', ['SIGTERM', 'SIGKILL']],
-])('with the stop timeout %s, a restart sends %j to an application that needs 40 s', async (timeoutMs, signals) => {
-  if (timeoutMs !== undefined) process.env['CORRAL_STOP_TIMEOUT_MS'] = timeoutMs;
-  const { children, release, starts } = supervise(SERVING);
-  await pass(5000);
-  children[0]!.exitsAfterMs = 40_000;
-  void release({ PASS: 'new' });
-  await pass(MINUTE_MS);
-  expect([children[0]!.signals, starts()]).toEqual([signals, ['old', 'new']]);
-});
+  [undefined, undefined, ['SIGTERM']],
+  ['20000', undefined, ['SIGTERM', 'SIGKILL']],
+  [undefined, 'api', ['SIGTERM', 'SIGKILL']],
+  ['50000', 'api', ['SIGTERM']],
+])(
+  'with the stop timeout %s and the service %s, a restart sends %j if a stop takes 40 s',
+  async (timeoutMs, service, signals) => {
+    if (timeoutMs !== undefined) process.env['CORRAL_STOP_TIMEOUT_MS'] = timeoutMs;
+    const { children, release, starts } = supervise({ ...SERVING, service });
+    await pass(5000);
+    children[0]!.exitsAfterMs = 40_000;
+    void release({ PASS: 'new' });
+    await pass(MINUTE_MS);
+    expect([children[0]!.signals, starts()]).toEqual([signals, ['old', 'new']]);
+  },
+);
 
 it('does not signal an application again that is stopping for a restart', async () => {
   const { children, release, starts, supervisor } = supervise(SERVING);
@@ -218,17 +225,21 @@ it('restarts an evacuated replica at once', async () => {
 it.each([
   ['subscribed', SERVING],
   ['unsubscribed', undefined],
-])('reports an application that is %s as unhealthy while it is blocked for long', async (_title, status) => {
-  const { children, state } = supervise(status);
-  await pass(MINUTE_MS);
-  const health: boolean[] = [];
-  for (const isBlocked of [true, true, false]) {
-    children[0]!.isBlocked = isBlocked;
-    await pass(3500);
-    health.push(state.isHealthy);
-  }
-  expect(health).toEqual([true, false, true]);
-});
+])(
+  'reports an application that is %s as blocked, but still healthy, while it is silent for long',
+  async (_title, status) => {
+    const { children, state } = supervise(status);
+    await pass(MINUTE_MS);
+    const health: boolean[] = [];
+    for (const isBlocked of [true, true, false]) {
+      children[0]!.isBlocked = isBlocked;
+      await pass(3500);
+      health.push(!state.isBlocked);
+      expect(state.isHealthy).toBe(true);
+    }
+    expect(health).toEqual([true, false, true]);
+  },
+);
 
 it('signals a blocked application, which cannot drain', async () => {
   const { children, supervisor } = supervise(SERVING);
@@ -248,4 +259,16 @@ it('does not start a release that was aborted while the application stopped', as
   superseded.abort(new ReleaseWithdrawnError());
   await pass(15_000);
   expect(starts()).toEqual(['old', 'old']);
+});
+
+it('leaves a drained replica alone that has registered, but never subscribes', async () => {
+  const { own, release, starts } = supervise({ ...SERVING, hasStarted: false, isHealthy: false });
+  await pass(MINUTE_MS);
+  own.status = 'DRAINING';
+  void release({ PASS: 'new' });
+  await pass(MINUTE_MS);
+  expect(starts()).toEqual(['old']);
+  own.status = 'UP';
+  await pass(10_000);
+  expect(starts()).toEqual(['old', 'new']);
 });

@@ -19,8 +19,11 @@ const STATUS_MS = 250;
 /** A replica that may not restart yet looks this often whether it may. */
 const RETRY_MS = 5000;
 const FIRST_RELEASE_MS_MAX = 30_000;
-/** No orchestrator knows of a restart, so only this limit ends an application that ignores its SIGTERM. The user can change it. */
-const STOP_TIMEOUT_MS_DEFAULT = 600_000;
+/**
+ * No orchestrator knows of a restart, so only a limit ends an application that ignores its SIGTERM. A service has finished its requests by then,
+ * and gets `TIMING.stopTimeoutMs`. A worker may be in the middle of a job, and gets this long. The user can change both.
+ */
+const WORKER_STOP_TIMEOUT_MS = 600_000;
 const TIMER_MS_MAX = 0x7fff_ffff;
 
 /** Runs the application, and restarts it for values that it cannot change while it runs. */
@@ -180,13 +183,23 @@ export class Supervisor {
   }
 
   async #stopForRestart(application: ApplicationProcess): Promise<void> {
-    const timeoutMs = Math.min(Number(process.env['CORRAL_STOP_TIMEOUT_MS']) || STOP_TIMEOUT_MS_DEFAULT, TIMER_MS_MAX);
-    const cancel = this.#own.connection.clock.after(timeoutMs, () => {
-      if (this.#stopping.signal.aborted) return;
-      log('error', 'killed the application; exit at SIGTERM, or raise CORRAL_STOP_TIMEOUT_MS', { timeoutMs });
-      application.kill();
-    });
-    await application.stop().finally(cancel);
+    const { clock } = this.#own.connection;
+    const usualMs = this.#status?.service === undefined ? WORKER_STOP_TIMEOUT_MS : TIMING.stopTimeoutMs;
+    const timeoutMs = Math.min(Number(process.env['CORRAL_STOP_TIMEOUT_MS']) || usualMs, TIMER_MS_MAX);
+    const exited = application.stop();
+    await application.drained;
+    const cancels = [
+      clock.after(timeoutMs, () => {
+        if (this.#stopping.signal.aborted) return;
+        log('error', 'killed the application; exit at SIGTERM, or raise CORRAL_STOP_TIMEOUT_MS', { timeoutMs });
+        application.kill();
+      }),
+      clock.after(TIMING.stopTimeoutMs, () => {
+        if (timeoutMs > TIMING.stopTimeoutMs)
+          log('warn', 'waiting for the application to exit; CORRAL_STOP_TIMEOUT_MS sets how long', { timeoutMs });
+      }),
+    ];
+    await exited.finally(() => cancels.forEach((cancel) => cancel()));
   }
 
   async #start(release: ConfigSnapshot, mustBeReady: boolean, superseded?: AbortSignal): Promise<void> {
@@ -208,7 +221,9 @@ export class Supervisor {
     this.#status = undefined;
     void this.#watch(application);
     const isReady = (): boolean =>
-      mustBeReady ? this.#status?.isReady === true : (this.#status?.hasStarted ?? application.runsUnsubscribed);
+      mustBeReady
+        ? this.#status?.isReady === true
+        : (this.#status?.hasStarted ?? (application.runsUnsubscribed && !application.isBlocked));
     const endsAtMs = this.#good === undefined ? Infinity : clock.nowMs() + TIMING.startTimeoutMs;
     for (let readyMs = 0; readyMs < TIMING.minHealthyMs; readyMs = isReady() ? readyMs + STATUS_MS : 0) {
       await clock.sleep(STATUS_MS, signal);
@@ -227,9 +242,13 @@ export class Supervisor {
   async #watch(application: ApplicationProcess): Promise<void> {
     while (application.exitCode === undefined) {
       const { isStale = false, lastFailure } = this.#subscription ?? {};
-      const status = await application.ask('status', { isStale, lastFailure });
+      const status = await application.status({ isStale, lastFailure });
       if (status !== undefined) this.#status = status;
-      this.#subscription?.setHealthy((status?.isHealthy ?? application.runsUnsubscribed) && !this.#isChanging);
+      // A job may block the event loop for a while, so a block only keeps a soak time from ending.
+      const { isBlocked, runsUnsubscribed } = application;
+      const isHealthy = (isBlocked ? this.#status : status)?.isHealthy ?? runsUnsubscribed;
+      this.#subscription?.setBlocked(isBlocked);
+      this.#subscription?.setHealthy(isHealthy && !this.#isChanging);
       for (const [outcome, count] of status?.requests ?? []) this.#subscription?.countRequest(outcome, count);
       await this.#own.connection.clock.sleep(STATUS_MS);
     }
