@@ -8,6 +8,8 @@ import { type PlatformTimers, TimeoutError } from './timers.js';
 
 const CONNECT_MS_MAX = 5000;
 const KEEPALIVE_MS = 5000;
+/** The addresses behind a name change over time, so only this many failed ones are remembered. */
+const FAILED_MAX = 64;
 
 export interface Exchange {
   readonly method: string;
@@ -39,8 +41,11 @@ export class Transport {
   readonly #options: TransportOptions;
   readonly #timers: PlatformTimers;
   readonly #pools: Readonly<Record<Scheme, http.Agent>>;
-  /** Counts the moves away from a platform. Each begins with the next address, if a name has one for each platform. */
-  #moveCount = 0;
+  /** A name may have an address for each platform. Those that have failed come last, in the order of their failures. */
+  readonly #failed = new Set<string>();
+  /** The number of addresses of each name, as of its last lookup. */
+  readonly #addressCounts = new Map<string, number>();
+  #lastAddress: string | undefined;
 
   constructor(options: TransportOptions, timers: PlatformTimers) {
     this.#options = options;
@@ -48,8 +53,33 @@ export class Transport {
     this.#pools = { http: this.#agent('http', true), https: this.#agent('https', true) };
   }
 
-  /** Resolves when the head of the response has arrived. */
-  send(url: string, exchange: Exchange): Promise<IncomingMessage> {
+  /** Resolves when the head of the response has arrived. A name stands for all its addresses, so a failure that sent nothing tries the next. */
+  async send(url: string, exchange: Exchange): Promise<IncomingMessage> {
+    for (let triedCount = 1; ; triedCount += 1) {
+      let address: string | undefined;
+      try {
+        return await this.#sendOnce(url, exchange, (reached) => (this.#lastAddress = address = reached));
+      } catch (error) {
+        // Node.js itself has tried every address if none has accepted the connection.
+        if (address === undefined || exchange.signal?.aborted === true) throw error;
+        this.#putLast(address);
+        const addressCount = this.#addressCounts.get(new URL(url).hostname) ?? 1;
+        if (!(error instanceof NotSentError) || triedCount >= addressCount) throw error;
+      }
+    }
+  }
+
+  #putLast(address: string): void {
+    this.#failed.delete(address);
+    this.#failed.add(address);
+    if (this.#failed.size > FAILED_MAX) this.#failed.delete([...this.#failed][0]!);
+  }
+
+  #sendOnce(
+    url: string,
+    exchange: Exchange,
+    onAddress: (address: string | undefined) => void,
+  ): Promise<IncomingMessage> {
     const { body, headers, headMs, isIdempotent, method, signal, target, timeoutMs } = exchange;
     const { createConnection, tls: given } = this.#options;
     const tls = typeof given === 'function' ? given() : given;
@@ -83,6 +113,8 @@ export class Transport {
             giveUp(new NoAnswerError(`no answer within ${timeoutMs} ms`)),
           );
         };
+        if (socket.connecting) socket.once('connect', () => onAddress(socket.remoteAddress));
+        else onAddress(socket.remoteAddress);
         const isOwn = createConnection === undefined;
         if (request.reusedSocket || !(isOwn || socket.connecting)) connected();
         else socket.once(isOwn && scheme === 'https' ? 'secureConnect' : 'connect', connected);
@@ -99,7 +131,7 @@ export class Transport {
 
   /** Closes the idle connections. The next requests then use new ones, which a load balancer may give to another platform. */
   closeIdle(): void {
-    this.#moveCount += 1;
+    if (this.#lastAddress !== undefined) this.#putLast(this.#lastAddress);
     for (const { freeSockets } of Object.values(this.#pools)) {
       for (const socket of Object.values(freeSockets).flat()) socket?.destroy();
     }
@@ -112,8 +144,12 @@ export class Transport {
   readonly #lookup: LookupFunction = (name, options, done) => {
     dns.lookup(name, options, (error, found, family) => {
       if (error !== null || typeof found === 'string') return done(error, found, family);
-      const first = this.#moveCount % found.length;
-      done(null, [...found.slice(first), ...found.slice(0, first)]);
+      this.#addressCounts.set(name, found.length);
+      const failed = [...this.#failed];
+      done(
+        null,
+        found.toSorted((a, b) => failed.indexOf(a.address) - failed.indexOf(b.address)),
+      );
     });
   };
 
