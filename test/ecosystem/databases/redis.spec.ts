@@ -6,6 +6,7 @@ import {
   chmodSync,
   chownSync,
   existsSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -249,6 +250,20 @@ function driftSuite(section: object): void {
     await primary.shows('primary', ({ notSynchronous }) => notSynchronous !== undefined);
     await standby.maintain('standby');
     await primary.shows('primary', (seen) => seen.notSynchronous === undefined && seen.acknowledgingCount === 1);
+  });
+
+  it('reports stalled storage for as long as a failed snapshot makes the primary refuse writes', async () => {
+    const [primary] = await startPair(['save 3600 1']);
+    const waiting = async () => (await primary.driver.inspect!('primary', signal)).waiting;
+    expect(await waiting()).toBeUndefined();
+    const snapshot = join((await primary.call('CONFIG GET dir')).split(' ').at(-1)!, 'dump.rdb');
+    rmSync(snapshot, { force: true });
+    mkdirSync(snapshot);
+    await primary.call('BGSAVE');
+    await primary.replies('SADD writes 2', 'MISCONF');
+    expect(await waiting()).toEqual({ storage: 0n });
+    await primary.call('CONFIG SET stop-writes-on-bgsave-error no');
+    expect(await waiting()).toBeUndefined();
   });
 
   it('follows a change of the password, in either order', async () => {

@@ -227,6 +227,8 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
       position,
       isStreaming: info.isLinkUp && position?.timeline === lineage?.next?.timeline,
       storageProblem: info.isPrimary ? undefined : await server.whyCannotStore(info, signal),
+      // The offset is constant, because a primary's own pings advance the real one while it refuses every write.
+      waiting: info.isPrimary && (await server.refusesWrites(info, signal)) ? { storage: 0n } : undefined,
     };
   }
 

@@ -59,6 +59,14 @@ export class RedisServer {
     return whyCannotStore([(await this.cli.settings(['dir'], signal)).dir], info.usedBytes);
   }
 
+  /** Whether the server answers every write with an error, because it has failed to write to its disk. */
+  async refusesWrites(info: RedisInfo, signal: AbortSignal): Promise<boolean> {
+    if (info.isAofOn && info.hasAofFailed) return true;
+    if (!info.hasSaveFailed) return false;
+    const settings = await this.cli.settings(['save', 'stop-writes-on-bgsave-error'], signal);
+    return settings.save !== '' && settings['stop-writes-on-bgsave-error'] === 'yes';
+  }
+
   /** Starts the server if it is down and the agent may. Resolves with whether it did. */
   async ensureRunning(signal: AbortSignal): Promise<boolean> {
     const { configFile } = this.options;
