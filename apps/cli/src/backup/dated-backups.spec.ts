@@ -1,5 +1,8 @@
 import { expect, it } from '@jest/globals';
-import { type DatedBackup, datedName, expiredBackups } from './dated-backups.js';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type DatedBackup, datedName, expiredBackups, resolveBackup } from './dated-backups.js';
 
 const HOUR_MS = 3_600_000;
 
@@ -17,6 +20,24 @@ it('keeps a day of hourly backups, and the last of each earlier day within the r
   ]);
 });
 
-it('never deletes the newest backup', () => {
-  expect(expiredBackups([{ path: 'a', timeMs: 0 }], HOUR_MS, 1)).toEqual([]);
+const hourly = (count: number): DatedBackup[] =>
+  Array.from({ length: count }, (_, at) => ({ path: String(at), timeMs: (count - at) * HOUR_MS }));
+
+it('never deletes the newest three backups', () => {
+  expect(expiredBackups(hourly(4), 4 * HOUR_MS, 1).map(({ path }) => path)).toEqual(['3']);
+});
+
+it('deletes no recent backup when the clock is 30 days ahead', () => {
+  const ahead = { path: 'ahead', timeMs: 720 * HOUR_MS };
+  expect(expiredBackups([ahead, ...hourly(3)], ahead.timeMs, 168 * HOUR_MS)).toEqual([]);
+  const earlier = hourly(30);
+  expect(expiredBackups([ahead, ...earlier], ahead.timeMs, 168 * HOUR_MS)).not.toContain(earlier[7]);
+});
+
+it('restores from the newest backup that is not dated in the future', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'corral-backups-'));
+  const paths = [-1, 720].map((hours) => join(directory, datedName(Date.now() + hours * HOUR_MS)));
+  for (const path of paths) writeFileSync(path, '');
+  expect(resolveBackup(directory)).toBe(paths[0]);
+  rmSync(directory, { recursive: true });
 });

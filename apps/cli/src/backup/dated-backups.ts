@@ -3,6 +3,8 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 const DAY_MS = 86_400_000;
+/** So many backups are kept whatever the clock says. */
+const KEPT_MIN = 3;
 const NAME = /^corral-(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d)Z\.backup$/;
 
 export interface DatedBackup {
@@ -13,13 +15,14 @@ export interface DatedBackup {
 export const datedName = (timeMs: number): string =>
   `corral-${new Date(timeMs).toISOString().slice(0, 19).replaceAll(':', '')}Z.backup`;
 
-/** Lists the backups of a directory, newest first. */
+/** Lists the backups of a directory, newest first. Those that a wrong clock has dated in the future come last, because their age is unknown. */
 export function listDatedBackups(directory: string): DatedBackup[] {
+  const isAhead = ({ timeMs }: DatedBackup): number => Number(timeMs > Date.now() + DAY_MS);
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
   return readdirSync(directory)
     .filter((name) => NAME.test(name))
     .map((name) => ({ path: join(directory, name), timeMs: Date.parse(name.replace(NAME, '$1:$2:$3Z')) }))
-    .sort((a, b) => b.timeMs - a.timeMs);
+    .sort((a, b) => isAhead(a) - isAhead(b) || b.timeMs - a.timeMs);
 }
 
 /** Returns the newest dated backup of a directory, and any other path as it is. */
@@ -28,8 +31,10 @@ export const resolveBackup = (path: string): string => listDatedBackups(path)[0]
 /** Returns the backups beyond the retention, which after a day keeps only the last of each day. `backups` must be sorted newest first. */
 export function expiredBackups(backups: readonly DatedBackup[], nowMs: number, keepMs: number): DatedBackup[] {
   const dayOf = ({ timeMs }: DatedBackup): number => Math.floor(timeMs / DAY_MS);
+  // The clock may have jumped ahead, so it counts for at most an hour beyond the backup before the newest.
+  const trustedMs = Math.min(nowMs, (backups[1]?.timeMs ?? nowMs) + DAY_MS / 24);
   return backups.filter((backup, at) => {
-    const ageMs = nowMs - backup.timeMs;
-    return at > 0 && (ageMs > keepMs || (ageMs > DAY_MS && dayOf(backups[at - 1]!) === dayOf(backup)));
+    const ageMs = trustedMs - backup.timeMs;
+    return at >= KEPT_MIN && (ageMs > keepMs || (ageMs > DAY_MS && dayOf(backups[at - 1]!) === dayOf(backup)));
   });
 }
