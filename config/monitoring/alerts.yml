@@ -64,7 +64,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} rejects connections over a limit'
-          action: 'Raise maxClientCnxns, or let programs share one client.'
+          action: 'Raise clients.connectionsPerAddressMax (maxClientCnxns in a zoo.cfg), or let programs share one client.'
       - alert: CorralAuthFailures
         expr: 'increase(corral_auth_failures_total[10m]) > 20'
         labels: { severity: warning }

@@ -95,7 +95,9 @@ export function clusterFilesSuite(built: () => BuiltRelease): void {
 
     it("keeps the cluster's record, and can change it", async () => {
       // `cluster status` has rewritten the operator's file from the record in the tree.
-      expect(readRecord()).toEqual(oldRecord);
+      const { record, ...rest } = readRecord() as { record: object };
+      // Today's host adds the hash of the operator's token.
+      expect({ ...rest, record: { ...record, operatorTokens: undefined } }).toEqual(oldRecord);
       await corral(TODAY, 'cluster client shop billing');
       await corral(TODAY, 'cluster status shop');
       expect(readRecord()).toMatchObject({ record: { clients: [{ name: 'orders' }, { name: 'billing' }] } });

@@ -1,10 +1,12 @@
 import { crossCertificate } from '@corral/identity/internal';
 import { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
 import { CertificateAuthority } from '../production/certificate-authority.js';
 import type { Authority } from './cluster.js';
 
 /** A caller's copy of the CA may be this many rotations old. Each costs a certificate in every handshake. */
 const CROSS_CERTS_MAX = 3;
+const LIFETIME_MS_MAX = 825 * 86_400_000;
 
 /** Returns the first CA of a cluster, or the successor of one. Certificates of both accept each other, so hosts may change in any order. */
 export async function nextAuthority(before?: Authority): Promise<Authority> {
@@ -30,12 +32,18 @@ export async function issueCertificate(authority: Authority, name: string, hosts
   return [cert, ...chain, key].join('');
 }
 
-/** A certificate is renewed when it is unreadable, is not from the present CA, or has lived half of its time. */
-export function needsRenewal(pem: string, authority: Authority, nowMs: number): boolean {
+/**
+ * A certificate is renewed when it is unreadable, is not from the present CA, lacks one of the hosts, or has lived half of its time. It is also
+ * renewed if some clients would refuse it, because a wrong clock has dated it in the future, or because it lasts too long.
+ */
+export function needsRenewal(pem: string, authority: Authority, hosts: readonly string[], nowMs: number): boolean {
   try {
     const certificate = new X509Certificate(pem);
-    const halfwayMs = (Date.parse(certificate.validFrom) + Date.parse(certificate.validTo)) / 2;
-    return nowMs > halfwayMs || !certificate.verify(new X509Certificate(authority.cert).publicKey);
+    const [fromMs, toMs] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
+    const covers = (host: string): boolean =>
+      (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined;
+    if (nowMs < fromMs || nowMs > (fromMs + toMs) / 2 || toMs - fromMs >= LIFETIME_MS_MAX) return true;
+    return !hosts.every(covers) || !certificate.verify(new X509Certificate(authority.cert).publicKey);
   } catch {
     return true;
   }

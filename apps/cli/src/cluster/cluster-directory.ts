@@ -58,7 +58,7 @@ export class ClusterDirectory {
 
   /** Brings `ca.pem` and `tls.pem` up to date. */
   async certify(authority: Authority, name: string, hosts: readonly string[] = []): Promise<void> {
-    if (needsRenewal(this.read('tls.pem') ?? '', authority, Date.now())) {
+    if (needsRenewal(this.read('tls.pem') ?? '', authority, hosts, Date.now())) {
       this.write('tls.pem', await issueCertificate(authority, name, hosts));
     }
     this.write('ca.pem', trustedCertsOf(authority));

@@ -52,6 +52,8 @@ export interface ClusterRecord {
   /** The member id that was given out last. */
   readonly lastId: number;
   readonly clients: readonly DirectClient[];
+  /** The hashes of the tokens that the operator has had. Only the last is valid. */
+  readonly operatorTokens?: readonly string[] | undefined;
 }
 
 /** What a directory knows of its cluster. Only the secret is original; the rest is a copy that serves to reach the cluster again. */

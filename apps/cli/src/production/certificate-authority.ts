@@ -6,7 +6,8 @@ import { promisify } from 'node:util';
 
 const DAY_MS = 86_400_000;
 const AUTHORITY_DAYS = 3650;
-const CERTIFICATE_DAYS = 825;
+/** Apple's systems accept at most 825 days. They count the day of backdating, and both the first and the last second. */
+const CERTIFICATE_DAYS = 823;
 /** That of the authority lives ten years. */
 const AUTHORITY_KEY_BITS = 3072;
 const KEY_BITS = 2048;

@@ -99,8 +99,15 @@ const requirements: readonly Requirement[] = [
 describeWith('on a cluster of three hosts,', requirements, () => {
   const sectionsByPage = {
     'set-up': ['Replace a host'],
-    access: ['Issue a token', 'Rotate a token', 'Revoke a token', 'Admit a direct client', 'Rotate the CA'],
-    backup: ['Keep backups', 'Undo a mistake', 'Restore onto new hosts'],
+    access: [
+      'Issue a token',
+      'Rotate a token',
+      'Revoke a token',
+      "Replace the operator's token",
+      'Admit a direct client',
+      'Rotate the CA',
+    ],
+    backup: ['Keep backups', 'Undo a mistake', 'Rehearse a restore', 'Restore onto new hosts'],
     upgrade: ['Restart the hosts in turn'],
   };
   for (const [name, sections] of Object.entries(sectionsByPage)) {

@@ -15,6 +15,7 @@ const STEP_MS_MAX = 400_000;
 /** A session or a lease that a step has broken has ended by then. */
 const AFTERMATH_MS = 17_000;
 const SERVERS = ['a', 'b', 'c', 'd', 'e', 'f', 'x', 'y', 'z'];
+const SPARE = 'spare';
 const SERVICE = `exec "${process.execPath}" "${join(repositoryRoot(), 'test/dist/system/chaos/hosts/service.js')}"`;
 /** Callers keep their first copy of the CA throughout. */
 const through = (name: string, token = 'app'): string =>
@@ -26,7 +27,7 @@ let services: TestProcess[];
 let jobs: TestProcess[];
 
 async function setUp(): Promise<void> {
-  site = new Site(await VirtualNetwork.open(['office', ...SERVERS]));
+  site = new Site(await VirtualNetwork.open(['office', SPARE, ...SERVERS]));
   writeFileSync(site.pathOf('settings.yaml'), 'backup: { every: 1m }');
   await site.run('corral cluster init shop --hosts a,b,c --name corral,office --settings settings.yaml');
   for (const host of ['a', 'b', 'c']) site.install(host);
@@ -72,6 +73,32 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
     }
     await expect(site.run('unset CORRAL_TOKEN_FILE; corral service list')).rejects.toThrow('requires a token');
     expect(await site.run(`${through('corral')} corral config get shop/pricing`)).toContain('EUR');
+  });
+
+  step('serves under its name while one host hangs', async () => {
+    site.servers.get('a')!.signal('SIGSTOP');
+    expect(await site.run(`${through('corral')} corral config get shop/pricing`)).toContain('EUR');
+    await expectNoHarm();
+    site.servers.get('a')!.signal('SIGCONT');
+    await site.untilWhole();
+  });
+
+  step("replaces the operator's token, which neither an old file nor a rehearsed restore brings back", async () => {
+    await site.run(`cp shop/operator.token leaked.token; cp shop/tokens.yaml leaked.yaml
+      corral backup backups --keep 7d
+      corral cluster rotate-token shop
+      cp leaked.yaml disk-a/tokens.yaml`);
+    await expect(site.run(`corral cluster restore shop backups --hosts ${SPARE}`)).rejects.toThrow('still serves');
+    await site.run(`corral cluster restore shop backups --hosts ${SPARE} --rehearse drill`);
+    const spare = site.start(`exec corral serve drill/hosts/${SPARE}`, SPARE);
+    await site.run('until corral cluster status drill; do sleep 1; done');
+    expect(await site.run('. drill/env; corral config get shop/pricing')).toContain('currency');
+    for (const line of [`CORRAL_URL=https://${SPARE}:8181`, '. drill/env; CORRAL_URL=https://a:8181'])
+      await expect(site.run(`${line}; corral token revoke app`)).rejects.toThrow(/certificate/);
+    await spare.stop();
+    for (const host of await site.untilWhole())
+      await expect(site.run(`${through(host, 'leaked')} corral token list`)).rejects.toThrow('rejected the token');
+    expect(await site.run('corral token list')).toContain('app');
   });
 
   step('replaces a dead host, although the join is interrupted, and keeps it out when it returns', async () => {
@@ -147,6 +174,7 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
     await site.run('corral cluster restore shop disk-d/backups --hosts x,y,z');
     for (const host of ['x', 'y', 'z']) site.install(host);
     expect((await site.untilWhole()).sort()).toEqual(['x', 'y', 'z']);
+    await expect(site.run(`${through('x', 'leaked')} corral token list`)).rejects.toThrow('rejected the token');
     await untilServicesWork();
   });
 });

@@ -5,7 +5,8 @@ import { describeError, type Logger } from '@corral/primitives';
 import { changeMembers } from '../change-members.js';
 import type { ClusterDirectory } from '../cluster-directory.js';
 import { changeRecord, loadCluster } from '../cluster-store.js';
-import type { Cluster, ClusterHost } from '../cluster.js';
+import type { Cluster, ClusterHost, ClusterRecord } from '../cluster.js';
+import { followOperatorToken, operatorHashIn, withOwnHash } from '../operator-token.js';
 
 const ROUND_MS = 2000;
 const CONNECT_MS_MAX = 10_000;
@@ -92,13 +93,28 @@ export class HostKeeper {
       this.#report('warn', 'this host is no longer a member of the cluster; stop it, and delete its directory');
       return;
     }
-    directory.writeCluster(cluster);
     await certifyHost(directory, cluster, self);
+    directory.writeCluster(await this.#syncOperatorToken(client, cluster));
     if (invitation !== undefined) {
       await changeMembers(client, stored, { joining: [self], leavingId: invitation.replaces }, directory.tls());
       await changeRecord(client, cluster, ({ record }) => record);
     }
     this.#report('info', 'this host is a voting member of the cluster');
+  }
+
+  /** Stores a change by hand of the operator's token in this host's file, or else corrects that file. */
+  async #syncOperatorToken(client: Client, stored: Cluster): Promise<Cluster> {
+    const { directory } = this;
+    const [own, known = []] = [operatorHashIn(directory), directory.readCluster().record.operatorTokens];
+    const next = ({ operatorTokens = [] }: ClusterRecord): readonly string[] =>
+      own === undefined ? operatorTokens : withOwnHash(operatorTokens, known, own);
+    const isChanged = next(stored.record).length > (stored.record.operatorTokens?.length ?? 0);
+    const cluster = isChanged
+      ? await changeRecord(client, stored, ({ record }) => ({ ...record, operatorTokens: next(record) }))
+      : stored;
+    // The file may have been edited again meanwhile, and the next round must see that.
+    if (operatorHashIn(directory) === own) followOperatorToken(directory, cluster.record.operatorTokens);
+    return cluster;
   }
 
   #report(level: 'info' | 'warn', sentence: string): void {

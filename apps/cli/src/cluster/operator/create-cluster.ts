@@ -1,4 +1,5 @@
-import { makeToken } from '@corral/platform/internal';
+import { HostClock } from '@corral/client/internal';
+import { hashToken, makeToken } from '@corral/platform/internal';
 import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { explainBackupError } from '../../backup/run-restore.js';
@@ -8,11 +9,16 @@ import { CommandFailedError } from '../../command.js';
 import { readTextFile } from '../../config-import/read-text-file.js';
 import { tokensYaml } from '../../production/production-files.js';
 import { nextAuthority } from '../authority.js';
+import { isServing } from '../change-members.js';
 import { CLUSTER_PATH, openRecord, sealRecord } from '../cluster-store.js';
-import type { Cluster, ClusterRecord } from '../cluster.js';
+import { type Cluster, type ClusterRecord, hostsOf } from '../cluster.js';
 import { parseOwnSettings } from '../host/host-settings.js';
 import { nextId } from '../invitations.js';
+import { askKnownHosts } from './hosts.js';
 import type { OperatorDirectory } from './operator-directory.js';
+
+/** Hosts that have just been told to stop may serve for this long. */
+const STOP_MS_MAX = 15_000;
 
 /** Writes the operator's directory and one for each host, and returns the paths of the latter. */
 export async function createCluster(
@@ -21,12 +27,7 @@ export async function createCluster(
   names: readonly string[],
   settingsFile: string | undefined,
 ): Promise<string[]> {
-  if (
-    directory.read('cluster.json') !== undefined ||
-    (existsSync(directory.path) && readdirSync(directory.path).length > 0)
-  ) {
-    throw new CommandFailedError(`${directory.path} is not empty; choose another directory, so that no key is lost`);
-  }
+  requireEmpty(directory);
   const record = { names, authority: await nextAuthority(), invitations: [], lastId: 0, clients: [] };
   const cluster = withFounders(randomBytes(32).toString('base64url'), record, hosts);
   if (settingsFile !== undefined) {
@@ -42,14 +43,81 @@ export async function createCluster(
   return cluster.members.map((member) => directory.writeHost(cluster, member));
 }
 
-/** Writes a directory with the backup's data for each of these hosts, which become the only members. */
-export async function restoreCluster(
+function requireEmpty(directory: OperatorDirectory): void {
+  if (
+    directory.read('cluster.json') !== undefined ||
+    (existsSync(directory.path) && readdirSync(directory.path).length > 0)
+  ) {
+    throw new CommandFailedError(`${directory.path} is not empty; choose another directory, so that no key is lost`);
+  }
+}
+
+export interface Restore {
+  readonly backup: string;
+  /** These hosts become the only members. */
+  readonly hosts: readonly string[];
+  readonly afterEpoch: number;
+}
+
+export interface Restored {
+  readonly directories: string[];
+  readonly lines: string[];
+}
+
+/** Restores the cluster itself, so that the directory leads to the new hosts from now on. */
+export async function restoreCluster(directory: OperatorDirectory, restore: Restore): Promise<Restored> {
+  const clock = HostClock.system;
+  for (const deadlineMs = clock.nowMs() + STOP_MS_MAX; ; await clock.sleep(1000)) {
+    const serving = (await askKnownHosts(directory)).find(({ state }) => isServing(state));
+    if (serving === undefined) break;
+    if (clock.nowMs() > deadlineMs)
+      throw new CommandFailedError(
+        `${serving.host} still serves this cluster, which the directory would no longer reach; stop its hosts, or try the backup with --rehearse DIR`,
+      );
+  }
+  return writeRestored(directory, directory.readCluster(), restore, restoredRecord);
+}
+
+/**
+ * Restores a backup as a cluster of its own, with the operator's directory `trial`. Its identity is a new CA, so TLS keeps the commands, hosts
+ * and services of either cluster from reaching the other. It gets no settings, because those may name production's webhooks and backups.
+ */
+export async function rehearseRestore(
   directory: OperatorDirectory,
-  backup: string,
-  hosts: readonly string[],
-  afterEpoch: number,
-): Promise<{ readonly directories: string[]; readonly lines: string[] }> {
+  trial: OperatorDirectory,
+  restore: Restore,
+): Promise<Restored> {
   const known = directory.readCluster();
+  const taken = restore.hosts.find((host) => [...hostsOf(known), ...known.record.names].includes(host));
+  if (taken !== undefined) throw new CommandFailedError(`${taken} belongs to the cluster; rehearse on a spare host`);
+  requireEmpty(trial);
+  const [authority, token] = [await nextAuthority(), makeToken()];
+  try {
+    trial.write('keys.txt', directory.readRequired('keys.txt'));
+    trial.write('operator.token', `${token}\n`);
+    trial.write('tokens.yaml', tokensYaml(token));
+    return await writeRestored(trial, known, restore, (saved) => ({
+      ...saved,
+      authority,
+      names: [],
+      invitations: [],
+      clients: [],
+      operatorTokens: [hashToken(token).toString('hex')],
+    }));
+  } catch (error) {
+    for (const name of existsSync(trial.path) ? readdirSync(trial.path) : [])
+      rmSync(trial.pathOf(name), { recursive: true });
+    throw error;
+  }
+}
+
+/** Writes a directory with the backup's data for each host. */
+async function writeRestored(
+  directory: OperatorDirectory,
+  known: Cluster,
+  { afterEpoch, backup, hosts }: Restore,
+  recordOf: (saved: ClusterRecord, known: ClusterRecord) => ClusterRecord,
+): Promise<Restored> {
   const dataOf = (host: string): string => directory.hostDirectory(host).pathOf('data');
   const used = hosts.map(dataOf).find((path) => existsSync(path));
   if (used !== undefined) throw new CommandFailedError(`${used} holds data; move it aside`);
@@ -63,11 +131,7 @@ export async function restoreCluster(
         const znode = tree.get(CLUSTER_PATH);
         if (znode === undefined)
           throw new CommandFailedError(`${from} is not from a cluster of "corral cluster init"; use "corral restore"`);
-        cluster = withFounders(
-          known.secret,
-          restoredRecord(openRecord(known, String(znode.data)), known.record),
-          hosts,
-        );
+        cluster = withFounders(known.secret, recordOf(openRecord(known, String(znode.data)), known.record), hosts);
         return [{ path: CLUSTER_PATH, data: Buffer.from(sealRecord(cluster)), version: znode.version }];
       },
     );
@@ -82,10 +146,11 @@ export async function restoreCluster(
   }
 }
 
-/** A restore does not undo a rotation of the CA that the operator's directory knows of. */
+/** A restore does not undo a rotation of the CA or of the operator's token that the operator's directory knows of. */
 function restoredRecord(saved: ClusterRecord, known: ClusterRecord): ClusterRecord {
   const { authority } = saved.authority.generation > known.authority.generation ? saved : known;
-  return { ...saved, authority, invitations: [], lastId: Math.max(saved.lastId, known.lastId) };
+  const { operatorTokens } = (saved.operatorTokens?.length ?? 0) > (known.operatorTokens?.length ?? 0) ? saved : known;
+  return { ...saved, authority, operatorTokens, invitations: [], lastId: Math.max(saved.lastId, known.lastId) };
 }
 
 function withFounders(secret: string, record: ClusterRecord, hosts: readonly string[]): Cluster {

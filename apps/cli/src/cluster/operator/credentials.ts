@@ -1,4 +1,5 @@
 import { HostClock } from '@corral/client/internal';
+import { hashToken, makeToken } from '@corral/platform/internal';
 import { closeTree } from '../../acls/change-acls.js';
 import { makeIdentity } from '../../acls/make-identity.js';
 import { CommandFailedError } from '../../command.js';
@@ -13,6 +14,8 @@ import type { OperatorDirectory } from './operator-directory.js';
 /** A host notices a new CA within 2 s, and its ports load the new certificate within 5 s more. */
 const RENEWAL_MS_MAX = 30_000;
 const POLL_MS = 1000;
+/** A host notices a new token within 2 s, and its platform reads the changed file within 1 s more. */
+const TOKEN_MS = 4000;
 
 /** Begins a rotation unless one is under way, and waits until every host has a certificate of the new CA. */
 export function beginRotation(directory: OperatorDirectory): Promise<void> {
@@ -53,6 +56,30 @@ async function awaitRenewals(directory: OperatorDirectory, cluster: Cluster): Pr
       );
     }
   }
+}
+
+/** Gives the operator a new token, and gives the hosts time to follow. Returns those that cannot, because they do not serve. */
+export function replaceOperatorToken(directory: OperatorDirectory): Promise<string[]> {
+  return directory.connected(async (client, known) => {
+    const token = makeToken();
+    const cluster = await changeRecord(client, known, ({ record }) => ({
+      ...record,
+      operatorTokens: [...(record.operatorTokens ?? []), hashToken(token).toString('hex')],
+    }));
+    directory.write('operator.token', `${token}\n`);
+    await directory.update(cluster);
+    await HostClock.system.sleep(TOKEN_MS);
+    const hosts = hostsOf(cluster);
+    const states = await Promise.all(hosts.map((host) => askState(host, directory.tls())));
+    return hosts.filter((_, at) => !isServing(states[at]!));
+  });
+}
+
+/** Changes the names that lead to any host. The hosts renew their certificates by themselves. */
+export function setNames(directory: OperatorDirectory, names: readonly string[]): Promise<void> {
+  return directory.connected(async (client, known) => {
+    await directory.update(await changeRecord(client, known, ({ record }) => ({ ...record, names })));
+  });
 }
 
 /** The parts of a client's access that a command sets. The others stay as they are. */

@@ -15,10 +15,7 @@ export function addHost(directory: OperatorDirectory, host: string, replaced: st
   return directory.connected(async (client, known) => {
     const cluster = await changeRecord(client, known, (current) => invite(current, host, replaced));
     await directory.update(cluster);
-    const self = findHost([...cluster.members, ...cluster.record.invitations], host)!;
-    // The host does not count itself until it has heard from the others, so two empty hosts cannot found a new cluster.
-    const others = cluster.members.filter((member) => member !== self);
-    return directory.writeHost(others.length === 0 ? cluster : { ...cluster, members: others }, self);
+    return directory.writeHost(cluster, findHost([...cluster.members, ...cluster.record.invitations], host)!);
   });
 }
 
@@ -58,6 +55,13 @@ export interface ClusterStatus {
   readonly lastBackup: string | null;
 }
 
+/** Asks the hosts that the directory knows. Without a quorum, nothing else can be known. */
+export async function askKnownHosts(directory: OperatorDirectory): Promise<{ host: string; state: string }[]> {
+  const known = directory.readCluster();
+  await directory.update(known);
+  return Promise.all(hostsOf(known).map(async (host) => ({ host, state: await askState(host, directory.tls()) })));
+}
+
 export function readStatus(directory: OperatorDirectory): Promise<ClusterStatus> {
   return directory.connected(async (client, { members, record }) => {
     const voters = await Promise.all(
@@ -87,6 +91,8 @@ async function askHost(host: string, tls: SecureContextOptions): Promise<string>
   if (!isServing(state)) return state;
   const options = {
     ...tls,
+    // The port may have a company's certificate. The request has no secret, and the member's port has just proved which host this is.
+    rejectUnauthorized: false,
     host,
     port: PORTS.http,
     path: '/health/ready',

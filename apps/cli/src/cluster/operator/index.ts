@@ -1,5 +1,13 @@
-export { createCluster, restoreCluster } from './create-cluster.js';
-export { beginRotation, deleteClient, finishRotation, writeClient } from './credentials.js';
-export { addHost, type ClusterStatus, readStatus, removeHost } from './hosts.js';
+export { createCluster, rehearseRestore, restoreCluster } from './create-cluster.js';
+export {
+  beginRotation,
+  deleteClient,
+  finishRotation,
+  replaceOperatorToken,
+  setNames,
+  writeClient,
+} from './credentials.js';
+export { addHost, askKnownHosts, type ClusterStatus, readStatus, removeHost } from './hosts.js';
 export { OperatorDirectory } from './operator-directory.js';
+export { isServing } from '../change-members.js';
 export { outdatedClients } from '../invitations.js';

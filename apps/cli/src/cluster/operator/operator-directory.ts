@@ -9,6 +9,7 @@ import { ClusterDirectory } from '../cluster-directory.js';
 import { loadCluster } from '../cluster-store.js';
 import { type Cluster, type ClusterHost, hostsOf, identityOf, PORTS } from '../cluster.js';
 import { directVariables, environmentFile } from '../environment.js';
+import { followOperatorToken } from '../operator-token.js';
 
 /** Every host gets a copy of these. They are not stored in the cluster, because they must work without it and stay out of its backups. */
 const REQUIRED_FILES = ['tokens.yaml', 'keys.txt'];
@@ -26,6 +27,7 @@ export class OperatorDirectory extends ClusterDirectory {
     const { authority, names } = cluster.record;
     const hosts = hostsOf(cluster);
     this.writeCluster(cluster);
+    followOperatorToken(this, cluster.record.operatorTokens);
     await this.certify(authority, 'operator');
     const variables = {
       CORRAL_URL: [...hosts, ...names].map((host) => `https://${formatHost({ host, port: PORTS.http })}`).join(),
@@ -45,6 +47,7 @@ export class OperatorDirectory extends ClusterDirectory {
       client = await Client.connect(options);
       const { cluster } = await loadCluster(client, known);
       await this.update(cluster);
+      this.#retireFounders(cluster);
       return await run(client, cluster);
     } catch (error) {
       if (!(error instanceof CallTimeoutError)) throw inWords(error);
@@ -54,6 +57,22 @@ export class OperatorDirectory extends ClusterDirectory {
     } finally {
       await client?.close();
     }
+  }
+
+  /** Two hosts that were installed again from their first directories would found an empty cluster, so those become directories for joining. */
+  #retireFounders(cluster: Cluster): void {
+    for (const member of cluster.members) {
+      const target = this.hostDirectory(member.host);
+      const isUnused = ['data', 'generated'].every((name) => !existsSync(target.pathOf(name)));
+      if (isUnused && target.read('cluster.json') !== undefined && !target.readCluster().isFounded)
+        this.writeHost(cluster, member);
+    }
+  }
+
+  readRequired(name: string): string {
+    const text = this.read(name);
+    if (text === undefined) throw new CommandFailedError(`${this.pathOf(name)} does not exist; copy it from a host`);
+    return text;
   }
 
   hostDirectory(host: string): ClusterDirectory {
@@ -69,13 +88,13 @@ export class OperatorDirectory extends ClusterDirectory {
         `${target.path} still has the data of a restore, which is outdated once the host has run; delete that directory`,
       );
     }
-    for (const name of [...REQUIRED_FILES, 'settings.yaml']) {
-      const text = this.read(name);
-      if (text !== undefined) target.write(name, text);
-      else if (REQUIRED_FILES.includes(name))
-        throw new CommandFailedError(`${this.pathOf(name)} does not exist; copy it from a host`);
-    }
-    target.writeCluster(cluster);
+    for (const name of REQUIRED_FILES) target.write(name, this.readRequired(name));
+    const settings = this.read('settings.yaml');
+    if (settings !== undefined) target.write('settings.yaml', settings);
+    // A host does not count itself until it has heard from the others, so two empty hosts cannot found a new cluster.
+    const others = cluster.members.filter((member) => member.id !== id);
+    target.writeCluster(cluster.isFounded && others.length > 0 ? { ...cluster, members: others } : cluster);
+    followOperatorToken(target, cluster.record.operatorTokens);
     target.write('host.json', encodeRecord({ id, host }));
     return target.path;
   }

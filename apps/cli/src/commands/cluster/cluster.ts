@@ -4,16 +4,17 @@ import type * as Operator from '../../cluster/operator/index.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
 import { listed } from '../../command-line/parsers.js';
-import { Exit } from '../../command.js';
+import { CommandFailedError, Exit } from '../../command.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { epochOfAfter } from '../../recovery/next-epoch.js';
 import { tableOf } from '../../table.js';
 
-/** `corral cluster init|restore|status|add|remove|client|rotate-ca` */
+/** `corral cluster init|restore|status|add|delete|name|client|rotate-ca|rotate-token` */
 export const cluster: DefineCommand = (group) => {
   defineCreation(group);
   defineHosts(group);
   defineCredentials(group);
+  defineIdentity(group);
 };
 
 const subcommand = (group: Command, name: string, summary: string, example: string) =>
@@ -49,14 +50,13 @@ function defineCreation(group: Command): void {
     .argument('<backup>', 'a backup, or a directory whose newest backup is used')
     .requiredOption('--hosts <hosts>', 'comma-separated names or IP addresses', hostList)
     .option('--after <zxid>', 'continue above this zxid or fencing token')
+    .option('--rehearse <dir>', 'leave the cluster alone, and make a separate one with this new directory')
     .action(async (path, backup, options) => {
       const [operator, directory] = await open(path);
-      const { directories, lines } = await operator.restoreCluster(
-        directory,
-        backup,
-        options.hosts,
-        epochOfAfter(options.after),
-      );
+      const restore = { backup, hosts: options.hosts, afterEpoch: epochOfAfter(options.after) };
+      const { directories, lines } = await (options.rehearse === undefined
+        ? operator.restoreCluster(directory, restore)
+        : operator.rehearseRestore(directory, new operator.OperatorDirectory(options.rehearse), restore));
       await show(options, { directories }, () => [...lines, ...startLines(directories)]);
       warnOfClients(operator, directory);
     });
@@ -67,6 +67,14 @@ function defineHosts(group: Command): void {
     .description('Show the cluster. The exit code is 1 while a host does not serve or is still joining.')
     .action(async (path, options) => {
       const [operator, directory] = await open(path);
+      const known = await operator.askKnownHosts(directory);
+      // A host that answers has the directory's CA, so the cluster has no quorum. Otherwise the attempt to connect finds the cause.
+      if (known.some(({ state }) => state !== 'silent') && !known.some(({ state }) => operator.isServing(state))) {
+        await show(options, { isHealthy: false, hosts: known }, () =>
+          tableOf([['host', 'state'], ...known.map(({ host, state }) => [host, state])]),
+        );
+        throw new CommandFailedError('the cluster has no quorum; start a majority of its hosts');
+      }
       const status = await operator.readStatus(directory);
       await show(options, status, () => statusLines(status));
       warnOfClients(operator, directory);
@@ -131,6 +139,29 @@ function defineCredentials(group: Command): void {
         isFinished
           ? `within 10 s, the hosts trust only the new CA; give ${caFile} to your callers`
           : 'every host uses the new CA; renew direct clients with "corral cluster client", and then repeat this with --finish',
+      ]);
+    });
+}
+
+function defineIdentity(group: Command): void {
+  subcommand(group, 'name', 'change the names that lead to any host', 'corral.shop')
+    .argument('<names>', 'comma-separated DNS names or addresses; they replace the present ones', hostList)
+    .action(async (path, names, options) => {
+      const [operator, directory] = await open(path);
+      await operator.setNames(directory, names);
+      await show(options, { names }, () => [`restart the hosts in turn, so that they answer as ${names.join(', ')}`]);
+    });
+  subcommand(group, 'rotate-token', "replace the operator's token", '')
+    .description(
+      'Revoke the token in operator.token on all hosts, and write a new one. It also replaces a token that is lost.',
+    )
+    .action(async (path, options) => {
+      const [operator, directory] = await open(path);
+      const lateHosts = await operator.replaceOperatorToken(directory);
+      const tokenFile = directory.pathOf('operator.token');
+      await show(options, { tokenFile, lateHosts }, () => [
+        `wrote ${tokenFile}`,
+        ...lateHosts.map((host) => `${host} does not serve, and accepts the old token until it has joined again`),
       ]);
     });
 }
