@@ -69,7 +69,8 @@ export class RequestScraper {
   async #scrape(signal: AbortSignal): Promise<boolean> {
     const { options, subscription } = this.#parts;
     const startedMs = options.host.clock.nowMs();
-    let [problem, isSilent]: [string | undefined, boolean] = [undefined, false];
+    let problem: string | undefined;
+    let isSilent = false;
     try {
       problem = await this.#count(signal);
     } catch (error) {

@@ -88,6 +88,7 @@ function simulate(name: string, count: number, draw: (random: () => number) => S
   const seconds = ends.map(({ second }) => second).sort((a, b) => a - b);
   const [medianS, longestS] = [seconds[seconds.length >> 1]!, seconds.at(-1)!];
   if (SEED !== undefined)
+    // eslint-disable-next-line no-console -- Jest shows other output only with a test that fails.
     console.log(`${name}: ${stopped} of ${ends.length} stopped, median ${medianS} s, longest ${longestS} s`);
   return { stoppedShare: stopped / ends.length, longestS };
 }
