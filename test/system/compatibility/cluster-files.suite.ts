@@ -95,9 +95,7 @@ export function clusterFilesSuite(built: () => BuiltRelease): void {
 
     it("keeps the cluster's record, and can change it", async () => {
       // `cluster status` has rewritten the operator's file from the record in the tree.
-      const { record, ...rest } = readRecord() as { record: object };
-      // Today's host adds the hash of the operator's token.
-      expect({ ...rest, record: { ...record, operatorTokens: undefined } }).toEqual(oldRecord);
+      expect(readRecord()).toEqual(oldRecord);
       await corral(TODAY, 'cluster client shop billing');
       await corral(TODAY, 'cluster status shop');
       expect(readRecord()).toMatchObject({ record: { clients: [{ name: 'orders' }, { name: 'billing' }] } });

@@ -27,11 +27,17 @@ it('never deletes the newest three backups', () => {
   expect(expiredBackups(hourly(4), 4 * HOUR_MS, 1).map(({ path }) => path)).toEqual(['3']);
 });
 
-it('deletes no recent backup when the clock is 30 days ahead', () => {
-  const ahead = { path: 'ahead', timeMs: 720 * HOUR_MS };
-  expect(expiredBackups([ahead, ...hourly(3)], ahead.timeMs, 168 * HOUR_MS)).toEqual([]);
-  const earlier = hourly(30);
-  expect(expiredBackups([ahead, ...earlier], ahead.timeMs, 168 * HOUR_MS)).not.toContain(earlier[7]);
+it('keeps a good backup of each day while the clock stays 30 days ahead', () => {
+  const good = hourly(100);
+  let kept = good;
+  for (let timeMs = 820 * HOUR_MS; timeMs < 826 * HOUR_MS; timeMs += HOUR_MS) {
+    kept = [{ path: 'ahead', timeMs }, ...kept];
+    const expired = expiredBackups(kept, timeMs, 168 * HOUR_MS);
+    kept = kept.filter((each) => !expired.includes(each));
+  }
+  expect(kept.filter((each) => good.includes(each)).map(({ timeMs }) => timeMs / HOUR_MS)).toEqual(
+    expect.arrayContaining([100, 95, 71, 47, 23]),
+  );
 });
 
 it('restores from the newest backup that is not dated in the future', () => {

@@ -31,10 +31,11 @@ export const resolveBackup = (path: string): string => listDatedBackups(path)[0]
 /** Returns the backups beyond the retention, which after a day keeps only the last of each day. `backups` must be sorted newest first. */
 export function expiredBackups(backups: readonly DatedBackup[], nowMs: number, keepMs: number): DatedBackup[] {
   const dayOf = ({ timeMs }: DatedBackup): number => Math.floor(timeMs / DAY_MS);
-  // The clock may have jumped ahead, so it counts for at most an hour beyond the backup before the newest.
-  const trustedMs = Math.min(nowMs, (backups[1]?.timeMs ?? nowMs) + DAY_MS / 24);
+  // The clock may have jumped ahead, so a gap between two backups counts for only a part of the retention.
+  const gapMsMax = Math.min(DAY_MS, keepMs / 2);
+  let ageMs = 0;
   return backups.filter((backup, at) => {
-    const ageMs = trustedMs - backup.timeMs;
+    ageMs += Math.min(gapMsMax, Math.max(0, (backups[at - 1]?.timeMs ?? nowMs) - backup.timeMs));
     return at >= KEPT_MIN && (ageMs > keepMs || (ageMs > DAY_MS && dayOf(backups[at - 1]!) === dayOf(backup)));
   });
 }

@@ -3,36 +3,31 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClusterDirectory } from './cluster-directory.js';
-import { followOperatorToken, operatorHashIn, withOwnHash } from './operator-token.js';
+import { followOperatorToken, listedHashIn } from './operator-token.js';
 
 let directory: ClusterDirectory;
 beforeEach(() => void (directory = new ClusterDirectory(mkdtempSync(join(tmpdir(), 'corral-token-')))));
 afterEach(() => rmSync(directory.path, { recursive: true }));
 
-it.each<[string, string[], string[], string, string[]]>([
-  ['the first host of an upgraded cluster stores its token', [], [], 'a', ['a']],
-  ['a new token in the file of a host replaces the old one', ['a'], ['a'], 'b', ['a', 'b']],
-  ['a removal from that file revokes the token', ['a'], ['a'], '', ['a', '']],
-  ['an old copy of the file brings no token back', ['a', 'b'], ['a', 'b'], 'a', ['a', 'b']],
-  ['a host from an old directory changes nothing', ['b'], [], 'a', ['b']],
-  ['a host that has missed the new token does not revoke it', ['a', '', 'b'], ['a', ''], '', ['a', '', 'b']],
-])('%s', (_name, stored, known, own, expected) => {
-  expect(withOwnHash(stored, known, own)).toEqual(expected);
+it.each<[string, string | undefined, string[], string[], string | undefined]>([
+  ['takes a new token', 'a', ['a', 'b'], [], 'b'],
+  ['takes a new token in place of one that was set by hand', 'x', ['a', 'b'], [], 'b'],
+  ['takes a new token although it has none', undefined, ['a', 'b'], [], 'b'],
+  ['loses a revoked token that an old copy has brought back', 'a', ['a', 'b'], ['a', 'b'], 'b'],
+  ['keeps a token that was set by hand afterwards', 'x', ['a', 'b'], ['a', 'b'], 'x'],
+  ['stays without a token that was removed by hand', undefined, ['a', 'b'], ['a', 'b'], undefined],
+  ['is left alone before the first rotation', 'x', [], [], 'x'],
+])('a token file %s, and keeps its other entries', (_name, own, hashes, known, expected) => {
+  const entry = own === undefined ? '' : `  - { name: operator, sha256: ${own} }\n`;
+  directory.write('tokens.yaml', `# Ours\ntokens:\n  - { name: ci, sha256: c }\n${entry}`);
+  followOperatorToken(directory, hashes, known);
+  expect([listedHashIn(directory), directory.read('tokens.yaml')]).toEqual([
+    expected,
+    expect.stringMatching(/# Ours[^]*name: ci, sha256: c/),
+  ]);
 });
 
-it('changes, removes and adds the entry of the operator, and nothing else', () => {
-  directory.write('tokens.yaml', '# Ours\ntokens:\n  - { name: ci, sha256: c }\n  - { name: operator, sha256: a }\n');
-  for (const hash of ['b', '', 'd']) {
-    followOperatorToken(directory, ['a', hash]);
-    expect([operatorHashIn(directory), directory.read('tokens.yaml')]).toEqual([
-      hash,
-      expect.stringMatching(/# Ours[^]*name: ci, sha256: c/),
-    ]);
-  }
-});
-
-it.each(['', 'tokens: [', 'tok'])('takes the half-written file %j for no revocation, and leaves it', (text) => {
-  directory.write('tokens.yaml', text);
-  followOperatorToken(directory, ['a']);
-  expect([operatorHashIn(directory), directory.read('tokens.yaml')]).toEqual([undefined, text]);
+it('does not overwrite an invalid file', () => {
+  directory.write('tokens.yaml', 'tokens: [');
+  expect(() => followOperatorToken(directory, ['a'], [])).toThrow('is invalid');
 });

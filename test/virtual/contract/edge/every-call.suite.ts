@@ -293,6 +293,7 @@ const texts: Samples['texts'] = {
   path: 'text',
   serviceName: 'text',
   error: 'text',
+  countProblem: 'text',
   revision: 'text',
   content: 'content',
   method: 'name',

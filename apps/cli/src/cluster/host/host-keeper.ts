@@ -5,8 +5,8 @@ import { describeError, type Logger } from '@corral/primitives';
 import { changeMembers } from '../change-members.js';
 import type { ClusterDirectory } from '../cluster-directory.js';
 import { changeRecord, loadCluster } from '../cluster-store.js';
-import type { Cluster, ClusterHost, ClusterRecord } from '../cluster.js';
-import { followOperatorToken, operatorHashIn, withOwnHash } from '../operator-token.js';
+import type { Cluster, ClusterHost } from '../cluster.js';
+import { followOperatorToken } from '../operator-token.js';
 
 const ROUND_MS = 2000;
 const CONNECT_MS_MAX = 10_000;
@@ -70,6 +70,8 @@ export class HostKeeper {
     try {
       await this.#client.connected({ timeoutMs: CONNECT_MS_MAX });
     } catch {
+      // A certificate from a time when the clock was wrong keeps the host from connecting, so its renewal cannot wait for that.
+      await certifyHost(this.directory, this.#cluster, this.self).catch(() => undefined);
       this.#report(
         'warn',
         `waiting for the cluster; a majority of its hosts must run, and this one must be reachable as ${this.self.host}`,
@@ -93,28 +95,20 @@ export class HostKeeper {
       this.#report('warn', 'this host is no longer a member of the cluster; stop it, and delete its directory');
       return;
     }
+    const known = directory.readCluster().record.operatorTokens ?? [];
+    let problem: string | undefined;
+    try {
+      followOperatorToken(directory, cluster.record.operatorTokens, known);
+    } catch (error) {
+      problem = `this host may accept a revoked token of the operator: ${describeError(error)}`;
+    }
+    directory.writeCluster(cluster);
     await certifyHost(directory, cluster, self);
-    directory.writeCluster(await this.#syncOperatorToken(client, cluster));
     if (invitation !== undefined) {
       await changeMembers(client, stored, { joining: [self], leavingId: invitation.replaces }, directory.tls());
       await changeRecord(client, cluster, ({ record }) => record);
     }
-    this.#report('info', 'this host is a voting member of the cluster');
-  }
-
-  /** Stores a change by hand of the operator's token in this host's file, or else corrects that file. */
-  async #syncOperatorToken(client: Client, stored: Cluster): Promise<Cluster> {
-    const { directory } = this;
-    const [own, known = []] = [operatorHashIn(directory), directory.readCluster().record.operatorTokens];
-    const next = ({ operatorTokens = [] }: ClusterRecord): readonly string[] =>
-      own === undefined ? operatorTokens : withOwnHash(operatorTokens, known, own);
-    const isChanged = next(stored.record).length > (stored.record.operatorTokens?.length ?? 0);
-    const cluster = isChanged
-      ? await changeRecord(client, stored, ({ record }) => ({ ...record, operatorTokens: next(record) }))
-      : stored;
-    // The file may have been edited again meanwhile, and the next round must see that.
-    if (operatorHashIn(directory) === own) followOperatorToken(directory, cluster.record.operatorTokens);
-    return cluster;
+    this.#report(problem === undefined ? 'info' : 'warn', problem ?? 'this host is a voting member of the cluster');
   }
 
   #report(level: 'info' | 'warn', sentence: string): void {

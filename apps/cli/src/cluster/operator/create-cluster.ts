@@ -1,5 +1,5 @@
 import { HostClock } from '@corral/client/internal';
-import { hashToken, makeToken } from '@corral/platform/internal';
+import { makeToken } from '@corral/platform/internal';
 import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { explainBackupError } from '../../backup/run-restore.js';
@@ -14,6 +14,7 @@ import { CLUSTER_PATH, openRecord, sealRecord } from '../cluster-store.js';
 import { type Cluster, type ClusterRecord, hostsOf } from '../cluster.js';
 import { parseOwnSettings } from '../host/host-settings.js';
 import { nextId } from '../invitations.js';
+import { hasOtherToken, hexHashOf } from '../operator-token.js';
 import { askKnownHosts } from './hosts.js';
 import type { OperatorDirectory } from './operator-directory.js';
 
@@ -102,7 +103,7 @@ export async function rehearseRestore(
       names: [],
       invitations: [],
       clients: [],
-      operatorTokens: [hashToken(token).toString('hex')],
+      operatorTokens: [hexHashOf(token)],
     }));
   } catch (error) {
     for (const name of existsSync(trial.path) ? readdirSync(trial.path) : [])
@@ -138,7 +139,12 @@ async function writeRestored(
     for (const host of hosts) cpSync(outDirectory, dataOf(host), { recursive: true });
     const directories = cluster.members.map((member) => directory.writeHost(cluster, member));
     await directory.update(cluster);
-    return { directories, lines: [`${from}: ${lines[0]}`, ...lines.slice(1)] };
+    const remedy =
+      'operator.token is not the token that the hosts accept; once they serve, run "corral cluster rotate-token"';
+    return {
+      directories,
+      lines: [`${from}: ${lines[0]}`, ...lines.slice(1), ...(hasOtherToken(directory) ? [remedy] : [])],
+    };
   } catch (error) {
     throw explainBackupError(error);
   } finally {

@@ -1,21 +1,26 @@
 import { HostClock } from '@corral/client/internal';
-import { hashToken, makeToken } from '@corral/platform/internal';
+import { makeToken } from '@corral/platform/internal';
+import { existsSync, rmSync } from 'node:fs';
+import { rootCertificates } from 'node:tls';
 import { closeTree } from '../../acls/change-acls.js';
 import { makeIdentity } from '../../acls/make-identity.js';
 import { CommandFailedError } from '../../command.js';
+import { readTextFile } from '../../config-import/read-text-file.js';
 import { nextAuthority } from '../authority.js';
 import { askState, isServing } from '../change-members.js';
 import { ClusterDirectory } from '../cluster-directory.js';
 import { changeRecord, rolesOf } from '../cluster-store.js';
 import { type Cluster, type DirectClient, hostsOf } from '../cluster.js';
 import { directVariables, environmentFile } from '../environment.js';
+import { hexHashOf, listedHashIn } from '../operator-token.js';
+import { answersOk } from './hosts.js';
 import type { OperatorDirectory } from './operator-directory.js';
 
 /** A host notices a new CA within 2 s, and its ports load the new certificate within 5 s more. */
 const RENEWAL_MS_MAX = 30_000;
 const POLL_MS = 1000;
 /** A host notices a new token within 2 s, and its platform reads the changed file within 1 s more. */
-const TOKEN_MS = 4000;
+const TOKEN_MS_MAX = 15_000;
 
 /** Begins a rotation unless one is under way, and waits until every host has a certificate of the new CA. */
 export function beginRotation(directory: OperatorDirectory): Promise<void> {
@@ -58,27 +63,48 @@ async function awaitRenewals(directory: OperatorDirectory, cluster: Cluster): Pr
   }
 }
 
-/** Gives the operator a new token, and gives the hosts time to follow. Returns those that cannot, because they do not serve. */
+/** Gives the operator a new token, and returns the hosts that have not shown in time that they accept it. */
 export function replaceOperatorToken(directory: OperatorDirectory): Promise<string[]> {
   return directory.connected(async (client, known) => {
-    const token = makeToken();
+    const clock = HostClock.system;
+    const [previous, token] = [directory.read('operator.token'), makeToken()];
+    const outgoing = [listedHashIn(directory), previous && hexHashOf(previous)].flatMap((each) => each || []);
     const cluster = await changeRecord(client, known, ({ record }) => ({
       ...record,
-      operatorTokens: [...(record.operatorTokens ?? []), hashToken(token).toString('hex')],
+      operatorTokens: [...new Set([...(record.operatorTokens ?? []), ...outgoing, hexHashOf(token)])],
     }));
+    if (previous !== undefined) directory.write('previous.token', previous);
     directory.write('operator.token', `${token}\n`);
     await directory.update(cluster);
-    await HostClock.system.sleep(TOKEN_MS);
-    const hosts = hostsOf(cluster);
-    const states = await Promise.all(hosts.map((host) => askState(host, directory.tls())));
-    return hosts.filter((_, at) => !isServing(states[at]!));
+    let late = hostsOf(cluster);
+    for (const deadlineMs = clock.nowMs() + TOKEN_MS_MAX; late.length > 0 && clock.nowMs() < deadlineMs;) {
+      await clock.sleep(POLL_MS);
+      const accepts = await Promise.all(late.map((host) => acceptsToken(directory, host, token)));
+      late = late.filter((_, at) => !accepts[at]);
+    }
+    if (late.length === 0) rmSync(directory.pathOf('previous.token'), { force: true });
+    return late;
   });
 }
 
-/** Changes the names that lead to any host. The hosts renew their certificates by themselves. */
+/** The port may have a company's certificate, whose CA the operator names as for any other command. */
+function acceptsToken(directory: OperatorDirectory, host: string, token: string): Promise<boolean> {
+  const caFile = process.env['CORRAL_CA_FILE'];
+  const ca = [directory.tls().ca, ...rootCertificates, ...(caFile && existsSync(caFile) ? [readTextFile(caFile)] : [])];
+  return answersOk(host, '/v1/me', { ca, headers: { authorization: `Bearer ${token}` } });
+}
+
+/** Changes the names that lead to any host. The hosts renew their certificates by themselves. @throws CommandFailedError */
 export function setNames(directory: OperatorDirectory, names: readonly string[]): Promise<void> {
   return directory.connected(async (client, known) => {
-    await directory.update(await changeRecord(client, known, ({ record }) => ({ ...record, names })));
+    const changed = await changeRecord(client, known, ({ record }) => {
+      const dropped = record.names.filter((name) => !names.includes(name));
+      if (dropped.length === 0 || names.every((name) => record.names.includes(name))) return { ...record, names };
+      throw new CommandFailedError(
+        `callers of ${dropped.join(', ')} would fail at once; give the old and the new names, restart the hosts in turn, move the callers, and then give only the new ones`,
+      );
+    });
+    await directory.update(changed);
   });
 }
 

@@ -1,11 +1,13 @@
 import { ConnectionLossError } from '@corral/client';
 import { readBackupRecord } from '@corral/platform/internal';
-import { get } from 'node:https';
+import { get, type RequestOptions } from 'node:https';
 import type { SecureContextOptions } from 'node:tls';
+import { CommandFailedError } from '../../command.js';
 import { askState, changeMembers, isServing } from '../change-members.js';
 import { changeRecord, loadCluster } from '../cluster-store.js';
 import { hostsOf, PORTS } from '../cluster.js';
 import { findHost, invite } from '../invitations.js';
+import { hasOtherToken } from '../operator-token.js';
 import type { OperatorDirectory } from './operator-directory.js';
 
 const ANSWER_MS_MAX = 5000;
@@ -13,6 +15,10 @@ const ANSWER_MS_MAX = 5000;
 /** Invites a host, and returns the directory to copy to it. A host that is a member already gets one with which it copies the data again. */
 export function addHost(directory: OperatorDirectory, host: string, replaced: string | undefined): Promise<string> {
   return directory.connected(async (client, known) => {
+    if (hasOtherToken(directory))
+      throw new CommandFailedError(
+        `the new host would accept an operator's token that is not the one in operator.token; correct ${directory.pathOf('tokens.yaml')}, or run "corral cluster rotate-token"`,
+      );
     const cluster = await changeRecord(client, known, (current) => invite(current, host, replaced));
     await directory.update(cluster);
     return directory.writeHost(cluster, findHost([...cluster.members, ...cluster.record.invitations], host)!);
@@ -55,11 +61,13 @@ export interface ClusterStatus {
   readonly lastBackup: string | null;
 }
 
-/** Asks the hosts that the directory knows. Without a quorum, nothing else can be known. */
+/** Asks the hosts that the directory knows. It resolves with the first that serves, or else with all. */
 export async function askKnownHosts(directory: OperatorDirectory): Promise<{ host: string; state: string }[]> {
   const known = directory.readCluster();
   await directory.update(known);
-  return Promise.all(hostsOf(known).map(async (host) => ({ host, state: await askState(host, directory.tls()) })));
+  const answers = hostsOf(known).map(async (host) => ({ host, state: await askState(host, directory.tls()) }));
+  const all = Promise.all(answers);
+  return Promise.race([all, ...answers.map((answer) => answer.then((one) => (isServing(one.state) ? [one] : all)))]);
 }
 
 export function readStatus(directory: OperatorDirectory): Promise<ClusterStatus> {
@@ -89,18 +97,21 @@ export function readStatus(directory: OperatorDirectory): Promise<ClusterStatus>
 async function askHost(host: string, tls: SecureContextOptions): Promise<string> {
   const state = await askState(host, tls);
   if (!isServing(state)) return state;
-  const options = {
-    ...tls,
-    // The port may have a company's certificate. The request has no secret, and the member's port has just proved which host this is.
-    rejectUnauthorized: false,
+  // The port may have a company's certificate. The request has no secret, and the member's port has just proved which host this is.
+  const isReady = await answersOk(host, '/health/ready', { ...tls, rejectUnauthorized: false });
+  return isReady ? state : `${state}, but port ${PORTS.http} is not ready`;
+}
+
+export function answersOk(host: string, path: string, options: RequestOptions): Promise<boolean> {
+  const request = {
+    ...options,
     host,
     port: PORTS.http,
-    path: '/health/ready',
+    path,
     agent: false,
     signal: AbortSignal.timeout(ANSWER_MS_MAX),
   };
-  const isReady = await new Promise<boolean>((resolve) => {
-    get(options, (answer) => resolve(answer.resume().statusCode === 200)).on('error', () => resolve(false));
+  return new Promise((resolve) => {
+    get(request, (answer) => resolve(answer.resume().statusCode === 200)).on('error', () => resolve(false));
   });
-  return isReady ? state : `${state}, but port ${PORTS.http} is not ready`;
 }

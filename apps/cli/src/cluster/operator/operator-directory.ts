@@ -26,8 +26,9 @@ export class OperatorDirectory extends ClusterDirectory {
   async update(cluster: Cluster): Promise<void> {
     const { authority, names } = cluster.record;
     const hosts = hostsOf(cluster);
+    const known = this.read('cluster.json') === undefined ? [] : (this.readCluster().record.operatorTokens ?? []);
+    if (this.read('tokens.yaml') !== undefined) followOperatorToken(this, cluster.record.operatorTokens, known);
     this.writeCluster(cluster);
-    followOperatorToken(this, cluster.record.operatorTokens);
     await this.certify(authority, 'operator');
     const variables = {
       CORRAL_URL: [...hosts, ...names].map((host) => `https://${formatHost({ host, port: PORTS.http })}`).join(),
@@ -65,7 +66,7 @@ export class OperatorDirectory extends ClusterDirectory {
       const target = this.hostDirectory(member.host);
       const isUnused = ['data', 'generated'].every((name) => !existsSync(target.pathOf(name)));
       if (isUnused && target.read('cluster.json') !== undefined && !target.readCluster().isFounded)
-        this.writeHost(cluster, member);
+        target.writeCluster(asSeenBy(cluster, member.id));
     }
   }
 
@@ -91,11 +92,15 @@ export class OperatorDirectory extends ClusterDirectory {
     for (const name of REQUIRED_FILES) target.write(name, this.readRequired(name));
     const settings = this.read('settings.yaml');
     if (settings !== undefined) target.write('settings.yaml', settings);
-    // A host does not count itself until it has heard from the others, so two empty hosts cannot found a new cluster.
-    const others = cluster.members.filter((member) => member.id !== id);
-    target.writeCluster(cluster.isFounded && others.length > 0 ? { ...cluster, members: others } : cluster);
+    target.writeCluster(asSeenBy(cluster, id));
     followOperatorToken(target, cluster.record.operatorTokens);
     target.write('host.json', encodeRecord({ id, host }));
     return target.path;
   }
+}
+
+/** A host does not count itself until it has heard from the others, so two empty hosts cannot found a new cluster. */
+function asSeenBy(cluster: Cluster, id: number): Cluster {
+  const others = cluster.members.filter((member) => member.id !== id);
+  return cluster.isFounded && others.length > 0 ? { ...cluster, members: others } : cluster;
 }

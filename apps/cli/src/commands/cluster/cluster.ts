@@ -145,7 +145,11 @@ function defineCredentials(group: Command): void {
 
 function defineIdentity(group: Command): void {
   subcommand(group, 'name', 'change the names that lead to any host', 'corral.shop')
-    .argument('<names>', 'comma-separated DNS names or addresses; they replace the present ones', hostList)
+    .argument(
+      '<names>',
+      'comma-separated DNS names or addresses; list the present ones too, until no caller uses them',
+      hostList,
+    )
     .action(async (path, names, options) => {
       const [operator, directory] = await open(path);
       await operator.setNames(directory, names);
@@ -160,9 +164,12 @@ function defineIdentity(group: Command): void {
       const lateHosts = await operator.replaceOperatorToken(directory);
       const tokenFile = directory.pathOf('operator.token');
       await show(options, { tokenFile, lateHosts }, () => [
-        `wrote ${tokenFile}`,
-        ...lateHosts.map((host) => `${host} does not serve, and accepts the old token until it has joined again`),
+        `wrote ${tokenFile}; update your safe copy of the directory`,
       ]);
+      if (lateHosts.length > 0)
+        throw new CommandFailedError(
+          `${lateHosts.join(', ')} may still accept the old token, which is now in previous.token; a host follows once it serves, runs a release after 0.4.0, and can write its tokens.yaml`,
+        );
     });
 }
 
