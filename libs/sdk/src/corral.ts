@@ -74,6 +74,7 @@ export class Corral {
   readonly #subscriptions: Subscription[] = [];
   readonly #stopping = new AbortController();
   #registrar: Registrar | undefined;
+  #workStopped: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
   /** @internal */
@@ -96,7 +97,8 @@ export class Corral {
     supervisorLink()?.attach(
       this.#state,
       () => this.#registrar,
-      () => this.close(),
+      // A worker finishes its job after its SIGTERM, and may need the connection for that.
+      () => (this.#registrar === undefined ? this.#stopWork() : this.close()),
     );
   }
 
@@ -262,7 +264,11 @@ export class Corral {
     return (this.#closing ??= this.#close());
   }
 
-  async #close(): Promise<void> {
+  #stopWork(): Promise<void> {
+    return (this.#workStopped ??= this.#finishWork());
+  }
+
+  async #finishWork(): Promise<void> {
     if (!Number(process.exitCode)) this.#stopExpectingServer();
     this.#state.stopping();
     const work = {
@@ -273,6 +279,10 @@ export class Corral {
       stopRoles: () => this.#work.stop(),
     };
     await finishWork(work, this.#uses, this.#context);
+  }
+
+  async #close(): Promise<void> {
+    await this.#stopWork();
     this.#holders.close();
     this.#stopping.abort(new Error('the connection to Corral is closed'));
     await Promise.all(this.#subscriptions.map(async (source) => source.close?.({ isFailure: this.#state.hasFailed })));

@@ -22,7 +22,7 @@ export async function routeFetch(
   // Nothing tells whether the body of a Request is a stream. Once it is read, it has a length and can be sent to another instance.
   // It is read as a Blob, because Node.js 20 cannot send an ArrayBuffer again after a redirect.
   if (input instanceof Request && input.body !== null && given.body == null)
-    request.body = await unlessAborted(input.blob(), request.signal ?? undefined);
+    request.body = (await unlessAborted(input.blob(), request.signal ?? undefined)).slice();
   return routes.call(url, {
     signal: request.signal ?? undefined,
     body: request.body,

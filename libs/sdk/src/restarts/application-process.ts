@@ -5,14 +5,7 @@ import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { changesBetween } from '../config/tree-changes.js';
 import { type Variables, variablesOf } from '../variables/variables.js';
-import {
-  type ApplicationStatus,
-  HEARTBEAT_MS,
-  type Message,
-  type Questions,
-  type SentSnapshot,
-  type Verdict,
-} from './messages.js';
+import { HEARTBEAT_MS, type Message, type Questions, type SentSnapshot, type Verdict } from './messages.js';
 
 /** An application's event loop counts as blocked when so many of its heartbeats are missing. */
 const MISSED_HEARTBEATS_MAX = 5;
@@ -84,14 +77,6 @@ export class ApplicationProcess {
   /** Whether the application runs without following its configuration, so that it will never say that it has started. */
   get runsUnsubscribed(): boolean {
     return this.#clock.nowMs() >= this.#subscribesByMs;
-  }
-
-  /** Asks for the status. An application that is not subscribed knows only which service it has registered. */
-  async status(source: Parameters<Questions['status']>[0]): Promise<ApplicationStatus | undefined> {
-    const status = await this.ask('status', source);
-    if (status === undefined || this.#isSubscribed) return status;
-    const { runsUnsubscribed } = this;
-    return { ...status, hasStarted: runsUnsubscribed, isHealthy: runsUnsubscribed, isReady: false };
   }
 
   /** Resolves with `undefined` if the application cannot answer. A drain and a status also end so if it is blocked. */

@@ -36,7 +36,7 @@ export interface ApplicationStatus {
   readonly requests: ReadonlyMap<RequestOutcome, number>;
 }
 
-/** What the supervisor asks. An application answers `status` and `drain` once it has connected, and the others once it has subscribed. */
+/** What the supervisor asks. An application answers `status` and `drain` once it has registered, and the others once it has subscribed. */
 export interface Questions {
   check(snapshot: SentSnapshot): Promise<Verdict>;
   apply(snapshot: SentSnapshot): Promise<Verdict>;

@@ -67,19 +67,24 @@ export class SupervisorLink implements Subscription {
   readonly #answers: Questions = {
     check: async (sent) => ({ error: await this.#callbacks!.refusal(snapshotOf(sent)) }),
     apply: (sent) => this.#apply(snapshotOf(sent)),
-    drain: async () => this.#application?.drain(),
+    drain: async () => {
+      await this.#application?.drain();
+      // The subscription must not keep a process alive that has nothing else left to do.
+      process.channel?.unref();
+    },
     status: async (source) => {
       Object.assign(this, source);
       const [registrar, requests] = [this.#application?.registrar(), this.#requests];
       // The outcomes stay, because a count of 0 says that an idle application can count.
       this.#requests = new Map([...requests.keys()].map((outcome) => [outcome, 0]));
-      const [hasStarted, instance] = [this.#hasStarted && this.#isHealthy, registrar?.registration?.instance];
+      const isHealthy = this.#callbacks === undefined ? this.#hasStarted : this.#isHealthy;
+      const [hasStarted, instance] = [this.#hasStarted && isHealthy, registrar?.registration?.instance];
       const wouldServe =
         instance === undefined
           ? registrar?.notServingReason === undefined
           : ownStatusOf(instance) === 'UP' && !registrar!.failsCheck;
       const isReady = hasStarted && wouldServe;
-      return { hasStarted, isReady, isHealthy: this.#isHealthy, service: instance?.service, requests };
+      return { hasStarted, isReady, isHealthy, service: instance?.service, requests };
     },
   };
 
@@ -91,10 +96,20 @@ export class SupervisorLink implements Subscription {
   };
 
   attach(state: ProcessState, registrar: () => Registrar | undefined, drain: () => Promise<void>): void {
-    this.#application = { registrar, drain };
+    const application = { registrar, drain };
+    let isAnnounced = false;
+    // The supervisor must drain a service, also one that never subscribes or that opens a second connection.
+    const announce = (): void => {
+      if (isAnnounced || registrar()?.instanceId === undefined) return;
+      [isAnnounced, this.#application] = [true, application];
+      process.off('message', this.#answer).on('message', this.#answer);
+      send({ corral: 'connected' });
+    };
+    const other = this.#application?.registrar();
+    if (other?.instanceId === undefined || other.state === 'left') this.#application = application;
     state.onStartComplete(() => (this.#hasStarted = true));
-    process.off('message', this.#answer).on('message', this.#answer);
-    send({ corral: 'connected' });
+    state.onChange(announce);
+    announce();
   }
 
   /** Resolves with the release on which the supervisor has started this process. @throws ConfigNotReadyError */

@@ -35,7 +35,7 @@ class FakeChild extends EventEmitter {
   ) {
     super();
     setInterval(() => this.tell({ corral: 'alive' }), 1000);
-    const first = status?.hasStarted === false ? 'connected' : 'subscribed';
+    const first = status?.service === 'unsubscribed' ? 'connected' : 'subscribed';
     if (status !== undefined) setTimeout(() => this.tell({ corral: first }), 100);
   }
 
@@ -262,7 +262,7 @@ it('does not start a release that was aborted while the application stopped', as
 });
 
 it('leaves a drained replica alone that has registered, but never subscribes', async () => {
-  const { own, release, starts } = supervise({ ...SERVING, hasStarted: false, isHealthy: false });
+  const { own, release, starts } = supervise({ ...SERVING, service: 'unsubscribed' });
   await pass(MINUTE_MS);
   own.status = 'DRAINING';
   void release({ PASS: 'new' });

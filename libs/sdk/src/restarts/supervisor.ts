@@ -242,7 +242,7 @@ export class Supervisor {
   async #watch(application: ApplicationProcess): Promise<void> {
     while (application.exitCode === undefined) {
       const { isStale = false, lastFailure } = this.#subscription ?? {};
-      const status = await application.status({ isStale, lastFailure });
+      const status = await application.ask('status', { isStale, lastFailure });
       if (status !== undefined) this.#status = status;
       // A job may block the event loop for a while, so a block only keeps a soak time from ending.
       const { isBlocked, runsUnsubscribed } = application;
