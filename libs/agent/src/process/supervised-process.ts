@@ -126,7 +126,7 @@ function notStarted(program: string, error: NodeJS.ErrnoException): ProcessExit 
 /** A shell that waits for the end of a pipe from this process. It takes a fortieth of the memory of another Node.js. */
 function startWatchdog(target: number): ChildProcess {
   const script = 'read -r _; kill -s TERM -- "$1"';
-  // Its name must not match a `pkill -f corral`, which would pass for a signal to the program.
+  // The watchdog's name must not match `pkill -f corral`, which would pass for a signal to the program.
   const watchdog = spawn('/bin/sh', ['-c', script, 'watchdog', String(target)], {
     env: {},
     stdio: ['pipe', 'ignore', 'ignore'],

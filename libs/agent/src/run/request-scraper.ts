@@ -36,7 +36,7 @@ export class RequestScraper {
   readonly #parts: ScraperParts;
   readonly #hanging = new HangingRequests();
   readonly #highest = new HighestCounts();
-  /** It is absent until the first reading of a process. */
+  /** The count of users' requests is absent until the first reading of a process. */
   #requests: UserRequests | undefined;
   /** The end of the redirects is kept, so that each reading is one request. */
   #url: string;

@@ -20,7 +20,7 @@ export async function routeFetch(
   const [inherited, given] = [input instanceof Request ? optionsOf(input) : {}, optionsOf(init ?? {})];
   const request = { ...(isProxyExcluded(url) && directFetchOptions()), ...inherited, ...given };
   // Nothing tells whether the body of a Request is a stream. Once it is read, it has a length and can be sent to another instance.
-  // It is read as a Blob, because Node.js 20 cannot send an ArrayBuffer again after a redirect.
+  // The body is read as a Blob, because Node.js 20 cannot send an ArrayBuffer again after a redirect.
   if (input instanceof Request && input.body !== null && given.body == null)
     request.body = (await unlessAborted(input.blob(), request.signal ?? undefined)).slice();
   return routes.call(url, {
