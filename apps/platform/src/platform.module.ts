@@ -12,6 +12,7 @@ import { CoordinationModule } from './features/coordination/coordination.module.
 import { EventsModule } from './features/events/events.module.js';
 import { FailoverModule } from './features/failover/failover.module.js';
 import { IdentityModule } from './features/identity/identity.module.js';
+import { LinkModule } from './features/link/link.module.js';
 import { NamesModule } from './features/names/names.module.js';
 import { ProcessesModule } from './features/processes/processes.module.js';
 import { RegistryModule } from './features/registry/registry.module.js';
@@ -51,6 +52,7 @@ export class PlatformModule implements BeforeApplicationShutdown {
         ConfigModule,
         RegistryModule,
         ProcessesModule,
+        LinkModule,
         NamesModule,
         CoordinationModule,
         FailoverModule,

@@ -3,6 +3,7 @@
  * must stay, because generated clients use them.
  */
 import type * as api from '@corral/api';
+import type * as apiInternal from '@corral/api/internal';
 import type * as failover from '@corral/failover';
 import type * as identity from '@corral/identity';
 import type * as config from '@corral/live-config';
@@ -79,6 +80,11 @@ declare module './transport/http/openapi/response.decorators.js' {
     ReleaseChoices: config.ReleaseChoices;
     RevealedKey: api.RevealedKey;
     LeasedInstance: api.LeaseView;
+    LinkAnswer: apiInternal.LinkAnswer;
+    LinkError: apiInternal.LinkError;
+    LinkEvent: apiInternal.LinkEvent;
+    LinkLeaseError: apiInternal.LinkLeaseError;
+    LinkProblem: apiInternal.LinkProblem;
     Liveness: admin.Liveness;
     Me: admin.Me;
     MeshAccessRule: mesh.AccessRule;

@@ -20,6 +20,7 @@ export * from './contract/input/names.js';
 export * from './contract/input/validate-input.js';
 export * from './contract/operation.js';
 export * from './contract/problem.js';
+export * from './contract/processes/link.js';
 export * from './contract/processes/processes.js';
 export * from './contract/registry/filter-fields.js';
 export * from './contract/registry/inputs.js';

@@ -149,6 +149,7 @@ export interface paths {
   readonly '/v1/registry/heartbeats': { readonly post: operations['renewInstances'] };
   readonly '/v1/registry/services/{service}/instances/{id}/drain': { readonly post: operations['drainInstance'] };
   readonly '/v1/process-heartbeat': { readonly post: operations['sendProcessHeartbeat'] };
+  readonly '/v1/link': { readonly post: operations['exchangeOnLink'] };
   readonly '/v1/names/{name}/users/watch': { readonly get: operations['watchNameUsers'] };
   readonly '/v1/locks': { readonly get: operations['listLocks'] };
   readonly '/v1/locks/{name}': { readonly get: operations['getLockHolders'] };
@@ -579,6 +580,23 @@ export interface components {
     readonly ProcessHeartbeatDto: {
       readonly instances?: readonly components['schemas']['HeartbeatDto'][];
       readonly subscribers?: readonly components['schemas']['SubscriberHeartbeatDto'][];
+    };
+    readonly FollowDto: {
+      readonly key: string;
+      readonly kind: 'config' | 'subscription' | 'service' | 'election' | 'failover' | 'candidates' | 'shards' | 'name';
+      readonly request: { readonly [key: string]: unknown };
+      readonly caller?: string;
+      readonly revision?: string;
+      readonly report?: { readonly [key: string]: unknown };
+      readonly isReported?: boolean;
+    };
+    readonly LinkMessageDto: {
+      readonly process: string;
+      readonly sequence: number;
+      readonly waitMs?: number;
+      readonly isUrgent?: boolean;
+      readonly instances?: readonly components['schemas']['HeartbeatDto'][];
+      readonly follows?: readonly components['schemas']['FollowDto'][];
     };
     readonly AcquireDto: { readonly ttlMs: number; readonly waitMs?: number; readonly id?: string };
     readonly AcquirePermitDto: {
@@ -1371,6 +1389,37 @@ export interface components {
     readonly LeasedInstance: {
       readonly instance: components['schemas']['Instance'];
       readonly lease: { readonly leaseId: string; readonly ttlMs: number; readonly heartbeatEveryMs: number };
+    };
+    readonly LinkAnswer: {
+      readonly isCurrent: boolean;
+      readonly renewed: readonly components['schemas']['LeasedInstance'][];
+      readonly gone: readonly components['schemas']['LinkLeaseError'][];
+      readonly events: readonly components['schemas']['LinkEvent'][];
+      readonly stale: readonly string[];
+      readonly reported: readonly string[];
+      readonly errors: readonly components['schemas']['LinkError'][];
+    };
+    readonly LinkError: {
+      readonly key: string;
+      readonly isOfReport: boolean;
+      readonly problem: components['schemas']['LinkProblem'];
+    };
+    readonly LinkEvent: {
+      readonly key: string;
+      readonly kind: string;
+      readonly revision: string;
+      readonly data: { readonly [key: string]: unknown };
+    };
+    readonly LinkLeaseError: {
+      readonly service: string;
+      readonly id: string;
+      readonly problem: components['schemas']['LinkProblem'];
+    };
+    readonly LinkProblem: {
+      readonly type: string;
+      readonly status: number;
+      readonly detail: string;
+      readonly errors?: readonly { readonly field: string; readonly message: string }[];
     };
     readonly Liveness: { readonly status: 'live' };
     readonly Me: {
@@ -2767,6 +2816,14 @@ export interface operations {
           };
         };
       };
+    };
+  };
+  readonly exchangeOnLink: {
+    readonly requestBody: {
+      readonly content: { readonly 'application/json': components['schemas']['LinkMessageDto'] };
+    };
+    readonly responses: {
+      readonly 200: { content: { readonly 'application/json': components['schemas']['LinkAnswer'] } };
     };
   };
   readonly watchNameUsers: {

@@ -10,7 +10,7 @@ import { messagesIn } from './stream-messages.js';
 import { SYSTEM_TIMERS } from './system-timers.js';
 import { type PlatformTimers, sleep } from './timers.js';
 import { type Exchange, LateHeadError, NoAnswerError, NotSentError, Transport } from './transport.js';
-import { mayShowAge, VersionCheck } from './version-check.js';
+import { checkServesLink, mayShowAge, VersionCheck } from './version-check.js';
 
 const ANSWER_MS = 20_000;
 const RETRY_MS = 10_000;
@@ -46,6 +46,8 @@ export interface RequestOptions {
   readonly timeoutMs?: number | undefined;
   /** Whether the request may be repeated after a lost answer. Default: only for `get`. */
   readonly idempotent?: boolean | undefined;
+  /** @internal Once this returns false, the request is not sent again. Unlike an abort, that keeps its connection open. */
+  readonly isWanted?: (() => boolean) | undefined;
   /**
    * Called before the request resolves, with `true` if the response is only the last known state. Such a response requires `acceptStale`.
    */
@@ -104,6 +106,7 @@ export class PlatformClient {
     this.#timers = options.timers ?? SYSTEM_TIMERS;
     this.#search = new CurrentSearch(this.#timers);
     this.#random = options.random ?? Math.random;
+    if (options.startsAtRandom === true) this.#preferred = Math.floor(this.#random() * this.#urls.length);
     this.#transport = new Transport(options, this.#timers);
     this.#versions = new VersionCheck(this.#transport);
   }
@@ -135,6 +138,7 @@ export class PlatformClient {
       headers: { ...input.headers, ...(body !== undefined && { 'content-type': 'application/json' }) },
       body: body === undefined ? undefined : JSON.stringify(body),
       isIdempotent: idempotent,
+      isWanted: input.isWanted,
       timeoutMs: input.timeoutMs ?? ANSWER_MS + waitMs,
       signal,
     };
@@ -293,6 +297,7 @@ export class PlatformClient {
     const { isIdempotent, signal } = exchange;
     for (const url of urls) {
       if (failures.some((failure) => failure.url === url)) continue;
+      if (exchange.isWanted?.() === false) throw new Error('a later request has replaced this one');
       const token = this.#token();
       try {
         const response = await this.#send(url, exchange, token).catch((error: unknown) => {
@@ -395,6 +400,7 @@ export class PlatformClient {
     const retryAfterMs = Number(headers['retry-after']) * 1000;
     const problem = JSON.parse(text) as Schemas['Problem'];
     if (mayShowAge(problem)) await this.#versions.check(url, response, exchange.signal);
+    checkServesLink(url, exchange.target, problem, response);
     throw new PlatformProblemError(url, problem, retryAfterMs > 0 ? retryAfterMs : undefined);
   }
 }

@@ -22,6 +22,7 @@ export interface Exchange {
   /** A shorter limit for the time until the head of the response has arrived. */
   readonly headMs?: number | undefined;
   readonly signal: AbortSignal | undefined;
+  readonly isWanted?: (() => boolean) | undefined;
 }
 
 /** The connection failed before a byte of the request was sent. */

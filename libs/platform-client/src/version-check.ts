@@ -15,11 +15,24 @@ import type { Transport } from './transport.js';
 
 /** The oldest release whose platforms this client works with. */
 const VERSION_MIN = '0.4.0';
+/** The first release that serves the link. */
+const LINK_VERSION = '0.5.0';
 const DOCUMENT_MS_MAX = 10_000;
 
 /** Whether a platform would give this answer to a request that only later releases know. */
 export const mayShowAge = ({ type }: Schemas['Problem']): boolean =>
   ['not-found', 'invalid-input', 'method-not-allowed'].some((kind) => type === `urn:corral:problem:${kind}`);
+
+/** Throws if a platform that has passed `VersionCheck` does not know the link. @throws PlatformTooOldError */
+export function checkServesLink(
+  url: string,
+  target: string,
+  { reason }: Schemas['Problem'],
+  { headers }: IncomingMessage,
+): void {
+  if (target === '/v1/link' && reason === 'no-route' && headers['x-corral-version'] === undefined)
+    throw new PlatformTooOldError(url, VERSION_MIN, LINK_VERSION);
+}
 
 export class VersionCheck {
   readonly #transport: Transport;

@@ -22,7 +22,7 @@ const OPTION_NAMES: Readonly<Record<string, string>> = {
 /** Runs with a client of the platforms, and closes it. Its errors become a `CommandFailedError` or a `UsageError`. */
 export async function withPlatform<T>(
   urls: readonly string[],
-  options: PlatformOptions,
+  options: PlatformOptions & { readonly startsAtRandom?: boolean },
   run: (platform: PlatformClient) => Promise<T>,
 ): Promise<T> {
   const token = tokenOf(options);
@@ -31,6 +31,7 @@ export async function withPlatform<T>(
   try {
     platform = new PlatformClient({
       urls,
+      startsAtRandom: options.startsAtRandom,
       token,
       tls: tlsFromFiles(credentialsOf(options, variablesOf(options))),
       acceptStale: options.readOnly,

@@ -13,6 +13,8 @@ export interface CallOptions {
 }
 
 export interface WatchOptions {
+  /** @internal Through platforms, the watch of a service or a failover group then shares the link of the process. */
+  readonly isOnLink?: boolean | undefined;
   /** Ends the watch. */
   readonly signal?: AbortSignal | undefined;
   /** Called with `true` when the last state may be out of date, and with `false` when it is current. A value may repeat. */

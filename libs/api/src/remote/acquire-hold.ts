@@ -28,6 +28,8 @@ export interface Contender extends Holdable {
   readonly waitMs: number;
   /** How long the process waits in all. Default: no limit. */
   readonly patienceMs?: number | undefined;
+  /** Resolves when a request is worth sending. */
+  readonly awaitTurn?: (() => Promise<void>) | undefined;
   readonly routes: Pick<Routes<HoldingOperations>, 'acquire' | 'release' | 'renew'>;
 }
 
@@ -48,9 +50,10 @@ export async function acquireHold(
   const despiteOutages = <T>(send: () => Promise<T>): Promise<T> =>
     untilAnswered(connection, signal, send, startedMs + patienceMs);
   for (;;) {
-    const lease = await despiteOutages(() =>
-      requestLease(connection, { ...contender, waitMs: Math.min(contender.waitMs, leftMs()) }, signal),
-    );
+    const lease = await despiteOutages(async () => {
+      if (contender.awaitTurn !== undefined) await contender.awaitTurn();
+      return requestLease(connection, { ...contender, waitMs: Math.min(contender.waitMs, leftMs()) }, signal);
+    });
     if (lease === undefined) {
       if (leftMs() === 0) throw heldProblem(contender, patienceMs);
       const pauseMs = Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, (clock.nowMs() - startedMs) / 10));

@@ -72,7 +72,9 @@ export class Connection {
    */
   async *watch<Event extends StreamEvent>(
     { keepsRevision, onStale, signal }: ResumeOptions,
-    open: (options: Required<WatchOptions> & { readonly lastEventId: string | undefined }) => AsyncIterable<Event>,
+    open: (
+      options: Required<Pick<WatchOptions, 'onStale' | 'signal'>> & { readonly lastEventId: string | undefined },
+    ) => AsyncIterable<Event>,
   ): AsyncGenerator<Watched<Event['data']>> {
     const left = new AbortController();
     const ended = linkSignals(left.signal, this.handles.closed, signal).signal;

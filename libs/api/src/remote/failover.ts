@@ -1,7 +1,9 @@
 import { FAILOVER, type FailoverApi, type FailoverGroupRef } from '../contract/failover/failover.js';
 import { FAILOVER_GROUPS } from '../contract/failover/groups.js';
+import type { GroupView } from '../contract/failover/responses.js';
 import { checkName, ZNODE_NAME } from '../contract/input/names.js';
 import type { Connection } from './connection.js';
+import { watchOnLink } from './link/watch-on-link.js';
 import { remoteOperations } from './operations.js';
 import { routesOf } from './routes.js';
 
@@ -17,7 +19,11 @@ export function remoteFailover(connection: Connection): FailoverApi {
       return { ...status, stale };
     },
     async *watch(request, options) {
-      for await (const { data, stale } of groups.watch(checked(request), options)) {
+      const events =
+        options?.isOnLink === true
+          ? watchOnLink<GroupView>(connection, { ...options, kind: 'failover', request: { ...checked(request) } })
+          : groups.watch(checked(request), options);
+      for await (const { data, stale } of events) {
         const { revision: _revision, ...status } = data;
         yield { ...status, stale };
       }

@@ -11,13 +11,12 @@ import { type LeaseOperations, type LeaseRef, LEASES } from '../contract/registr
 import { type RegisterOptions, type Registration, REGISTRY } from '../contract/registry/registry.js';
 import type { LeaseView } from '../contract/registry/responses.js';
 import type { Connection } from './connection.js';
-import { ProcessHeartbeat } from './process-heartbeat.js';
-import { PAUSE_MS_MAX, RetryPauses } from './retry-pauses.js';
+import type { LeaseHolder } from './link/link-parts.js';
+import { Link } from './link/link.js';
 import { type Routes, routesOf } from './routes.js';
 
-const RETRY_MS = 1000;
 /**
- * The timeout of a heartbeat, as a multiple of its interval. It is more than 1, because a platform waits one default interval for the
+ * The timeout of a request, in intervals between heartbeats. It is more than 1, because a platform waits one default interval for the
  * ensemble before it reports the ensemble as unreachable. With 2, the lease would end before the client could move on from a platform that
  * hangs.
  */
@@ -69,9 +68,9 @@ export class LeasedRegistration implements Registration {
     return this.#listeners.add(listener);
   }
 
-  #setView(view: LeaseView): void {
+  #setView(view: LeaseView, renewedAtMs = this.#connection.clock.nowMs()): void {
     this.#view = view;
-    this.#renewedAtMs = this.#connection.clock.nowMs();
+    this.#renewedAtMs = renewedAtMs;
     queueMicrotask(() => this.#listeners.emit());
   }
 
@@ -82,7 +81,20 @@ export class LeasedRegistration implements Registration {
 
   async start(options: CallOptions, onError: RegisterOptions['onError']): Promise<void> {
     await this.#register(options);
-    void this.#renew(onError);
+    // The listener runs in a microtask, so that an error from it becomes an uncaught exception and does not end the renewals.
+    const tell = (error: unknown): void => queueMicrotask(() => void (this.left.aborted || onError?.(error)));
+    let recovering: Promise<void> | undefined;
+    const holder: LeaseHolder = {
+      view: () => this.#view,
+      onRenewed: (view, sentAtMs) => this.#setView(view, sentAtMs),
+      onError: (error) => {
+        if (this.#connection.reachability.isOutage(error)) return tell(error);
+        recovering ??= this.#recover()
+          .catch(tell)
+          .finally(() => (recovering = undefined));
+      },
+    };
+    Link.of(this.#connection).renew(holder, this.left);
   }
 
   async update(patch: UpdateInstanceDto, options?: CallOptions): Promise<void> {
@@ -141,41 +153,14 @@ export class LeasedRegistration implements Registration {
     if (this.#fields.id === undefined) this.#fields = { ...this.#fields, id: this.#view.instance.id };
   }
 
-  async #renew(onError: RegisterOptions['onError']): Promise<void> {
-    const { clock, random } = this.#connection;
-    const { signal } = this.#left;
-    const pauses = new RetryPauses({ minMs: RETRY_MS, maxMs: PAUSE_MS_MAX }, random);
-    for (let pauseMs: number | undefined; !signal.aborted;) {
-      try {
-        if (pauseMs !== undefined) await clock.sleep(Math.min(this.#view.lease.heartbeatEveryMs, pauseMs), signal);
-        else if (await this.#renewWithProcess(signal)) continue;
-        await this.#withLease({ signal }, async (lease, limit) => {
-          const before = this.#view;
-          const view = await this.#leases.heartbeat(lease, limit);
-          // The platform's view has the overrides and check results. An update that ended meanwhile is newer.
-          if (this.#view === before) this.#setView(view);
-        });
-        pauseMs = undefined;
-        pauses.reset();
-      } catch (error) {
-        pauseMs = pauses.after(error);
-        // The listener runs in a microtask, so that an error from it becomes an uncaught exception and does not end the renewals.
-        if (!signal.aborted && onError) queueMicrotask(() => onError(error));
-      }
-    }
-  }
-
-  /** Waits for the next heartbeat of the whole process. Resolves with false if the lease still needs one of its own. */
-  async #renewWithProcess(signal: AbortSignal): Promise<boolean> {
-    let before: LeaseView | undefined;
-    const describe = (): LeaseRef => {
-      before = this.#view;
-      return this.#lease;
-    };
-    const beat = { intervalMs: this.#view.lease.heartbeatEveryMs, timeoutMs: this.#limit().timeoutMs!, signal };
-    const { view } = await ProcessHeartbeat.of(this.#connection).next({ kind: 'instances', describe }, beat);
-    if (view !== undefined && this.#view === before) this.#setView(view);
-    return view !== undefined;
+  /** Sends a heartbeat of its own after the link has refused the lease, and so registers again if the lease has ended. */
+  #recover(): Promise<void> {
+    return this.#withLease({ signal: this.left }, async (lease, limit) => {
+      const before = this.#view;
+      const view = await this.#leases.heartbeat(lease, limit);
+      // An update that ended meanwhile is newer.
+      if (this.#view === before) this.#setView(view);
+    });
   }
 
   /** Sends a request with the current lease. If that lease has ended, it registers again and repeats the request once. */

@@ -1,13 +1,16 @@
-import type { ServiceInstance } from '@corral/registry';
+import type { ServiceInstance, ServiceUpdate } from '@corral/registry';
 import { CALLER_HEADER } from '../contract/registry/caller-progress.js';
 import { RegisterDto, WatchFilterDto } from '../contract/registry/inputs.js';
 import { INSTANCES } from '../contract/registry/instances.js';
 import { fieldsAbout, REGISTRY, type RegistryApi, type ServiceRef } from '../contract/registry/registry.js';
-import { CallerReports } from './caller-reports.js';
-import type { Connection } from './connection.js';
+import type { InstanceChanges, InstanceList } from '../contract/registry/responses.js';
+import type { Connection, Watched } from './connection.js';
 import { LeasedRegistration } from './leased-registration.js';
+import { watchOnLink } from './link/watch-on-link.js';
 import { remoteOperations } from './operations.js';
-import { routesOf } from './routes.js';
+import { inQuery, routesOf } from './routes.js';
+
+export type ServiceEvent = InstanceChanges | InstanceList;
 
 const OBSERVER = { headers: { [CALLER_HEADER]: 'kind=observer' } };
 
@@ -17,25 +20,13 @@ export function remoteRegistry(connection: Connection): RegistryApi {
     ...remoteOperations(connection, REGISTRY),
     instances: async (request, { isObserver, ...options } = {}): Promise<readonly ServiceInstance[]> =>
       (await instances.list(selectionOf(request), { ...options, ...(isObserver && OBSERVER) })).instances,
-    async *watch(request, { progress, ...options } = {}) {
+    async *watch(request, { progress, isOnLink = progress !== undefined, ...options } = {}) {
       const selection = selectionOf(request);
-      const reports = progress && new CallerReports(connection, request.service, progress);
-      const updates = instances.watch(selection, {
-        ...options,
-        headers: reports?.headers,
-        onOpen: reports?.opened,
-        keepsRevision: true,
-      });
-      try {
-        for await (const { data, isRepeated, stale } of updates) {
-          const { guarded, preserved, revision, service } = data;
-          const state = { service, revision, preserved, guarded, stale };
-          if (isRepeated) yield { kind: 'delta', ...state, added: [], updated: [], removed: [] };
-          else yield 'instances' in data ? { kind: 'full', ...data, stale } : { kind: 'delta', ...data, stale };
-        }
-      } finally {
-        reports?.close();
-      }
+      const query = { ...selection, metadata: inQuery(selection.metadata) };
+      const events = isOnLink
+        ? watchOnLink<ServiceEvent>(connection, { ...options, kind: 'service', request: query, progress })
+        : instances.watch(selection, { ...options, keepsRevision: true });
+      for await (const event of events) yield updateOf(event);
     },
     register: async (request, { onError, ...options } = {}) => {
       const registration = new LeasedRegistration(connection, request.service, fieldsAbout(RegisterDto, request));
@@ -44,6 +35,13 @@ export function remoteRegistry(connection: Connection): RegistryApi {
       return registration;
     },
   };
+}
+
+export function updateOf({ data, isRepeated, stale }: Watched<ServiceEvent>): ServiceUpdate {
+  const { guarded, preserved, revision, service } = data;
+  if (isRepeated)
+    return { kind: 'delta', service, revision, preserved, guarded, stale, added: [], updated: [], removed: [] };
+  return 'instances' in data ? { kind: 'full', ...data, stale } : { kind: 'delta', ...data, stale };
 }
 
 function selectionOf(request: ServiceRef & WatchFilterDto): ServiceRef & WatchFilterDto {

@@ -13,14 +13,10 @@ import type { Connection, ResumeOptions, Watched } from './connection.js';
 
 type Fields = Record<string, unknown>;
 
-interface StreamOptions extends ResumeOptions, Pick<RequestOptions, 'headers'> {
-  /** This function is called whenever the stream has been opened or resumed. */
-  readonly onOpen?: (() => void) | undefined;
-}
 /** The routes of a table, as methods. They validate nothing, and a stream also repeats its last item when that becomes stale or current. */
 export type Routes<Operations> = {
   readonly [Name in keyof Operations]: Operations[Name] extends Stream<infer Request, infer Item>
-    ? (request: Request, options?: StreamOptions) => AsyncIterable<Watched<Item>>
+    ? (request: Request, options?: ResumeOptions) => AsyncIterable<Watched<Item>>
     : (request: RequestOf<Operations[Name]>, options?: RequestOptions) => Promise<ResultOf<Operations[Name]>>;
 };
 
@@ -92,7 +88,7 @@ function partsOf({ hasBody, input, names, query }: DeclaredOperation, request: F
 }
 
 /** A query holds a map as a list of `key:value`. */
-function inQuery(value: unknown): unknown {
+export function inQuery(value: unknown): unknown {
   const isMap = typeof value === 'object' && value !== null && !Array.isArray(value);
   return isMap ? Object.entries(value).map((entry) => entry.join(':')) : value;
 }

@@ -1,7 +1,6 @@
 import { pauseUnlessAborted } from '@corral/client/internal';
 import {
   cutError,
-  limits,
   type ReleaseNumbers,
   type Soak,
   SoakTimers,
@@ -11,16 +10,13 @@ import {
 import { type PlatformClient, PlatformProblemError } from '@corral/platform-client';
 import { isProblem } from '../contract/problem.js';
 import { remoteProblem } from './connection.js';
-import type { ProcessHeartbeat, Role } from './process-heartbeat.js';
-import { PAUSE_MS_MAX, RetryPauses } from './retry-pauses.js';
+import type { Link } from './link/link.js';
 
 const SUBSCRIBER = '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}';
-const RETRY = { minMs: 1000, maxMs: PAUSE_MS_MAX };
-/** The timeout of a heartbeat at each platform. */
-const HEARTBEAT_MS_MAX = 5000;
 /** Leaving delays a process that stops by at most this time. If leaving fails, the subscriber's record ends with its time to live. */
 const LEAVE_MS_MAX = 2500;
 const LEAVE_RETRY_MS = 250;
+const FLUSH_MS_MAX = 500;
 
 const NO_RELEASE: ReleaseNumbers = { release: 0, defaultsRelease: 0 };
 
@@ -36,12 +32,17 @@ export class SubscriptionReports {
   readonly #profiles: string[] | undefined;
   #soaks: readonly Soak[] = [];
   #preflight: { readonly id: string; readonly error: string | undefined } | undefined;
-  #isDue = false;
-  #isReporting = false;
+  readonly #part: ReturnType<Link['follow']>;
 
-  constructor(platform: Pick<PlatformClient, 'request'>, subscriber: Subscriber, settings: SubscriptionSettings) {
+  constructor(
+    platform: Pick<PlatformClient, 'request'>,
+    subscriber: Subscriber,
+    settings: SubscriptionSettings,
+    part: ReturnType<Link['follow']>,
+  ) {
     const { application, namespace, profiles } = settings.scope;
     this.#platform = platform;
+    this.#part = part;
     this.#subscriber = subscriber;
     this.#settings = settings;
     this.#timers = new SoakTimers(settings.clock, () => this.report());
@@ -52,8 +53,7 @@ export class SubscriptionReports {
   report(): void {
     if (this.#subscriber.closed.aborted) return;
     this.#timers.follow(this.#soaks, this.#subscriber.status);
-    this.#isDue = true;
-    if (!this.#isReporting) void this.#keepReporting();
+    this.#send();
   }
 
   /**
@@ -72,45 +72,26 @@ export class SubscriptionReports {
     this.report();
   }
 
-  /** Sends heartbeats until the signal aborts, or until the platforms no longer know this process. It never rejects. */
-  async keepPresent(heartbeat: ProcessHeartbeat, signal: AbortSignal): Promise<void> {
-    const { clock, process, random } = this.#settings;
-    const query = { profiles: this.#profiles, incarnation: process.incarnation };
-    const input = { path: this.#path, query, idempotent: true, signal, timeoutMs: HEARTBEAT_MS_MAX };
-    const role: Role = { kind: 'subscribers', describe: () => ({ ...this.#path, ...query }) };
-    const beat = { intervalMs: limits.heartbeatMs, timeoutMs: HEARTBEAT_MS_MAX, signal };
-    const pauses = new RetryPauses(RETRY, random);
-    for (let pauseMs: number | undefined; !signal.aborted;) {
-      try {
-        if (pauseMs !== undefined) await clock.sleep(pauseMs, signal);
-        else if ((await heartbeat.next(role, beat)).isRenewed) continue;
-        await this.#platform.request('post', `${SUBSCRIBER}/heartbeat`, input);
-        pauseMs = undefined;
-        pauses.reset();
-      } catch (error) {
-        // After a rotation of the token, the record belongs to the old one until a new stream has taken it over.
-        if (isProblem(remoteProblem(error), 'not-found', 'forbidden')) return;
-        pauseMs = pauses.after(error);
-      }
-    }
-  }
-
   /**
    * Removes the subscriber's record, and never rejects. If the rejection of a release has not been reported yet, it would be lost with the
    * record, so the subscriber is reported as failed.
    */
-  async leave(ending: 'left' | 'lost'): Promise<void> {
+  async leave(ending: 'left' | 'lost', link: Link): Promise<void> {
     const { clock, process } = this.#settings;
     this.#timers.close();
     const late = new AbortController();
     const cancel = clock.after(LEAVE_MS_MAX, () => late.abort());
+    // A message that still names the subscriber would create its record again.
+    const flushed = new AbortController();
+    void link.flush().then(() => flushed.abort());
+    await pauseUnlessAborted(clock, FLUSH_MS_MAX, flushed.signal);
     const { failure, isStarting, retracted, running } = this.#subscriber.status;
     // A rollout must learn on which release the start has failed.
     if (ending === 'lost' && isStarting && running !== undefined)
       await this.#post({ revision: revisionOf(running), incarnation: process.incarnation }, late.signal).catch(
         () => undefined,
       );
-    const failed = ending === 'lost' || (this.#isReporting && (retracted ?? failure) !== undefined) || undefined;
+    const failed = ending === 'lost' || (this.#part.isReporting && (retracted ?? failure) !== undefined) || undefined;
     const query = { profiles: this.#profiles, incarnation: process.incarnation, failed };
     for (let tries = 0; tries < 2 && !late.signal.aborted;) {
       try {
@@ -132,27 +113,7 @@ export class SubscriptionReports {
     cancel();
   }
 
-  /** Sends the status, and retries until a platform has received it. */
-  async #keepReporting(): Promise<void> {
-    const { clock, logger, random } = this.#settings;
-    const pauses = new RetryPauses(RETRY, random);
-    const signal = this.#subscriber.closed;
-    let isFailing = false;
-    this.#isReporting = true;
-    while (this.#isDue && !signal.aborted) {
-      this.#isDue = false;
-      try {
-        await this.#send();
-      } catch (error) {
-        if (!isFailing && !signal.aborted) logger('warn', 'failed to report the release', { error });
-        isFailing = this.#isDue = true;
-        await pauseUnlessAborted(clock, pauses.after(error), signal);
-      }
-    }
-    this.#isReporting = false;
-  }
-
-  async #send(): Promise<void> {
+  #send(): void {
     const {
       failure,
       isHarmed,
@@ -173,9 +134,8 @@ export class SubscriptionReports {
     const said = rejection ? { ...rejection, running: accepted?.revision, harmful: isHarmed || undefined } : accepted;
     if (said === undefined) return;
     const { requests, status } = this.#subscriber;
-    await this.#post({
+    this.#part.report({
       ...said,
-      incarnation: this.#settings.process.incarnation,
       unconfirmed: isUnconfirmed || undefined,
       soaked: this.#timers.soaked,
       counts: requests.answers,
@@ -185,7 +145,7 @@ export class SubscriptionReports {
     });
   }
 
-  async #post<Body extends { readonly revision: string }>(body: Body, signal = this.#subscriber.closed): Promise<void> {
+  async #post(body: { readonly revision: string; readonly incarnation: string }, signal: AbortSignal): Promise<void> {
     await this.#platform.request('post', `${SUBSCRIBER}/acknowledgement`, {
       path: this.#path,
       body: { ...body, profiles: this.#profiles },

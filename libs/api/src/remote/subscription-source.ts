@@ -1,4 +1,3 @@
-import { onAbort, pauseUnlessAborted } from '@corral/client/internal';
 import type { ConfigSnapshot, SubscriptionFailure } from '@corral/live-config';
 import {
   type Choice,
@@ -17,28 +16,28 @@ import {
 } from '@corral/live-config/internal';
 import type { PlatformClient } from '@corral/platform-client';
 import { isDeepStrictEqual } from 'node:util';
+import type { PreflightQuestion, SoakQuestion } from '../contract/config/responses.js';
 import type { CallOptions } from '../contract/operation.js';
 import { isTransient } from '../contract/problem.js';
-import { remoteProblem } from './connection.js';
-import type { ProcessHeartbeat } from './process-heartbeat.js';
-import { PAUSE_MS_MAX, RetryPauses } from './retry-pauses.js';
+import type { LinkEvent } from '../contract/processes/link.js';
+import type { Follower } from './link/link-parts.js';
+import type { Link } from './link/link.js';
 import { SubscriptionReports } from './subscription-reports.js';
 
 const APPLICATION = '/v1/config/namespaces/{namespace}/applications/{application}';
-const RETRY = { minMs: 1000, maxMs: PAUSE_MS_MAX };
 /** The timeout of a read at each platform. It is short, because a process may be down until these reads have ended. */
 const READ_MS_MAX = 5000;
 const MASKED = 'the platform masked a secret; use a token with the reader role';
 const LIVE: Origin = { source: 'ensemble' };
 
 export interface PlatformSourceParts {
-  readonly platform: Pick<PlatformClient, 'events' | 'request'>;
-  readonly heartbeat: ProcessHeartbeat;
+  readonly platform: Pick<PlatformClient, 'request'>;
+  readonly link: Link;
   readonly settings: SubscriptionSettings;
   readonly onStale: ((isStale: boolean) => void) | undefined;
 }
 
-/** Follows the watch of a platform, which chooses the release for this instance and holds its record. */
+/** Follows a configuration on the link. The platform chooses the release for this instance and holds its record. */
 export class PlatformSource implements ReleaseSource<EffectiveState> {
   wanted: EffectiveState | undefined;
   outage: string | undefined;
@@ -51,12 +50,8 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   /** The configuration of the instances outside of a rollout, if it has been read since `wanted` last changed. */
   #stable: EffectiveState | undefined;
   #isPlatformStale = false;
-  /** The stream resumes after this event through any outage, so that a platform neither repeats the release nor gets its acknowledgement again. */
-  #lastEventId: string | undefined;
-  /** An older release than `wanted`, from a platform without the ensemble. It counts only if that platform becomes current. */
-  #outdated: EffectiveState | undefined;
   /** A subscriber that follows only the stable release sends no reports. */
-  readonly #reports: SubscriptionReports | undefined;
+  #reports: SubscriptionReports | undefined;
 
   constructor(subscriber: Subscriber, parts: PlatformSourceParts) {
     const { acknowledge, identity, scope } = parts.settings;
@@ -67,7 +62,6 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     this.#profiles = scope.profiles.length === 0 ? undefined : [...scope.profiles];
     if (!acknowledge) return;
     this.#identity = { instance: identity.instanceId, labels: labels.length === 0 ? undefined : labels };
-    this.#reports = new SubscriptionReports(parts.platform, subscriber, parts.settings);
   }
 
   get isStale(): boolean {
@@ -75,7 +69,21 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   }
 
   start(): void {
-    void this.#watch();
+    const { link, platform, settings } = this.#parts;
+    const request = { ...this.#path, profiles: this.#profiles };
+    let lastWarning: string | undefined;
+    const follower: Follower = {
+      kind: settings.acknowledge ? 'subscription' : 'config',
+      request: settings.acknowledge ? { ...request, ...this.#identity, ...settings.process } : request,
+      onAnswer: (events, isStale) => this.#receive(events, isStale),
+      onError: (error) => this.#fail(error),
+      onReportError: (error) => {
+        if (error.message !== lastWarning) settings.logger('warn', 'failed to report the release', { error });
+        lastWarning = error.message;
+      },
+    };
+    const part = link.follow(follower, this.#subscriber.closed);
+    if (settings.acknowledge) this.#reports = new SubscriptionReports(platform, this.#subscriber, settings, part);
   }
 
   /** Compares two states by their content, because with another token the same release may arrive with its secrets unmasked. */
@@ -139,115 +147,49 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
   }
 
   async close(ending: 'left' | 'lost'): Promise<void> {
-    if (this.wanted !== undefined) return this.#reports?.leave(ending);
+    if (this.wanted !== undefined) return this.#reports?.leave(ending, this.#parts.link);
     // A platform writes the record before it sends the first event, so the record may exist unless the watch has failed. The process has
     // had no release, so none can be to blame for its end.
-    if (this.outage === undefined) await this.#reports?.leave('left');
+    if (this.outage === undefined) await this.#reports?.leave('left', this.#parts.link);
   }
 
-  async #watch(): Promise<void> {
-    const { clock, logger, random } = this.#parts.settings;
-    const signal = this.#subscriber.closed;
-    const pauses = new RetryPauses(RETRY, random);
-    while (!signal.aborted) {
-      try {
-        await this.#follow();
-        this.#lastEventId = undefined;
-      } catch (cause) {
-        const error = remoteProblem(cause) ?? cause;
-        // With another token, the same revision may have other content.
-        if (!isTransient(error)) this.#lastEventId = undefined;
-        if (this.outage === undefined) pauses.reset();
-        // A lasting error before the first release, such as a rejected token, is no outage, so it fails the start.
-        if (!isTransient(error) && this.wanted === undefined) this.#subscriber.denied(error as Error);
-        if (this.outage === undefined) logger('warn', 'failed to watch the configuration', { error });
-        this.outage = errorText(error);
-        this.#parts.onStale?.(true);
-        await pauseUnlessAborted(clock, pauses.after(error), signal);
-      }
-    }
+  #fail(error: Error): void {
+    // A lasting error before the first release, such as a rejected token, is no outage, so it fails the start.
+    if (!isTransient(error) && this.wanted === undefined) this.#subscriber.denied(error);
+    if (this.outage === undefined) this.#parts.settings.logger('warn', 'failed to watch the configuration', { error });
+    this.outage = errorText(error);
+    this.#parts.onStale?.(true);
   }
 
-  /** Returns when the stream must be opened again. */
-  async #follow(): Promise<void> {
-    const over = new AbortController();
-    const stopListening = onAbort(this.#subscriber.closed, () => over.abort());
-    let opening: AbortController | undefined;
-    // Heartbeats are sent only while the stream is open. Opening it is a sign of life too, and they would compete with that.
-    const onOpen = (): void => {
-      this.#outdated = undefined;
-      const { signal } = (opening = new AbortController());
-      void this.#reports?.keepPresent(this.#parts.heartbeat, signal).then(() => signal.aborted || over.abort());
-    };
-    const onClose = (): void => opening?.abort();
-    try {
-      await this.#readEvents({ signal: over.signal, onOpen, onClose });
-    } catch (error) {
-      if (!over.signal.aborted) throw error;
-    } finally {
-      stopListening();
-      onClose();
-      over.abort();
+  #receive(events: readonly LinkEvent[], isStale: boolean): void {
+    const isNews = events.length > 0 || isStale !== this.isStale;
+    this.#isPlatformStale = isStale;
+    this.outage = undefined;
+    for (const { data, kind } of events as readonly { readonly kind: string; readonly data: object }[]) {
+      if (kind === 'config') this.#received(data as EffectiveState);
+      if (kind === 'soak') this.#soak(data as SoakQuestion);
+      if (kind === 'preflight') void this.#preflight(data as PreflightQuestion);
     }
+    if (isNews) this.#parts.onStale?.(isStale);
   }
 
-  async #readEvents(stream: {
-    readonly signal: AbortSignal;
-    readonly onOpen: () => void;
-    readonly onClose: () => void;
-  }): Promise<void> {
-    const { platform, settings } = this.#parts;
-    const { instance, labels } = this.#identity;
-    const onStale = (isStale: boolean): void => {
-      this.#isPlatformStale = isStale;
-      // A stream that has resumed brings no configuration unless there is a new one.
-      if (this.#lastEventId !== undefined) this.outage = undefined;
-      if (!isStale && this.#outdated !== undefined) this.#received(this.#outdated);
-      this.#parts.onStale?.(isStale);
-    };
-    const options = { ...stream, onStale, lastEventId: this.#lastEventId };
-    const query = { profiles: this.#profiles, labels };
-    const events =
-      instance !== undefined
-        ? platform.events(`${APPLICATION}/subscribers/{instance}/events`, {
-            ...options,
-            path: { ...this.#path, instance },
-            query: { ...query, ...settings.process, heartbeats: true },
-          })
-        : platform.events(`${APPLICATION}/watch`, {
-            ...options,
-            path: this.#path,
-            query,
-          });
-    for await (const message of events) {
-      // A rebuilt cluster repeats the numbers of releases, and only the subscriber's record shows that the history is the same.
-      if (this.#reports !== undefined) this.#lastEventId = message.id;
-      if (message.event === 'config') this.#received(message.data as EffectiveState);
-      if (message.event === 'soak') this.#reports?.followSoaks(message.data.soaks);
-      if (message.event === 'soak' && this.#subscriber.requests.ask(message.data.counts ?? [])) this.report();
-      // The subscriber is notified of soak events too, because a rollout that completes changes the soak times and not the configuration.
-      if (message.event === 'soak') this.#subscriber.changed();
-      if (message.event === 'preflight') void this.#preflight(message.data.id, message.data.config as EffectiveState);
-    }
+  #soak({ counts = [], soaks }: SoakQuestion): void {
+    this.#reports?.followSoaks(soaks);
+    if (this.#subscriber.requests.ask(counts)) this.report();
+    // The subscriber is notified too, because a rollout that completes changes the soak times and not the configuration.
+    this.#subscriber.changed();
   }
 
   #received(state: EffectiveState): void {
-    const { defaultsRelease = 0, release = 0 } = this.wanted ?? {};
-    const isOlder = state.release < release || state.defaultsRelease < defaultsRelease;
-    this.outage = undefined;
-    this.#outdated = this.#isPlatformStale && isOlder ? state : undefined;
-    if (this.#outdated !== undefined) return;
-    // A platform repeats a release that the subscriber's record does not show as applied. The record may have been lost, so the status is
-    // reported again.
-    if (this.isSame(this.wanted, state)) return this.report();
+    if (this.isSame(this.wanted, state)) return;
     this.wanted = state;
     this.#stable = undefined;
     this.#subscriber.changed();
   }
 
-  async #preflight(id: string, config: EffectiveState): Promise<void> {
+  async #preflight({ config, id }: PreflightQuestion): Promise<void> {
     const rejections: SubscriptionFailure[] = [];
-    await this.#accepted(config, rejections);
+    await this.#accepted(config as EffectiveState, rejections);
     this.#reports?.answerPreflight(id, rejections[0]?.error);
   }
 

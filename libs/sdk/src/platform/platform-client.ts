@@ -25,6 +25,7 @@ export function platformClientOf({ caFile, certFile, token, tokenFile, url }: Pl
   try {
     return new PlatformClient({
       urls: url,
+      startsAtRandom: true,
       token: tokenFile === undefined ? token : tokenFromFile(tokenFile),
       tls,
       // A service must be able to start from a platform's last known state while the ensemble is unreachable.

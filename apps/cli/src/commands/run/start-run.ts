@@ -69,7 +69,9 @@ async function withApi(
 ): Promise<number> {
   if (urls !== undefined) {
     const { withPlatform } = await import('../../platform/with-platform.js');
-    return withPlatform(urls, flags, (platform) => run(remoteApi(platform, hostOf(flags))));
+    return withPlatform(urls, { ...flags, startsAtRandom: true }, (platform) =>
+      run(remoteApi(platform, hostOf(flags))),
+    );
   }
   const { startClient } = await import('./start-client.js');
   const client = startClient(flags, logger);

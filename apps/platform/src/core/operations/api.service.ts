@@ -1,6 +1,7 @@
 import type { RequestOf, ResultOf } from '@corral/api';
 import {
   type Actor,
+  checkRequest,
   type DeclaredOperation,
   type DirectCall,
   type Feature,
@@ -72,6 +73,12 @@ export abstract class ApiService<Operations> {
     message: object,
   ): Promise<AnswerOf<Operations[Name]>> {
     return this.run(call, name, requestOfMessage(this.#declared.get(name)!, message));
+  }
+
+  /** Validates the path parameters and the input of an operation, which are given as one object. @throws ProblemError invalid-input */
+  check(name: keyof Operations & string, fields: object): object {
+    const { input, names } = checkRequest(this.#declared.get(name)!, fields);
+    return { ...input, ...names };
   }
 
   /** Authorizes a valid request, limits its time, and runs it. A stream requires a `watcher`. */

@@ -26,6 +26,8 @@ export interface Call extends Requester {
    * has then moved on, so such work must call this method before it writes, or it could undo something newer.
    */
   checkConnected(): void;
+  /** Calls the listener if the caller hangs up before it has its answer. Only HTTP has this method. */
+  onHangUp?(listener: () => void): void;
   /**
    * Runs work that may take long. The signal aborts when the caller hangs up, its token is revoked, or the platform stops.
    * `undo` gets a result that did not reach the caller. If the caller has left already, the work might not begin.

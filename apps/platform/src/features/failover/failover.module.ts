@@ -30,6 +30,6 @@ import { ZnodeFeeds } from './znode-feeds.js';
     CandidatesService,
     FailoverMetrics,
   ],
-  exports: [Failover, GroupFeeds],
+  exports: [CandidatesService, Failover, GroupFeeds, GroupsService],
 })
 export class FailoverModule {}

@@ -1,18 +1,34 @@
-import { type NameOperations, NAMES, type NameUserList } from '@corral/api/internal';
-import { type NameUser, useName } from '@corral/recipes/internal';
+import { type NameOperations, NAMES } from '@corral/api/internal';
 import { Injectable, Module } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import { apiControllers } from '../../transport/api-controller.js';
+import { NameFeed } from './name-feed.js';
 
 /** Publishes the names of a process without a session, for as long as that process watches them. */
 @Injectable()
 export class NamesService extends ApiService<NameOperations> {
+  readonly #feeds = new Map<string, NameFeed>();
+
   protected readonly operations: Served<NameOperations> = {
-    watchUsers: ({ isShared = false, kind, name, namespace, service }, { call, signal }) => {
+    watchUsers: async ({ isShared = false, kind, name, namespace, service }, { call }, { follow }) => {
       // The stream limit is checked first, so that a caller that is refused is not listed as a user of the name.
       call.checkRoom?.();
-      return listsOf(useName(this.ensemble.client, { kind, name }, { service, namespace, isShared }, signal));
+      const key = JSON.stringify([kind, name, service, namespace, isShared]);
+      const feed = this.#feeds.get(key) ?? new NameFeed();
+      const close = (): void => {
+        feed.close();
+        if (this.#feeds.get(key) === feed) this.#feeds.delete(key);
+      };
+      this.#feeds.set(key, feed);
+      if ((feed.watcherCount += 1) === 1)
+        void feed.drive(this.ensemble.client, { kind, name }, { service, namespace, isShared }).then(close);
+      try {
+        await feed.ready(this.ensemble.deadline());
+        await follow(feed);
+      } finally {
+        if ((feed.watcherCount -= 1) === 0) close();
+      }
     },
   };
 
@@ -21,9 +37,5 @@ export class NamesService extends ApiService<NameOperations> {
   }
 }
 
-async function* listsOf(changes: AsyncIterable<readonly NameUser[]>): AsyncIterable<NameUserList> {
-  for await (const users of changes) yield { users };
-}
-
-@Module({ controllers: apiControllers(NAMES, NamesService), providers: [NamesService] })
+@Module({ controllers: apiControllers(NAMES, NamesService), providers: [NamesService], exports: [NamesService] })
 export class NamesModule {}

@@ -85,6 +85,7 @@ type KeeperDependencies = [Ensemble, Registry, Logger, RequestQueue, Secrets, Ev
     SummaryFeeds,
   ],
   exports: [
+    InstancesService,
     EvacuatedHosts,
     PlatformCallers,
     CheckReports,

@@ -40,6 +40,6 @@ import { ShardingService } from './sharding.service.js';
     ShardWorkers,
     ShardingService,
   ],
-  exports: [ShardingService],
+  exports: [OwnersService, ShardingService],
 })
 export class ShardingModule {}

@@ -94,6 +94,11 @@ export class HttpCall implements Call, ArrivingCall {
     if (destroyed || readableEnded || this.#reply.raw.writableEnded) throw new WatcherGoneError();
   }
 
+  onHangUp(listener: () => void): void {
+    const { raw } = this.#reply;
+    raw.on('close', () => raw.writableEnded || listener());
+  }
+
   async whileConnected<T>(work: (signal: AbortSignal) => Promise<T>, undo?: (result: T) => void): Promise<T> {
     // The listeners below would miss a caller that has hung up while its handler was waiting for something else.
     this.checkConnected();

@@ -141,7 +141,7 @@ export class Discovery {
   async #follow(subject: Subject, watch: Watch): Promise<void> {
     const { signal } = watch.end;
     const name = subject.slice(subject.indexOf('/') + 1);
-    const options = { onStale: this.#staleness.listener(signal), signal };
+    const options = { onStale: this.#staleness.listener(signal), signal, isOnLink: true };
     while (!signal.aborted) {
       try {
         await (subject.startsWith('groups/')

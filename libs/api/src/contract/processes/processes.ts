@@ -57,7 +57,7 @@ export interface ProcessHeartbeatReport {
   readonly subscribers: readonly RoleRenewal[];
 }
 
-/** The operations on a process as a whole. `remoteApi` calls them automatically. */
+/** The joint heartbeat of a process that does not use the link. */
 export interface ProcessOperations {
   readonly heartbeat: Operation<ProcessHeartbeatDto, ProcessHeartbeatReport>;
 }

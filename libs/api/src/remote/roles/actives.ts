@@ -1,7 +1,8 @@
 import type { CallOptions } from '@corral/client';
 import { linkSignals, withinTimeout } from '@corral/client/internal';
 import { type Active, ActiveConnection, type ConnectionOptions, type GroupStatus } from '@corral/failover';
-import { isProblem, unlessMissing } from '../../contract/problem.js';
+import type { GroupView } from '../../contract/failover/responses.js';
+import { unlessMissing } from '../../contract/problem.js';
 import { remoteFailover } from '../failover.js';
 import { follow, type RoleContext, untilAnswered } from './retries.js';
 
@@ -25,13 +26,14 @@ export class RemoteActives {
   }
 
   async *watch(group: string, call: Pick<CallOptions, 'signal'> = {}): AsyncIterable<GroupStatus> {
-    const { closed, connection } = this.context;
-    const { release, signal } = linkSignals(closed, call.signal);
-    const open = (): AsyncIterable<GroupStatus> => remoteFailover(connection).watch({ group }, { signal });
-    // The first candidate may create a missing group at any time.
-    const onError = (error: unknown): boolean => isProblem(error, 'not-found');
+    const { release, signal } = linkSignals(this.context.closed, call.signal);
     try {
-      for await (const status of follow(this.context, { subject: { group }, signal, open, onError })) {
+      for await (const { data, stale } of follow<GroupView>(this.context, {
+        kind: 'failover',
+        request: { group },
+        signal,
+      })) {
+        const { revision: _revision, ...status } = { ...data, stale };
         this.#watched.set(group, status);
         yield status;
       }

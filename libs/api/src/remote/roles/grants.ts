@@ -7,6 +7,7 @@ import type { JobState } from '../../contract/coordination/responses.js';
 import { acquireHold, type Contender } from '../acquire-hold.js';
 import type { LeasedHold } from '../leased-hold.js';
 import { routesOf } from '../routes.js';
+import { ElectionLine } from './election-line.js';
 import { endLease, type RoleContext, untilAnswered } from './retries.js';
 
 /**
@@ -16,6 +17,8 @@ import { endLease, type RoleContext, untilAnswered } from './retries.js';
 export const TTL_MS = 10_000;
 /** A request waits in line for at most this time and is then repeated, because only a missing answer shows that its platform hangs. */
 export const WAIT_MS = 10_000;
+/** Candidates that joined the line together leave it after this time, and then only one of them returns. */
+const SUCCESSOR_WAIT_MS = 60_000;
 
 /** Runs the action whenever this process leads, as `Election.run` does. */
 export function lead(
@@ -29,10 +32,18 @@ export function lead(
     name,
     id,
     ttlMs: TTL_MS,
-    waitMs: WAIT_MS,
+    waitMs: SUCCESSOR_WAIT_MS,
     routes: routesOf(context.connection, HOLDINGS.election),
   };
-  return leadEachTerm(async () => (await acquire(context, contender, signal)).grant, action, signal);
+  const campaign = async (): Promise<Grant> => {
+    const line = new ElectionLine(context.connection, name, signal);
+    try {
+      return (await acquire(context, { ...contender, awaitTurn: () => line.awaitTurn() }, signal)).grant;
+    } finally {
+      line.close();
+    }
+  };
+  return leadEachTerm(campaign, action, signal);
 }
 
 /** Waits for the lock of a job, and holds it until the action has ended. @throws GrantLostError if it was lost meanwhile */

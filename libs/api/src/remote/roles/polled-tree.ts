@@ -1,20 +1,12 @@
-import { linkSignals, pauseUnlessAborted, unlessAborted } from '@corral/client/internal';
+import { linkSignals, unlessAborted } from '@corral/client/internal';
 import type { GroupTree, GroupZnode, TreeListener } from '@corral/failover/internal';
 import { Listeners } from '@corral/primitives';
-import { FAILOVER_CANDIDATES } from '../../contract/failover/candidates.js';
 import type { GroupZnodes } from '../../contract/failover/responses.js';
-import { routesOf } from '../routes.js';
+import type { Follower } from '../link/link-parts.js';
+import { Link } from '../link/link.js';
 import type { RoleContext } from './retries.js';
 
-/** A poll waits this long for a change. It is short, because a standby at a platform that hangs would miss its turn meanwhile. */
-const WAIT_MS = 4000;
-const ANSWER_MS = 5000;
-const RETRY_MS = 250;
-
-/**
- * The znodes of a failover group, read by long polls. Each answer includes every write from before its request, and only one request is
- * under way at a time. The tree therefore never goes back in time, whichever platform answers.
- */
+/** The znodes of a failover group, as the link brings them. The tree never goes back in time, whichever platform answers. */
 export class PolledTree implements GroupTree {
   isStale = true;
   failure: Error | undefined;
@@ -24,10 +16,9 @@ export class PolledTree implements GroupTree {
   readonly #ended = new AbortController();
   #znodes: ReadonlyMap<string, GroupZnode> = new Map();
   #revision: string | undefined;
-  /** These callers of `refresh` wait for a request that has yet to begin. */
+  /** These callers of `refresh` wait for the first state of the present watch. */
   #refreshes: (() => void)[] = [];
-  /** This cuts short a poll that waits for a change. */
-  #waiting: AbortController | undefined;
+  #watch: AbortController | undefined;
 
   constructor(
     context: RoleContext,
@@ -36,7 +27,7 @@ export class PolledTree implements GroupTree {
   ) {
     this.#context = context;
     this.#group = group;
-    void this.#follow();
+    this.#follow();
   }
 
   get isFilled(): boolean {
@@ -63,7 +54,7 @@ export class PolledTree implements GroupTree {
 
   refresh(signal?: AbortSignal): Promise<void> {
     const refreshed = new Promise<void>((resolve) => this.#refreshes.push(resolve));
-    this.#waiting?.abort();
+    this.#follow();
     const linked = linkSignals(this.ended, signal);
     return unlessAborted(refreshed, linked.signal).finally(linked.release);
   }
@@ -81,38 +72,29 @@ export class PolledTree implements GroupTree {
     this.#ended.abort();
   }
 
-  async #follow(): Promise<void> {
-    const { clock, reachability } = this.#context.connection;
-    while (!this.ended.aborted) {
-      const refreshes = this.#refreshes.splice(0);
-      const waiting = (this.#waiting = refreshes.length > 0 || this.isStale ? undefined : new AbortController());
-      const { release, signal } = linkSignals(this.ended, waiting?.signal);
-      try {
-        await this.#read(waiting === undefined ? undefined : this.#revision, signal);
+  /** Begins a new watch, whose first state includes every earlier write. The previous one ends afterwards, which keeps the link open. */
+  #follow(): void {
+    const { connection } = this.#context;
+    const previous = this.#watch;
+    const { signal } = linkSignals(this.ended, (this.#watch = new AbortController()).signal);
+    const follower: Follower = {
+      kind: 'candidates',
+      request: { group: this.#group },
+      onAnswer: (events, isStale) => {
+        const refreshes = this.#refreshes.splice(0);
+        this.#show(events.at(-1)?.data as GroupZnodes | undefined, isStale);
         for (const resolve of refreshes) resolve();
-      } catch (error) {
-        this.#refreshes.push(...refreshes);
-        if (signal.aborted) continue;
-        if (!reachability.isOutage(error)) return this.fail(error);
-        this.isStale = true;
-        this.#listeners.emit();
-      } finally {
-        release();
-      }
-      if (this.isStale) await pauseUnlessAborted(clock, RETRY_MS, this.ended);
-    }
+      },
+      onError: (error) => (connection.reachability.isOutage(error) ? this.#show(undefined, true) : this.fail(error)),
+    };
+    Link.of(connection).follow(follower, signal);
+    previous?.abort();
   }
 
-  /** With `index`, the platform answers when the group differs from that revision. */
-  async #read(index: string | undefined, signal: AbortSignal): Promise<void> {
-    const { znodes } = routesOf(this.#context.connection, FAILOVER_CANDIDATES);
-    const wait = index === undefined ? undefined : WAIT_MS;
-    let isStale = false;
-    const limit = { signal, timeoutMs: ANSWER_MS + (wait ?? 0), onStale: (value: boolean) => void (isStale = value) };
-    const answer = await znodes({ group: this.#group, index, wait }, limit);
-    if (answer.revision !== this.#revision) this.#replace(answer);
-    // Listeners are also told of a refresh that finds no change, because the candidate may have just learned that a znode is its own.
-    else if (index !== undefined && isStale === this.isStale) return;
+  /** Listeners are also told of a refresh that finds no change, because the candidate may have just learned that a znode is its own. */
+  #show(state: GroupZnodes | undefined, isStale: boolean): void {
+    if (state === undefined && isStale === this.isStale) return;
+    if (state !== undefined && state.revision !== this.#revision) this.#replace(state);
     this.isStale = isStale;
     this.#listeners.emit();
   }

@@ -9,9 +9,11 @@ import { checkRegistryOptionNames, REGISTRY_OPTIONS } from '@corral/registry/int
 import type { DeclarationResult, GroupOptions, ShardWorkerOptions } from '@corral/sharding';
 import { HOLDINGS } from '../../contract/coordination/holdings.js';
 import { JOBS } from '../../contract/coordination/jobs.js';
-import { NAMES } from '../../contract/names/names.js';
+import type { HoldersState } from '../../contract/coordination/responses.js';
+import type { NameUserList } from '../../contract/names/names.js';
 import { OpenHandles } from '../../open-handles.js';
 import type { Connection } from '../connection.js';
+import { Link } from '../link/link.js';
 import type { Reachability } from '../reachability.js';
 import { routesOf } from '../routes.js';
 import { RemoteActives } from './actives.js';
@@ -102,9 +104,7 @@ export class RemoteRoles {
   }
 
   async *countContenders(name: string, { signal }: Call): AsyncIterable<number> {
-    const { watch } = routesOf(this.#context.connection, HOLDINGS.election);
-    const open = () => watch({ kind: 'election', name }, { signal });
-    for await (const { data } of follow(this.#context, { subject: { election: name }, signal, open }))
+    for await (const { data } of follow<HoldersState>(this.#context, { kind: 'election', request: { name }, signal }))
       yield data.holders.length + data.waiting.length;
   }
 
@@ -150,12 +150,7 @@ export class RemoteRoles {
   /** Lists `user` among the users of a name until the signal aborts, and yields all of its users after each change. */
   async *useName({ kind, name }: UsedName, user: NameUser, call: Call): AsyncIterable<readonly NameUser[]> {
     const { signal } = linkSignals(this.#handles.closed, call.signal);
-    const { watchUsers } = routesOf(this.#context.connection, NAMES);
-    const lists = follow(this.#context, {
-      subject: { [kind]: name },
-      signal,
-      open: () => watchUsers({ kind, name, ...user }, { signal }),
-    });
+    const lists = follow<NameUserList>(this.#context, { kind: 'name', request: { kind, name, ...user }, signal });
     for await (const { data } of lists) yield data.users;
   }
 
@@ -165,8 +160,8 @@ export class RemoteRoles {
   }
 
   /**
-   * Keeps `reachability` current, and logs its changes. The probe lists the elections, because every token may do that and it requires the
-   * ensemble.
+   * Logs the changes of `reachability`, and keeps it current while the process has nothing on its link. The probe lists the elections,
+   * because every token may do that and it requires the ensemble.
    */
   async #probe(): Promise<void> {
     const { closed: signal, connection, logger } = this.#context;
@@ -174,7 +169,8 @@ export class RemoteRoles {
     const { list } = routesOf(connection, HOLDINGS.election);
     let [seenCount, quietMs, wasFailing] = [reachability.answerCount, QUIET_MS, false];
     while (!signal.aborted) {
-      if ((reachability.answerCount === seenCount && quietMs >= QUIET_MS) || reachability.state !== 'connected')
+      const isQuiet = reachability.answerCount === seenCount && quietMs >= QUIET_MS;
+      if (!Link.of(connection).isRunning && (isQuiet || reachability.state !== 'connected'))
         await list({ kind: 'election' }, { signal, timeoutMs: PROBE_MS_MAX }).catch(() => undefined);
       if (signal.aborted) return;
       const { answerCount, failure, refusal } = reachability;

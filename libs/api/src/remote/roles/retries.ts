@@ -1,12 +1,11 @@
-import { pauseUnlessAborted } from '@corral/client/internal';
-import { Backoff, describeError, jitteredMs, type LogFields, type Logger } from '@corral/primitives';
-import type { Connection } from '../connection.js';
-import { PAUSE_MS_MAX, RetryPauses } from '../retry-pauses.js';
+import { Backoff, describeError, type LogFields, type Logger } from '@corral/primitives';
+import { isProblem } from '../../contract/problem.js';
+import type { Connection, Watched } from '../connection.js';
+import { type LinkWatch, watchOnLink } from '../link/watch-on-link.js';
 
 const RETRY_LIMITS = { minMs: 100, maxMs: 2000 };
 /** This pause follows an error that only an operator can correct, such as a missing grant. */
 export const REFUSED_RETRY_MS = 5000;
-const REOPEN = { minMs: 500, maxMs: PAUSE_MS_MAX };
 
 /** What all roles of a process share. */
 export interface RoleContext {
@@ -63,44 +62,14 @@ export async function endLease(
   }
 }
 
-export interface FollowedStream<Item> {
-  /** These fields say in the log what is watched. */
-  readonly subject: LogFields;
-  readonly signal: AbortSignal;
-  open(): AsyncIterable<Item>;
-  /**
-   * Called with each error of the stream. It may return `true` for an expected error, which is then not logged, and not followed by the
-   * long pause.
-   */
-  onError?(error: unknown): boolean | undefined;
-}
-
-/**
- * Yields the items of a stream until the signal aborts. It reopens the stream after any error, because even a rejected token can be
- * corrected.
- */
-export async function* follow<Item>(
-  { connection, logger }: RoleContext,
-  following: FollowedStream<Item>,
-): AsyncGenerator<Item> {
-  const { signal, subject } = following;
-  const pauses = new RetryPauses(REOPEN, connection.random);
-  for (let hasWarned = false; !signal.aborted;) {
-    let pauseMs = REOPEN.minMs;
-    try {
-      for await (const item of following.open()) {
-        hasWarned = false;
-        pauses.reset();
-        yield item;
-      }
-    } catch (error) {
-      if (signal.aborted) return;
-      if (following.onError?.(error) !== true && !connection.reachability.isOutage(error)) {
-        if (!hasWarned) logger('warn', 'failed to watch, will retry', { ...subject, cause: describeError(error) });
-        hasWarned = true;
-        pauseMs = jitteredMs(REFUSED_RETRY_MS, connection.random(), 0.5, 1.5);
-      } else pauseMs = pauses.after(error);
-    }
-    await pauseUnlessAborted(connection.clock, pauseMs, signal);
-  }
+/** Follows a watch through any error, and logs a refusal once. Something that is missing is not logged, because it may be created any time. */
+export function follow<Data>({ connection, logger }: RoleContext, watch: LinkWatch): AsyncIterable<Watched<Data>> {
+  let hasWarned = false;
+  const onError = (error: Error): void => {
+    watch.onError?.(error);
+    if (hasWarned || connection.reachability.isOutage(error) || isProblem(error, 'not-found')) return;
+    hasWarned = true;
+    logger('warn', 'failed to watch, will retry', { ...(watch.request as LogFields), cause: describeError(error) });
+  };
+  return watchOnLink(connection, { ...watch, onError, onStale: (isStale) => void (hasWarned &&= isStale) });
 }

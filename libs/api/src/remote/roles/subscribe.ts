@@ -10,7 +10,7 @@ import {
 import { randomUUID } from 'node:crypto';
 import { isProblem, ProblemError } from '../../contract/problem.js';
 import type { Connection } from '../connection.js';
-import { ProcessHeartbeat } from '../process-heartbeat.js';
+import { Link } from '../link/link.js';
 import { PlatformSource } from '../subscription-source.js';
 
 const TIMEOUT_MS_DEFAULT = 30_000;
@@ -38,7 +38,7 @@ export async function subscribeAsLibrary(
   if (timeoutMs !== Infinity) checkMs('timeoutMs', timeoutMs);
   const { clock, handles, platform, random } = connection;
   const settings = subscriptionSettings({ clock, newId: randomUUID, random }, scope, options);
-  const parts = { platform, heartbeat: ProcessHeartbeat.of(connection), settings, onStale: undefined };
+  const parts = { platform, link: Link.of(connection), settings, onStale: undefined };
   const subscription = new RemoteSubscription(settings, (subscriber) => new PlatformSource(subscriber, parts)).start();
   handles.add(subscription.closed, () => subscription.close());
   const late = new AbortController();

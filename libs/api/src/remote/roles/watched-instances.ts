@@ -4,7 +4,7 @@ import { Listeners } from '@corral/primitives';
 import { RegistryClosedError, type ServiceInstance, type ServiceUpdate } from '@corral/registry';
 import type { InstanceCopies, InstanceSource, PoolCaller } from '@corral/registry/internal';
 import type { CallerProgress } from '../../contract/registry/caller-progress.js';
-import { remoteRegistry } from '../registry.js';
+import { type ServiceEvent, updateOf } from '../registry.js';
 import { FirstState } from './first-state.js';
 import { follow, type RoleContext } from './retries.js';
 
@@ -30,9 +30,6 @@ export class WatchedInstances implements InstanceSource {
   /** These instances get no new calls. Only the end of a call to one of them can change the report. */
   #notUp: ReadonlySet<string> = new Set();
   #revision: string | undefined;
-  #hasBeenCurrent = false;
-  /** A platform that has lost the ensemble may know less than the previous one did, so its list counts only once it is current. */
-  #isDoubtful = false;
 
   constructor(
     context: RoleContext,
@@ -63,19 +60,12 @@ export class WatchedInstances implements InstanceSource {
     const { service } = this;
     const { localCopy, progress } = this.#parts;
     const { signal } = linkSignals(context.closed, this.#end.signal);
-    const registry = remoteRegistry(context.connection);
     const cancelCopy = localCopy && context.connection.clock.after(localCopy.afterMs, () => void this.#showCopy());
-    const updates = follow(context, {
-      subject: { service },
-      signal,
-      open: () => registry.watch({ service }, { progress, signal }),
-      onError: (error) => {
-        if (!context.connection.reachability.isOutage(error)) this.#first.refuse(error as Error);
-        if (!this.isStale) this.#show(this.instances, true);
-        return false;
-      },
-    });
-    for await (const update of updates) this.#apply(update);
+    const onError = (error: Error): void => {
+      if (!context.connection.reachability.isOutage(error)) this.#first.refuse(error);
+    };
+    const events = follow<ServiceEvent>(context, { kind: 'service', request: { service }, progress, signal, onError });
+    for await (const event of events) this.#apply(updateOf(event));
     cancelCopy?.();
     this.#first.refuse(new RegistryClosedError(`the pool of ${service}`));
   }
@@ -85,9 +75,6 @@ export class WatchedInstances implements InstanceSource {
     else for (const id of update.removed) this.#byId.delete(id);
     for (const instance of update.kind === 'full' ? update.instances : [...update.added, ...update.updated])
       this.#byId.set(instance.id, instance);
-    this.#hasBeenCurrent ||= !update.stale;
-    this.#isDoubtful = update.stale && this.#hasBeenCurrent && (this.#isDoubtful || update.kind === 'full');
-    if (this.#isDoubtful) return this.#show(this.instances, true);
     const instances = [...this.#byId.values()];
     this.#revision = update.revision;
     this.#notUp = new Set(instances.filter(({ status }) => status !== 'UP').map(({ id }) => id));

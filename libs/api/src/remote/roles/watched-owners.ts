@@ -5,7 +5,6 @@ import { keyIndex, type ShardKeys, type ShardOwner } from '@corral/sharding';
 import { FormerOwners, keysIn } from '@corral/sharding/internal';
 import { isProblem } from '../../contract/problem.js';
 import type { OwnerChanges, OwnerMap } from '../../contract/sharding/responses.js';
-import type { Watched } from '../connection.js';
 import { FirstState } from './first-state.js';
 import { follow, type RoleContext } from './retries.js';
 
@@ -45,21 +44,14 @@ export class WatchedOwners {
   }
 
   async #watch(context: RoleContext, group: string): Promise<void> {
-    const { connection } = context;
     const { signal } = linkSignals(context.closed, this.#end.signal);
-    const open = (): AsyncIterable<Watched<object>> =>
-      connection.watch({ signal }, (watching) =>
-        connection.platform.events('/v1/sharding/{group}/owners/watch', { ...watching, path: { group } }),
-      );
-    const onError = (error: unknown): boolean => {
+    const onError = (error: Error): void => {
       // A group that does not exist yet has no owners, and its first worker may create it at any time.
-      const isMissing = isProblem(error, 'not-found');
-      if (isMissing) this.#first.arrive();
-      else if (!context.connection.reachability.isOutage(error)) this.#first.refuse(error as Error);
-      return isMissing;
+      if (isProblem(error, 'not-found')) this.#first.arrive();
+      else if (!context.connection.reachability.isOutage(error)) this.#first.refuse(error);
     };
-    for await (const { data, isRepeated } of follow(context, { subject: { group }, signal, open, onError }))
-      if (!isRepeated) this.#apply(data as OwnerChanges);
+    const events = follow<OwnerChanges | OwnerMap>(context, { kind: 'shards', request: { group }, signal, onError });
+    for await (const { data, isRepeated } of events) if (!isRepeated) this.#apply(data);
     this.#first.refuse(signal.reason as Error);
     this.#changes.end();
   }

@@ -138,8 +138,13 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
     try {
       if (isStarting && subscribing.confirms === true) await this.#offerAsCanary(call, target, subscribing);
       await this.feeds.during(asSeenBy(call, target), this.ensemble.deadline(), async (shared) => {
-        const fallback = isStarting ? await this.#fallback(target, shared) : undefined;
-        if (fallback === undefined) return serve(shared);
+        const isElsewhere = revision !== undefined && revision !== shared.event!.revision;
+        // The watcher may come from a platform that was further, and must not go back to an earlier release.
+        if (isElsewhere && this.ensemble.isConnected) await this.ensemble.within(shared.reread());
+        const mayFallBack = isStarting || (isElsewhere && runsNothing(registration));
+        const fallback = mayFallBack ? await this.#fallback(target, shared) : undefined;
+        // A subscriber that another platform has given the fallback keeps it until it has answered.
+        if (fallback === undefined || !(isStarting || eventOf(fallback).revision === revision)) return serve(shared);
         const feed = new FallbackFeed(fallback, shared);
         const ended = new AbortController();
         const catchUp = (): void => feed.catchUp();

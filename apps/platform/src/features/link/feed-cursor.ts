@@ -1,0 +1,47 @@
+import { createHash } from 'node:crypto';
+import type { Feed, FeedEvent } from '../../core/feeds/feed.js';
+
+/** These events change no revision, and their feed hands each out once. */
+const QUESTIONS: readonly string[] = ['soak', 'preflight'];
+const SEPARATOR = '~';
+
+/** Returns the revision of the feed in a revision of the link. */
+export const feedRevisionIn = (revision: string | undefined): string | undefined => revision?.split(SEPARATOR, 1)[0];
+
+/**
+ * Reads a feed in a way that can be repeated, because an answer may be lost. A revision of the link is that of the feed, followed by a hash
+ * of the last question of each kind. So every platform can tell which questions a process has.
+ */
+export class FeedCursor {
+  /** The last question of each kind, until a message shows that it has arrived. */
+  readonly #questions: ({ readonly event: FeedEvent; readonly hash: string } | undefined)[] = [];
+
+  constructor(
+    readonly feed: Feed,
+    /** While this is true, the whole state is sent even to a process that has its revision. */
+    public isResendDue: boolean,
+  ) {}
+
+  since(seen: string | undefined): FeedEvent[] {
+    const steps = seen?.split(SEPARATOR) ?? [];
+    const events: FeedEvent[] = [];
+    const add = ({ kind, text }: FeedEvent): void => void events.push({ kind, text, revision: steps.join(SEPARATOR) });
+    let next = this.feed.since(this.isResendDue ? undefined : steps[0]);
+    for (; next.length > 0; next = this.feed.since(steps[0])) {
+      for (const event of next) {
+        const index = QUESTIONS.indexOf(event.kind);
+        steps[0] = event.revision;
+        if (index < 0) add(event);
+        else
+          this.#questions[index] = { event, hash: createHash('sha256').update(event.text).digest('hex').slice(0, 12) };
+      }
+    }
+    this.#questions.forEach((question, index) => {
+      if (question === undefined || question.hash === steps[index + 1])
+        return void (this.#questions[index] = undefined);
+      steps[index + 1] = question.hash;
+      add(question.event);
+    });
+    return events;
+  }
+}

@@ -1,0 +1,142 @@
+import type { FollowDto, LinkError } from '@corral/api/internal';
+import { onAbort } from '@corral/client/internal';
+import type { Feed, FeedEvent } from '../../core/feeds/feed.js';
+import { followStaleness } from '../../core/feeds/follow-staleness.js';
+import type { Call, FollowOptions } from '../../core/operations/call.js';
+import { FeedCursor, feedRevisionIn } from './feed-cursor.js';
+import { FollowReports, type ReportingPart } from './follow-reports.js';
+import { callFor, type LinkContext } from './link-context.js';
+
+/** Two parts with the same description stand for the same watch. */
+export const describeFollow = ({ caller, kind, request }: FollowDto): string => JSON.stringify([kind, caller, request]);
+
+/** One watch of a process, which stays open between its messages. */
+export class LinkFollow implements ReportingPart {
+  readonly description: string;
+  readonly reports: FollowReports;
+  /** This is the error that the next answer has. */
+  error: LinkError | undefined;
+  readonly #link: LinkContext;
+  #wanted: FollowDto;
+  /** A watch that has `ended` is opened again only by the next message, because its subscriber may have left on purpose. */
+  #state: 'closed' | 'ended' | 'open' | 'opening' | 'waiting' = 'waiting';
+  #cursor: FeedCursor | undefined;
+  #endWatch: (() => void) | undefined;
+  /** The next message has this revision, unless an answer was lost or another platform has answered. */
+  #expected: string | undefined;
+  /** Until its feed has been current once, a resumed watch may know less than the process does. */
+  #mayBeBehind = false;
+
+  constructor(link: LinkContext, wanted: FollowDto) {
+    this.#link = link;
+    this.#wanted = wanted;
+    this.description = describeFollow(wanted);
+    this.reports = new FollowReports(link, this, wanted);
+  }
+
+  get isOpen(): boolean {
+    return this.#state === 'open';
+  }
+
+  get isWaiting(): boolean {
+    return this.#state === 'waiting';
+  }
+
+  get isWorking(): boolean {
+    return this.isOpen ? this.reports.isWorking : this.#state !== 'ended';
+  }
+
+  get isStale(): boolean {
+    return !this.#link.ensemble.isConnected || this.#cursor === undefined || this.#cursor.feed.isStale === true;
+  }
+
+  get hasNews(): boolean {
+    return this.#state === 'ended' || this.error !== undefined || this.#events().length > 0;
+  }
+
+  /** A revision that this platform has not sent may be ahead of its view, so the watch is opened again, which catches up. */
+  take(wanted: FollowDto): void {
+    this.#wanted = wanted;
+    const isForeign = this.isOpen && wanted.revision !== this.#expected;
+    if (isForeign || (this.#state === 'ended' && this.error?.isOfReport !== false)) this.#state = 'waiting';
+  }
+
+  /** Returns the events for an answer. */
+  takeEvents(): readonly FeedEvent[] {
+    const events = this.#events();
+    if (events.length === 0) return events;
+    this.#expected = events.at(-1)!.revision;
+    this.#cursor!.isResendDue = false;
+    return events;
+  }
+
+  /** Opens the watch, and never rejects. Without the ensemble, only a process that has nothing yet is served. */
+  async open(isSynced: Promise<boolean>): Promise<void> {
+    const [link, wanted] = [this.#link, this.#wanted];
+    const isWanted = (): boolean => this.#state !== 'closed';
+    this.#state = 'opening';
+    const mayOpen = wanted.revision === undefined || (await isSynced);
+    if (!isWanted()) return;
+    if (!mayOpen) return void (this.#state = 'waiting');
+    const call = callFor(link, isWanted, wanted.caller);
+    await new Promise<void>((opened) => {
+      const follow = async (feed: Feed, options?: FollowOptions): Promise<void> => {
+        opened();
+        link.kinds.record(call);
+        if (isWanted()) await this.#follow(wanted, feed, options);
+      };
+      link.kinds.watch(wanted, call, { revision: feedRevisionIn(wanted.revision), follow }).catch((error: unknown) => {
+        opened();
+        if (!isWanted()) return;
+        this.error = { key: wanted.key, isOfReport: false, problem: link.kinds.refuse(call, error) };
+        this.#cursor = undefined;
+        this.reopen();
+      });
+    });
+    link.changed();
+    await this.reports.store();
+  }
+
+  reopen(): void {
+    this.#endWatch?.();
+    this.#state = 'ended';
+    this.#link.changed();
+  }
+
+  refuseReport(call: Call, error: unknown): void {
+    this.error ??= { key: this.#wanted.key, isOfReport: true, problem: this.#link.kinds.refuse(call, error) };
+  }
+
+  close(): void {
+    this.#state = 'closed';
+    this.#endWatch?.();
+  }
+
+  async #follow({ kind, revision }: FollowDto, feed: Feed, options: FollowOptions | undefined): Promise<void> {
+    const { changed, ensemble } = this.#link;
+    // The previous watch ends only now, so that the process is listed throughout.
+    this.#endWatch?.();
+    const over = new Promise<void>((resolve) => (this.#endWatch = resolve));
+    // A rebuilt cluster repeats the numbers of releases, and only a subscriber's record shows that the history is the same.
+    const cursor = new FeedCursor(feed, options === undefined ? kind === 'config' : options.from === undefined);
+    if (cursor.isResendDue) this.reports.repeat();
+    this.#cursor = cursor;
+    this.#expected = revision;
+    this.#mayBeBehind = revision !== undefined;
+    this.#state = this.#wanted.revision === revision ? 'open' : 'waiting';
+    const ended = (): void => void (this.isOpen && this.#cursor === cursor && this.reopen());
+    const stops = [
+      feed.onChange({ changed, ended }),
+      followStaleness(ensemble, feed, changed),
+      onAbort(options?.until, ended),
+    ];
+    await over;
+    for (const stop of stops) stop();
+  }
+
+  #events(): readonly FeedEvent[] {
+    if (!this.isOpen) return [];
+    this.#mayBeBehind &&= this.isStale;
+    return this.#mayBeBehind ? [] : this.#cursor!.since(this.#wanted.revision);
+  }
+}

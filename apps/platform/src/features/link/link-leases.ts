@@ -1,0 +1,40 @@
+import { isTransient } from '@corral/api';
+import type { HeartbeatDto, LinkLeaseError } from '@corral/api/internal';
+import { problemOf } from '../../core/errors/problem-of.js';
+import type { Call } from '../../core/operations/call.js';
+import type { InstanceLeases } from '../registry/instance-leases.js';
+import type { LinkContext } from './link-context.js';
+
+/** The renewals of one message. They begin when it arrives, before any queue, and nearly all end at once. */
+export class LinkLeases {
+  /** The views of the renewed leases, as JSON. */
+  readonly renewed: string[] = [];
+  readonly gone: LinkLeaseError[] = [];
+  #openCount = 0;
+
+  constructor(link: LinkContext, leases: InstanceLeases, call: Call, instances: readonly HeartbeatDto[]) {
+    const succeed = (view: unknown): void => void this.renewed.push(JSON.stringify(view));
+    const finish = (): void => {
+      if ((this.#openCount -= 1) === 0) link.changed();
+    };
+    for (const instance of instances) {
+      const fail = (error: unknown): void => {
+        const { id, service } = instance;
+        if (!isTransient(problemOf(error))) this.gone.push({ service, id, problem: link.kinds.refuse(call, error) });
+      };
+      try {
+        const view = leases.start(call, 'heartbeat', instance);
+        if (view instanceof Promise) {
+          this.#openCount += 1;
+          void view.then(succeed, fail).then(finish);
+        } else succeed(view);
+      } catch (error) {
+        fail(error);
+      }
+    }
+  }
+
+  get isWorking(): boolean {
+    return this.#openCount > 0;
+  }
+}

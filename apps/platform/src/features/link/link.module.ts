@@ -1,0 +1,19 @@
+import { LINK } from '@corral/api/internal';
+import { Module } from '@nestjs/common';
+import { apiControllers } from '../../transport/api-controller.js';
+import { ConfigModule } from '../config/config.module.js';
+import { CoordinationModule } from '../coordination/coordination.module.js';
+import { FailoverModule } from '../failover/failover.module.js';
+import { NamesModule } from '../names/names.module.js';
+import { RegistryModule } from '../registry/registry.module.js';
+import { ShardingModule } from '../sharding/sharding.module.js';
+import { FollowKinds } from './follow-kinds.js';
+import { LinkService } from './link.service.js';
+import { ResumeQueue } from './resume-queue.js';
+
+@Module({
+  imports: [ConfigModule, CoordinationModule, FailoverModule, NamesModule, RegistryModule, ShardingModule],
+  controllers: apiControllers(LINK, LinkService),
+  providers: [FollowKinds, LinkService, ResumeQueue],
+})
+export class LinkModule {}

@@ -1,0 +1,56 @@
+/**
+ * The platform's side of the link. When each role of a process resumes on a connection of its own, a restart of the servers causes more
+ * retries than they can answer. So a process sends one long poll with its whole state, and cannot ask again before it has its answer.
+ *
+ * The invariant is that what a platform remembers of a process is only a cache: any platform can answer any message, and an answer may be
+ * lost. A platform therefore acts only for a message that it holds, and never sends a view that is older than the message's revisions.
+ *
+ * `ProcessLink` decides when to answer. `LinkLeases`, `LinkFollow` and `FollowReports` pass the parts of a message to the operations of
+ * the single routes, which `FollowKinds` names. `ResumeQueue` bounds how many processes open their watches at once.
+ */
+import { invalidField, LINK, type LinkMessageDto, type LinkOperations } from '@corral/api/internal';
+import { Inject, Injectable } from '@nestjs/common';
+import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { OpenStreams } from '../../core/limits/open-streams.js';
+import { ApiService, type Served } from '../../core/operations/api.service.js';
+import type { Call } from '../../core/operations/call.js';
+import { InstanceLeases } from '../registry/instance-leases.js';
+import { FollowKinds } from './follow-kinds.js';
+import { ProcessLink } from './process-link.js';
+import { ResumeQueue } from './resume-queue.js';
+
+@Injectable()
+export class LinkService extends ApiService<LinkOperations> {
+  @Inject(InstanceLeases) private readonly leases!: InstanceLeases;
+  readonly #links = new Map<string, ProcessLink>();
+
+  protected readonly operations: Served<LinkOperations> = {
+    exchange: (message, { call }) => {
+      const { follows = [] } = message;
+      if (new Set(follows.map(({ key }) => key)).size < follows.length)
+        throw invalidField('follows', 'must have each key once');
+      call.checkConnected();
+      return this.#linkFor(message, call).exchange(message, call);
+    },
+  };
+
+  constructor(
+    ensemble: Ensemble,
+    private readonly kinds: FollowKinds,
+    private readonly queue: ResumeQueue,
+    private readonly streams: OpenStreams,
+  ) {
+    super(LINK, ensemble);
+  }
+
+  /** A message with another token begins anew, because the open watches were authorized for the previous one. */
+  #linkFor({ process }: LinkMessageDto, call: Call): ProcessLink {
+    const known = this.#links.get(process);
+    if (known?.belongsTo(call.caller) === true) return known;
+    known?.close();
+    const { ensemble, kinds, leases, queue, streams } = this;
+    const link = new ProcessLink({ ensemble, kinds, leases, queue, streams }, call, () => this.#links.delete(process));
+    this.#links.set(process, link);
+    return link;
+  }
+}

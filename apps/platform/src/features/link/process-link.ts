@@ -1,0 +1,194 @@
+import { LINK_WAIT_MS, type LinkAnswer, type LinkError, type LinkMessageDto } from '@corral/api/internal';
+import { isDeepStrictEqual } from 'node:util';
+import type { Ensemble } from '../../core/ensemble/ensemble.js';
+import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';
+import type { Call } from '../../core/operations/call.js';
+import type { Caller, Requester } from '../../core/security/access.js';
+import type { InstanceLeases } from '../registry/instance-leases.js';
+import type { FollowKinds } from './follow-kinds.js';
+import type { LinkContext } from './link-context.js';
+import { describeFollow, LinkFollow } from './link-follow.js';
+import { LinkLeases } from './link-leases.js';
+import type { Resumable, ResumeQueue } from './resume-queue.js';
+
+/** The watches stay open for this long after an answer, because a proxy may give the next messages to other platforms. */
+const LINGER_MS = 20_000;
+/** News waits at most this long for the other parts of its message, so that one answer usually has everything. */
+const GATHER_MS = 500;
+/** A link counts as one stream for each so many watches, so that the limits on streams still bound the memory. */
+const FOLLOWS_PER_STREAM = 16;
+
+export interface LinkDependencies {
+  readonly ensemble: Ensemble;
+  readonly kinds: FollowKinds;
+  readonly leases: InstanceLeases;
+  readonly queue: ResumeQueue;
+  readonly streams: OpenStreams;
+}
+
+interface HeldMessage {
+  readonly leases: LinkLeases;
+  readonly isUrgent: boolean;
+  dueAtMs: number;
+  resolve(answer: Buffer | LinkAnswer): void;
+  reject(error: Error): void;
+}
+
+/** What this platform remembers of one process. It holds at most one message, and decides when to answer it. */
+export class ProcessLink implements LinkContext, Resumable {
+  readonly caller: Caller;
+  readonly address: string;
+  readonly ensemble: Ensemble;
+  readonly kinds: FollowKinds;
+  readonly #dependencies: LinkDependencies;
+  readonly #follows = new Map<string, LinkFollow>();
+  readonly #streams: OpenStream[] = [];
+  readonly #stops: (() => void)[];
+  #held: HeldMessage | undefined;
+  #sequence = -Infinity;
+  #timer: unknown;
+  #isCheckScheduled = false;
+  /** The staleness and the leases in the last answer. A difference from them is news. */
+  #answered: string | undefined;
+  #wasCurrent = true;
+
+  constructor(dependencies: LinkDependencies, { address, caller }: Requester, onClose: () => void) {
+    this.caller = caller;
+    this.address = address;
+    this.ensemble = dependencies.ensemble;
+    this.kinds = dependencies.kinds;
+    this.#dependencies = dependencies;
+    this.#stops = [onClose, this.ensemble.onConnection(this.changed)];
+  }
+
+  get isHeld(): boolean {
+    return this.#held !== undefined;
+  }
+
+  belongsTo(caller: Caller): boolean {
+    return caller === this.caller || isDeepStrictEqual(caller, this.caller);
+  }
+
+  exchange(message: LinkMessageDto, call: Call): Promise<Buffer | LinkAnswer> {
+    const { instances = [], isUrgent = false, sequence, waitMs = LINK_WAIT_MS } = message;
+    if (sequence < this.#sequence) return Promise.resolve(this.#noNews());
+    this.#held?.resolve(this.#noNews());
+    const leases = new LinkLeases(this, this.#dependencies.leases, call, instances);
+    return new Promise((resolve, reject) => {
+      const held = (this.#held = { leases, isUrgent, dueAtMs: Infinity, resolve, reject });
+      call.onHangUp?.(() => void (this.#held === held && this.close()));
+      this.#answerWithin(waitMs);
+      try {
+        this.#take(message, call);
+        if (!this.ensemble.isConnected) this.#dependencies.queue.add(this);
+        this.#check();
+      } catch (error) {
+        this.close(error as Error);
+      }
+    });
+  }
+
+  async resume(isSynced: Promise<boolean>): Promise<void> {
+    await Promise.all([...this.#follows.values()].filter((each) => each.isWaiting).map((each) => each.open(isSynced)));
+  }
+
+  /** The check is deferred, so that changes which belong together share an answer. */
+  readonly changed = (): void => {
+    if (this.#isCheckScheduled || !this.isHeld) return;
+    this.#isCheckScheduled = true;
+    this.ensemble.clock.defer(this.#check);
+  };
+
+  readonly close = (reason?: Error): void => {
+    if (reason === undefined) this.#held?.resolve(this.#noNews());
+    else this.#held?.reject(reason);
+    this.#held = undefined;
+    this.ensemble.clock.clearTimeout(this.#timer);
+    this.#dependencies.queue.remove(this);
+    for (const follow of this.#follows.values()) follow.close();
+    for (const stream of this.#streams) stream.leave();
+    for (const stop of this.#stops.splice(0)) stop();
+  };
+
+  /** @throws ProblemError if the platform has no room for the link, or is stopping */
+  #take({ follows = [], sequence }: LinkMessageDto, call: Call): void {
+    const streamCount = Math.max(1, Math.ceil(follows.length / FOLLOWS_PER_STREAM));
+    while (this.#streams.length < streamCount) this.#streams.push(this.#dependencies.streams.enter(this, this.close));
+    for (const stream of this.#streams.splice(streamCount)) stream.leave();
+    const descriptions = new Map(follows.map((wanted) => [wanted.key, describeFollow(wanted)]));
+    for (const [key, follow] of this.#follows) {
+      if (descriptions.get(key) === follow.description) continue;
+      follow.close();
+      this.#follows.delete(key);
+    }
+    for (const wanted of follows) {
+      const follow = this.#follows.get(wanted.key) ?? new LinkFollow(this, wanted);
+      this.#follows.set(wanted.key, follow);
+      follow.take(wanted);
+      follow.reports.take(wanted, call, sequence, sequence > this.#sequence + 1);
+    }
+    this.#sequence = sequence;
+  }
+
+  readonly #check = (): void => {
+    this.#isCheckScheduled = false;
+    if (this.#held === undefined) return;
+    const { isUrgent, leases } = this.#held;
+    const { isConnected } = this.ensemble;
+    const follows = [...this.#follows.values()];
+    if (isConnected && follows.some((each) => each.isWaiting)) this.#dependencies.queue.add(this);
+    const hasNews = isConnected !== this.#wasCurrent || leases.gone.length > 0 || follows.some((each) => each.hasNews);
+    if (leases.isWorking || follows.some((each) => each.isWorking)) {
+      if (hasNews) this.#answerWithin(GATHER_MS);
+    } else if (hasNews || isUrgent || this.#describeState(leases) !== this.#answered) this.#answer();
+  };
+
+  #answerWithin(delayMs: number): void {
+    const { clock } = this.ensemble;
+    if (clock.nowMs() + delayMs >= this.#held!.dueAtMs) return;
+    this.#held!.dueAtMs = clock.nowMs() + delayMs;
+    clock.clearTimeout(this.#timer);
+    this.#timer = clock.setTimeout(this.#answer, delayMs);
+  }
+
+  /** The JSON is put together by hand, because the text of an event is shared by all processes that get it. */
+  readonly #answer = (): void => {
+    const { clock, isConnected } = this.ensemble;
+    const held = this.#held!;
+    const events: string[] = [];
+    const outcomes = {
+      isCurrent: isConnected,
+      gone: held.leases.gone,
+      reported: [] as string[],
+      errors: [] as LinkError[],
+    };
+    for (const [key, follow] of this.#follows) {
+      for (const { kind, revision, text } of follow.takeEvents())
+        events.push(`${JSON.stringify({ key, kind, revision }).slice(0, -1)},"data":${text}}`);
+      if (follow.reports.isStored) outcomes.reported.push(key);
+      if (follow.error !== undefined) outcomes.errors.push(follow.error);
+      follow.error = undefined;
+    }
+    this.#answered = this.#describeState(held.leases);
+    this.#wasCurrent = isConnected;
+    this.#held = undefined;
+    clock.clearTimeout(this.#timer);
+    this.#timer = clock.background.setTimeout(() => this.close(), LINGER_MS);
+    held.resolve(
+      Buffer.from(`${JSON.stringify(outcomes).slice(0, -1)},${this.#answered},"events":[${events.join()}]}`),
+    );
+  };
+
+  #describeState({ renewed }: LinkLeases): string {
+    return `"stale":${JSON.stringify(this.#staleKeys())},"renewed":[${renewed.toSorted().join()}]`;
+  }
+
+  #staleKeys(): string[] {
+    return [...this.#follows.keys()].filter((key) => this.#follows.get(key)!.isStale);
+  }
+
+  #noNews(): LinkAnswer {
+    const isCurrent = this.ensemble.isConnected;
+    return { isCurrent, renewed: [], gone: [], events: [], stale: this.#staleKeys(), reported: [], errors: [] };
+  }
+}

@@ -1,0 +1,71 @@
+import { Injectable } from '@nestjs/common';
+import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { ConnectionBacklog } from '../../core/limits/connection-backlog.js';
+
+const RUNNING_MAX = 64;
+/** A process gives up its turn after this time, so that one whose watch waits, as for the choice of a canary, delays no others. */
+const TURN_MS_MAX = 2000;
+/** While connections wait to be accepted, processes resume only once in this many turns, because any connection may carry a renewal. */
+const ACCEPTS_PER_START = 256;
+
+export interface Resumable {
+  readonly isHeld: boolean;
+  /** Opens the watches. `isSynced` says that this platform's member has everything that the process can have seen. It never rejects. */
+  resume(isSynced: Promise<boolean>): Promise<unknown>;
+}
+
+/** Lets a bounded number of processes open their watches at a time. A process keeps its place between its messages, and is never refused. */
+@Injectable()
+export class ResumeQueue {
+  readonly #waiting = new Set<Resumable>();
+  #runningCount = 0;
+  #isScheduled = false;
+
+  constructor(
+    private readonly ensemble: Ensemble,
+    private readonly backlog: ConnectionBacklog,
+  ) {}
+
+  add(link: Resumable): void {
+    this.#waiting.add(link);
+    this.#schedule();
+  }
+
+  remove(link: Resumable): void {
+    this.#waiting.delete(link);
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled || this.#waiting.size === 0) return;
+    this.#isScheduled = true;
+    this.ensemble.clock.defer(this.#startWaiting);
+  }
+
+  readonly #startWaiting = (): void => {
+    const { turns } = this.backlog;
+    this.#isScheduled = false;
+    if (turns > 1 && turns % ACCEPTS_PER_START !== 0) return this.#schedule();
+    let isSynced: Promise<boolean> | undefined;
+    for (const link of this.#waiting) {
+      if (this.#runningCount >= RUNNING_MAX) return;
+      if (!link.isHeld) continue;
+      this.#waiting.delete(link);
+      this.#runningCount += 1;
+      this.ensemble.within(link.resume((isSynced ??= this.#sync())), TURN_MS_MAX).then(this.#finish, this.#finish);
+    }
+  };
+
+  readonly #finish = (): void => {
+    this.#runningCount -= 1;
+    this.#schedule();
+  };
+
+  async #sync(): Promise<boolean> {
+    const { ensemble } = this;
+    if (!ensemble.isConnected) return false;
+    return ensemble.client.sync('/', { signal: ensemble.deadline() }).then(
+      () => true,
+      () => false,
+    );
+  }
+}

@@ -1,0 +1,51 @@
+import { PlatformUnreachableError } from '@corral/platform-client';
+import { backoffMs, jitteredMs } from '@corral/primitives';
+import { LINK_WAIT_MS } from '../../contract/processes/link.js';
+
+/** A platform may hold an urgent message for this long. A process whose platform has lost the ensemble looks for another as often. */
+const SHORT_WAIT_MS = 2000;
+/** One wait and one timeout take 2.6 of the three intervals of a lease, which leaves time to reach another platform. */
+const INTERVALS_UNTIL_TIMEOUT = 2.6;
+const AFTER_TIMEOUT = { waitMs: 1000, timeoutMs: 2000, growth: 1.25 };
+const PAUSE = { minMs: 250, maxMs: 2000 };
+
+/** The waits, the timeout and the pause of a link, which depend on how its last exchanges ended. */
+export class LinkTiming {
+  #failureCount = 0;
+  /**
+   * After a refusal, the servers may be restarting, and will be slow while the whole fleet returns. After a timeout alone, one platform may
+   * hang behind a load balancer, and only quick attempts find another within a lease's time.
+   */
+  #isPatient = false;
+  #isCurrent = true;
+
+  get isFailing(): boolean {
+    return this.#failureCount > 0;
+  }
+
+  /** `intervalMs` is the shortest time between two renewals that a lease requires, and at most `LINK_WAIT_MS`. */
+  limits(intervalMs: number, isUrgent: boolean): { readonly waitMs: number; readonly timeoutMs: number } {
+    const waitMs = intervalMs < LINK_WAIT_MS ? Math.ceil(intervalMs / 2) : LINK_WAIT_MS;
+    const timeoutMs = Math.ceil(intervalMs * INTERVALS_UNTIL_TIMEOUT) - waitMs;
+    if (this.#isPatient) return { waitMs, timeoutMs: 2 * timeoutMs };
+    if (!this.isFailing)
+      return { waitMs: isUrgent || !this.#isCurrent ? Math.min(waitMs, SHORT_WAIT_MS) : waitMs, timeoutMs };
+    const grownMs = Math.ceil(AFTER_TIMEOUT.timeoutMs * AFTER_TIMEOUT.growth ** (this.#failureCount - 1));
+    return { waitMs: Math.min(waitMs, AFTER_TIMEOUT.waitMs), timeoutMs: Math.min(grownMs, 2 * timeoutMs) };
+  }
+
+  /** `isResuming` says that some watch of the process is not current yet. */
+  noteAnswer(isCurrent: boolean, isResuming: boolean): void {
+    this.#failureCount = 0;
+    this.#isCurrent = isCurrent;
+    this.#isPatient &&= isResuming;
+  }
+
+  /** Returns the pause before the next attempt. */
+  noteFailure({ cause }: Error, intervalMs: number, random: number): number {
+    this.#isPatient ||= !(cause instanceof PlatformUnreachableError && cause.hasTimedOut);
+    const pauseMs = backoffMs(this.#isPatient ? this.#failureCount : 0, PAUSE);
+    this.#failureCount += 1;
+    return jitteredMs(Math.min(pauseMs, intervalMs), random, 0.5, 1.5);
+  }
+}

@@ -1,0 +1,162 @@
+/**
+ * The process's side of the link: one long poll that renews its instances, carries its reports, and brings the news of all that it follows.
+ * Each message has the whole state, so a lost answer or another platform needs no recovery, only the next message.
+ *
+ * The invariant is that one exchange counts at a time. A message that only waits may be replaced, and its answer is then ignored. An urgent
+ * one is never replaced, so that two acknowledgements cannot overtake each other at two platforms.
+ *
+ * `link-parts.ts` has the state of each lease and watch, and `LinkTiming` the timeouts. Nothing here grants or extends a lock.
+ */
+import { onAbort, uuidFrom } from '@corral/client/internal';
+import { LINK, LINK_WAIT_MS, type LinkAnswer, type LinkMessageDto } from '../../contract/processes/link.js';
+import type { Connection } from '../connection.js';
+import { routesOf } from '../routes.js';
+import { type Follower, FollowPart, type LeaseHolder, LeasePart, type LinkPart, type SentPart } from './link-parts.js';
+import { LinkTiming } from './link-timing.js';
+
+/** After a release, the next message waits this long for the acknowledgement, because replacing a message takes a second connection. */
+const APPLY_MS = 50;
+/** After a burst of this many exchanges, they are spaced, so that constant news cannot keep a process or a platform busy. */
+const BURST = { count: 50, gapMs: 50 };
+/** A message that replaces another inherits its deadline, but has at least this much time beyond its wait. */
+const ANSWER_MS_MIN = 1000;
+
+const links = new WeakMap<Connection, Link>();
+
+export class Link {
+  readonly #connection: Connection;
+  readonly #process: string;
+  readonly #parts = new Set<LinkPart>();
+  readonly #timing = new LinkTiming();
+  /** This aborts the requests when the last part has ended. It is absent while there is no part. */
+  #running: AbortController | undefined;
+  #sequence = 0;
+  #keyCount = 0;
+  /** Whether something has changed since the last message. */
+  #hasNews = false;
+  #wake: (() => void) | undefined;
+  /** These callers of `flush` wait for an exchange that has yet to begin. */
+  #flushes: (() => void)[] = [];
+
+  static of(connection: Connection): Link {
+    if (!links.has(connection)) links.set(connection, new Link(connection));
+    return links.get(connection)!;
+  }
+
+  private constructor(connection: Connection) {
+    this.#connection = connection;
+    this.#process = uuidFrom(connection.random);
+  }
+
+  get isRunning(): boolean {
+    return this.#running !== undefined;
+  }
+
+  /** Renews a lease until the signal aborts. */
+  renew(holder: LeaseHolder, signal: AbortSignal): void {
+    const part = new LeasePart(this.#connection, this.#changed, holder);
+    this.#add(part, signal);
+    if (part.intervalMs < LINK_WAIT_MS) this.#changed();
+  }
+
+  /** Follows a watch until the signal aborts. */
+  follow(follower: Follower, signal: AbortSignal): Pick<FollowPart, 'isReporting' | 'report'> {
+    const part = new FollowPart(this.#connection, this.#changed, String(++this.#keyCount), follower);
+    this.#add(part, signal);
+    onAbort(signal, this.#changed);
+    this.#changed();
+    return part;
+  }
+
+  /** Resolves when an exchange with the present state has ended, even if it has failed. */
+  async flush(): Promise<void> {
+    if (!this.isRunning) return;
+    this.#changed();
+    await new Promise<void>((resolve) => this.#flushes.push(resolve));
+  }
+
+  #add(part: LinkPart, signal: AbortSignal): void {
+    if (signal.aborted) return;
+    this.#parts.add(part);
+    onAbort(signal, () => {
+      part.endPause();
+      this.#parts.delete(part);
+      if (this.#parts.size > 0) return;
+      this.#running?.abort();
+      this.#running = undefined;
+      this.#changed();
+      for (const resolve of this.#flushes.splice(0)) resolve();
+    });
+    if (this.#running === undefined) void this.#run((this.#running = new AbortController()).signal);
+  }
+
+  readonly #changed = (): void => {
+    this.#hasNews = true;
+    this.#wake?.();
+  };
+
+  async #run(signal: AbortSignal): Promise<void> {
+    const { clock, random } = this.#connection;
+    const sleep = (ms: number): Promise<void> => clock.sleep(ms, signal).catch(() => undefined);
+    let inheritedDeadlineMs: number | undefined;
+    for (let spentUntilMs = -Infinity; ;) {
+      spentUntilMs = Math.max(spentUntilMs, clock.nowMs() - BURST.count * BURST.gapMs) + BURST.gapMs;
+      // The readers react to the last answer in this turn, so their reports join the next message.
+      await (spentUntilMs > clock.nowMs() ? sleep(BURST.gapMs) : clock.nextTurn());
+      if (signal.aborted) return;
+      const intervalMs = Math.min(LINK_WAIT_MS, ...[...this.#parts].map((part) => part.intervalMs));
+      try {
+        inheritedDeadlineMs = await this.#exchange(intervalMs, inheritedDeadlineMs, signal);
+      } catch (error) {
+        if (signal.aborted) return;
+        inheritedDeadlineMs = undefined;
+        for (const part of [...this.#parts]) part.fail(error as Error);
+        await sleep(this.#timing.noteFailure(error as Error, intervalMs, random()));
+      }
+    }
+  }
+
+  /** Sends one message. If that is to be replaced, it resolves with its deadline, so that reports cannot hide a platform that hangs. */
+  async #exchange(
+    intervalMs: number,
+    inheritedMs: number | undefined,
+    signal: AbortSignal,
+  ): Promise<number | undefined> {
+    const { clock } = this.#connection;
+    const sent = new Map([...this.#parts].map((part) => [part, part.send()]));
+    const parts = [...sent.values()].filter((part) => part !== undefined);
+    const flushes = this.#flushes.splice(0);
+    const isAwaited = inheritedMs !== undefined || flushes.length > 0 || this.#timing.isFailing;
+    const isUrgent = isAwaited || parts.some((part) => part.isUrgent === true);
+    const { timeoutMs: usualMs, waitMs } = this.#timing.limits(intervalMs, isUrgent);
+    const leftMs = Math.max(waitMs + ANSWER_MS_MIN, Math.ceil((inheritedMs ?? Infinity) - clock.nowMs()));
+    const timeoutMs = Math.min(usualMs, leftMs);
+    const deadlineMs = clock.nowMs() + timeoutMs;
+    const message = this.#messageOf(parts, waitMs, isUrgent);
+    const isWanted = (): boolean => message.sequence === this.#sequence;
+    const answer = await new Promise<LinkAnswer | void>((resolve, reject) => {
+      this.#hasNews = false;
+      this.#wake = isUrgent ? undefined : resolve;
+      routesOf(this.#connection, LINK).exchange(message, { signal, timeoutMs, isWanted }).then(resolve, reject);
+    }).finally(() => flushes.forEach((resolve) => resolve()));
+    if (answer === undefined) return deadlineMs;
+    this.#connection.reachability.noteAnswer(!answer.isCurrent);
+    this.#timing.noteAnswer(answer.isCurrent, answer.stale.length > answer.errors.length);
+    for (const [part, each] of sent) if (this.#parts.has(part)) each?.receive(answer);
+    if (answer.events.some(({ kind }) => kind === 'config')) await this.#awaitNews(APPLY_MS);
+    return undefined;
+  }
+
+  #messageOf(parts: readonly SentPart[], waitMs: number, isUrgent: boolean): LinkMessageDto {
+    const instances = parts.flatMap((part) => part.instance ?? []);
+    const follows = parts.flatMap((part) => part.follow ?? []);
+    return { process: this.#process, sequence: ++this.#sequence, waitMs, isUrgent, instances, follows };
+  }
+
+  async #awaitNews(waitMs: number): Promise<void> {
+    if (this.#hasNews) return;
+    let cancel!: () => void;
+    await new Promise<void>((resolve) => (cancel = this.#connection.clock.after(waitMs, (this.#wake = resolve))));
+    cancel();
+  }
+}
