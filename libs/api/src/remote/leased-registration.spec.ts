@@ -2,6 +2,7 @@ import { HostClock } from '@corral/client/internal';
 import type { PlatformClient } from '@corral/platform-client';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { ProblemError } from '../contract/problem.js';
+import type { LinkMessageDto } from '../contract/processes/link.js';
 import { Connection } from './connection.js';
 import { LeasedRegistration } from './leased-registration.js';
 
@@ -13,8 +14,25 @@ type Request = (
 
 const instance = { id: 'p1', address: '127.0.0.7' };
 
+/** Serves the link by the heartbeats of a platform that knows only single routes. */
+const withLink =
+  (request: Request): Request =>
+  async (method, path, input) => {
+    if (path !== '/v1/link') return request(method, path, input);
+    const { instances = [], waitMs } = input.body as LinkMessageDto;
+    const answer = { isCurrent: true, renewed: [] as unknown[], gone: [] as unknown[], events: [], stale: [], errors: [] };
+    await new Promise((resolve) => setTimeout(resolve, waitMs));
+    for (const query of instances) {
+      await request('put', path, { ...input, query }).then(
+        (view) => answer.renewed.push(view),
+        (error: ProblemError) => answer.gone.push({ ...query, problem: error.toDocument(undefined) }),
+      );
+    }
+    return answer;
+  };
+
 async function register(request: Request, fields = instance): Promise<LeasedRegistration> {
-  const connection = new Connection({ request } as unknown as PlatformClient, HostClock.system, () => 0.5, 'ada');
+  const connection = new Connection({ request: withLink(request) } as unknown as PlatformClient, HostClock.system, () => 0.5, 'ada');
   const registration = new LeasedRegistration(connection, 'pricing', fields);
   await registration.start({}, undefined);
   return registration;
@@ -32,7 +50,7 @@ it('keeps the lease alive while an overloaded platform delays a change of status
   });
   const failure = registration.update({ status: 'UP' }).catch((error: Error) => error.message);
   await jest.advanceTimersByTimeAsync(10_000);
-  expect([await failure, heartbeats]).toEqual(['overloaded', 3]);
+  expect([await failure, heartbeats]).toEqual(['overloaded', 6]);
 });
 
 it('waits for a platform to report that the ensemble is unreachable, but leaves time to try another', async () => {
@@ -44,9 +62,9 @@ it('waits for a platform to report that the ensemble is unreachable, but leaves 
     if (method === 'put') timeoutMs = input.timeoutMs;
     return { instance, lease };
   });
-  await jest.advanceTimersByTimeAsync(lease.heartbeatEveryMs);
+  await jest.advanceTimersByTimeAsync(lease.heartbeatEveryMs + 10);
   expect(timeoutMs).toBeGreaterThan(PLATFORM_WAIT_MS + 1000);
-  expect(lease.heartbeatEveryMs + timeoutMs).toBeLessThan(lease.ttlMs - 3000);
+  expect(lease.heartbeatEveryMs + timeoutMs).toBeLessThanOrEqual(lease.ttlMs - 2000);
 });
 
 it('calls a listener once that was added twice', async () => {

@@ -2,5 +2,5 @@ import './every-operation.suite.js';
 import './handles.suite.js';
 import './same-everywhere.suite.js';
 import './pipelines.suite.js';
-import './process-heartbeat.suite.js';
+import './link.suite.js';
 import './streams.suite.js';

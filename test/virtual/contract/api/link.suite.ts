@@ -1,0 +1,186 @@
+/** One long poll carries all that a process holds and follows, whichever platform gets each message. */
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { CallerProgress, remoteApi } from '@corral/api';
+import type { LinkAnswer } from '@corral/api/internal';
+import { PlatformUnreachableError } from '@corral/platform-client';
+import { ApiStage } from './api-stage.js';
+
+const JOINT = '/v1/process-heartbeat';
+const LINK = '/v1/link';
+const CART = 'config/namespaces/shop/applications/cart';
+
+describe('the link of a process', () => {
+  let stage: ApiStage;
+  let token: string;
+  beforeEach(async () => {
+    token = 'team';
+    stage = await new ApiStage().start();
+  });
+  afterEach(() => stage.stop());
+
+  const other = (name = 'team') => stage.http(stage.platforms[1]!.url, name);
+  const present = async () => {
+    const instances = (await other().get('/v1/registry/services/shop-cart/instances')).body.instances as {
+      id: string;
+    }[];
+    const subscribers = (await other().get(`/v1/${CART}/subscribers`)).body.subscribers as { instanceId: string }[];
+    return [...instances.map(({ id }) => id), ...subscribers.map(({ instanceId }) => instanceId)];
+  };
+
+  const release = (n: number, more = {}) =>
+    other().send('POST', `/v1/${CART}/releases`, { changes: [{ name: 'main', format: 'yaml', content: `n: ${n}` }], ...more });
+  const addStock = (id: string) =>
+    other().send('POST', '/v1/registry/services/shop-stock/instances', { id, address: '127.0.9.2', ttlMs: 300_000 });
+  const subscriber = async () => (await other().get(`/v1/${CART}/subscribers`)).body.subscribers[0];
+
+  /** A `proxy` sends each request to another platform, and a `lossy` one also loses every third answer. */
+  async function startProcess(way = 'list', linkRoute = LINK) {
+    await release(1);
+    await addStock('a');
+    const urls = stage.platforms.map(({ url }) => url);
+    const clients = [urls, urls.toReversed()].map((each) => stage.platformClient({ urls: each, token: () => token }));
+    const senders = clients.map((each) => each.request.bind(each) as (...request: unknown[]) => Promise<never>);
+    const seen = { paths: [] as string[], values: [] as unknown[], stock: [] as string[], isStale: false };
+    let count = 0;
+    clients[0]!.request = async (method: string, path: string, input: object) => {
+      seen.paths.push(path);
+      const number = count++;
+      const answer = await senders[way === 'list' ? 0 : number % 2]!(method, path === LINK ? linkRoute : path, input);
+      if (way === 'lossy' && seen.stock.length > 0 && path === LINK && number % 3 === 0) throw new PlatformUnreachableError([]);
+      return answer;
+    };
+    const api = remoteApi(clients[0]!, stage.cluster.caller);
+    const close = () => stage.wait(api.close().finally(() => clients.forEach((each) => each.close())));
+    const registration = await stage.wait(api.registry.register({ service: 'shop-cart', id: 'instance', address: '127.0.9.1' }));
+    if (linkRoute !== LINK) return { seen, registration, close };
+    const subscribing = api.config.subscribe('shop/cart', {
+      instanceId: 'subscriber',
+      validate: ({ values }) => expect(values['n']).not.toBe(13),
+      apply: async ({ values }) => void seen.values.push(values['n']),
+    });
+    await stage.wait((await stage.wait(subscribing)).started());
+    const progress = new CallerProgress('stream', { name: 'cart' });
+    void (async () => {
+      for await (const update of api.registry.watch({ service: 'shop-stock' }, { progress })) {
+        seen.isStale = update.stale;
+        seen.stock = update.kind === 'full' ? update.instances.map(({ id }) => id) : [...seen.stock, ...update.added.map(({ id }) => id)];
+      }
+    })();
+    await stage.sleep(10_000);
+    seen.paths.length = 0;
+    return { seen, registration, close };
+  }
+
+  it.each(['list', 'proxy'])('costs one request in 5 s at rest, and tells the instance of an override: %s', async (way) => {
+    const { close, registration, seen } = await startProcess(way);
+    await stage.sleep(120_000);
+    expect(await present()).toEqual(['instance', 'subscriber']);
+    expect(seen.paths).toEqual(new Array(24).fill(LINK));
+    await other().send('PATCH', '/v1/registry/services/shop-cart/instances/instance', { weight: 3 });
+    await stage.sleep(5100);
+    expect(registration.instance.weight).toBe(3);
+    await close();
+    await stage.sleep(1000);
+    expect(await present()).toEqual([]);
+  });
+
+  it.each(['list', 'proxy', 'lossy'])('brings each change once, and stores each answer to a release: %s', async (way) => {
+    const { close, seen } = await startProcess(way);
+    for (const n of [2, 3, 4, 13]) {
+      await release(n);
+      await addStock(`s${n}`);
+      await stage.sleep(1500);
+    }
+    expect(seen.values).toEqual([1, 2, 3, 4]);
+    expect(seen.stock.toSorted()).toEqual(['a', 's13', 's2', 's3', 's4']);
+    expect(await subscriber()).toMatchObject({ release: 4, failed: { release: 5 } });
+    await close();
+  });
+
+  it.each(['freeze', 'cutOff', 'crash'] as const)('moves on within 9 s after a %s of its platform', async (fault) => {
+    const { close, registration, seen } = await startProcess();
+    const { leaseId } = registration.instance.lease!;
+    await stage.platforms[0]![fault]();
+    await release(2);
+    await addStock('b');
+    await stage.sleep(9000);
+    expect(seen).toMatchObject({ values: [1, 2], stock: ['a', 'b'], isStale: false });
+    await stage.sleep(60_000);
+    expect([await present(), registration.instance.lease!.leaseId]).toEqual([['instance', 'subscriber'], leaseId]);
+    if (fault === 'freeze') stage.platforms[0]!.resume();
+    await close();
+  });
+
+  it('never goes back to the view of a platform that is cut off', async () => {
+    const { close, seen } = await startProcess('proxy');
+    stage.platforms[0]!.cutOff();
+    await release(2);
+    await addStock('b');
+    await stage.sleep(12_000);
+    await stage.platforms[1]!.crash();
+    await stage.sleep(20_000);
+    expect(seen).toMatchObject({ values: [1, 2], stock: ['a', 'b'], isStale: true });
+    await close();
+  });
+
+  it('refuses each part by itself, and serves another token nothing that the first has opened', async () => {
+    await release(1);
+    await addStock('a');
+    const request = { namespace: 'shop', application: 'cart', instance: 'x', incarnation: 'y' };
+    const follows = [
+      { key: 'stock', kind: 'service', request: { service: 'shop-stock' } },
+      { key: 'foreign', kind: 'service', request: { service: 'bank' } },
+      { key: 'typo', kind: 'service', request: { servise: 'shop-stock' } },
+      { key: 'cart', kind: 'subscription', request },
+    ];
+    const outcomes = async (name: string, sequence: number) => {
+      const message = { process: '0123456789abcdef', sequence, follows, instances: [{ service: 'shop-stock', id: 'a' }] };
+      const answer = (await other(name).send('POST', LINK, message)).body as LinkAnswer;
+      const errors = answer.errors.map(({ key, problem }) => `${key} ${problem.status}`);
+      return [...new Set(answer.events.map(({ key }) => key)), ...errors, answer.renewed.length];
+    };
+    expect(await outcomes('team', 1)).toEqual(['stock', 'cart', 'foreign 403', 'typo 400', 1]);
+    expect(await outcomes('viewer', 2)).toEqual(['stock', 'foreign 403', 'typo 400', 'cart 403', 0]);
+  });
+
+  it('brings back each role that was removed', async () => {
+    const { close } = await startProcess();
+    await other().send('DELETE', '/v1/registry/services/shop-cart/instances/instance');
+    await other().send('POST', `/v1/${CART}/subscribers/subscriber/revoke`);
+    expect(await present()).toEqual([]);
+    await stage.sleep(14_000);
+    expect(await present()).toEqual(['instance', 'subscriber']);
+    await close();
+  });
+
+  it('keeps the subscriber present when its token is replaced by another', async () => {
+    const { close } = await startProcess();
+    token = 'colleague';
+    await stage.sleep(120_000);
+    expect(await present()).toEqual(['instance', 'subscriber']);
+    expect((await other().get(`/v1/${CART}/subscribers?ended=true`)).body.ended ?? []).toEqual([]);
+    await close();
+  });
+
+  it('keeps an instance listed by its own heartbeats if the route is refused', async () => {
+    const { close } = await startProcess('list', '/v1/no-such/link');
+    await stage.sleep(120_000);
+    expect(await present()).toEqual(['instance']);
+    await close();
+  });
+
+  it('leaves the joint heartbeat, which renews nothing that the token could not renew by itself', async () => {
+    const { close } = await startProcess();
+    const [{ incarnation }] = (await other().get(`/v1/${CART}/subscribers`)).body.subscribers;
+    const instances = [{ service: 'shop-cart', id: 'instance' }];
+    const subscribers = [{ namespace: 'shop', application: 'cart', instance: 'subscriber', incarnation }];
+    const renewed = async (name: string) => {
+      const { body } = await other(name).send('POST', JOINT, { instances, subscribers });
+      return [body.instances[0].isRenewed, body.subscribers[0].isRenewed] as boolean[];
+    };
+    expect(await renewed('team')).toEqual([true, true]);
+    expect(await renewed('colleague')).toEqual([true, false]);
+    expect(await renewed('viewer')).toEqual([false, false]);
+    await close();
+  });
+});
