@@ -10,7 +10,7 @@ import { valueAt } from '../values/look-up.js';
 import { REMOVE_MARK } from '../values/removals.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
 import { editText } from './edit-text.js';
-import { findPath, isList, listNameIn, valueAtPath } from './key-path.js';
+import { findPath, valueAtPath } from './key-path.js';
 import type { ValueEdit } from './tree-edits.js';
 import { typedValueOf } from './typed-value.js';
 
@@ -30,6 +30,13 @@ export interface EditTask {
   readonly schemas: ReadonlyMap<string, unknown>;
   /** The values that the edited keys have in the defaults of the namespace. */
   readonly inherited: ReadonlyMap<string, ConfigValue>;
+  /** For each edit of a part of a list, the list that is in force. */
+  readonly lists?: readonly (ListInForce | undefined)[];
+}
+
+/** As an edit, this copies the list. It has no `json` if the list cannot be copied with its secrets kept. */
+export interface ListInForce extends ValueEdit {
+  readonly firstItem: ConfigValue | undefined;
 }
 
 export interface EditedDocuments {
@@ -60,7 +67,7 @@ function hasValue({ tree }: Target, name: string): boolean {
 }
 
 /** @throws InvalidInputError | ParseError */
-export function editDocuments({ documents, edits, inherited, schemas }: EditTask): EditedDocuments {
+export function editDocuments({ documents, edits, inherited, lists, schemas }: EditTask): EditedDocuments {
   const targets = documents.map(targetOf);
   const warnings: string[] = [];
   const replaced = edits.map((edit) =>
@@ -71,7 +78,7 @@ export function editDocuments({ documents, edits, inherited, schemas }: EditTask
   // The removals come first, so that a value can take the place of a section.
   for (const edit of edits.filter(({ text }) => text === undefined))
     for (const target of holdersOf(edit, targets)) target.edits.push({ name: edit.name });
-  for (const edit of edits) {
+  for (const [i, edit] of edits.entries()) {
     const { name, path, profile, text } = edit;
     if (text === undefined) continue;
     const target = chooseTarget(edit, targets);
@@ -83,11 +90,9 @@ export function editDocuments({ documents, edits, inherited, schemas }: EditTask
       schemas: [schemas.get(target.name), schemas.get('*')],
       isUntyped: target.format === 'properties',
     });
-    const listName = listNameIn(name);
-    if (listName !== undefined && !has(target, listName)) {
-      const list = valueAt(seen.findLast((each) => has(each, listName))?.tree, listName) ?? inherited.get(listName);
-      if (isList(list)) warnings.push(checkHiddenList(edit, listName, list, edits));
-    }
+    const list = lists?.[i];
+    if (list !== undefined && !has(target, list.name) && !target.edits.some((each) => each.name === list.name))
+      warnings.push(overrideList(target, list, edits));
     target.edits.push({ name, path, json });
     if (warning !== undefined) warnings.push(warning);
     for (const other of targets) {
@@ -99,25 +104,17 @@ export function editDocuments({ documents, edits, inherited, schemas }: EditTask
 }
 
 /**
- * An item of a list that only a weaker document has would begin a new list, which hides the old one whole. That is allowed, with the
- * returned warning, only if the edits give a complete item, or the list has no others. @throws InvalidInputError
+ * Lists replace each other whole, so a document needs a copy of an inherited list before a part of that can change. Edits that give
+ * the whole first item spell out a new list instead. Returns the warning for the writer.
  */
-function checkHiddenList(
-  { name }: KeyEdit,
-  listName: string,
-  list: readonly ConfigValue[],
-  edits: readonly KeyEdit[],
-): string {
-  const [item = '', index] = /^\[(\d+)\]/u.exec(name.slice(listName.length)) ?? [];
-  const [itemName, old] = [listName + item, list[Number(index)]];
-  const isGiven = (key: string): boolean =>
-    edits.some((edit) => edit.name === itemName || edit.name.startsWith(`${itemName}.${key}`));
-  if (index === undefined || (list.length > 1 && isTree(old) && !Object.keys(old).every(isGiven)))
-    throw new InvalidInputError(
-      name,
-      `is in the list ${listName}, which this profile or application only inherits; edit it where it is set, or set the whole list`,
-    );
-  return `${listName} now hides the inherited list with all its items, because lists replace each other whole`;
+function overrideList(target: Target, { firstItem, ...copy }: ListInForce, edits: readonly KeyEdit[]): string {
+  const first = `${copy.name}[0]`;
+  const names = edits.filter(({ profile }) => profile === target.profile).map(({ name }) => name);
+  const isGiven = (key: string): boolean => names.some((name) => name.startsWith(`${first}.${key}`));
+  if (copy.json === undefined || names.includes(first) || (isTree(firstItem) && Object.keys(firstItem).every(isGiven)))
+    return `${copy.name} now hides the inherited list with all its items, because lists replace each other whole`;
+  target.edits.push(copy);
+  return `${copy.name} is now a copy of the inherited list, and no longer follows its changes`;
 }
 
 function candidatesOf({ document, profile }: KeyEdit, targets: readonly Target[]): Target[] {

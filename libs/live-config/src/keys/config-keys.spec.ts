@@ -43,6 +43,38 @@ it('lists each key with its origin and its last change, also after further relea
   ]);
 });
 
+it.each([
+  ['the defaults', 'a', undefined],
+  ['the document without a profile', 'a/web', 'eu'],
+])('changes only the named keys of a list in %s, and keeps its secrets', async (_source, scope, profile) => {
+  await write(scope, 'db.all: [{ v: "1", pw: "{encrypt}s", n: 1 }, { v: "2", n: 2 }]');
+  await edit('a/web', [
+    { name: 'db.all[0].v', text: '3', profile },
+    { name: 'db.all.1.n', text: '4', profile },
+  ]);
+  const { values } = await stage.run(store.effective('a/web', { profiles: ['eu'], decrypt: true }));
+  expect(values).toEqual({
+    'db.all': [
+      { v: '3', pw: 's', n: 1 },
+      { v: '2', n: 4 },
+    ],
+  });
+  expect((await stage.run(store.keys.list('a/web', { profiles: ['eu'] }))).keys).toMatchObject([{ isSecret: true }]);
+});
+
+it.each([
+  ['a whole first item', 'l: [{ n: 1 }, { n: 2 }]', false],
+  ['a list in an encrypted document', 'l: [{ n: 1, pin: 1234 }, { n: 2 }]', true],
+  ['a list with secrets, without keys', 'l: [{ n: 1, pw: "{encrypt}s" }, { n: 2 }]', false],
+])('begins a new list, with a warning, for %s', async (_what, content, encrypted) => {
+  await write('a', content, { encrypted });
+  if (!encrypted) store = stage.store(client);
+  expect(await edit('a/web', [{ name: 'l[0].n', text: '3' }])).toMatchObject({
+    warnings: expect.arrayContaining([expect.stringContaining('hides the inherited list')]),
+  });
+  expect((await stage.run(store.keys.list('a/web'))).keys[0]!.text).toMatch(/^\[\{"n":[^,]+\}\]$/u);
+});
+
 it('promotes secrets, marked keys, inherited keys and removals only by their exact names', async () => {
   await stage.run(store.setPolicy('a', { environmentKeys: ['db'] }));
   await stage.run(store.setPolicy('b', { environmentKeys: ['*.url'] }));

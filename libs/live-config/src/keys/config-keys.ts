@@ -7,8 +7,8 @@ import type { PolicyStore } from '../policy/policy-store.js';
 import type { Subscribers } from '../store/subscribers/subscribers.js';
 import { restartTestOf } from '../subscription/needs-restart.js';
 import { KeyHistory } from './key-history.js';
-import { clearValueOf, effectiveKeysOf, type KeyLayer, markSecrets } from './key-layers.js';
-import { coversKey, flatKeysOf, textOfValue } from './key-names.js';
+import { effectiveKeysOf, type KeyLayer, revealedText } from './key-layers.js';
+import { coversKey } from './key-names.js';
 import { searchKeys } from './key-search.js';
 import { differencesOf } from './promotion.js';
 import { readLayers, type ScopeLayers } from './read-layers.js';
@@ -100,9 +100,7 @@ export class ConfigKeys {
     const { keys, scope } = await this.#view(target, options);
     const found = keys.find(([key]) => key.name === name);
     if (found === undefined) throw new NotFoundError(`key ${name} in ${describeScope(scope)}`);
-    const [key, layer] = found;
-    const clear = flatKeysOf(await clearValueOf(layer.document, layer.scope, this.#in.ring)).get(name)!;
-    return textOfValue(markSecrets(clear, key.value), layer.document.format);
+    return revealedText(...found, this.#in.ring);
   }
 
   /** Finds a text in the names and values of these scopes, ignoring case. The values of secrets are never searched. */

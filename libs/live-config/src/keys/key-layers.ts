@@ -33,11 +33,7 @@ export async function layerOf(
   return isTree(tree) ? { scope, document, tree, keys: flatKeysOf(tree) } : undefined;
 }
 
-export async function clearValueOf(
-  document: StoredDocument,
-  scope: Scope,
-  ring: KeyRing | undefined,
-): Promise<ConfigValue> {
+async function clearValueOf(document: StoredDocument, scope: Scope, ring: KeyRing | undefined): Promise<ConfigValue> {
   const [opened] = await decryptAhead([document], scope, ring);
   return levelDocument(clearDocument(opened!, scope, ring)).value;
 }
@@ -49,13 +45,23 @@ export function maskedValue({ document, keys }: KeyLayer, name: string): ConfigV
 }
 
 /** Puts the mark before each string of `clear` that `masked` hides, so that it is encrypted again wherever it is published. */
-export function markSecrets(clear: ConfigValue, masked: ConfigValue): ConfigValue {
+function markSecrets(clear: ConfigValue, masked: ConfigValue): ConfigValue {
   const hidden: boolean[] = [];
   mapLeaves(masked, (leaf) => hidden.push(leaf === MASK));
   let index = 0;
   return mapLeaves(clear, (leaf) =>
     hidden[index++] === true && typeof leaf === 'string' ? ENCRYPT_MARK + leaf : leaf,
   );
+}
+
+/** Returns the text with which an edit sets the same value elsewhere, and keeps its secrets secret. @throws KeyMissingError */
+export async function revealedText(
+  key: EffectiveKey,
+  { document, scope }: KeyLayer,
+  ring: KeyRing | undefined,
+): Promise<string> {
+  const clear = flatKeysOf(await clearValueOf(document, scope, ring)).get(key.name)!;
+  return textOfValue(markSecrets(clear, key.value), document.format);
 }
 
 /** `layers` are in the order of merging. Returns each effective key with the layer that sets it, sorted by name. */

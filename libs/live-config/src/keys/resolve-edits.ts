@@ -10,12 +10,13 @@ import {
   editDocuments,
   type EditedDocuments,
   type EditTask,
+  type ListInForce,
 } from '../editing/edit-documents.js';
-import { listNameIn, quotedPathIn } from '../editing/key-path.js';
+import { isList, listNameIn, quotedPathIn } from '../editing/key-path.js';
 import { isAmbiguous } from '../editing/typed-value.js';
 import { valueCache } from '../ensemble/content-cache.js';
 import { hasCode } from '../ensemble/client-port.js';
-import { InvalidInputError, TooLargeError } from '../errors.js';
+import { InvalidInputError, KeyMissingError, TooLargeError } from '../errors.js';
 import type { ReleaseRecord } from '../layout/record.js';
 import { limits } from '../limits.js';
 import { checkName, checkText, documentId } from '../names.js';
@@ -23,9 +24,10 @@ import { checkOptionNames } from '../option-names.js';
 import type { SecretsContext } from '../store/publishing/secret-holders.js';
 import { valueAt } from '../values/look-up.js';
 import type { ConfigValue } from '../values/tree.js';
+import { effectiveKeysOf, type KeyLayer, revealedText } from './key-layers.js';
 import { jsonIn } from './key-names.js';
 import { readLayers } from './read-layers.js';
-import type { KeyEdit } from './types.js';
+import type { EffectiveKey, KeyEdit } from './types.js';
 
 /** An edit parses its document about this often. */
 const PARSES_PER_EDIT = 3;
@@ -45,7 +47,7 @@ export async function resolveEdits(
 ): Promise<ResolvedEdits> {
   const documents = await readEditable(base, { changes, edits }, context, budget);
   const { edited, ...notes } = await editInBackground(
-    { documents, edits, ...(await readTypeHints(base, edits, context)) },
+    { documents, edits, lists: await readLists(edits, context), ...(await readTypeHints(base, edits, context)) },
     budget,
   );
   const ids = new Set(edited.map(documentId));
@@ -139,29 +141,69 @@ async function readEditable(
   return documents;
 }
 
-/** Reads what decides the type of a text that could be JSON, and the inherited lists whose items are edited. */
+/** Reads what decides the type of a text that could be JSON. */
 async function readTypeHints(
   base: ReleaseRecord,
   edits: readonly KeyEdit[],
-  { keys: ring, reader, scope, signal }: SecretsContext,
+  context: SecretsContext,
 ): Promise<Pick<EditTask, 'inherited' | 'schemas'>> {
-  const ambiguous = edits.filter(({ name, text = '' }) => isAmbiguous(text) || listNameIn(name) !== undefined);
+  const { reader, scope, signal } = context;
+  const ambiguous = edits.filter(({ text = '' }) => isAmbiguous(text));
   const hints = { schemas: new Map<string, unknown>(), inherited: new Map<string, ConfigValue>() };
   if (ambiguous.length === 0) return hints;
   for (const [name, ref] of Object.entries(base.schemas))
     hints.schemas.set(name, JSON.parse(await reader.content(scope, ref, {}, signal)));
-  if (scope.application === undefined) return hints;
-  const profiles = [...new Set(ambiguous.flatMap(({ profile }) => profile ?? []))];
+  for (const { tree } of await readDefaults([...new Set(ambiguous.flatMap(({ profile }) => profile ?? []))], context))
+    for (const { name } of ambiguous) {
+      const value = valueAt(tree, name);
+      if (value !== undefined) hints.inherited.set(name, value);
+    }
+  return hints;
+}
+
+async function readLists(edits: readonly KeyEdit[], context: SecretsContext): Promise<(ListInForce | undefined)[]> {
+  const { keys: ring, reader, scope, signal } = context;
+  const lists = new Map<string, ListInForce>();
+  const ids = edits.map(({ name, profile = '' }) => `${profile} ${listNameIn(name) ?? ''}`);
+  const wanted = new Set(ids);
+  for (const profile of new Set(edits.filter(({ name }) => listNameIn(name)).map((edit) => edit.profile))) {
+    const profiles = profile === undefined ? [] : [profile];
+    const { layers } = await readLayers({ reader, ring }, scope, profiles, signal);
+    for (const [key, layer] of effectiveKeysOf([...(await readDefaults(profiles, context)), ...layers], scope)) {
+      const id = `${profile ?? ''} ${key.name}`;
+      if (!wanted.has(id) || !isList(key.value)) continue;
+      lists.set(id, {
+        name: key.name,
+        path: key.path,
+        firstItem: key.value[0],
+        json: await copyList(key, layer, context),
+      });
+    }
+  }
+  return ids.map((id) => lists.get(id));
+}
+
+/** Only strings can be encrypted singly, so a copy from a document that is encrypted as a whole would expose its other values. */
+async function copyList(key: EffectiveKey, layer: KeyLayer, { keys }: SecretsContext): Promise<string | undefined> {
+  if (layer.document.encrypted) return undefined;
   try {
-    for (const { tree } of (await readLayers({ reader, ring }, { namespace: scope.namespace }, profiles, signal))
-      .layers)
-      for (const name of ambiguous.flatMap((edit) => [edit.name, listNameIn(edit.name) ?? edit.name])) {
-        const value = valueAt(tree, name);
-        if (value !== undefined) hints.inherited.set(name, value);
-      }
+    return key.isSecret === true ? await revealedText(key, layer, keys) : key.text;
+  } catch (error) {
+    if (error instanceof KeyMissingError) return undefined;
+    throw error;
+  }
+}
+
+async function readDefaults(
+  profiles: readonly string[],
+  { keys: ring, reader, scope, signal }: SecretsContext,
+): Promise<readonly KeyLayer[]> {
+  if (scope.application === undefined) return [];
+  try {
+    return (await readLayers({ reader, ring }, { namespace: scope.namespace }, profiles, signal)).layers;
   } catch (error) {
     // ACLs may confine a publisher to its application.
-    if (!hasCode(error, ErrorCode.noAuth)) throw error;
+    if (hasCode(error, ErrorCode.noAuth)) return [];
+    throw error;
   }
-  return hints;
 }

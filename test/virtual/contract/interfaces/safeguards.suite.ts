@@ -192,13 +192,17 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       expect((await scene.send('GET', 'applications/worker/effective')).values).toEqual({ old: ['b'], new: '["c"]' });
     });
 
-    it('refuse a part of an item of an inherited list, and warn of a whole one', async () => {
+    it('change only the named part of an inherited list, and warn when a whole item begins a new one', async () => {
       await scene.config(`set ${scene.namespace} routes=[{"id":"a","uri":"x"},{"id":"b","uri":"y"}]`);
-      for (const name of ['routes[0].uri', 'routes.1.uri'])
-        expect(await scene.config(`set ${scene.web} ${name}=z`)).toMatchObject({
-          code: 1,
-          stderr: expect.stringContaining('only inherits'),
-        });
+      const part = await scene.config(`set ${scene.namespace}/worker routes[0].uri=z`);
+      expect(part).toMatchObject({ code: 0, stderr: expect.stringContaining('copy of the inherited list') });
+      await stage.sleep(1000);
+      expect((await scene.send('GET', 'applications/worker/effective')).values).toMatchObject({
+        routes: [
+          { id: 'a', uri: 'z' },
+          { id: 'b', uri: 'y' },
+        ],
+      });
       const whole = await scene.config(`set ${scene.web} routes[0].id=c routes[0].uri=z`);
       expect(whole).toMatchObject({ code: 0, stderr: expect.stringContaining('hides the inherited list') });
     });
