@@ -11,7 +11,7 @@ export const SETTLE_MS = 10_000;
 export interface ProcessCondition {
   /** Why roles should rather go to other processes. It is `undefined` while this process is ready. */
   readonly notReadyReason: string | undefined;
-  /** Whether the process fails its health check. A process that is only drained is not ready, but its handlers still work. */
+  /** Whether the process fails its health check. A process that has yet to register may be neither ready nor failing. */
   readonly isFailing: boolean;
   /** Calls the listener when either fact may have changed. The returned function removes it. */
   onChange(listener: () => void): () => void;

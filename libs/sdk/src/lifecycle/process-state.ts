@@ -24,7 +24,10 @@ const LISTEN_MS_MAX = 30_000;
 let lastUncaughtAtMs = -Infinity;
 const noteUncaught = (): void => void (lastUncaughtAtMs = performance.now());
 
-type Registered = Pick<Registrar, 'failsCheck' | 'hasChecks' | 'notServingReason' | 'onChange' | 'state'>;
+type Registered = Pick<
+  Registrar,
+  'failsCheck' | 'hasChecks' | 'notServingReason' | 'onChange' | 'registration' | 'state'
+>;
 
 /** Knows whether this process is starting, ready or stopping. */
 export class ProcessState implements ProcessCondition {
@@ -55,14 +58,14 @@ export class ProcessState implements ProcessCondition {
     return this.#hasServer;
   }
 
-  /** A process is ready while Corral sends it calls. One that has no check to pass is ready from its start. */
+  /** A process is ready while it passes its check, or from its start if it has none. Its status and weight steer only calls. */
   get notReadyReason(): string | undefined {
     const registrar = this.#registrar;
     if (!this.#hasStarted) return 'the application has not started yet';
     // A shutdown gives the roles up by itself, and its drain must not pass for a failure.
     if (registrar === undefined || this.#isStopping) return undefined;
-    const isUnregistered = registrar.state === 'waiting' || registrar.state === 'registering';
-    if (isUnregistered && !registrar.hasChecks) return undefined;
+    const isInDoubt = registrar.registration === undefined ? registrar.hasChecks : registrar.failsCheck;
+    if (!isInDoubt) return undefined;
     return registrar.state === 'waiting' && !this.#hasServer ? undefined : registrar.notServingReason;
   }
 

@@ -238,7 +238,8 @@ export class Registrar {
     const { signal } = this.#stop;
     const { service } = registration.instance;
     const write = (): void => {
-      if (signal.aborted || this.#hasOwnStatus || registration.instance.ownStatus === 'DRAINING') return;
+      if (signal.aborted || this.#hasOwnStatus || registration.instance.ownStatus === 'DRAINING')
+        return this.#changes.emit();
       registration.update({ status: 'UP' }, { signal }).then(
         () => log('info', 'own health check has passed; this instance is ready', { service }),
         (error: unknown) => {

@@ -163,14 +163,28 @@ describe.each<Role>(['leader', 'active', 'shard'])('the role %s', (role) => {
     expect(service.take()).toEqual(['a ended', 'b began']);
   });
 
-  it('leaves a drained replica, however long its handler takes', async () => {
-    // Simulating ten minutes is slow, and every limit of a role is shorter than 40 s.
-    const stopMs = role === 'active' ? 10 * MINUTE_MS : 40_000;
-    await service.pair({ stopMs });
+  it('stays with a replica that gets no calls, until that fails its check', async () => {
+    const { a } = await service.pair();
+    const registration = a.app.get(corral.ServiceRegistrar).registration!;
+    for (const change of [{ weight: 0 }, { status: 'DOWN' }, { status: 'UP', weight: 1 }] as const)
+      await two.stage.wait(registration.update(change)).then(() => sleep(8000));
     const drained = await two.apis[0].send('PATCH', `/v1/registry/services/${NAME}/instances/a/availability`, {
       status: 'DRAINING',
     });
-    expect(drained.status).toBe(200);
+    await sleep(20_000);
+    expect([drained.status, service.take()]).toEqual([200, []]);
+    await a.setPassing(false);
+    await sleep(8000);
+    expect(service.take()).toEqual(['a ended', 'b began']);
+  });
+
+  it('waits for the handler of a replica that passes its check again, however long it takes', async () => {
+    // Simulating ten minutes is slow, and every limit of a role is shorter than 40 s.
+    const stopMs = role === 'active' ? 10 * MINUTE_MS : 40_000;
+    const { a } = await service.pair({ stopMs });
+    await a.setPassing(false);
+    await sleep(4000);
+    await a.setPassing(true);
     await sleep(stopMs + 8000);
     expect(service.take()).toEqual(['a ended', 'b began']);
     expect(service.msBetween('a ended', 'b began')).toBeLessThan(1000);
