@@ -71,6 +71,8 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   #applied: ReleaseNumbers | undefined;
   /** What `#applied` has replaced, leaving out a release that was rejected after all. */
   #replaced: ReleaseNumbers | undefined;
+  /** The snapshot that the option `apply` is putting in place of `#applied`. */
+  #change: { readonly snapshot: ConfigSnapshot; isCanaryRestart?: true } | undefined;
   #isUnconfirmed = false;
   /** The program has said that it cannot vouch for any release. */
   #isAlwaysUnconfirmed = false;
@@ -172,7 +174,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
         countProblem: this.#countProblem,
         validates: this.#settings.validates !== false,
       },
-      isStarting: !this.#hasStarted && this.#replaced === undefined,
+      isStarting: this.#change?.isCanaryRestart ?? (!this.#hasStarted && this.#replaced === undefined),
       hasJudged: this.#judged !== undefined,
     };
   }
@@ -222,10 +224,19 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     if (isHealthy === this.#isHealthy || this.#abort.signal.aborted) return;
     this.#isHealthy = isHealthy;
     this.source.healthChanged();
+    void this.#reportCanaryRestart();
     if (!isHealthy || this.#hasStarted) return;
     this.#hasStarted = true;
     if (this.#judged !== undefined) this.source.report();
     if (this.#unsaved !== undefined) void this.#save();
+  }
+
+  /** An abort makes no new release, so its wait would count a canary that is out of service and still names the stable one. */
+  async #reportCanaryRestart(): Promise<void> {
+    const change = this.#change;
+    if (change === undefined || this.#isHealthy || !(await this.source.isCandidate(change.snapshot))) return;
+    change.isCanaryRestart = true;
+    if (!this.closed.aborted) this.source.report();
   }
 
   setBlocked(isBlocked: boolean): void {
@@ -434,7 +445,10 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   ): Promise<boolean> {
     const judged = this.#judged!;
     this.#cancelCopyTimer?.();
+    this.#change = this.#applied && { snapshot };
+    void this.#reportCanaryRestart();
     const outcome = await applier.apply(snapshot);
+    this.#change = undefined;
     if (outcome.kind === 'applied') this.#refused = undefined;
     if (outcome.kind === 'applied' || this.#abort.signal.aborted) return outcome.kind === 'applied';
     if (outcome.kind === 'failed') {

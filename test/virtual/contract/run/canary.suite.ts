@@ -73,6 +73,22 @@ export function canarySuite(stage: CliStage): void {
       expect([new Set(served), canary.processes.map(({ env }) => env['STATE'])]).toEqual([new Set(['one']), started]);
     });
 
+    it.each([
+      ['drains', 2000],
+      ['stops', 7000],
+      ['starts', 10_000],
+    ])('ends the wait of a rollback only when a canary that %s serves again', async (_step, afterMs) => {
+      const [replicas, canary] = await startTwo(via);
+      const first = canary.process;
+      first.handlers.SIGTERM = () => void first.clock.setTimeout(() => first.exitWith(0), 4000);
+      await replicas.release({ state: 'two' }, { rollout });
+      await stage.until('it drains', () => canary.stderr.includes('restarting the process'));
+      await stage.pass(afterMs);
+      expect(await stage.exitOf(stage.start(via, `config rollback ${replicas.scope} --wait`))).toBe(0);
+      const instances = await stage.result(new Registry(stage.client).instances(replicas.name));
+      expect([instances.find(({ id }) => id === 'r0')?.status, replicas.states[0]]).toEqual(['UP', 'one']);
+    });
+
     it('soaks from zero after one failed check', async () => {
       const [replicas, canary] = await startSoaking(via);
       await stage.pass(SOAK_MS - 5000);
