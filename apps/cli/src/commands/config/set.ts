@@ -78,7 +78,8 @@ async function withDefaults(store: ConfigApi, scope: string, edits: readonly Key
   const isUntyped =
     hasNewList && (await documentIfAny(store, scope, { name: document, profile }))?.format === 'properties';
   return edits.map((edit) => {
-    if (isNew(edit)) return { ...edit, document, type: isUntyped && mayBeList(edit) ? 'string' : edit.type };
+    if (isNew(edit))
+      return { ...edit, document, text: isUntyped && mayBeList(edit) ? JSON.stringify(edit.text) : edit.text };
     // An edit that names its document needs no keys for the encrypted ones beside it.
     const [holder, ...others] = new Set(holdersOf(edit));
     return { ...edit, document: named ?? (others.length === 0 ? holder : undefined) };
