@@ -11,6 +11,8 @@ const KEEPALIVE_MS = 5000;
 /** The addresses behind a name change over time, so only this many failed ones are remembered. */
 const FAILED_MAX = 64;
 
+const ignoreError = (): void => undefined;
+
 export interface Exchange {
   readonly method: string;
   readonly target: string;
@@ -105,6 +107,8 @@ export class Transport {
         request.once('response', cancel).once('close', cancel);
       }
       request.once('socket', (socket) => {
+        // An abort just as a response ends destroys the socket when Node.js has no listener on it, which would end the process.
+        if (!socket.listeners('error').includes(ignoreError)) socket.on('error', ignoreError);
         const connected = (): void => {
           isConnected = true;
           timers.clearTimeout(connecting);

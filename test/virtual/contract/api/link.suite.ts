@@ -28,7 +28,10 @@ describe('the link of a process', () => {
   };
 
   const release = (n: number, more = {}) =>
-    other().send('POST', `/v1/${CART}/releases`, { changes: [{ name: 'main', format: 'yaml', content: `n: ${n}` }], ...more });
+    other().send('POST', `/v1/${CART}/releases`, {
+      changes: [{ name: 'main', format: 'yaml', content: `n: ${n}` }],
+      ...more,
+    });
   const addStock = (id: string) =>
     other().send('POST', '/v1/registry/services/shop-stock/instances', { id, address: '127.0.9.2', ttlMs: 300_000 });
   const subscriber = async () => (await other().get(`/v1/${CART}/subscribers`)).body.subscribers[0];
@@ -46,12 +49,15 @@ describe('the link of a process', () => {
       seen.paths.push(path);
       const number = count++;
       const answer = await senders[way === 'list' ? 0 : number % 2]!(method, path === LINK ? linkRoute : path, input);
-      if (way === 'lossy' && seen.stock.length > 0 && path === LINK && number % 3 === 0) throw new PlatformUnreachableError([]);
+      if (way === 'lossy' && seen.stock.length > 0 && path === LINK && number % 3 === 0)
+        throw new PlatformUnreachableError([]);
       return answer;
     };
     const api = remoteApi(clients[0]!, stage.cluster.caller);
     const close = () => stage.wait(api.close().finally(() => clients.forEach((each) => each.close())));
-    const registration = await stage.wait(api.registry.register({ service: 'shop-cart', id: 'instance', address: '127.0.9.1' }));
+    const registration = await stage.wait(
+      api.registry.register({ service: 'shop-cart', id: 'instance', address: '127.0.9.1' }),
+    );
     if (linkRoute !== LINK) return { seen, registration, close };
     const subscribing = api.config.subscribe('shop/cart', {
       instanceId: 'subscriber',
@@ -63,7 +69,10 @@ describe('the link of a process', () => {
     void (async () => {
       for await (const update of api.registry.watch({ service: 'shop-stock' }, { progress })) {
         seen.isStale = update.stale;
-        seen.stock = update.kind === 'full' ? update.instances.map(({ id }) => id) : [...seen.stock, ...update.added.map(({ id }) => id)];
+        seen.stock =
+          update.kind === 'full'
+            ? update.instances.map(({ id }) => id)
+            : [...seen.stock, ...update.added.map(({ id }) => id)];
       }
     })();
     await stage.sleep(10_000);
@@ -71,53 +80,59 @@ describe('the link of a process', () => {
     return { seen, registration, close };
   }
 
-  it.each(['list', 'proxy'])('costs one request in 5 s at rest, and tells the instance of an override: %s', async (way) => {
-    const { close, registration, seen } = await startProcess(way);
-    await stage.sleep(120_000);
-    expect(await present()).toEqual(['instance', 'subscriber']);
-    expect(seen.paths).toEqual(new Array(24).fill(LINK));
-    await other().send('PATCH', '/v1/registry/services/shop-cart/instances/instance', { weight: 3 });
-    await stage.sleep(5100);
-    expect(registration.instance.weight).toBe(3);
-    await close();
-    await stage.sleep(1000);
-    expect(await present()).toEqual([]);
-  });
+  it.each(['list', 'proxy'])(
+    'costs one request in 5 s at rest, and tells the instance of an override: %s',
+    async (way) => {
+      const { close, registration, seen } = await startProcess(way);
+      await stage.sleep(120_000);
+      expect(await present()).toEqual(['instance', 'subscriber']);
+      expect(seen.paths).toEqual(new Array(24).fill(LINK));
+      await other().send('PATCH', '/v1/registry/services/shop-cart/instances/instance', { weight: 3 });
+      await stage.sleep(5100);
+      expect(registration.instance.weight).toBe(3);
+      await close();
+      await stage.sleep(1000);
+      expect(await present()).toEqual([]);
+    },
+  );
 
-  it.each(['list', 'proxy', 'lossy'])('brings each change once, and stores each answer to a release: %s', async (way) => {
-    const { close, seen } = await startProcess(way);
-    for (const n of [2, 3, 4, 13]) {
-      await release(n);
-      await addStock(`s${n}`);
-      await stage.sleep(1500);
-    }
-    expect(seen.values).toEqual([1, 2, 3, 4]);
-    expect(seen.stock.toSorted()).toEqual(['a', 's13', 's2', 's3', 's4']);
-    expect(await subscriber()).toMatchObject({ release: 4, failed: { release: 5 } });
-    await close();
-  });
+  it.each(['list', 'proxy', 'lossy'])(
+    'brings each change once, and stores each answer to a release: %s',
+    async (way) => {
+      const { close, seen } = await startProcess(way);
+      for (const n of [2, 3, 4, 13]) {
+        await release(n);
+        await addStock(`s${n}`);
+        await stage.sleep(1500);
+      }
+      expect(seen.values).toEqual([1, 2, 3, 4]);
+      expect(seen.stock.toSorted()).toEqual(['a', 's13', 's2', 's3', 's4']);
+      expect(await subscriber()).toMatchObject({ release: 4, failed: { release: 5 } });
+      await close();
+    },
+  );
 
   it.each(['freeze', 'cutOff', 'crash'] as const)('moves on within 9 s after a %s of its platform', async (fault) => {
     const { close, registration, seen } = await startProcess();
     const { leaseId } = registration.instance.lease!;
-    await stage.platforms[0]![fault]();
+    await stage.platforms[0]!.simulated[fault]();
     await release(2);
     await addStock('b');
     await stage.sleep(9000);
     expect(seen).toMatchObject({ values: [1, 2], stock: ['a', 'b'], isStale: false });
     await stage.sleep(60_000);
     expect([await present(), registration.instance.lease!.leaseId]).toEqual([['instance', 'subscriber'], leaseId]);
-    if (fault === 'freeze') stage.platforms[0]!.resume();
+    if (fault === 'freeze') stage.platforms[0]!.simulated.resume();
     await close();
   });
 
   it('never goes back to the view of a platform that is cut off', async () => {
     const { close, seen } = await startProcess('proxy');
-    stage.platforms[0]!.cutOff();
+    stage.platforms[0]!.simulated.cutOff();
     await release(2);
     await addStock('b');
     await stage.sleep(12_000);
-    await stage.platforms[1]!.crash();
+    await stage.platforms[1]!.simulated.crash();
     await stage.sleep(20_000);
     expect(seen).toMatchObject({ values: [1, 2], stock: ['a', 'b'], isStale: true });
     await close();
@@ -134,7 +149,12 @@ describe('the link of a process', () => {
       { key: 'cart', kind: 'subscription', request },
     ];
     const outcomes = async (name: string, sequence: number) => {
-      const message = { process: '0123456789abcdef', sequence, follows, instances: [{ service: 'shop-stock', id: 'a' }] };
+      const message = {
+        process: '0123456789abcdef',
+        sequence,
+        follows,
+        instances: [{ service: 'shop-stock', id: 'a' }],
+      };
       const answer = (await other(name).send('POST', LINK, message)).body as LinkAnswer;
       const errors = answer.errors.map(({ key, problem }) => `${key} ${problem.status}`);
       return [...new Set(answer.events.map(({ key }) => key)), ...errors, answer.renewed.length];

@@ -49,14 +49,15 @@ const LISTS = [
   'GET /v1/ensemble',
   'GET /v1/ensemble/watch',
   'GET /v1/ensemble/series',
-  // Each of its roles is authorized by itself; see `process-heartbeat.suite.ts`.
+  // Each part of these two is authorized by itself; see `link.suite.ts`.
+  'POST /v1/link',
   'POST /v1/process-heartbeat',
 ];
 /**
  * The writes that a reader may send: acknowledgements of releases, requests to reveal a secret, and reads that are too long for a query.
  */
 const FOR_READERS =
-  /\/subscribers\/\{instance\}(\/acknowledgement|\/heartbeat)?$|\/process-heartbeat$|\/reveal$|\/compare$|\/plan$|\/callers\/\{id\}$/;
+  /\/subscribers\/\{instance\}(\/acknowledgement|\/heartbeat)?$|\/link$|\/process-heartbeat$|\/reveal$|\/compare$|\/plan$|\/callers\/\{id\}$/;
 /**
  * These reads require the writer role, because they serve only a worker, a candidate, or a process that is listed as the user of a name.
  */

@@ -1,9 +1,13 @@
 import { createHash } from 'node:crypto';
 import type { Feed, FeedEvent } from '../../core/feeds/feed.js';
+import { onceForEach } from '../../core/feeds/once-for-each.js';
 
 /** These events change no revision, and their feed hands each out once. */
 const QUESTIONS: readonly string[] = ['soak', 'preflight'];
 const SEPARATOR = '~';
+
+/** A delta makes its text anew for each reader. */
+const contentOf = onceForEach(({ kind, text }: FeedEvent) => ({ kind, text }));
 
 /** Returns the revision of the feed in a revision of the link. */
 export const feedRevisionIn = (revision: string | undefined): string | undefined => revision?.split(SEPARATOR, 1)[0];
@@ -25,7 +29,7 @@ export class FeedCursor {
   since(seen: string | undefined): FeedEvent[] {
     const steps = seen?.split(SEPARATOR) ?? [];
     const events: FeedEvent[] = [];
-    const add = ({ kind, text }: FeedEvent): void => void events.push({ kind, text, revision: steps.join(SEPARATOR) });
+    const add = (event: FeedEvent): void => void events.push({ ...contentOf(event), revision: steps.join(SEPARATOR) });
     let next = this.feed.since(this.isResendDue ? undefined : steps[0]);
     for (; next.length > 0; next = this.feed.since(steps[0])) {
       for (const event of next) {

@@ -87,10 +87,7 @@ export class LinkFollow implements ReportingPart {
       };
       link.kinds.watch(wanted, call, { revision: feedRevisionIn(wanted.revision), follow }).catch((error: unknown) => {
         opened();
-        if (!isWanted()) return;
-        this.error = { key: wanted.key, isOfReport: false, problem: link.kinds.refuse(call, error) };
-        this.#cursor = undefined;
-        this.reopen();
+        if (isWanted()) this.#fail(call, error);
       });
     });
     link.changed();
@@ -137,6 +134,20 @@ export class LinkFollow implements ReportingPart {
   #events(): readonly FeedEvent[] {
     if (!this.isOpen) return [];
     this.#mayBeBehind &&= this.isStale;
-    return this.#mayBeBehind ? [] : this.#cursor!.since(this.#wanted.revision);
+    try {
+      return this.#mayBeBehind ? [] : this.#cursor!.since(this.#wanted.revision);
+    } catch (error) {
+      this.#fail(
+        callFor(this.#link, () => false),
+        error,
+      );
+      return [];
+    }
+  }
+
+  #fail(call: Call, error: unknown): void {
+    this.error = { key: this.#wanted.key, isOfReport: false, problem: this.#link.kinds.refuse(call, error) };
+    this.#cursor = undefined;
+    this.reopen();
   }
 }

@@ -176,6 +176,7 @@ export class Discovery {
       else for (const id of update.removed) known.delete(id);
       const written = update.kind === 'full' ? update.instances : [...update.added, ...update.updated];
       for (const instance of written) known.set(instance.id, instance);
+      if (update.stale && watch.value !== undefined) continue;
       const instances = [...known.values()];
       const unused = instances.filter(({ status }) => status !== 'UP').map(({ id }) => id);
       const isChanged = this.#set(watch, serviceView(instances, region));

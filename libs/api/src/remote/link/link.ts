@@ -8,6 +8,7 @@
  * `link-parts.ts` has the state of each lease and watch, and `LinkTiming` the timeouts. Nothing here grants or extends a lock.
  */
 import { onAbort, uuidFrom } from '@corral/client/internal';
+import { setMaxListeners } from 'node:events';
 import { LINK, LINK_WAIT_MS, type LinkAnswer, type LinkMessageDto } from '../../contract/processes/link.js';
 import type { Connection } from '../connection.js';
 import { routesOf } from '../routes.js';
@@ -98,6 +99,8 @@ export class Link {
   async #run(signal: AbortSignal): Promise<void> {
     const { clock, random } = this.#connection;
     const sleep = (ms: number): Promise<void> => clock.sleep(ms, signal).catch(() => undefined);
+    // Each replaced message listens to the signal until its platform answers.
+    setMaxListeners(0, signal);
     let inheritedDeadlineMs: number | undefined;
     for (let spentUntilMs = -Infinity; ;) {
       spentUntilMs = Math.max(spentUntilMs, clock.nowMs() - BURST.count * BURST.gapMs) + BURST.gapMs;

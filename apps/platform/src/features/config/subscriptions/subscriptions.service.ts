@@ -140,7 +140,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
       await this.feeds.during(asSeenBy(call, target), this.ensemble.deadline(), async (shared) => {
         const isElsewhere = revision !== undefined && revision !== shared.event!.revision;
         // The watcher may come from a platform that was further, and must not go back to an earlier release.
-        if (isElsewhere && this.ensemble.isConnected) await this.ensemble.within(shared.reread());
+        if (isElsewhere && this.ensemble.isConnected && !shared.isDamaged) await this.ensemble.within(shared.reread());
         const mayFallBack = isStarting || (isElsewhere && runsNothing(registration));
         const fallback = mayFallBack ? await this.#fallback(target, shared) : undefined;
         // A subscriber that another platform has given the fallback keeps it until it has answered.
