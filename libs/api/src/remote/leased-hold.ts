@@ -1,41 +1,34 @@
 import type { Fence } from '@corral/client';
 import { linkSignals } from '@corral/client/internal';
-import { clockedSignal } from '@corral/recipes/internal';
 import { once } from 'node:events';
 import type { Hold, Holdable } from '../contract/coordination/coordination.js';
 import { type HoldingOperations, HOLDINGS, type HoldRef } from '../contract/coordination/holdings.js';
 import type { HeldLease } from '../contract/coordination/responses.js';
 import { ProblemError } from '../contract/problem.js';
 import type { Connection } from './connection.js';
-import { firstAnswer } from './first-answer.js';
+import { GrantExpiry, keepRenewing, type Renewal, RETRY_MS } from './grant-renewal.js';
 import { type Routes, routesOf } from './routes.js';
 
 /** The longest time between renewals. It is also the timeout at each platform, so that one that hangs leaves time for the others. */
 const HEARTBEAT_MS_MAX = 3000;
-const RETRY_MS = 250;
 /** About so many renewals are sent before a lease runs out, if none of them is answered. */
 const ATTEMPTS_PER_LEASE = 10;
-/** The signal aborts this part of the lease early, because the clocks of two hosts run at different rates. */
-const MARGIN = 0.05;
 
 type LeaseRoutes = Pick<Routes<HoldingOperations>, 'release' | 'renew'>;
 
 /** A lock, a permit or a leadership that is kept by renewing its lease. */
 export class LeasedHold implements Hold {
   readonly fence: Fence;
+  readonly signal: AbortSignal;
   readonly #connection: Connection;
   readonly #routes: LeaseRoutes;
   readonly #lease: HoldRef;
   readonly #timeoutMs: number;
   readonly #lifetimeMs: number;
-  readonly #ended = new AbortController();
-  readonly signal = clockedSignal(this.#ended, () => this.#endIfLate());
+  readonly #expiry: GrantExpiry;
   readonly #renewals = new EventTarget();
   #heldUntilMs = 0;
-  #endsAtMs = Infinity;
-  #renewAtMs = 0;
   #confirmedMs: number | undefined;
-  #expiry: unknown;
 
   constructor(
     connection: Connection,
@@ -49,6 +42,10 @@ export class LeasedHold implements Hold {
     this.#lease = { kind, name, leaseId };
     this.#timeoutMs = Math.min(HEARTBEAT_MS_MAX, heartbeatEveryMs);
     this.#lifetimeMs = ttlMs;
+    this.#expiry = new GrantExpiry(connection.clock, ttlMs, () =>
+      this.#expiry.end(new ProblemError('fenced', `lost ${fence.path}: no platform renewed its lease in time`)),
+    );
+    this.signal = this.#expiry.signal;
   }
 
   get leaseId(): string {
@@ -64,7 +61,7 @@ export class LeasedHold implements Hold {
       throw error;
     }
     this.#connection.handles.add(this.signal, () => this.release());
-    void this.#keep();
+    this.#keep().catch((error: unknown) => this.#expiry.end(error));
   }
 
   /** Resolves at once if there was a renewal since the last call, and otherwise with the next one. */
@@ -81,50 +78,27 @@ export class LeasedHold implements Hold {
   }
 
   async release(): Promise<void> {
-    this.#end(new ProblemError('fenced', `${this.fence.path} was released`));
+    this.#expiry.end(new ProblemError('fenced', `${this.fence.path} was released`));
     await this.#routes.release(this.#lease, { timeoutMs: this.#timeoutMs });
   }
 
-  async #keep(): Promise<void> {
+  #keep(): Promise<void> {
     const { clock } = this.#connection;
     const gapMs = Math.max(RETRY_MS, (this.#lifetimeMs - this.#timeoutMs) / ATTEMPTS_PER_LEASE);
-    while (!this.signal.aborted) {
-      try {
-        await clock.sleep(Math.max(0, this.#renewAtMs - clock.nowMs()), this.signal);
-        await firstAnswer(this.#connection, { gapMs }, () => this.#renew(this.signal));
-      } catch (error) {
-        if (!this.#connection.reachability.isOutage(error)) this.#end(error);
-        this.#renewAtMs = clock.nowMs() + RETRY_MS;
-      }
-    }
+    const next = (): Renewal<void> => ({ gapMs, send: () => this.#renew(this.signal) });
+    const pauseMs = (): number => Math.max(0, this.#heldUntilMs - this.#lifetimeMs + this.#timeoutMs - clock.nowMs());
+    return keepRenewing(this.#connection, this.signal, next, pauseMs);
   }
 
   /** The lease's time counts from before the request, because the platform may have renewed it at any moment since. */
   async #renew(signal: AbortSignal | undefined): Promise<void> {
-    const { clock } = this.#connection;
-    const askedAtMs = clock.nowMs();
+    const askedAtMs = this.#connection.clock.nowMs();
     const { ttlMs } = await this.#routes.renew(this.#lease, { timeoutMs: this.#timeoutMs, signal });
     this.signal.throwIfAborted();
     // A later attempt may have been answered first.
     if (askedAtMs + ttlMs < this.#heldUntilMs) return;
     this.#heldUntilMs = askedAtMs + ttlMs;
-    this.#renewAtMs = this.#heldUntilMs - this.#lifetimeMs + this.#timeoutMs;
-    this.#endsAtMs = this.#heldUntilMs - MARGIN * this.#lifetimeMs;
-    clock.clearTimeout(this.#expiry);
-    this.#expiry = clock.setTimeout(() => this.#expire(), Math.max(0, this.#endsAtMs - clock.nowMs()));
+    this.#expiry.extend(this.#heldUntilMs);
     this.#renewals.dispatchEvent(new Event('renewed'));
-  }
-
-  #endIfLate(): void {
-    if (this.#connection.clock.nowMs() >= this.#endsAtMs) this.#expire();
-  }
-
-  #expire(): void {
-    this.#end(new ProblemError('fenced', `lost ${this.fence.path}: no platform renewed its lease in time`));
-  }
-
-  #end(reason: unknown): void {
-    this.#connection.clock.clearTimeout(this.#expiry);
-    this.#ended.abort(reason);
   }
 }

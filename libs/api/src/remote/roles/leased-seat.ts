@@ -1,8 +1,8 @@
-import { pauseUnlessAborted } from '@corral/client/internal';
 import type { CandidateSeat, CandidateSettings, GroupZnode } from '@corral/failover/internal';
 import type { HeldLease } from '../../contract/coordination/responses.js';
 import { type CandidateOperations, FAILOVER_CANDIDATES } from '../../contract/failover/candidates.js';
 import { isProblem } from '../../contract/problem.js';
+import { keepRenewing, type Renewal } from '../grant-renewal.js';
 import { type Routes, routesOf } from '../routes.js';
 import { TTL_MS } from './grants.js';
 import type { PolledTree } from './polled-tree.js';
@@ -81,7 +81,7 @@ export class LeasedSeat implements CandidateSeat {
       await this.remove();
       const candidate = { group, id: settings.id, ttlMs: TTL_MS };
       this.#lease = await this.#call((limit) => this.#routes.join({ ...candidate, data: data() }, limit));
-      void this.#keepRenewing(this.#lease);
+      this.#keep(this.#lease);
       return true;
     } catch (error) {
       if (!isProblem(error, 'conflict', 'held', 'not-found')) throw error;
@@ -90,18 +90,16 @@ export class LeasedSeat implements CandidateSeat {
     }
   }
 
-  async #keepRenewing(lease: HeldLease): Promise<void> {
-    const { heartbeatEveryMs, leaseId } = lease;
-    try {
-      for (;;) {
-        await pauseUnlessAborted(this.#context.connection.clock, heartbeatEveryMs, this.#tree.ended);
-        if (this.#lease !== lease) return;
-        await this.#call((limit) => this.#routes.renew({ group: this.#place.group, leaseId }, limit));
-      }
-    } catch (error) {
+  /** `#call` backs off during an outage, because every candidate has a seat, and no work stops while its renewal is late. */
+  #keep(lease: HeldLease): void {
+    const seat = { group: this.#place.group, leaseId: lease.leaseId };
+    const renewal: Renewal<unknown> = { send: () => this.#call((limit) => this.#routes.renew(seat, limit)) };
+    const next = (): Renewal<unknown> | undefined => (this.#lease === lease ? renewal : undefined);
+    const pauseMs = (): number => lease.heartbeatEveryMs;
+    keepRenewing(this.#context.connection, this.#tree.ended, next, pauseMs).catch((error: unknown) => {
       // When the lease has ended, the tree shows that the znode is gone, which leads to the next write.
       if (!isProblem(error, 'not-found')) this.#tree.fail(error);
-    }
+    });
   }
 
   #call<T>(send: (limit: { readonly signal: AbortSignal; readonly timeoutMs: number }) => Promise<T>): Promise<T> {
