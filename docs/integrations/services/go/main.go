@@ -41,12 +41,15 @@ func main() {
 		log.Fatal("PORT must be a number")
 	}
 
-	corral := NewCorral("shop", "greeter", address, port, apply)
-	defer corral.Leave()
-	select {
-	case <-corral.Subscribe():
-	case <-stopping.Done():
-		return
+	corral := &Corral{Namespace: "shop", Service: "greeter", Address: address, Port: port, Apply: apply}
+	linked, leave := context.WithCancel(context.Background())
+	left := make(chan struct{})
+	go func() { corral.Run(linked); close(left) }()
+	defer func() { leave(); <-left }()
+	for ; current.Load() == nil; time.Sleep(50 * time.Millisecond) {
+		if stopping.Err() != nil {
+			return
+		}
 	}
 
 	listener, err := net.Listen("tcp", net.JoinHostPort(address, strconv.Itoa(port)))
@@ -59,7 +62,7 @@ func main() {
 	})
 	server := &http.Server{ReadHeaderTimeout: 10 * time.Second}
 	go server.Serve(listener)
-	corral.Register()
+	corral.IsServing.Store(true)
 
 	<-stopping.Done()
 	corral.Drain()

@@ -1,164 +1,85 @@
-"""The required steps of Corral's protocol. It needs Python 3.11 or later."""
+"""The required steps of Corral's protocol, with the standard library alone."""
 
-import asyncio
-import json
-import logging
-import os
-import random
-import secrets
-import socket
-from collections.abc import Awaitable, Callable
+import contextlib, itertools, json, logging, os, random, secrets, socket, threading, time
+from collections.abc import Callable
+from urllib.request import Request, urlopen
 
-import httpx
-
-DRAIN_S = 5
-SUBSCRIBER_HEARTBEAT_S = 12
-
-log = logging.getLogger("corral")
+URLS = [url.strip(" /") for url in os.environ.get("CORRAL_URL", "http://127.0.0.1:8181").split(",")]
+TOKEN = {"Authorization": f"Bearer {token}"} if (token := os.environ.get("CORRAL_TOKEN")) else {}
 
 
 class Corral:
-    def __init__(self, namespace: str, service: str, address: str, port: int, apply: Callable[[dict], None]):
-        """`apply` puts the values of a release into effect, or rejects them with a ValueError."""
-        token = os.environ.get("CORRAL_TOKEN")
-        self.http = httpx.AsyncClient(headers={"Authorization": f"Bearer {token}"} if token else {}, timeout=5)
-        self.urls = [url.strip().rstrip("/") for url in os.environ.get("CORRAL_URL", "http://127.0.0.1:8181").split(",")]
-        self.url = random.choice(self.urls)
-        self.host = socket.gethostname()
-        self.name = f"{self.host}-{port}"
-        self.process = {"incarnation": secrets.token_hex(8)}
-        self.instance = {"id": self.name, "address": address, "port": port, "host": self.host, **self.process}
+    def __init__(self, namespace: str, service: str, address: str, port: int, apply: Callable[[dict], None]) -> None:
+        """`apply` runs in another thread. It puts the values of a release into effect, or raises a ValueError."""
+        me = {"host": socket.gethostname(), "incarnation": secrets.token_hex(8)}
+        self.service, self.name, self.apply = service, f"{me['host']}-{port}", apply
+        self.instance = {"id": self.name, "address": address, "port": port, **me}
         self.instances = f"/v1/registry/services/{service}/instances"
-        self.application = f"/v1/config/namespaces/{namespace}/applications/{service}"
-        self.subscriber = f"{self.application}/subscribers/{self.name}"
-        self.apply = apply
-        self.running: str | None = None
-        self.last_event_id: str | None = None
-        self.lease: dict[str, str] | None = None
-        self.is_draining = False
-        self.tasks: list[asyncio.Task] = []
+        application = f"/v1/config/namespaces/{namespace}/applications/{service}"
+        self.subscriber = f"{application}/subscribers/{self.name}?incarnation={me['incarnation']}"
+        request = {"namespace": namespace, "application": service, "instance": self.name, "acknowledge": True, **me}
+        self.follow: dict = {"key": "config", "kind": "config", "request": request}
+        self.running = self.lease = ""  # These are the revision in effect, and the id of the lease.
+        self.is_serving = self.has_left = False
+        self.link = threading.Thread(target=self._keep_link, daemon=True)
+        self.link.start()
 
-    async def subscribe(self, is_stopping: Callable[[], bool]) -> bool:
-        """Follows the configuration, and waits until a release is in effect. Returns False if the process stops first."""
-        self.tasks.append(asyncio.create_task(self._repeat(self._watch, 4)))
-        while self.running is None and not is_stopping():
-            await asyncio.sleep(0.05)
-        return not is_stopping()
-
-    def register(self) -> None:
-        self.tasks.append(asyncio.create_task(self._repeat(self._keep_registered, 3)))
-
-    async def drain(self) -> None:
-        self.is_draining = True
+    def drain(self) -> None:
+        self.is_serving = False
         if self.lease:
-            await self._try("PATCH", f"{self.instances}/{self.name}", params=self.lease, json={"status": "DRAINING"})
-        await asyncio.sleep(DRAIN_S)
+            self._try("PATCH", f"{self.instances}/{self.name}?leaseId={self.lease}", {"status": "DRAINING"})
+        time.sleep(5)
 
-    async def leave(self) -> None:
-        for task in self.tasks:
-            task.cancel()
-        await asyncio.gather(*self.tasks, return_exceptions=True)
+    def leave(self) -> None:
+        self.has_left = True
+        self.link.join(3)  # A message that arrived after the DELETE would subscribe again.
         if self.lease:
-            await self._try("DELETE", f"{self.instances}/{self.name}", params=self.lease)
-        await self._try("DELETE", self.subscriber, params=self.process)
-        await self.http.aclose()
+            self._try("DELETE", f"{self.instances}/{self.name}?leaseId={self.lease}")
+        self._try("DELETE", self.subscriber)
 
-    async def _keep_registered(self, url: str) -> None:
-        while self.lease or not self.is_draining:
-            if self.lease:
-                answer = await self.http.put(f"{url}{self.instances}/{self.name}/heartbeat", params=self.lease)
-                if answer.status_code == 404:
-                    self.lease = None
-                    continue
-            else:
-                answer = await self.http.post(url + self.instances, json=self.instance)
-            # After 409 the old lease is kept, so that this process does not take the id back from its successor.
-            lease = checked(answer).json()["lease"]
-            self.lease = {"leaseId": lease["leaseId"]}
-            await asyncio.sleep(lease["heartbeatEveryMs"] / 1000)
+    def _keep_link(self) -> None:
+        process, sequence, at = secrets.token_hex(16), itertools.count(), random.randrange(len(URLS))
+        while not self.has_left:
+            try:
+                self._exchange(URLS[at], {"process": process, "sequence": next(sequence), "follows": [self.follow]})
+            except Exception as error:
+                logging.warning("failed to call %s: %s", URLS[at], error)
+                at = (at + 1) % len(URLS)
+                time.sleep(random.uniform(0.5, 1.5))
 
-    async def _watch(self, url: str) -> None:
-        query = {"acknowledge": True, "heartbeats": True, "instance": self.name, "host": self.host, **self.process}
-        headers = {"Last-Event-ID": self.last_event_id} if self.last_event_id else {}
-        timeout = httpx.Timeout(5, read=60)
-        request = self.http.build_request("GET", f"{url}{self.application}/watch", params=query, headers=headers, timeout=timeout)
-        stream = await asyncio.wait_for(self.http.send(request, stream=True), 20)
-        try:
-            if not stream.is_success:
-                await stream.aread()
-                checked(stream)
-            async with asyncio.TaskGroup() as group:
-                heartbeats = group.create_task(self._stay_present(url))
-                await self._read_events(url, stream)
-                heartbeats.cancel()
-        except ExceptionGroup as errors:
-            raise errors.exceptions[0] from None
-        finally:
-            await stream.aclose()
+    def _exchange(self, url: str, message: dict) -> None:
+        message["instances"] = [{"service": self.service, "id": self.name, "leaseId": self.lease}] if self.lease else []
+        message["waitMs"] = 5000 if self.is_serving and self.lease else 1000  # A start or a stop should not wait long.
+        answer = call("POST", f"{url}/v1/link", message, 8)
+        self.follow["isReported"] = "config" in answer["reported"]
+        for event in answer["events"]:
+            self.follow.update(revision=event["revision"], report=self._apply(event["data"]), isReported=False)
+        if any(gone["problem"]["status"] == 404 for gone in answer["gone"]):
+            self.lease = ""  # After 409 the lease is kept, so that this process does not replace its successor.
+        if self.is_serving and not self.lease:
+            self.lease = call("POST", url + self.instances, self.instance, 8)["lease"]["leaseId"]
+        if answer["errors"] or answer["gone"] or not answer["isCurrent"]:
+            raise ConnectionError(answer["errors"] + answer["gone"] or "the platform has lost the ensemble")
 
-    async def _read_events(self, url: str, stream: httpx.Response) -> None:
-        # aiter_lines would also split at Unicode's line separators, which a value may contain.
-        rest = b""
-        async for chunk in stream.aiter_bytes():
-            *lines, rest = (rest + chunk).split(b"\n")
-            for line in lines:
-                if line == b": stale" and self.running:
-                    raise ConnectionError("the platform has lost the ensemble")
-                if line.startswith(b"data: "):
-                    await self._acknowledge(url, json.loads(line.removeprefix(b"data: ")))
-
-    async def _acknowledge(self, url: str, config: dict) -> None:
-        report = {"revision": config["revision"], **self.process}
+    def _apply(self, config: dict) -> dict:
         try:
             self.apply(config["values"])
-            self.running = config["revision"]
         except ValueError as error:
-            log.warning("rejected revision %s: %s", config["revision"], error)
-            report |= {"error": str(error)[:1000], "running": self.running or "0.0"}
-        # If the report is lost, the next stream must send the configuration again.
-        self.last_event_id = None
-        checked(await self.http.post(f"{url}{self.subscriber}/acknowledgement", json=report))
-        self.last_event_id = config["revision"]
+            return {"revision": config["revision"], "error": str(error)[:1000], "running": self.running or "0.0"}
+        self.running = config["revision"]
+        return {"revision": self.running}
 
-    async def _stay_present(self, url: str) -> None:
-        while True:
-            await asyncio.sleep(SUBSCRIBER_HEARTBEAT_S)
-            answer = await self.http.post(f"{url}{self.subscriber}/heartbeat", params=self.process)
-            if answer.status_code in (403, 404):
-                self.last_event_id = None
-            checked(answer)
-
-    async def _repeat(self, work: Callable[[str], Awaitable[None]], pause_s_max: float) -> None:
-        """Runs `work` again whenever it ends, and after a failure at the next platform."""
-        pause_s = 1.0
-        while True:
-            url, asked_s = self.url, 0
-            try:
-                await work(url)
-                pause_s = 0.5
-            except (httpx.HTTPError, OSError, ValueError) as error:
-                self._failed(url, error)
-                pause_s = min(2 * pause_s, pause_s_max) if isinstance(error, httpx.TimeoutException | TimeoutError) else 1
-                if isinstance(error, httpx.HTTPStatusError) and error.response.status_code == 429:
-                    asked_s = int(error.response.headers.get("Retry-After", "1"))
-            await asyncio.sleep(asked_s + pause_s * random.uniform(0.5, 1.5))
-
-    async def _try(self, method: str, path: str, **options) -> None:
+    def _try(self, method: str, path: str, body: dict | None = None) -> None:
         """Gives up soon, because an outage must not keep a process from stopping."""
-        for _ in range(max(2, len(self.urls))):
-            url = self.url
-            try:
-                checked(await self.http.request(method, url + path, timeout=2, **options))
+        for url in URLS:
+            with contextlib.suppress(Exception):
+                call(method, url + path, body, 2)
                 return
-            except httpx.HTTPError as error:
-                self._failed(url, error)
-
-    def _failed(self, url: str, error: Exception) -> None:
-        log.warning("failed to call %s: %r", url, error)
-        self.url = self.urls[(self.urls.index(url) + 1) % len(self.urls)]
+        logging.warning("failed to send %s %s", method, path.partition("?")[0])
 
 
-def checked(answer: httpx.Response) -> httpx.Response:
-    if answer.is_success:
-        return answer
-    raise httpx.HTTPStatusError(f"{answer.status_code} {answer.text}", request=answer.request, response=answer)
+def call(method: str, url: str, body: dict | None, timeout_s: float) -> dict:
+    headers = {**TOKEN, "Content-Type": "application/json"} if body else TOKEN
+    request = Request(url, json.dumps(body).encode() if body else None, headers, method=method)
+    with urlopen(request, timeout=timeout_s) as answer:
+        return json.loads(answer.read() or "{}")

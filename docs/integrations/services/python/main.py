@@ -1,5 +1,6 @@
 """A FastAPI service that follows the required steps of ../../protocol.md. Start it with `python main.py`."""
 
+import asyncio
 import logging
 import os
 
@@ -31,16 +32,18 @@ class Server(uvicorn.Server):
 
     async def startup(self, sockets=None) -> None:
         self.corral = Corral("shop", "greeter", ADDRESS, PORT, apply)
-        if not await self.corral.subscribe(lambda: self.should_exit):
-            await self.corral.leave()
+        while not (self.corral.running or self.should_exit):
+            await asyncio.sleep(0.05)
+        if self.should_exit:
+            await asyncio.to_thread(self.corral.leave)
             raise SystemExit(0)
         await super().startup(sockets)
-        self.corral.register()
+        self.corral.is_serving = True
 
     async def shutdown(self, sockets=None) -> None:
-        await self.corral.drain()
+        await asyncio.to_thread(self.corral.drain)
         await super().shutdown(sockets)
-        await self.corral.leave()
+        await asyncio.to_thread(self.corral.leave)
 
 
 if __name__ == "__main__":
