@@ -1,5 +1,6 @@
 /** These tests count what clients send while platforms fail and return, and show when a starting platform lets them in. */
 import { remoteApi } from '@corral/api';
+import { SessionlessSubscribers } from '@corral/live-config/internal';
 import { PlatformClient } from '@corral/platform-client';
 import { silentLogger } from '@corral/primitives';
 import { LeaseKeeper } from '@corral/registry/internal';
@@ -30,11 +31,11 @@ describe('the recovery of a fleet', () => {
   beforeEach(() => publish(1));
   afterEach(() => void jest.restoreAllMocks());
 
-  it('keeps a subscriber present with five heartbeats a minute', async () => {
+  it('keeps a subscriber present with one message every 5 s', async () => {
     await start('remote', 'a');
     const sent = countRequests();
     await sleep(120_000);
-    expect([sent('/heartbeat'), (await listed()).ended]).toEqual([10, []]);
+    expect([sent(''), (await listed()).ended]).toEqual([24, []]);
   });
 
   it('renews a subscriber with the heartbeats of its instance', async () => {
@@ -43,34 +44,33 @@ describe('the recovery of a fleet', () => {
       two.stage.cluster.hold(api.config.subscribe('shop/cart', { instanceId: 'a', logger: silentLogger })),
     );
     await two.stage.wait(api.registry.register(INSTANCE));
+    await sleep(11_000);
     const sent = countRequests();
-    await sleep(121_000);
-    expect([sent('heartbeat'), sent('/process-heartbeat'), (await listed()).ended]).toEqual([24, 12, []]);
+    await sleep(120_000);
+    expect([sent(''), sent('/link'), (await listed()).ended]).toEqual([24, 24, []]);
   });
 
-  it('gets neither heartbeats nor a second acknowledgement from a subscriber whose stream was closed', async () => {
+  it('stores no second acknowledgement for a subscriber that resumes', async () => {
     const { handle, seen } = await start('remote', 'a');
-    const sent = countRequests();
+    await sleep(1000);
+    const { mock } = jest.spyOn(SessionlessSubscribers.prototype, 'acknowledge');
     crashAll();
     await sleep(60_000);
     expect(handle.isStale).toBe(true);
     await two.platforms[1].start();
-    await sleep(2000);
-    expect([sent('/heartbeat'), sent('/acknowledgement'), handle.isStale]).toEqual([0, 0, false]);
+    await sleep(3000);
+    expect([mock.calls.length, handle.isStale]).toEqual([0, false]);
     await publish(2);
     await sleep(60_000);
     expect([seen, await listed()]).toMatchObject([[1, 2], { ended: [], subscribers: [{ release: 2 }] }]);
   });
 
   it('sends the whole configuration to a reader without a record, because the cluster may have been rebuilt', async () => {
-    await two.stage.wait(
-      two.stage.cluster.hold(connect().config.subscribe('shop/cart', { stableOnly: true, logger: silentLogger })),
-    );
-    await sleep(1000);
-    const { mock } = jest.spyOn(PlatformClient.prototype, 'events');
-    crashAll();
-    await sleep(5000);
-    expect(new Set(mock.calls.map(([, { lastEventId }]) => lastEventId))).toEqual(new Set([undefined]));
+    const follows = [
+      { key: 'cart', kind: 'config', request: { namespace: 'shop', application: 'cart' }, revision: '1.0' },
+    ];
+    const { body } = await two.apis[0].send('POST', '/v1/link', { process: '0123456789abcdef', sequence: 9, follows });
+    expect(body.events).toMatchObject([{ kind: 'config', revision: '1.0' }]);
   });
 
   it('does not send a watcher the instances that it has, and tells it that they are current', async () => {
