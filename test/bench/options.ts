@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import {
+  CLUSTER_ROW_NAME,
   ENSEMBLE_ROW_NAMES,
   DEFAULT_FAILOVER_ROW_NAME,
   FAILOVER_ROW_NAME,
@@ -27,7 +28,10 @@ export const FLEET_STORMS = ['leader', 'redeploy', 'platform', 'restart'] as con
 export type FleetStorm = (typeof FLEET_STORMS)[number];
 /** The storms whose requests to the ensemble are counted. They have fleets of their own. */
 export const FLEET_COUNTS = 'counts';
-const STORM_NAMES = [...FLEET_STORMS, FLEET_COUNTS] as const;
+/** What the rows of processes measure, in the order in which they do. */
+export const PROCESS_STEPS = ['rest', 'leader', 'platform', 'restart', 'release'] as const;
+export type ProcessStep = (typeof PROCESS_STEPS)[number];
+const STORM_NAMES = [...FLEET_STORMS, FLEET_COUNTS, 'rest', 'release'] as const;
 
 /** Whether each instance renews its own lease, or each host renews all its leases in one request. */
 const HEARTBEATS = ['single', 'batched'] as const;
@@ -56,7 +60,7 @@ export interface BenchOptions {
   readonly znodeCount: number;
   /** The one size of the fleet row; by default it runs two. */
   readonly instanceCount: number | undefined;
-  readonly processCount: number;
+  readonly processCount: number | undefined;
   /** The storms of the fleet row, which then measures only the steady state besides them. */
   readonly storms: readonly (typeof STORM_NAMES)[number][] | undefined;
   /** How the fleet renews its leases; by default that depends on its size. */
@@ -102,7 +106,7 @@ export const USAGE = `npm run bench -- [options]
 ${Object.entries(ROW_GROUPS)
   .map(([group, rows]) => `                       ${group.padEnd(9)} ${rows.join(' ')}`)
   .join('\n')}
-                       only if named: ${RUN_ROW_NAME} ${FAILOVER_ROW_NAME} ${DEFAULT_FAILOVER_ROW_NAME} ${FLEET_ROW_NAME} ${PROCESSES_ROW_NAME} ${SILENT_LEADER_ROW_NAME} ${LOAD_ELECTIONS_ROW_NAME}
+                       only if named: ${RUN_ROW_NAME} ${FAILOVER_ROW_NAME} ${DEFAULT_FAILOVER_ROW_NAME} ${FLEET_ROW_NAME} ${PROCESSES_ROW_NAME} ${CLUSTER_ROW_NAME} ${SILENT_LEADER_ROW_NAME} ${LOAD_ELECTIONS_ROW_NAME}
                        ${PEERS_GROUP_NAME.padEnd(9)} ${PEERS_ROW_NAMES.join(' ')} (only if named)
   --server KIND      corral, apache or both (default both)
   --systems A[,B]    the servers of "${PEERS_GROUP_NAME}": ${PEER_SYSTEMS.join(', ')} (default all); without corral, "${FLEET_ROW_NAME}" skips this build
@@ -111,12 +115,13 @@ ${Object.entries(ROW_GROUPS)
   --rounds N         measurements per row and server, in turn (default 3)
   --znodes N         znodes of the row "${MILLION_ROW_NAME}" (default 1000000)
   --instances N      one size for the row "${FLEET_ROW_NAME}", a multiple of 500 (default 10000, then 100000)
-  --storm A[,B]      only the steady state and these storms in that row: ${STORM_NAMES.join(', ')}
+  --storm A[,B]      only the steady state and these storms in that row: ${FLEET_STORMS.join(', ')}, ${FLEET_COUNTS}
   --heartbeats KIND  its heartbeats: single, as Corral's clients send them, or batched (default single up to 10000 instances)
   --node PROGRAM     the Node.js that runs Corral's servers in that row (default the one that runs the benchmark)
   --etcd PROGRAM     also run that row against three members of this etcd
   --etcd-leases KIND one lease in etcd for each instance, or for each host (default instance)
-  --processes N      the size of the row "${PROCESSES_ROW_NAME}" (default 5000); it takes --storm, --node, --etcd and --baseline too
+  --processes N      the size of the rows "${PROCESSES_ROW_NAME}" (default 5000) and "${CLUSTER_ROW_NAME}" (default 2000), a multiple of 50
+                       they take --node, --etcd and --baseline too, and --storm selects among ${PROCESS_STEPS.join(', ')}
   --load NAME        only this load in the row "overload": ${OVERLOAD_LOADS.join(', ')}
   --faults N         random faults per database in the row "failover" of one member (default 100)
   --contention N     its minutes of CPU contention (default 20)
@@ -151,7 +156,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
       instances: { type: 'string' },
       storm: { type: 'string' },
       heartbeats: { type: 'string' },
-      processes: { type: 'string', default: '5000' },
+      processes: { type: 'string' },
       node: { type: 'string', default: process.execPath },
       etcd: { type: 'string' },
       'etcd-leases': { type: 'string' },
@@ -180,8 +185,8 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
     warmupSeconds: positive('--warmup', values.warmup),
     rounds: positive('--rounds', values.rounds),
     znodeCount: positive('--znodes', values.znodes),
-    instanceCount: values.instances === undefined ? undefined : fleetSize('--instances', values.instances),
-    processCount: fleetSize('--processes', values.processes),
+    instanceCount: values.instances === undefined ? undefined : fleetSize('--instances', values.instances, 500),
+    processCount: values.processes === undefined ? undefined : fleetSize('--processes', values.processes, 50),
     storms: values.storm?.split(',').flatMap((name) => oneOf('--storm', STORM_NAMES, name) ?? []),
     heartbeats: oneOf('--heartbeats', HEARTBEATS, values.heartbeats),
     node: programOf(values.node),
@@ -224,6 +229,7 @@ function rowsOf(only: string | undefined, members: 1 | 3): string[] {
           DEFAULT_FAILOVER_ROW_NAME,
           FLEET_ROW_NAME,
           PROCESSES_ROW_NAME,
+          CLUSTER_ROW_NAME,
           SILENT_LEADER_ROW_NAME,
           LOAD_ELECTIONS_ROW_NAME,
         ];
@@ -263,9 +269,9 @@ function whole(name: string, text: string): number {
   return Number(text);
 }
 
-function fleetSize(option: string, text: string): number {
+function fleetSize(option: string, text: string, step: number): number {
   const size = positive(option, text);
-  if (size % 500 !== 0) throw new BenchUsageError(`${option}: "${text}" is not a multiple of 500`);
+  if (size % step !== 0) throw new BenchUsageError(`${option}: "${text}" is not a multiple of ${step}`);
   return size;
 }
 

@@ -266,8 +266,11 @@ export const OVERLOAD_ROW_NAME = 'overload';
 /** Three members and two platforms under 10,000 and 100,000 instances. */
 export const FLEET_ROW_NAME = 'fleet';
 
-/** Three members and three platforms under 5,000 processes that behave as the SDK does. */
+/** Three members and three platforms under 5,000 processes that run the SDK. */
 export const PROCESSES_ROW_NAME = 'processes';
+
+/** The three secured hosts of `corral cluster` under 2,000 such processes, with elections and locks. */
+export const CLUSTER_ROW_NAME = 'cluster';
 
 /** A release across three regions. */
 export const REGIONS_ROW_NAME = 'regions';

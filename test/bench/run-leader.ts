@@ -1,23 +1,21 @@
 /** Compares three secured hosts with three members of etcd, both with their defaults: a silent leader, and elections under load. */
 import { Client, connectOptionsFromEnvironment } from '@corral/client';
-import { sendFourLetterWord } from '@corral/net';
 import { epochOf, silentLogger } from '@corral/primitives';
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { repositoryRoot } from '../harness/repository.js';
 import { TestProcess } from '../harness/test-process.js';
 import { until } from '../harness/until.js';
+import { MEMBER_PORT, SecuredCluster } from './fleet/corral/secured-cluster.js';
 import { EtcdCluster } from './fleet/etcd/cluster.js';
-import { killAll, Server, startAll } from './fleet/server.js';
+import type { Server } from './fleet/server.js';
 import type { BenchOptions } from './options.js';
 import { LOAD_ELECTIONS_ROW_NAME, SILENT_LEADER_ROW_NAME } from './rows.js';
 import { median } from './statistics.js';
 import type { Figure } from './table.js';
 
-const HOSTS = ['127.0.0.31', '127.0.0.32', '127.0.0.33'];
 const WRITE_EVERY_MS = 20;
 const WRITE_MS_MAX = 5000;
 const SETTLE_MS = 5000;
@@ -143,51 +141,26 @@ async function measureUnderLoad(
 }
 
 async function startHosts(directory: string): Promise<System> {
-  const command = join(repositoryRoot(), 'apps/cli/bin/corral.js');
-  execFileSync(process.execPath, [command, 'cluster', 'init', directory, '--hosts', HOSTS.join()]);
-  const variables = readFileSync(join(directory, 'env'), 'utf8').matchAll(/^(\w+)='(.*)'$/gm);
-  const options = connectOptionsFromEnvironment(
-    Object.fromEntries([...variables].map(([, name, value]) => [name!, value])),
-  );
-  const servers = HOSTS.map((name) => {
-    const home = join(directory, 'hosts', name);
-    const isReady = async (): Promise<boolean> =>
-      readFileSync(join(home, 'server.log'), 'utf8').includes('voting member');
-    return new Server({
-      name,
-      port: 2281,
-      directory: home,
-      program: process.execPath,
-      programArguments: [command, 'serve', home],
-      isReady,
-    });
-  });
-  await startAll(servers).catch(async (error: unknown) => {
-    await killAll(servers);
-    throw error;
-  });
+  const program = join(repositoryRoot(), 'apps/cli/bin/corral.js');
+  const cluster = await SecuredCluster.start({ directory, node: process.execPath, nodeArguments: [], program });
+  const { servers, variables } = cluster;
+  const options = connectOptionsFromEnvironment(variables);
   const clients = new Map(
     servers.map((server) => [
       server,
-      new Client({ ...options, connect: `${server.name}:${server.port}`, logger: silentLogger }),
+      new Client({ ...options, connect: `${server.name}:${MEMBER_PORT}`, logger: silentLogger }),
     ]),
   );
   await clients.get(servers[0]!)!.create('/probe');
   return {
     name: 'corral',
     servers,
-    leader: async () => {
-      for (const server of servers) {
-        const reply = await sendFourLetterWord(server.name, server.port, 'srvr', options.tls!());
-        if (reply.kind !== 'silent' && reply.text.includes('Mode: leader')) return server;
-      }
-      throw new Error('Corral has no leader');
-    },
+    leader: () => cluster.leader(),
     write: async (server) =>
       epochOf((await clients.get(server)!.set('/probe', 'x', { timeoutMs: WRITE_MS_MAX })).mzxid),
     stop: async () => {
       await Promise.all([...clients.values()].map((client) => client.close()));
-      await killAll(servers);
+      await cluster.stop();
     },
   };
 }

@@ -30,6 +30,7 @@ import {
   OVERLOAD_ROW_NAME,
   KEY_SEARCH_ROW_NAME,
   PLAN_ROW_NAME,
+  CLUSTER_ROW_NAME,
   PROCESSES_ROW_NAME,
   REGIONS_ROW_NAME,
   REGISTRY_ROW_NAME,
@@ -182,7 +183,7 @@ async function main(): Promise<number> {
   }
   const environment = describeEnvironment(options.javaArguments);
   const progress = (line: string): unknown => process.stderr.write(`${line}\n`);
-  const isFleet = (name: string): boolean => name === FLEET_ROW_NAME || name === PROCESSES_ROW_NAME;
+  const isFleet = (name: string): boolean => [FLEET_ROW_NAME, PROCESSES_ROW_NAME, CLUSTER_ROW_NAME].includes(name);
   const rows = !options.rows.every(isFleet) ? await measureRows(options, progress) : undefined;
   const fleet = options.rows.some(isFleet) ? await measureFleet(options, progress) : undefined;
   if (options.json) {

@@ -2,7 +2,7 @@
 import type { Application } from './application.js';
 import type { Host } from './host.js';
 import type { Network } from './network.js';
-import type { Service } from './service.js';
+import type { LiveService, ServiceObserver } from './service.js';
 
 /** The times of the leases of instances and of locks. */
 export interface LeaseTimes {
@@ -42,11 +42,9 @@ export interface Clients {
   /** Whether one instance can die while the others of its host live on. */
   readonly hasLeasePerInstance: boolean;
   readonly locks: Locks | undefined;
-  /** The clients of one process, which share their choice of a server, and in etcd their connection. Subscribe before registering. */
-  newProcess(): ProcessClients;
   newHost(name: string): Host;
   /** The watcher tells `service` what it sees. */
-  watch(service: Service): Consumer;
+  watch(service: ServiceObserver): Consumer;
   subscribe(application: Application, name: string): Subscriber;
   /** Publishes a document, and raises the application's `release` when that is confirmed. */
   publish(application: Application, variant: number): Promise<void>;
@@ -56,4 +54,13 @@ export interface Clients {
   close(): Promise<void>;
 }
 
-export type ProcessClients = Pick<Clients, 'network' | 'newHost' | 'subscribe' | 'watch'>;
+export type SubscriberView = Pick<Subscriber, 'application' | 'isCurrent' | 'release'>;
+
+/** The clients of one process, which share their connections. */
+export interface ProcessClients {
+  readonly network: Network;
+  subscribe(application: Application): Promise<SubscriberView>;
+  /** Resolves when the instance is live. The first instance must have the name of the process as its id. */
+  register(service: LiveService, id: string): Promise<void>;
+  watch(service: ServiceObserver): Pick<Consumer, 'isCurrent'>;
+}

@@ -43,10 +43,10 @@ export function show(measurement: Measurement | undefined): string {
   return `${isLowerBound === true ? 'over ' : ''}${text} ${unit}`.trim();
 }
 
-/** There is no ratio to 0, or between figures of which one is only a lower bound. */
+/** There is no ratio to 0, or of a lower bound. A peer that was cut off counts with its time until then. */
 function ratioOf(own: Measurement | undefined, other: Measurement | undefined): number | undefined {
   if (own === undefined || other === undefined || other.value === 0) return undefined;
-  return own.isLowerBound === true || other.isLowerBound === true ? undefined : own.value / other.value;
+  return own.isLowerBound === true ? undefined : own.value / other.value;
 }
 
 function verdict(value: number | undefined, bound: number | undefined, isLowerBound: boolean): string {

@@ -1,7 +1,7 @@
 /** A simulated fleet: hosts with leased instances, a watcher for each service, configuration subscribers and lock holders. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { Application } from './application.js';
-import type { Clients, Subscriber } from './clients.js';
+import type { Clients, Subscriber, SubscriberView } from './clients.js';
 import type { Host } from './host.js';
 import type { Faults } from './network.js';
 import type { Cluster } from './server.js';
@@ -165,15 +165,19 @@ export class Fleet<OwnCluster extends Cluster = Cluster, OwnClients extends Clie
   }
 }
 
-function hasNewestRelease({ application, isCurrent, release }: Subscriber): boolean {
+export function hasNewestRelease({ application, isCurrent, release }: SubscriberView): boolean {
   return isCurrent && release >= application.release;
 }
 
-/** Runs `work` for each index below `count`, `BUILDERS` at a time. */
-export async function inParallel(count: number, work: (index: number) => Promise<void>): Promise<void> {
+/** Runs `work` for each index below `count`, `width` at a time. */
+export async function inParallel(
+  count: number,
+  work: (index: number) => Promise<void>,
+  width = BUILDERS,
+): Promise<void> {
   let next = 0;
   const worker = async (): Promise<void> => {
     while (next < count) await work(next++);
   };
-  await Promise.all(Array.from({ length: BUILDERS }, worker));
+  await Promise.all(Array.from({ length: width }, worker));
 }

@@ -2,6 +2,8 @@
 import { createHash } from 'node:crypto';
 import type { LiveService } from './service.js';
 
+export const INSTANCE_DETAILS = { zone: 'zone-1', version: '1.4.2', metadata: { team: 'shop', commit: '5fca750' } };
+
 /** The lease of one live instance. */
 export interface Lease {
   readonly id: string;
@@ -61,9 +63,7 @@ export abstract class Host<OwnLease extends Lease = Lease> {
       id,
       address: '127.0.0.1',
       port: 1,
-      zone: 'zone-1',
-      version: '1.4.2',
-      metadata: { team: 'shop', commit: '5fca750' },
+      ...INSTANCE_DETAILS,
       host: this.name,
       // An instance that registers again is still the same process.
       incarnation: createHash('sha256').update(id).digest('hex').slice(0, 32),

@@ -96,7 +96,7 @@ async function measureStorm(fleet: Fleet, storm: FleetStorm, report: Report): Pr
   }
 }
 
-export function reportRecovery(
+function reportRecovery(
   storm: FleetStorm,
   { allUs, consumersMs, convergedMs, platformsUs }: Recovery & CpuTimes,
   goals: Partial<Measurement>,
@@ -135,6 +135,7 @@ export function reportTraffic(
 
 interface CpuTimes {
   readonly allUs: number;
+  readonly generatorsUs: number;
   readonly platformsUs: number;
 }
 
@@ -146,5 +147,9 @@ export function startCpuMeter(cluster: Cluster, generatorPids: readonly number[]
   const before = new Map(allPids().map((pid) => [pid, cpuTimeUs(pid)]));
   const usedUs = (pids: readonly number[]): number =>
     pids.reduce((sum, pid) => sum + cpuTimeUs(pid) - (before.get(pid) ?? 0), 0);
-  return () => ({ allUs: usedUs(allPids()), platformsUs: usedUs(pidsOf(cluster.platforms)) });
+  return () => ({
+    allUs: usedUs(allPids()),
+    generatorsUs: usedUs(generatorPids),
+    platformsUs: usedUs(pidsOf(cluster.platforms)),
+  });
 }

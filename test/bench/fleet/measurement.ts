@@ -25,8 +25,6 @@ export const GOALS = {
   /** This holds at rest and in a full restart. */
   platformCpuToBaseline: 0.5,
   platformMemoryToBaseline: 2 / 3,
-  /** This holds for the row "processes", in which etcd has as many leases as Corral has instances. */
-  recoveryToEtcd: 2,
   deadListedTtls: 2,
   requestsPerMovedLease: 0.05,
   requestsPerMovedSubscriber: 1,

@@ -2,19 +2,32 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { repositoryRoot } from '../../harness/repository.js';
 import { corralProgram } from '../corral-program.js';
-import { type BenchOptions, BenchUsageError, FLEET_COUNTS, FLEET_STORMS, type Heartbeats } from '../options.js';
-import { FLEET_ROW_NAME, PROCESSES_ROW_NAME } from '../rows.js';
+import {
+  type BenchOptions,
+  BenchUsageError,
+  FLEET_COUNTS,
+  FLEET_STORMS,
+  type Heartbeats,
+  PROCESS_STEPS,
+  type ProcessStep,
+} from '../options.js';
+import { CLUSTER_ROW_NAME, FLEET_ROW_NAME, PROCESSES_ROW_NAME } from '../rows.js';
 import { type ClientRules, PRESENT_RULES, rulesOfCheckout } from './corral/client-rules.js';
 import { CorralCluster } from './corral/cluster.js';
 import { measureCounts } from './corral/counts.js';
 import { type CorralRun, measureCorral } from './corral/measure-corral.js';
+import { SecuredCluster } from './corral/secured-cluster.js';
 import { EtcdCluster } from './etcd/cluster.js';
 import { measureEtcd } from './etcd/measure-etcd.js';
 import { type FleetLine, type FleetResults, type FleetSystem, show } from './fleet-table.js';
 import type { Measurement, Report } from './measurement.js';
 import { measureProcesses } from './processes/measure-processes.js';
+import { type Cluster, saveCompiledCode, type Server } from './server.js';
 
+/** The default sizes of the fleets of processes. */
+const PROCESSES = { plain: 5000, secured: 2000, subscribers: 1000 };
 const SIZES = [10_000, 100_000];
 /** Up to this size, two cores have room for one request for each instance every 5 s, beside the recovery that is measured. */
 const SINGLE_HEARTBEATS_INSTANCES_MAX = 10_000;
@@ -29,7 +42,7 @@ const HEARTBEAT_TITLES: Readonly<Record<Heartbeats, string>> = {
 /** Below this, a figure is noise and has no meaningful growth. Members use no more CPU for a quiet fleet than when idle, for example. */
 const SIGNIFICANT = 0.5;
 
-type Build = readonly [system: FleetSystem, program: string, rules: ClientRules];
+type Build = readonly [system: FleetSystem, program: string, rules: ClientRules, checkout: string];
 type Progress = (line: string) => void;
 /** The directory and the callbacks that a system gets for one measurement. */
 type Place = Pick<CorralRun, 'directory' | 'progress' | 'report'>;
@@ -49,19 +62,29 @@ export async function measureFleet(options: BenchOptions, progress: Progress): P
   for (const note of notes) progress(note);
   const results = new Results(options.directory, progress);
   if (options.rows.includes(FLEET_ROW_NAME)) await addFleets(options, builds, results);
-  if (options.rows.includes(PROCESSES_ROW_NAME)) await addProcesses(options, builds, results);
+  const { processCount, rows, storms } = options;
+  const steps = PROCESS_STEPS.filter((step) => step !== 'release' && (storms?.includes(step) ?? true));
+  if (rows.includes(PROCESSES_ROW_NAME)) {
+    if (steps.length > 0) await addProcesses(options, builds, results, processCount ?? PROCESSES.plain, steps);
+    const subscribers = Math.min(processCount ?? Infinity, PROCESSES.subscribers);
+    if (storms?.includes('release') ?? true) await addProcesses(options, builds, results, subscribers, ['release']);
+  }
+  if (rows.includes(CLUSTER_ROW_NAME) && steps.length > 0) await addCluster(options, builds, results, steps);
   return { notes, lines: [...results.lines.values()], failures: results.failures };
 }
 
-async function addProcesses(options: BenchOptions, builds: readonly Build[], results: Results): Promise<void> {
-  const { etcd, node, nodeArguments, processCount: processes } = options;
+async function addProcesses(
+  options: BenchOptions,
+  builds: readonly Build[],
+  results: Results,
+  processes: number,
+  steps: readonly ProcessStep[],
+): Promise<void> {
+  const { etcd, node, nodeArguments } = options;
   const title = `fleet of ${processes.toLocaleString('en-US')} processes`;
-  const run = {
-    processes,
-    times: TIMES,
-    storms: FLEET_STORMS.filter((storm) => options.storms?.includes(storm) ?? true),
-  };
-  for (const [system, program, rules] of builds) {
+  const run = { node, processes, steps, times: TIMES };
+  const urlOf = ({ port }: Server): string => `http://127.0.0.1:${port}`;
+  for (const [system, program, , checkout] of builds) {
     await results.add(title, system, async ({ directory, report }) => {
       const cluster = await CorralCluster.start({
         ...TIMES,
@@ -71,14 +94,51 @@ async function addProcesses(options: BenchOptions, builds: readonly Build[], res
         program,
         platformCount: 3,
       });
-      await cluster.saveCompiledCode();
-      await measureProcesses(cluster, { ...run, report, rules });
+      await thenStop(cluster, options, async () => {
+        if (steps.includes('restart')) await saveCompiledCode(cluster);
+        const sdk = { checkout, hasGrants: false };
+        await measureProcesses(cluster, { ...run, report, sdk, urls: cluster.platforms.map(urlOf) });
+      });
     });
   }
   if (etcd === undefined) return;
-  await results.add(title, 'etcd', async ({ directory, report }) =>
-    measureProcesses(await EtcdCluster.start(etcd, directory), { ...run, report, rules: undefined }),
-  );
+  await results.add(title, 'etcd', async ({ directory, report }) => {
+    const cluster = await EtcdCluster.start(etcd, directory);
+    const urls = cluster.members.map(urlOf);
+    await measureProcesses(cluster, { ...run, report, sdk: undefined, urls }).finally(() => cluster.stop());
+  });
+}
+
+async function addCluster(
+  options: BenchOptions,
+  builds: readonly Build[],
+  results: Results,
+  steps: readonly ProcessStep[],
+): Promise<void> {
+  const { node, nodeArguments, processCount: processes = PROCESSES.secured } = options;
+  const title = `cluster with ${processes.toLocaleString('en-US')} processes`;
+  for (const [system, program, , checkout] of builds) {
+    await results.add(title, system, async ({ directory, report }) => {
+      const cluster = await SecuredCluster.start({ directory, node, nodeArguments, program });
+      await thenStop(cluster, options, async () => {
+        const token = cluster.run('token', 'issue', 'fleet', 'writer:namespace=*,services=*,locks=*');
+        if (steps.includes('restart')) await saveCompiledCode(cluster);
+        const sdk = { checkout, token, caFile: cluster.variables['CORRAL_CA_FILE']!, hasGrants: true };
+        const urls = cluster.servers.map(({ name, port }) => `https://${name}:${port}`);
+        await measureProcesses(cluster, { node, processes, report, sdk, steps, times: TIMES, urls });
+      });
+    });
+  }
+}
+
+async function thenStop(cluster: Cluster, { nodeArguments }: BenchOptions, work: () => Promise<void>): Promise<void> {
+  try {
+    await work();
+    // Node.js writes a profile only at a graceful exit.
+    if (nodeArguments.includes('--cpu-prof')) await Promise.all(cluster.platforms.map((server) => server.stop()));
+  } finally {
+    await cluster.stop();
+  }
 }
 
 async function addFleets(options: BenchOptions, builds: readonly Build[], results: Results): Promise<void> {
@@ -126,7 +186,9 @@ function versionOf(option: string, program: string): string {
 
 /** The `corral` command of each build that is measured. */
 function buildsOf({ baseline, systems }: BenchOptions, notes: string[]): Build[] {
-  const builds: Build[] = systems.includes('corral') ? [['corral', corralProgram(), PRESENT_RULES]] : [];
+  const builds: Build[] = systems.includes('corral')
+    ? [['corral', corralProgram(), PRESENT_RULES, repositoryRoot()]]
+    : [];
   if (baseline === undefined) return builds;
   const bundle = resolve(baseline, 'apps/cli/dist/bundle/corral.cjs');
   const program = existsSync(bundle) ? bundle : resolve(baseline, 'apps/cli/dist/main.js');
@@ -135,7 +197,7 @@ function buildsOf({ baseline, systems }: BenchOptions, notes: string[]): Build[]
   if (program !== bundle) {
     notes.push('It has no bundle, so it starts more slowly and uses more memory than when it is installed.');
   }
-  return [...builds, ['baseline', program, rulesOfCheckout(baseline)]];
+  return [...builds, ['baseline', program, rulesOfCheckout(baseline), resolve(baseline)]];
 }
 
 /** Collects the figures of all systems by their titles. */

@@ -1,5 +1,5 @@
 /** The server processes of a fleet, each of which can be killed and started again at the same address. */
-import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, fstatSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { TestProcess } from '../../harness/test-process.js';
@@ -38,6 +38,7 @@ export class Server {
   readonly #options: ServerOptions;
   /** The benchmark clears this field when it ends the process, so a process that has ended and is still here has crashed. */
   #process: TestProcess | undefined;
+  #logOffset = 0;
 
   constructor(options: ServerOptions) {
     this.name = options.name;
@@ -58,8 +59,14 @@ export class Server {
   start(): void {
     const { directory: cwd, environment, program, programArguments } = this.#options;
     const log = openSync(join(cwd, 'server.log'), 'a');
+    this.#logOffset = fstatSync(log).size;
     this.#process = new TestProcess(program, programArguments, { cwd, environment, stdio: ['ignore', log, log] });
     closeSync(log);
+  }
+
+  /** Returns what the server has logged since its last start. */
+  readLog(): string {
+    return readFileSync(join(this.directory, 'server.log')).toString('utf8', this.#logOffset);
   }
 
   async kill(): Promise<void> {
@@ -95,7 +102,7 @@ export class Server {
   }
 
   #failure(what: string): Error {
-    const tail = readFileSync(join(this.directory, 'server.log'), 'utf8').slice(-2000);
+    const tail = this.readLog().slice(-2000);
     return new Error(`${this.name} ${what}; the end of its log:\n${tail}`);
   }
 }
@@ -104,6 +111,17 @@ export class Server {
 export async function startAll(servers: readonly Server[]): Promise<void> {
   for (const server of servers) server.start();
   await Promise.all(servers.map((server) => server.untilReady()));
+}
+
+/**
+ * Restarts one platform and one member of Corral gracefully. The image contains their compiled code, but a baseline may save that only at
+ * a graceful exit, so servers that are only ever killed would start more slowly than those of the image.
+ */
+export async function saveCompiledCode(cluster: Cluster): Promise<void> {
+  const leader = await cluster.leader();
+  const servers = new Set([cluster.platforms, cluster.members].map((all) => all.find((each) => each !== leader)!));
+  for (const server of servers) await server.stop();
+  await startAll([...servers]);
 }
 
 export async function killAll(servers: readonly Server[]): Promise<void> {

@@ -1,6 +1,6 @@
 /** A service as it really is, and as its watcher sees it. */
-import type { Clients, Consumer } from './clients.js';
-import type { Faults } from './network.js';
+import type { Consumer } from './clients.js';
+import type { Faults, Network } from './network.js';
 
 export interface LiveService {
   readonly name: string;
@@ -8,8 +8,11 @@ export interface LiveService {
   readonly live: Set<string>;
 }
 
-export class Service implements LiveService {
-  readonly watcher: Consumer;
+/** The part of a service to which its watcher reports. */
+export type ServiceObserver = Pick<Service, 'keepOnly' | 'listed' | 'live' | 'name' | 'unlisted'>;
+
+export class Service<Watcher extends Pick<Consumer, 'isCurrent'> = Consumer> implements LiveService {
+  readonly watcher: Watcher;
   readonly #seen = new Set<string>();
   readonly #faults: Faults;
   /** An instance that has died, and that the watcher may still list without being behind. */
@@ -17,7 +20,7 @@ export class Service implements LiveService {
 
   constructor(
     readonly name: string,
-    clients: Pick<Clients, 'network' | 'watch'>,
+    clients: { readonly network: Network; watch(service: ServiceObserver): Watcher },
     readonly live = new Set<string>(),
   ) {
     this.#faults = clients.network.faults;

@@ -46,7 +46,7 @@ export interface DeadListing {
 export const STORMS: Readonly<Record<FleetStorm, Storm>> = {
   leader: { title: 'kill -9 of the leader', strike: async (fleet) => kill(await fleet.cluster.leader()) },
   redeploy: { title: 'a fifth redeployed in a minute', strike: redeploy },
-  platform: { title: 'kill -9 of a platform or etcd follower', strike: killPlatform },
+  platform: { title: 'kill -9 of a platform or follower', strike: killPlatform },
   restart: { title: 'kill -9 and restart of all servers', strike: restartAll },
 };
 
@@ -149,6 +149,6 @@ function leasesOf({ hosts }: Fleet): { readonly host: Host; readonly lease: Leas
   return hosts.flatMap((host) => [...host.leases.values()].map((lease) => ({ host, lease })));
 }
 
-function everyHundredth<T>(items: readonly T[]): T[] {
+export function everyHundredth<T>(items: readonly T[]): T[] {
   return items.filter((_, index) => index % 100 === 0);
 }

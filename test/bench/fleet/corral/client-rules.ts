@@ -5,8 +5,8 @@ import { join } from 'node:path';
 export interface ClientRules {
   readonly subscriberHeartbeatMs: number;
   /**
-   * Whether clients spare a platform that recovers: they keep their revision through an outage, back off after a timeout, spread the
-   * reports of their pools, and send no heartbeat for a subscription whose stream is closed.
+   * Whether clients spare a platform that recovers: they keep their revision through an outage, back off after a timeout, and
+   * send no heartbeat for a subscription whose stream is closed.
    */
   readonly sparesPlatforms: boolean;
 }

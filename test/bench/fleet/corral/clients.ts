@@ -1,11 +1,11 @@
 /** The clients of a fleet on Corral. They send what the published ones send, over sockets that cost the generator little. */
 import type { Heartbeats } from '../../options.js';
 import type { Application } from '../application.js';
-import type { Clients, Consumer, LeaseTimes, ProcessClients, Subscriber } from '../clients.js';
+import type { Clients, Consumer, LeaseTimes, Subscriber } from '../clients.js';
 import { BUILDERS, Fleet, INSTANCES_PER } from '../fleet.js';
 import type { Host } from '../host.js';
 import { Network } from '../network.js';
-import type { Service } from '../service.js';
+import type { ServiceObserver } from '../service.js';
 import { Caller } from './caller.js';
 import type { ClientRules } from './client-rules.js';
 import type { CorralCluster } from './cluster.js';
@@ -19,8 +19,6 @@ import { CorralWatcher } from './watcher.js';
 /** A platform takes 20,000 connections, and the generator may have as many open files. */
 const OWN_CONNECTIONS_MAX = 16_000;
 const SHARED_CONNECTIONS_PER_PLATFORM = 1000;
-/** A process sends at most a heartbeat and the reports of three pools at once. */
-const REQUESTS_OF_A_PROCESS_MAX = 4;
 
 export type CorralFleet = Fleet<CorralCluster, CorralClients>;
 
@@ -50,7 +48,7 @@ export class CorralClients implements Clients {
   #turn = 0;
 
   constructor(
-    cluster: { readonly platforms: readonly { readonly port: number }[]; readonly connect: string },
+    cluster: CorralCluster,
     { heartbeats, instances, random = Math.random, rules, times }: CorralFleetOptions,
   ) {
     const ports = cluster.platforms.map(({ port }) => port);
@@ -73,24 +71,13 @@ export class CorralClients implements Clients {
     return this.#publishers[this.#turn++ % this.#publishers.length]!;
   }
 
-  newProcess(): ProcessClients {
-    const caller = new Caller(this.network.route(), new ConnectionPool(REQUESTS_OF_A_PROCESS_MAX));
-    let subscriber: CorralSubscriber | undefined;
-    return {
-      network: this.network,
-      subscribe: (application, name) => (subscriber = new CorralSubscriber(application, name, caller, true)),
-      newHost: (name) => new SingleHeartbeatHost(name, this.#hosts, () => caller, subscriber),
-      watch: (service) => new CorralWatcher(service, caller.route, caller),
-    };
-  }
-
   newHost(name: string): Host {
     return this.#heartbeats === 'single'
       ? new SingleHeartbeatHost(name, this.#hosts, () => this.#newCaller())
       : new BatchingHost(name, this.#hosts, new Caller(this.network.route()));
   }
 
-  watch(service: Service): Consumer {
+  watch(service: ServiceObserver): Consumer {
     return new CorralWatcher(service, this.network.route());
   }
 

@@ -77,17 +77,6 @@ export class CorralCluster implements Cluster {
     return [...this.members, ...this.platforms];
   }
 
-  /**
-   * Restarts one platform and one member gracefully. The image contains their compiled code, but newer versions of Node.js save that
-   * only at a graceful exit, so servers that are only ever killed would start more slowly than those of the image.
-   */
-  async saveCompiledCode(): Promise<void> {
-    const leader = await this.leader();
-    const servers = [this.platforms[0]!, this.members.find((member) => member !== leader)!];
-    for (const server of servers) await server.stop();
-    await startAll(servers);
-  }
-
   async leader(): Promise<Server> {
     const reports = await Promise.all(this.members.map(({ port }) => fourLetterWord(port, 'srvr', START_MS_MAX)));
     const leader = this.members[reports.findIndex((report) => report.includes('Mode: leader'))];

@@ -17,8 +17,6 @@ export class EventStream {
   port: number | undefined;
   onOpen: (() => void) | undefined;
   onClose: (() => void) | undefined;
-  /** Further lines for the head of the request. */
-  headers = '';
   readonly #route: Route;
   readonly #onEvent: (kind: string, data: string) => void;
   #socket: Socket | undefined;
@@ -72,7 +70,7 @@ export class EventStream {
     const socket = this.#isInterrupted ? undefined : this.#route.connect(port)?.setEncoding('latin1');
     if (socket === undefined) return Promise.resolve(undefined);
     const resume = this.lastEventId === undefined ? '' : `Last-Event-ID: ${this.lastEventId}\r\n`;
-    socket.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\n${this.headers}${resume}\r\n`);
+    socket.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\n${resume}\r\n`);
     this.#socket = socket;
     this.#ended = new Promise((resolve) => socket.once('close', resolve));
     return new Promise((resolve) => {

@@ -7,7 +7,6 @@ import type { LiveService } from '../service.js';
 import { type Caller, isSuccess, REPEAT_MS } from './caller.js';
 import { requestOf, type Response } from './http.js';
 import { servicePath } from './paths.js';
-import type { CorralSubscriber } from './subscriber.js';
 
 /** The timeout of a heartbeat, in intervals, as in `LeasedRegistration`. */
 const TIMEOUT_INTERVALS = 1.3;
@@ -107,7 +106,6 @@ export class SingleHeartbeatHost extends CorralHost {
     name: string,
     context: HostContext,
     private readonly newCaller: () => Caller,
-    private readonly subscriber?: CorralSubscriber,
   ) {
     super(name, context);
   }
@@ -139,22 +137,6 @@ export class SingleHeartbeatHost extends CorralHost {
   }
 
   async #renew(lease: CorralLease, timeoutMs: number): Promise<boolean> {
-    const subscriber = this.subscriber?.takeHeartbeat();
-    if (subscriber !== undefined) {
-      const roles = {
-        instances: [{ service: lease.service.name, id: lease.id, leaseId: lease.leaseId }],
-        subscribers: [subscriber],
-      };
-      const shared = await lease.caller.attempt(
-        requestOf('POST', '/v1/process-heartbeat', roles),
-        this.context.times.heartbeatMs,
-      );
-      if (!isSuccess(shared)) return false;
-      if (shared.body.startsWith('{"instances":[{"isRenewed":true')) {
-        confirm(lease, shared);
-        return true;
-      }
-    }
     const heartbeat = requestOf('PUT', `${pathOf(lease)}/heartbeat?leaseId=${lease.leaseId}`);
     const response = await lease.caller.attempt(heartbeat, timeoutMs);
     if (response?.problem === 'not-found') {

@@ -5,6 +5,7 @@ import type { FleetStorm } from '../../options.js';
 import { diskUseMb } from '../../process-stats.js';
 import { measureSteadyState, measureStorms, STEADY_SECONDS } from '../measure-fleet.js';
 import { GOALS, type Report } from '../measurement.js';
+import { saveCompiledCode } from '../server.js';
 import { measureUsage, type Role, type Usage, usageOf } from '../usage.js';
 import { CHANGE_SUBSCRIBERS, measureInstanceChange, measureRelease } from './change-cost.js';
 import { type CorralFleet, type CorralFleetOptions, newCorralFleet } from './clients.js';
@@ -41,7 +42,7 @@ export function measureCorral(run: CorralRun, { isComplete, storms }: CorralPart
   const { progress, report } = run;
   return withCorralFleet(run, async (fleet) => {
     const { cluster } = fleet;
-    if (storms.includes('restart')) await cluster.saveCompiledCode();
+    if (storms.includes('restart')) await saveCompiledCode(cluster);
     const idle = isComplete ? await measureIdle(cluster, report) : undefined;
     await fleet.build(progress, () => measureWithoutInstances(cluster, report));
     const steady = await measureSteadyState(fleet, idle, report);

@@ -25,14 +25,11 @@ export class CorralSubscriber implements Subscriber {
   /** Set when a platform has answered a heartbeat with "not found", until the stream is opened again. */
   #isUnknown = false;
   #isClosed = false;
-  #renewedAtMs = 0;
 
   constructor(
     readonly application: Application,
-    private readonly name: string,
+    name: string,
     caller: Caller,
-    /** If so, the heartbeats of the instance renew the subscriber too. */
-    private readonly isInstance = false,
   ) {
     this.#caller = caller;
     this.#path = `${applicationPath(application)}/subscribers/${name}`;
@@ -46,16 +43,6 @@ export class CorralSubscriber implements Subscriber {
 
   get port(): number | undefined {
     return this.#stream.port;
-  }
-
-  /** Returns the subscriber's entry for a heartbeat of its process, if it has waited for half of its interval. */
-  takeHeartbeat(): object | undefined {
-    const { sparesPlatforms, subscriberHeartbeatMs } = this.#caller.route.network.rules;
-    if (sparesPlatforms && this.port === undefined) return undefined;
-    if (performance.now() - this.#renewedAtMs < subscriberHeartbeatMs / 2) return undefined;
-    this.#renewedAtMs = performance.now();
-    const { name: application, namespace } = this.application;
-    return { namespace, application, instance: this.name, incarnation: this.#incarnation };
   }
 
   move(): void {
@@ -90,8 +77,6 @@ export class CorralSubscriber implements Subscriber {
   }
 
   async #keepPresent(opening: number): Promise<void> {
-    this.#renewedAtMs = performance.now();
-    if (this.isInstance) return;
     const heartbeat = requestOf('POST', `${this.#path}/heartbeat?incarnation=${this.#incarnation}`);
     const { route } = this.#caller;
     const intervalMs = route.network.rules.subscriberHeartbeatMs;

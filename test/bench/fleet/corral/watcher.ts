@@ -2,11 +2,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Consumer } from '../clients.js';
 import type { Route } from '../network.js';
-import type { Service } from '../service.js';
-import type { Caller } from './caller.js';
+import type { ServiceObserver } from '../service.js';
 import { EventStream } from './event-stream.js';
 import { servicePath } from './paths.js';
-import { PoolReports } from './pool-reports.js';
 
 const WATCH_RETRY_MS = 500;
 
@@ -26,13 +24,8 @@ export class CorralWatcher implements Consumer {
   readonly #stream: EventStream;
   #isClosed = false;
 
-  /** With a `reporter`, the watcher is a pool, which reports what it has applied. */
-  constructor(service: Service, route: Route, reporter?: Caller) {
-    this.#stream = new EventStream(route, (_kind, data) => {
-      apply(service, JSON.parse(data) as Update);
-      reports?.applied(this.#stream.lastEventId);
-    });
-    const reports: PoolReports | undefined = reporter && new PoolReports(reporter, this.#stream, servicePath(service));
+  constructor(service: ServiceObserver, route: Route) {
+    this.#stream = new EventStream(route, (_kind, data) => apply(service, JSON.parse(data) as Update));
     void this.#watch(`${servicePath(service)}/watch`, route);
   }
 
@@ -61,7 +54,7 @@ export class CorralWatcher implements Consumer {
   }
 }
 
-function apply(service: Service, { instances, added = [], updated = [], removed = [] }: Update): void {
+function apply(service: ServiceObserver, { instances, added = [], updated = [], removed = [] }: Update): void {
   if (instances !== undefined) service.keepOnly(new Set(instances.map(({ id }) => id)));
   for (const { id, preserved } of instances ?? [...added, ...updated]) service.listed(id, preserved);
   for (const id of removed) service.unlisted(id);

@@ -8,7 +8,7 @@ import type { Clients, Consumer, LeaseTimes, ProcessClients, Subscriber } from '
 import { BUILDERS } from '../fleet.js';
 import type { Host } from '../host.js';
 import { Network } from '../network.js';
-import type { Service } from '../service.js';
+import type { ServiceObserver } from '../service.js';
 import { Channel } from './channel.js';
 import { EtcdHost, type EtcdHostContext, prefixOf } from './host.js';
 import { putRequest, revisionOf } from './messages.js';
@@ -52,13 +52,14 @@ export class EtcdClients implements Clients, EtcdHostContext {
     return ++this.#lastLeaseId;
   }
 
-  newProcess(): ProcessClients {
+  async newProcess(name: string): Promise<ProcessClients> {
     const channel = this.#newChannel();
+    let host: Host | undefined;
     return {
       network: this.network,
-      newHost: (name) => this.newHost(name, channel),
+      register: (service, id) => (host ??= this.newHost(name, channel)).register(service, id),
       watch: (service) => this.watch(service, channel),
-      subscribe: (application, name) => this.subscribe(application, name, channel),
+      subscribe: async (application) => this.subscribe(application, name, channel),
     };
   }
 
@@ -66,7 +67,7 @@ export class EtcdClients implements Clients, EtcdHostContext {
     return new EtcdHost(name, this, channel);
   }
 
-  watch(service: Service, channel = this.#newChannel()): Consumer {
+  watch(service: ServiceObserver, channel = this.#newChannel()): Consumer {
     const prefix = prefixOf(service);
     const watch = new EtcdWatch(channel, { key: prefix, isPrefix: true }, ({ isDeleted, key }) => {
       if (isDeleted) service.unlisted(key.slice(prefix.length));

@@ -1,34 +1,42 @@
 /** The program that runs one part of the fleet. A whole fleet has more sockets than one process may usually open. */
-import { CorralClients } from '../corral/clients.js';
 import { EtcdClients } from '../etcd/clients.js';
-import { recover } from '../storms.js';
 import type { GeneratorAnswer, GeneratorCommand, GeneratorSetup } from './generator-protocol.js';
 import { ProcessFleet } from './process-fleet.js';
+import { SdkClients } from './sdk-clients.js';
 
-const { ports, processes, rules, team, times } = JSON.parse(process.argv[2]!) as GeneratorSetup;
-const servers = ports.map((port) => ({ port }));
-const clients =
-  rules === undefined
-    ? new EtcdClients({ members: servers }, times, 'instance')
-    : new CorralClients(
-        { platforms: servers, connect: '' },
-        { heartbeats: 'single', instances: processes, rules, times },
-      );
-const fleet = new ProcessFleet(clients, processes, team);
+const setup = JSON.parse(process.argv[2]!) as GeneratorSetup;
+const members = setup.urls.map((url) => ({ port: Number(new URL(url).port) }));
+const sdk = setup.sdk && (await SdkClients.load(setup.urls, setup.sdk));
+const etcd = sdk ? undefined : new EtcdClients({ members }, setup.times, 'instance');
+const clients = sdk ?? etcd!;
+const fleet = new ProcessFleet(clients, setup.processes, setup.team);
+let struckAtMs = 0;
 
-async function run(command: GeneratorCommand): Promise<number> {
-  if (command === 'build') await fleet.build();
-  if (command === 'settle') clients.settle();
-  if (command === 'recoverFromRestart') clients.network.resetRoutes();
-  else if (command !== 'recover') return 0;
-  const startMs = performance.now();
-  return (await recover(fleet, { startMs, sinceMs: startMs, down: [] })).consumersMs;
-}
+const COMMANDS: Readonly<Record<GeneratorCommand, () => Promise<number | void>>> = {
+  build: async () => {
+    await fleet.build();
+    if (setup.sdk?.hasGrants === true) await fleet.built(sdk!.takeGrants(), () => 'an election has no leader');
+  },
+  settle: async () => etcd?.settle(),
+  recover: () => {
+    struckAtMs = performance.now();
+    return fleet.recover();
+  },
+  recoverFromRestart: () => {
+    clients.network.resetRoutes();
+    return COMMANDS.recover();
+  },
+  count: async () => Math.max(0, (sdk?.allLedSinceMs ?? 0) - struckAtMs),
+  timeReleases: () => fleet.timeReleases(),
+};
 
+// An outage makes thousands of errors a second, whose stacks would take the servers' CPU time.
+Error.stackTraceLimit = 0;
 // A command that fails ends the program, and the benchmark reports that.
 process.on('message', (command: GeneratorCommand) => {
-  void run(command).then((consumersMs) =>
-    process.send!({ counts: clients.network.counts, consumersMs } satisfies GeneratorAnswer),
-  );
+  void COMMANDS[command]().then((durationMs) => {
+    const counts = { ...clients.network.counts, failedCalls: 0, lostLeaderships: 0, ...sdk?.counts };
+    process.send!({ counts, durationMs: durationMs ?? 0 } satisfies GeneratorAnswer);
+  });
 });
 process.on('disconnect', () => process.exit(0));

@@ -1,26 +1,36 @@
 import type { ChildProcess } from 'node:child_process';
+import { getPriority, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { TestProcess } from '../../../harness/test-process.js';
-import type { NetworkCounts } from '../network.js';
-import type { GeneratorAnswer, GeneratorCommand, GeneratorSetup } from './generator-protocol.js';
+import type { GeneratorAnswer, GeneratorCommand, GeneratorCounts, GeneratorSetup } from './generator-protocol.js';
+import { REPLICAS } from './process-fleet.js';
 
-/** A process has four streams and up to four connections for requests to each platform, so this many stay below 20,000 open files. */
+/** A process of a baseline may have ten sockets, so this many stay below 20,000 open files. */
 const PROCESSES_PER_GENERATOR = 1700;
+const YIELDING_NICENESS = 10;
 
 /** The child processes that run a fleet together. */
 export class Generators {
   readonly #children: ChildProcess[] = [];
 
-  constructor(setup: Omit<GeneratorSetup, 'team'>) {
+  constructor(
+    node: string,
+    readonly setup: Omit<GeneratorSetup, 'team'>,
+  ) {
     const program = fileURLToPath(new URL('generator.js', import.meta.url));
-    for (let left = setup.processes; left > 0; left -= PROCESSES_PER_GENERATOR) {
+    const count = Math.ceil(setup.processes / PROCESSES_PER_GENERATOR);
+    const share = REPLICAS * Math.ceil(setup.processes / REPLICAS / count);
+    for (let left = setup.processes; left > 0; left -= share) {
       const part = {
         ...setup,
         team: `team-${this.#children.length}`,
-        processes: Math.min(left, PROCESSES_PER_GENERATOR),
+        processes: Math.min(left, share),
       };
       const args = ['--max-semi-space-size=32', program, JSON.stringify(part)];
-      const { child } = new TestProcess(process.execPath, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+      const { child } = new TestProcess(node, args, {
+        serialization: 'advanced',
+        stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+      });
       this.#children.push(child);
     }
   }
@@ -33,9 +43,20 @@ export class Generators {
   async run(command: GeneratorCommand): Promise<GeneratorAnswer> {
     const answers = await Promise.all(this.#children.map((child) => ask(child, command)));
     const counts = { ...answers[0]!.counts };
-    for (const name of Object.keys(counts) as (keyof NetworkCounts)[])
+    for (const name of Object.keys(counts) as (keyof GeneratorCounts)[])
       counts[name] = answers.reduce((sum, each) => sum + each.counts[name], 0);
-    return { counts, consumersMs: Math.max(...answers.map(({ consumersMs }) => consumersMs)) };
+    return { counts, durationMs: Math.max(...answers.map(({ durationMs }) => durationMs)) };
+  }
+
+  /**
+   * Lowers the generators' priority while no server listens, because the refused attempts of a real fleet take no CPU time from starting
+   * servers. Only root can raise a priority again, so for other users this method only waits.
+   */
+  async yieldUntil(opened: Promise<void>): Promise<void> {
+    const pids = process.getuid?.() === 0 ? this.pids : [];
+    for (const pid of pids) setPriority(pid, Math.max(getPriority(), YIELDING_NICENESS));
+    await opened;
+    for (const pid of pids) setPriority(pid, getPriority());
   }
 
   stop(): void {

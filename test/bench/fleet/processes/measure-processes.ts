@@ -1,58 +1,149 @@
-/** The row "processes": one system under the fleet that users of the SDK have. */
+/** The rows "processes" and "cluster": one system under the fleet that users of the SDK have. */
+import { readdirSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { FleetStorm } from '../../options.js';
-import { reportRecovery, reportTraffic, startCpuMeter, STEADY_SECONDS } from '../measure-fleet.js';
-import { GOALS, type Report } from '../measurement.js';
-import { type Cluster, killAll, type Server, startAll } from '../server.js';
+import type { ProcessStep } from '../../options.js';
+import { reportTraffic, startCpuMeter, STEADY_SECONDS } from '../measure-fleet.js';
+import type { Measurement, Report } from '../measurement.js';
+import { type Cluster, killAll, type Server, START_MS_MAX, startAll } from '../server.js';
 import { STORMS } from '../storms.js';
 import { measureUsage } from '../usage.js';
 import type { GeneratorSetup } from './generator-protocol.js';
 import { Generators } from './generators.js';
+import { untilAnyOpen } from './sdk-sockets.js';
 
-export interface ProcessesRun extends Omit<GeneratorSetup, 'ports' | 'team'> {
-  readonly storms: readonly FleetStorm[];
+export interface ProcessesRun extends Omit<GeneratorSetup, 'team'> {
+  /** The Node.js that runs the generators. */
+  readonly node: string;
+  /** The step `release` needs a fleet of its own, so it must be the only one. */
+  readonly steps: readonly ProcessStep[];
   readonly report: Report;
 }
 
-/** Builds the fleet on a running cluster, measures it, and stops both. */
+type Storm = Exclude<ProcessStep, 'release' | 'rest'>;
+type Goals = Partial<Record<ProcessStep, Readonly<Record<string, Partial<Measurement>>>>>;
+
+const CONVERGED = 'converged after';
+const RELEASED = 'a release reaches all subscribers in';
+const NO_GRANT_LOST = { 'locks lost': { valueMax: 0 }, 'leaderships lost': { valueMax: 0 } };
+/** The goals of each row, by step and figure. */
+const PROCESSES_GOALS: Goals = {
+  rest: { 'all servers, CPU': { etcdRatioMax: 1.1 }, 'all servers, memory': { etcdRatioMax: 0.9 } },
+  platform: { [CONVERGED]: { etcdRatioMax: 3 } },
+  restart: {
+    [CONVERGED]: { etcdRatioMax: 4.5 },
+    'connections opened': { etcdRatioMax: 1.25 },
+    'requests timed out': { valueMax: 0 },
+  },
+  release: { [RELEASED]: { baselineRatioMax: 1 } },
+};
+const CLUSTER_GOALS: Goals = {
+  leader: NO_GRANT_LOST,
+  platform: NO_GRANT_LOST,
+  restart: { [CONVERGED]: { baselineRatioMax: 0.25 } },
+};
+
+/** Builds the fleet on a running cluster, measures it, and stops it. */
 export async function measureProcesses(
   cluster: Cluster,
-  { processes, report, rules, storms, times }: ProcessesRun,
+  { node, report, steps, ...setup }: ProcessesRun,
 ): Promise<void> {
-  const ports = (rules === undefined ? cluster.members : cluster.platforms).map(({ port }) => port);
-  const generators = new Generators({ ports, processes, rules, times });
+  const goals = setup.sdk?.hasGrants === true ? CLUSTER_GOALS : PROCESSES_GOALS;
+  const generators = new Generators(node, setup);
   try {
-    await generators.run('build');
-    await delay(times.heartbeatMs);
-    for (const [role, { cpuPercent, memoryMb }] of await measureUsage(cluster, STEADY_SECONDS)) {
-      report({ title: `${role}, CPU`, value: cpuPercent, unit: '% of a core' });
-      report({ title: `${role}, memory`, value: memoryMb, unit: 'MB' });
+    if (!steps.includes('release')) {
+      const startMs = performance.now();
+      const { counts } = await generators.run('build');
+      report({ title: 'built in', ...secondsSince(startMs) });
+      const lost = counts.disappeared + counts.expired + counts.lostLocks + counts.lostLeaderships;
+      report({ title: 'instances and grants lost until then', value: lost, unit: '', valueMax: 0 });
+      await delay(setup.times.heartbeatMs);
     }
-    for (const storm of storms.filter((each) => each !== 'redeploy')) {
-      const reportOfStorm: Report = (figure) => report({ ...figure, title: `${STORMS[storm].title}, ${figure.title}` });
-      if (storm !== 'restart') await startAll(cluster.servers.filter(({ isRunning }) => !isRunning));
-      const before = await generators.run('settle');
-      await delay(1000);
-      const victims = await victimsOf(cluster, storm);
-      const [startMs, readCpu] = [performance.now(), startCpuMeter(cluster, generators.pids)];
-      await killAll(victims);
-      if (storm === 'restart') for (const server of victims) server.start();
-      const killMs = performance.now() - startMs;
-      const { consumersMs } = await generators.run(storm === 'restart' ? 'recoverFromRestart' : 'recover');
-      const recovery = { consumersMs: killMs + consumersMs, convergedMs: performance.now() - startMs };
-      reportRecovery(storm, { ...recovery, ...readCpu() }, { etcdRatioMax: GOALS.recoveryToEtcd }, reportOfStorm);
-      // A lease that was mishandled ends up to one TTL later.
-      await delay(Math.max(0, startMs + recovery.consumersMs + times.ttlMs - performance.now()));
-      reportTraffic(cluster, storm, [before.counts, (await generators.run('count')).counts], reportOfStorm);
+    for (const step of steps) {
+      const prefix = step === 'rest' || step === 'release' ? '' : `${STORMS[step].title}, `;
+      const reportOfStep: Report = (figure) =>
+        report({ ...figure, ...goals[step]?.[figure.title], title: prefix + figure.title });
+      if (step === 'rest') await measureRest(cluster, generators, reportOfStep);
+      else if (step !== 'release') await measureStorm(cluster, generators, step, reportOfStep);
+      else reportOfStep({ title: RELEASED, value: (await generators.run('timeReleases')).durationMs, unit: 'ms' });
+      for (const server of cluster.servers) server.checkAlive();
     }
   } finally {
     generators.stop();
-    await cluster.stop();
   }
 }
 
-async function victimsOf(cluster: Cluster, storm: FleetStorm): Promise<readonly Server[]> {
+async function measureRest(cluster: Cluster, generators: Generators, report: Report): Promise<void> {
+  const readCpu = startCpuMeter(cluster, generators.pids);
+  for (const [role, { cpuPercent, memoryMb }] of await measureUsage(cluster, STEADY_SECONDS)) {
+    report({ title: `${role}, CPU`, value: cpuPercent, unit: '% of a core' });
+    report({ title: `${role}, memory`, value: memoryMb, unit: 'MB' });
+  }
+  report({ title: 'generators, CPU', value: readCpu().generatorsUs / STEADY_SECONDS / 1e4, unit: '% of a core' });
+}
+
+async function measureStorm(cluster: Cluster, generators: Generators, storm: Storm, report: Report): Promise<void> {
+  const { sdk, times } = generators.setup;
+  if (storm !== 'restart') await startAll(cluster.servers.filter(({ isRunning }) => !isRunning));
+  const before = await generators.run('settle');
+  await delay(1000);
+  const victims = await victimsOf(cluster, storm);
+  const survivors = cluster.members.filter((member) => !victims.includes(member));
+  const lossesExpected = countLeaderLosses(survivors) + (storm === 'leader' ? survivors.length : 0);
+  const [startMs, readCpu] = [performance.now(), startCpuMeter(cluster, generators.pids)];
+  await killAll(victims);
+  const killMs = performance.now() - startMs;
+  const afterKill = (durationMs: number): Omit<Measurement, 'title'> =>
+    durationMs === Infinity
+      ? { ...secondsSince(startMs), isLowerBound: true }
+      : { value: (durationMs && killMs + durationMs) / 1000, unit: 's' };
+  const [{ durationMs }] = await Promise.all([
+    generators.run(storm === 'restart' ? 'recoverFromRestart' : 'recover'),
+    storm === 'restart' && restart(cluster, generators, startMs, report),
+  ]);
+  const { allUs, generatorsUs } = readCpu();
+  report({ title: CONVERGED, ...afterKill(durationMs) });
+  report({ title: 'CPU time of the servers until then', value: (allUs - generatorsUs) / 1e6, unit: 's' });
+  report({ title: 'CPU time of the generators until then', value: generatorsUs / 1e6, unit: 's' });
+  // A lease that was mishandled ends up to one TTL later.
+  if (durationMs !== Infinity) await delay(times.ttlMs);
+  const after = await generators.run('count');
+  reportTraffic(cluster, storm, [before.counts, after.counts], report);
+  if (sdk === undefined) return;
+  const losses = countLeaderLosses(cluster.members.filter(({ isRunning }) => isRunning)) - lossesExpected;
+  const added = (count: keyof typeof after.counts): number => after.counts[count] - before.counts[count];
+  report({ title: 'times that a member lost a live leader', value: losses, unit: '', valueMax: 0 });
+  report({ title: 'failed calls', value: added('failedCalls'), unit: '', valueMax: 0 });
+  if (!sdk.hasGrants) return;
+  report({ title: 'locks lost', value: added('lostLocks'), unit: '' });
+  report({ title: 'leaderships lost', value: added('lostLeaderships'), unit: '' });
+  report({ title: 'every election has a leader after', ...afterKill(after.durationMs) });
+}
+
+async function restart({ servers }: Cluster, generators: Generators, startMs: number, report: Report): Promise<void> {
+  for (const server of servers) server.start();
+  const opened = untilAnyOpen(generators.setup.urls, () => {
+    for (const server of servers) server.checkAlive();
+    if (performance.now() - startMs > START_MS_MAX) throw new Error('no server has opened its port');
+  });
+  await generators.yieldUntil(opened);
+  report({ title: 'first port open after', ...secondsSince(startMs) });
+}
+
+/** The storm `platform` strikes the server with the most connections, except for the leader. */
+async function victimsOf(cluster: Cluster, storm: Storm): Promise<readonly Server[]> {
   if (storm === 'restart') return cluster.servers;
   const leader = await cluster.leader();
-  return storm === 'leader' ? [leader] : [cluster.platforms[0] ?? cluster.members.find((each) => each !== leader)!];
+  if (storm === 'leader') return [leader];
+  const countFiles = ({ pid }: Server): number => readdirSync(`/proc/${pid}/fd`).length;
+  const others = (cluster.platforms.length > 0 ? cluster.platforms : cluster.members).filter((each) => each !== leader);
+  return others.sort((a, b) => countFiles(b) - countFiles(a)).slice(0, 1);
+}
+
+/** Counts how often the members have gone from a completed election to another one, since they were last started. */
+function countLeaderLosses(members: readonly Server[]): number {
+  return members.flatMap((member) => member.readLog().match(/phase\W+broadcast.*?state\W+looking/gs) ?? []).length;
+}
+
+function secondsSince(startMs: number): Pick<Measurement, 'unit' | 'value'> {
+  return { value: (performance.now() - startMs) / 1000, unit: 's' };
 }

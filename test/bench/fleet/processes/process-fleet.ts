@@ -1,66 +1,132 @@
-/** A fleet of processes that behave as the SDK does: each has one registration, one subscription and three pools. */
+/** A fleet of processes, each with one registration, one subscription and three pools. It judges them only by what they see. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { median } from '../../statistics.js';
 import { Application } from '../application.js';
-import type { Clients } from '../clients.js';
-import { Fleet, inParallel } from '../fleet.js';
-import type { Cluster } from '../server.js';
-import { Service } from '../service.js';
+import type { Clients, ProcessClients, SubscriberView } from '../clients.js';
+import { hasNewestRelease, inParallel } from '../fleet.js';
+import { type LiveService, Service } from '../service.js';
+import { everyHundredth } from '../storms.js';
 
 export const REPLICAS = 10;
+export const RECOVERY_MS_MAX = 120_000;
+const BUILD_STEP_MS_MAX = 180_000;
+/** So many processes of a generator start at once. With more, their handshakes time out, and the build becomes a storm. */
+export const STARTERS = 24;
 const POOLS = 3;
+const RELEASES = { warmUp: 3, measured: 7, pauseMs: 1500 };
 
-/** The servers belong to the benchmark's main process, which also notices if one of them crashes. */
-const NO_SERVERS: Cluster = {
-  servers: [],
-  members: [],
-  platforms: [],
-  leader: () => Promise.reject(new Error('a generator has no servers')),
-  stop: () => Promise.resolve(),
-};
+export interface ProcessSystem extends Pick<Clients, 'network' | 'publish'> {
+  newProcess(name: string): Promise<ProcessClients>;
+}
 
-/** The part of the fleet that one generator runs. Its services call only each other. Each pool is an entry of `services`. */
-export class ProcessFleet extends Fleet {
+/** The part of the fleet that one generator runs. Its services call only each other. */
+export class ProcessFleet {
+  readonly #processes: ProcessClients[] = [];
+  readonly #subscribers: SubscriberView[] = [];
+  readonly #pools: Service<{ readonly isCurrent: boolean }>[] = [];
+  readonly #services: readonly LiveService[];
+  readonly #applications: readonly Application[];
+  #addedCount = 0;
+
   constructor(
-    clients: Clients,
-    processes: number,
+    private readonly system: ProcessSystem,
+    private readonly size: number,
     private readonly team: string,
   ) {
-    super(NO_SERVERS, clients, processes);
-  }
-
-  override newName(kind: string): string {
-    return `${this.team}-${super.newName(kind)}`;
-  }
-
-  override async build(): Promise<void> {
-    const { applications, clients, instances } = this;
-    const services = Array.from({ length: instances / REPLICAS }, () => ({
-      name: this.newName('service'),
+    this.#services = Array.from({ length: size / REPLICAS }, (_, index) => ({
+      name: `${team}-service-${index}`,
       live: new Set<string>(),
     }));
-    applications.push(...services.map(({ name }) => new Application(this.team, name)));
-    await inParallel(applications.length, (index) => clients.publish(applications[index]!, 0));
-    const processes = Array.from({ length: instances }, () => clients.newProcess());
-    const started = inParallel(instances, async (index) => {
-      const [process, own] = [processes[index]!, index % services.length];
-      const subscriber = process.subscribe(applications[own]!, this.newName('subscriber'));
-      const host = process.newHost(this.newName('host'));
-      this.subscribers.push(subscriber);
-      this.hosts.push(host);
-      while (!subscriber.isCurrent) await delay(50);
-      await host.register(services[own]!, this.newName('instance'));
+    this.#applications = this.#services.map(({ name }) => new Application(team, name));
+  }
+
+  async build(): Promise<void> {
+    const { size, system } = this;
+    await this.#buildEach(size / REPLICAS, 'applications', (index) => system.publish(this.#applications[index]!, 0));
+    await this.#buildEach(size, 'processes', async (index) => {
+      const process = await this.#start(index, this.#applications[Math.floor(index / REPLICAS)]!);
+      await process.register(this.#serviceOf(index), `${this.team}-process-${index}`);
     });
-    await this.finished(started, () => `${this.hosts.length} of ${instances} processes have started`);
     // The pools open last, so that the build does not send each registration to thirty of them.
-    const opened = inParallel(instances, async (index) => {
-      for (let pool = 1; pool <= POOLS; pool += 1) {
-        const { live, name } = services[(index + pool) % services.length]!;
-        const service = new Service(name, processes[index]!, live);
-        this.services.push(service);
-        while (!service.watcher.isCurrent) await delay(50);
-      }
+    await this.#buildEach(size, 'callers', async (index) => {
+      const pools = Array.from({ length: POOLS }, (_, pool) => {
+        const { live, name } = this.#serviceOf(index + (pool + 1) * REPLICAS);
+        return new Service(name, this.#processes[index]!, live);
+      });
+      this.#pools.push(...pools);
+      while (!pools.every(({ isConverged }) => isConverged)) await delay(10);
     });
-    await this.finished(opened, () => `${this.services.length} pools are open`);
-    await this.converged(0);
+  }
+
+  /**
+   * Resolves with the time until every pool and subscriber is current, or with `Infinity` at the cut-off. A client may not have noticed
+   * the failure yet, so one in a hundred applications first gets a release, and one in a hundred processes adds an instance.
+   */
+  async recover(): Promise<number> {
+    const startMs = performance.now();
+    let isWritten = false;
+    void Promise.all([
+      ...everyHundredth(this.#applications).map((each) => this.system.publish(each, each.release)),
+      ...everyHundredth([...this.#processes.entries()]).map(([index, process]) =>
+        process.register(this.#serviceOf(index), `${this.team}-added-${this.#addedCount++}`),
+      ),
+    ]).then(() => (isWritten = true));
+    while (!(isWritten && this.#subscribers.every(hasNewestRelease) && this.#pools.every((each) => each.isConverged))) {
+      if (performance.now() - startMs > RECOVERY_MS_MAX) {
+        const subscribers = this.#subscribers.filter((each) => !hasNewestRelease(each)).length;
+        const pools = this.#pools.filter(({ isConverged }) => !isConverged).length;
+        console.error(this.#explain(`${subscribers} subscribers and ${pools} pools are behind`));
+        return Infinity;
+      }
+      await delay(100);
+    }
+    return performance.now() - startMs;
+  }
+
+  /** Instead of `build`, subscribes all processes to one application. Resolves with the median time in which a release reaches them all. */
+  async timeReleases(): Promise<number> {
+    const application = this.#applications[0]!;
+    await this.built(this.system.publish(application, 0), () => 'the first release is not published');
+    await this.#buildEach(this.size, 'subscribers', (index) => this.#start(index, application));
+    const release = async (): Promise<void> => {
+      await this.system.publish(application, application.release);
+      while (!this.#subscribers.every(hasNewestRelease)) await delay(2);
+    };
+    const timesMs: number[] = [];
+    while (timesMs.length < RELEASES.warmUp + RELEASES.measured) {
+      await delay(RELEASES.pauseMs);
+      const startMs = performance.now();
+      await this.built(release(), () => 'a release has not reached all subscribers');
+      timesMs.push(performance.now() - startMs);
+    }
+    return median(timesMs.slice(RELEASES.warmUp));
+  }
+
+  /** Waits for clients that repeat their requests without end. @throws Error if they take too long */
+  async built(work: Promise<unknown>, describe: () => string): Promise<void> {
+    if (await Promise.race([work.then(() => true), delay(BUILD_STEP_MS_MAX, false)])) return;
+    throw new Error(this.#explain(`gave up after ${BUILD_STEP_MS_MAX / 1000} s: ${describe()}`));
+  }
+
+  #buildEach(count: number, kind: string, work: (index: number) => Promise<unknown>): Promise<void> {
+    let done = 0;
+    const all = inParallel(count, (index) => work(index).then(() => void (done += 1)), STARTERS);
+    return this.built(all, () => `${done} of ${count} ${kind} are set up`);
+  }
+
+  async #start(index: number, application: Application): Promise<ProcessClients> {
+    const process = (this.#processes[index] = await this.system.newProcess(`${this.team}-process-${index}`));
+    const subscriber = await process.subscribe(application);
+    this.#subscribers.push(subscriber);
+    while (!hasNewestRelease(subscriber)) await delay(10);
+    return process;
+  }
+
+  #serviceOf(index: number): LiveService {
+    return this.#services[Math.floor(index / REPLICAS) % this.#services.length]!;
+  }
+
+  #explain(state: string): string {
+    return `${this.team}: ${state}; the last failure was ${this.system.network.lastRejection ?? 'none'}`;
   }
 }

@@ -1,0 +1,67 @@
+/** Counts the SDK's traffic below its own code, and removes costs that a real fleet would spread over its machines. */
+import { subscribe } from 'node:diagnostics_channel';
+import http, { type ClientRequestArgs, type IncomingMessage } from 'node:http';
+import https from 'node:https';
+import { connect, type Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+import { createSecureContext } from 'node:tls';
+import type { Network } from '../network.js';
+
+const PROBE_EVERY_MS = 50;
+
+interface Dialer {
+  createConnection: (this: Dialer, options: ClientRequestArgs, fail: (error: Error) => void) => Socket | undefined;
+}
+
+/**
+ * Changes how all HTTP agents of this process connect. They share one TLS context, but no TLS session, and use many local addresses, as in
+ * `Route.connect`. A port that has refused a connection is not dialed until a probe finds it open.
+ */
+export function interceptSockets({ refusals, traffic }: Network, hasTls: boolean): void {
+  // The servers' work is the same whether or not a client checks their certificates.
+  const tls = hasTls && { secureContext: createSecureContext({ ca: [] }), rejectUnauthorized: false };
+  const closed = new Map<string, Error>();
+  const agents = (tls ? https : http).Agent.prototype as unknown as Dialer;
+  const dial = agents.createConnection;
+  let dialCount = 0;
+  agents.createConnection = function (options, fail): Socket | undefined {
+    const url = `tcp://${options.host}:${options.port}`;
+    if (closed.has(url)) return void setImmediate(fail, closed.get(url)!);
+    const socket = dial.call(this, { ...options, ...tls, localAddress: `127.0.1.${1 + (dialCount++ % 251)}` }, fail)!;
+    socket.once('connect', () => (traffic.connections += 1));
+    return socket.once('error', (error: NodeJS.ErrnoException) => {
+      if (isTimeout(error)) traffic.timeouts += 1;
+      if (error.code === 'EMFILE') throw error;
+      if (error.code !== 'ECONNREFUSED' || closed.has(url)) return;
+      closed.set(url, error);
+      void untilAnyOpen([url]).then(() => closed.delete(url));
+    });
+  };
+  subscribe('http.client.response.finish', (message) => {
+    const { statusCode = 0 } = (message as { response: IncomingMessage }).response;
+    if (statusCode === 429) refusals.tooManyRequests += 1;
+    if (statusCode >= 500) refusals.serverErrors += 1;
+  });
+}
+
+/** Resolves when one of the servers accepts a connection. `check` may throw to end the wait. */
+export async function untilAnyOpen(urls: readonly string[], check?: () => void): Promise<void> {
+  const isOpen = (url: string): Promise<boolean> =>
+    new Promise((resolve) => {
+      const { hostname, port } = new URL(url);
+      const socket = connect(Number(port), hostname, () => resolve(socket.destroy().destroyed));
+      socket.on('error', () => resolve(false));
+    });
+  while (!(await Promise.all(urls.map(isOpen))).includes(true)) {
+    check?.();
+    await delay(PROBE_EVERY_MS);
+  }
+}
+
+/** Each build has its own class `TimeoutError`, so the name is compared. An aborted request has the reason as its cause. */
+function isTimeout(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  for (let each: object | null = error; each !== null; each = Object.getPrototypeOf(each) as object | null)
+    if (each.constructor.name === 'TimeoutError') return true;
+  return error.name === 'TimeoutError' || isTimeout(error.cause);
+}
