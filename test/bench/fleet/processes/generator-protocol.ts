@@ -27,9 +27,8 @@ export type GeneratorCounts = NetworkCounts & Record<'failedCalls' | 'lostLeader
 /** A generator answers each command when it is done. */
 export interface GeneratorAnswer {
   readonly counts: GeneratorCounts;
-  /**
-   * For a recovery, this is the time until the fleet was current, and for `timeReleases` the median time of a release. For `count`, it is
-   * the time from the start of the last recovery until the last election found a leader. It is infinite if that has not happened.
-   */
+  /** The time since which every election has a leader, in milliseconds since 1970. It is infinite while one has none. */
+  readonly allLedAtMs: number;
+  /** The median time of a release, or the time of a recovery, which is infinite if it was cut off. */
   readonly durationMs: number;
 }

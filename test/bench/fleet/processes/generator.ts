@@ -10,7 +10,6 @@ const sdk = setup.sdk && (await SdkClients.load(setup.urls, setup.sdk));
 const etcd = sdk ? undefined : new EtcdClients({ members }, setup.times, 'instance');
 const clients = sdk ?? etcd!;
 const fleet = new ProcessFleet(clients, setup.processes, setup.team);
-let struckAtMs = 0;
 
 const COMMANDS: Readonly<Record<GeneratorCommand, () => Promise<number | void>>> = {
   build: async () => {
@@ -18,15 +17,12 @@ const COMMANDS: Readonly<Record<GeneratorCommand, () => Promise<number | void>>>
     if (setup.sdk?.hasGrants === true) await fleet.built(sdk!.takeGrants(), () => 'an election has no leader');
   },
   settle: async () => etcd?.settle(),
-  recover: () => {
-    struckAtMs = performance.now();
-    return fleet.recover();
-  },
+  recover: () => fleet.recover(),
   recoverFromRestart: () => {
     clients.network.resetRoutes();
-    return COMMANDS.recover();
+    return fleet.recover();
   },
-  count: async () => Math.max(0, (sdk?.allLedSinceMs ?? 0) - struckAtMs),
+  count: () => Promise.resolve(),
   timeReleases: () => fleet.timeReleases(),
 };
 
@@ -36,7 +32,8 @@ Error.stackTraceLimit = 0;
 process.on('message', (command: GeneratorCommand) => {
   void COMMANDS[command]().then((durationMs) => {
     const counts = { ...clients.network.counts, failedCalls: 0, lostLeaderships: 0, ...sdk?.counts };
-    process.send!({ counts, durationMs: durationMs ?? 0 } satisfies GeneratorAnswer);
+    const allLedAtMs = performance.timeOrigin + (sdk?.allLedSinceMs ?? 0);
+    process.send!({ allLedAtMs, counts, durationMs: durationMs ?? 0 } satisfies GeneratorAnswer);
   });
 });
 process.on('disconnect', () => process.exit(0));

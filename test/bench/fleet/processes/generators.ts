@@ -45,18 +45,17 @@ export class Generators {
     const counts = { ...answers[0]!.counts };
     for (const name of Object.keys(counts) as (keyof GeneratorCounts)[])
       counts[name] = answers.reduce((sum, each) => sum + each.counts[name], 0);
-    return { counts, durationMs: Math.max(...answers.map(({ durationMs }) => durationMs)) };
+    const allLedAtMs = Math.max(...answers.map((each) => each.allLedAtMs));
+    return { allLedAtMs, counts, durationMs: Math.max(...answers.map(({ durationMs }) => durationMs)) };
   }
 
   /**
    * Lowers the generators' priority while no server listens, because the refused attempts of a real fleet take no CPU time from starting
-   * servers. Only root can raise a priority again, so for other users this method only waits.
+   * servers. Only root can raise a priority again, so for other users this method does nothing.
    */
-  async yieldUntil(opened: Promise<void>): Promise<void> {
-    const pids = process.getuid?.() === 0 ? this.pids : [];
-    for (const pid of pids) setPriority(pid, Math.max(getPriority(), YIELDING_NICENESS));
-    await opened;
-    for (const pid of pids) setPriority(pid, getPriority());
+  setYielding(isYielding: boolean): void {
+    if (process.getuid?.() !== 0) return;
+    for (const pid of this.pids) setPriority(pid, isYielding ? YIELDING_NICENESS : getPriority());
   }
 
   stop(): void {

@@ -9,7 +9,8 @@ import { STORMS } from '../storms.js';
 import { measureUsage } from '../usage.js';
 import type { GeneratorSetup } from './generator-protocol.js';
 import { Generators } from './generators.js';
-import { untilAnyOpen } from './sdk-sockets.js';
+import { isListening } from './open-ports.js';
+import { RECOVERY_MS_MAX } from './process-fleet.js';
 
 export interface ProcessesRun extends Omit<GeneratorSetup, 'team'> {
   /** The Node.js that runs the generators. */
@@ -22,6 +23,8 @@ export interface ProcessesRun extends Omit<GeneratorSetup, 'team'> {
 type Storm = Exclude<ProcessStep, 'release' | 'rest'>;
 type Goals = Partial<Record<ProcessStep, Readonly<Record<string, Partial<Measurement>>>>>;
 
+/** The generators keep their priority for this long after a kill, to learn that the ports are closed. */
+const NOTICE_MS = 1000;
 const CONVERGED = 'converged after';
 const RELEASED = 'a release reaches all subscribers in';
 const NO_GRANT_LOST = { 'locks lost': { valueMax: 0 }, 'leaderships lost': { valueMax: 0 } };
@@ -91,17 +94,13 @@ async function measureStorm(cluster: Cluster, generators: Generators, storm: Sto
   const lossesExpected = countLeaderLosses(survivors) + (storm === 'leader' ? survivors.length : 0);
   const [startMs, readCpu] = [performance.now(), startCpuMeter(cluster, generators.pids)];
   await killAll(victims);
-  const killMs = performance.now() - startMs;
-  const afterKill = (durationMs: number): Omit<Measurement, 'title'> =>
-    durationMs === Infinity
-      ? { ...secondsSince(startMs), isLowerBound: true }
-      : { value: (durationMs && killMs + durationMs) / 1000, unit: 's' };
   const [{ durationMs }] = await Promise.all([
     generators.run(storm === 'restart' ? 'recoverFromRestart' : 'recover'),
     storm === 'restart' && restart(cluster, generators, startMs, report),
   ]);
   const { allUs, generatorsUs } = readCpu();
-  report({ title: CONVERGED, ...afterKill(durationMs) });
+  const cutOff = { value: RECOVERY_MS_MAX / 1000, unit: 's', isLowerBound: true };
+  report({ title: CONVERGED, ...(durationMs === Infinity ? cutOff : secondsSince(startMs)) });
   report({ title: 'CPU time of the servers until then', value: (allUs - generatorsUs) / 1e6, unit: 's' });
   report({ title: 'CPU time of the generators until then', value: generatorsUs / 1e6, unit: 's' });
   // A lease that was mishandled ends up to one TTL later.
@@ -116,16 +115,21 @@ async function measureStorm(cluster: Cluster, generators: Generators, storm: Sto
   if (!sdk.hasGrants) return;
   report({ title: 'locks lost', value: added('lostLocks'), unit: '' });
   report({ title: 'leaderships lost', value: added('lostLeaderships'), unit: '' });
-  report({ title: 'every election has a leader after', ...afterKill(after.durationMs) });
+  const ledAtMs = Math.min(performance.now(), after.allLedAtMs - performance.timeOrigin);
+  const value = Math.max(0, ledAtMs - startMs) / 1000;
+  report({ title: 'every election has a leader after', value, unit: 's', isLowerBound: after.allLedAtMs === Infinity });
 }
 
 async function restart({ servers }: Cluster, generators: Generators, startMs: number, report: Report): Promise<void> {
   for (const server of servers) server.start();
-  const opened = untilAnyOpen(generators.setup.urls, () => {
+  const urls = generators.setup.urls.map((url) => new URL(url));
+  while (!urls.some(({ hostname, port }) => isListening(hostname, Number(port)))) {
     for (const server of servers) server.checkAlive();
     if (performance.now() - startMs > START_MS_MAX) throw new Error('no server has opened its port');
-  });
-  await generators.yieldUntil(opened);
+    generators.setYielding(performance.now() - startMs > NOTICE_MS);
+    await delay(100);
+  }
+  generators.setYielding(false);
   report({ title: 'first port open after', ...secondsSince(startMs) });
 }
 

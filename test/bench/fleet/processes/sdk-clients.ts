@@ -19,6 +19,9 @@ import { type ProcessSystem, STARTERS } from './process-fleet.js';
 import { interceptSockets } from './sdk-sockets.js';
 
 const REPEAT_MS = 250;
+/** No call is sent, so the servers of the instances need no socket. */
+const ENDPOINT = { address: '127.0.0.1', port: 1 };
+const AS_IF_LISTENING = { listening: { value: true }, address: { value: (): object => ENDPOINT } };
 
 export class SdkClients implements ProcessSystem {
   readonly network = new Network([], Math.random);
@@ -115,11 +118,11 @@ export class SdkClients implements ProcessSystem {
   async #register(corral: Corral, { live, name: service }: LiveService, id: string): Promise<void> {
     this.#instances.set(id, { service, registeredAtMs: Infinity });
     if (this.#services.has(corral)) {
-      const instance = { ...INSTANCE_DETAILS, service, id, incarnation: id, address: '127.0.0.1', port: 1 };
+      const instance = { ...INSTANCE_DETAILS, service, id, incarnation: id, ...ENDPOINT };
       await this.#repeat(() => corral.api.registry.register(instance));
     } else {
       this.#services.set(corral, service);
-      await corral.register(service, createServer().listen(0, '127.0.0.1'), INSTANCE_DETAILS);
+      await corral.register(service, Object.defineProperties(createServer(), AS_IF_LISTENING), INSTANCE_DETAILS);
       while (corral.readiness().status !== 200) await delay(50);
     }
     live.add(id);

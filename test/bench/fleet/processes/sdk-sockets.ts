@@ -2,12 +2,10 @@
 import { subscribe } from 'node:diagnostics_channel';
 import http, { type ClientRequestArgs, type IncomingMessage } from 'node:http';
 import https from 'node:https';
-import { connect, type Socket } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
+import type { Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import type { Network } from '../network.js';
-
-const PROBE_EVERY_MS = 50;
+import { isListening } from './open-ports.js';
 
 interface Dialer {
   createConnection: (this: Dialer, options: ClientRequestArgs, fail: (error: Error) => void) => Socket | undefined;
@@ -15,7 +13,7 @@ interface Dialer {
 
 /**
  * Changes how all HTTP agents of this process connect. They share one TLS context, but no TLS session, and use many local addresses, as in
- * `Route.connect`. A port that has refused a connection is not dialed until a probe finds it open.
+ * `Route.connect`. A port that has refused a connection is not dialed until it is open again.
  */
 export function interceptSockets({ refusals, traffic }: Network, hasTls: boolean): void {
   // The servers' work is the same whether or not a client checks their certificates.
@@ -25,16 +23,15 @@ export function interceptSockets({ refusals, traffic }: Network, hasTls: boolean
   const dial = agents.createConnection;
   let dialCount = 0;
   agents.createConnection = function (options, fail): Socket | undefined {
-    const url = `tcp://${options.host}:${options.port}`;
-    if (closed.has(url)) return void setImmediate(fail, closed.get(url)!);
+    const target = `${options.host}:${options.port}`;
+    if (closed.has(target) && isListening(options.host!, Number(options.port))) closed.delete(target);
+    if (closed.has(target)) return void process.nextTick(fail, closed.get(target));
     const socket = dial.call(this, { ...options, ...tls, localAddress: `127.0.1.${1 + (dialCount++ % 251)}` }, fail)!;
     socket.once('connect', () => (traffic.connections += 1));
     return socket.once('error', (error: NodeJS.ErrnoException) => {
       if (isTimeout(error)) traffic.timeouts += 1;
       if (error.code === 'EMFILE') throw error;
-      if (error.code !== 'ECONNREFUSED' || closed.has(url)) return;
-      closed.set(url, error);
-      void untilAnyOpen([url]).then(() => closed.delete(url));
+      if (error.code === 'ECONNREFUSED') closed.set(target, error);
     });
   };
   subscribe('http.client.response.finish', (message) => {
@@ -42,20 +39,6 @@ export function interceptSockets({ refusals, traffic }: Network, hasTls: boolean
     if (statusCode === 429) refusals.tooManyRequests += 1;
     if (statusCode >= 500) refusals.serverErrors += 1;
   });
-}
-
-/** Resolves when one of the servers accepts a connection. `check` may throw to end the wait. */
-export async function untilAnyOpen(urls: readonly string[], check?: () => void): Promise<void> {
-  const isOpen = (url: string): Promise<boolean> =>
-    new Promise((resolve) => {
-      const { hostname, port } = new URL(url);
-      const socket = connect(Number(port), hostname, () => resolve(socket.destroy().destroyed));
-      socket.on('error', () => resolve(false));
-    });
-  while (!(await Promise.all(urls.map(isOpen))).includes(true)) {
-    check?.();
-    await delay(PROBE_EVERY_MS);
-  }
 }
 
 /** Each build has its own class `TimeoutError`, so the name is compared. An aborted request has the reason as its cause. */
