@@ -8,12 +8,12 @@ import { CompiledCode } from './compiled-code.js';
 import type { Program } from './program.js';
 
 /**
- * Keeps compiled code on disk for later starts, of everything that is loaded from now on. Node 22 can do it by itself. Node 20 lets only CommonJS be
- * kept, which is what the published command consists of.
+ * Keeps the compiled code of everything that is loaded from now on for later starts. The bundle does not use the cache of Node.js 22 and
+ * later, because that lacks the functions that are compiled at their first call, and is not written by a server that is killed.
  */
 export function keepCompiledCode(program: Program): void {
   if (process.env['NODE_DISABLE_COMPILE_CACHE'] !== undefined) return;
-  const { enableCompileCache } = nodeModule as { readonly enableCompileCache?: (directory?: string) => void };
+  const { enableCompileCache } = nodeModule as { readonly enableCompileCache?: () => void };
   const file = fileURLToPath(import.meta.url);
   if (!file.endsWith('.cjs')) {
     enableCompileCache?.();
@@ -23,9 +23,7 @@ export function keepCompiledCode(program: Program): void {
   const flags = crc32(JSON.stringify([process.execArgv, process.env['NODE_OPTIONS']])).toString(16);
   const directory = openDirectory(dirname(file), join(`${process.version}-${process.arch}-${flags}`, program));
   if (directory === undefined) return;
-  if (enableCompileCache === undefined)
-    new CompiledCode(directory).keep(file, { savesOnlyAtExit: program === 'supervisor' });
-  else enableCompileCache(directory);
+  new CompiledCode(directory).keep(file, { savesOnlyAtExit: program === 'supervisor' });
 }
 
 /** Beside the program, so that it goes with it; an image has it there. Users who may not write there have their own. */
