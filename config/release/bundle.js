@@ -66,6 +66,15 @@ const onlyUsedValidators = {
   },
 };
 
+/** Nest's logger lists `Headers` and `FormData` when it is loaded, which makes Node.js load all of `fetch`. The list is made on use instead. */
+const fetchOnlyOnUse = {
+  name: 'fetch-only-on-use',
+  transform(code, id) {
+    if (!id.endsWith('/@nestjs/common/services/utils/redact.util.js')) return null;
+    return { code: code.replaceAll(/\bENTRY_LIST_TYPES\b(?! =)/g, '$&()').replace('ENTRY_LIST_TYPES =', '$& () =>') };
+  },
+};
+
 /** Includes the files that our modules refer to by a relative path. Programs become entry points, and other files are copied. */
 function filesBeside(copied) {
   return {
@@ -106,7 +115,7 @@ export async function bundleCommand(into, programs = {}) {
     // The command never starts the SDK's local mode, whose test kit is built after this bundle. Only the manual's examples use Express.
     external: [...NATIVE_PACKAGES, '@corral/sdk/testing', '@nestjs/platform-express'],
     treeshake: { moduleSideEffects: [{ test: WITHOUT_SIDE_EFFECTS, sideEffects: false }] },
-    plugins: [showHiddenImports, reflectMetadataFirst, onlyUsedValidators, filesBeside(copied)],
+    plugins: [showHiddenImports, reflectMetadataFirst, onlyUsedValidators, fetchOnlyOnUse, filesBeside(copied)],
     // Nest imports optional packages that few of its users install, so unresolved imports are expected.
     onLog: (level, log, handle) => {
       if (!['UNRESOLVED_IMPORT', 'INEFFECTIVE_DYNAMIC_IMPORT'].includes(log.code)) handle(level, log);

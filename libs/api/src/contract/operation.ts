@@ -137,7 +137,15 @@ export interface DeclaredOperation extends OperationSpec<Fields>, Partial<Stream
   readonly names: Readonly<Record<string, NameRule>>;
 }
 
-export function operationsOf<Operations>({ names, operations }: Feature<Operations>): DeclaredOperation[] {
+export function operationsOf<Operations>(feature: Feature<Operations>): readonly DeclaredOperation[] {
+  if (!declared.has(feature)) declared.set(feature, declareOperations(feature));
+  return declared.get(feature)!;
+}
+
+/** A starting platform asks for a feature's operations once for each of its handlers. */
+const declared = new WeakMap<object, readonly DeclaredOperation[]>();
+
+function declareOperations<Operations>({ names, operations }: Feature<Operations>): DeclaredOperation[] {
   return Object.entries(operations as Record<string, OperationSpec<Fields>>).map(([name, spec]) => {
     const [method = '', path = ''] = spec.http?.split(' ') ?? [];
     const rules = { ...names, ...spec.names };
