@@ -1,5 +1,6 @@
 export { LineLogger, type LineLoggerOptions, stdoutLineLogger } from './logging/line-logger.js';
 export { NestLogger } from './logging/nest-logger.js';
+export { applySettings, type WrittenValue } from './settings/apply-settings.js';
 export { invalidSettings, Obeys, settingDecorators } from './settings/decorators.js';
 export { entriesOf, readSection } from './settings/read-section.js';
 export { readSettingsFile } from './settings/read-settings-file.js';

@@ -1,8 +1,8 @@
 /** Where a member serves its clients: the file's own keys and its `server.N` line both may say so. */
 import type { ConfigurationProblem } from '@corral/primitives';
+import type { WrittenValue } from '@corral/server-kit';
 import type { CoordinatorSettings } from './coordinator-settings.js';
 import type { EnsembleMember } from './ensemble-lines.js';
-import type { FileValue } from './file-values.js';
 
 const EVERY_ADDRESS: ReadonlySet<unknown> = new Set(['0.0.0.0', '::']);
 
@@ -13,14 +13,14 @@ const EVERY_ADDRESS: ReadonlySet<unknown> = new Set(['0.0.0.0', '::']);
 export function applyOwnLine(
   settings: CoordinatorSettings,
   { id, line, client }: EnsembleMember,
-  values: readonly FileValue[],
+  values: readonly WrittenValue[],
   problems: ConfigurationProblem[],
 ): void {
   if (client === undefined) return;
-  const written = (property: string): FileValue | undefined => values.find((value) => value.property === property);
+  const written = (property: string): WrittenValue | undefined => values.find((value) => value.property === property);
   const port = written('clientPort');
   const address = written('clientAddress');
-  const contradicts = ({ key, value }: FileValue, own: string | number): void => {
+  const contradicts = ({ key, value }: WrittenValue, own: string | number): void => {
     const sentence = `serves clients at ${String(own)}, and ${key} says ${String(value)}; allowed: the same in both`;
     problems.push({ key: `server.${String(id)}`, line, sentence });
   };

@@ -202,7 +202,7 @@ describe('loadConfiguration', () => {
       'corral.yaml:1: tickMs: "soon"; allowed: an integer from 1 to 86400000',
       'corral.yaml:3: clients.prot: does not exist; did you mean clients.port?',
       'corral.yaml:4: clients.port: 1.5; allowed: an integer from 0 to 65535',
-      'corral.yaml:5: admin: is a group; allowed: settings below it, such as admin.enabled',
+      expect.stringMatching(/^corral.yaml:5: admin: is a group; allowed: enabled, .* below it$/),
       'corral.yaml:6: fourLetterWords: "stat,s-t"; allowed: four-letter words with commas between them, or * for all',
       'corral.yaml:7: client: does not exist; did you mean clients?',
     ]);

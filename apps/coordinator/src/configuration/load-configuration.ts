@@ -2,14 +2,14 @@ import { readFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { applyOwnLine } from './client-place.js';
 import { ConfigurationError, type ConfigurationProblem } from '@corral/primitives';
-import { invalidSettings, readSettingsFile } from '@corral/server-kit';
+import { applySettings, readSettingsFile, type WrittenValue } from '@corral/server-kit';
 import { type CoordinatorConfig, coordinatorConfigOf, problemsAmong } from './coordinator-config.js';
 import { CoordinatorSettings } from './coordinator-settings.js';
 import { checkOwnPorts, type EnsembleConfig, ensembleConfigOf } from './ensemble-config.js';
 import type { Ensemble } from './ensemble-lines.js';
-import type { ConfigurationRemark, FileValue, FileValues } from './file-values.js';
+import type { ConfigurationRemark, FileValues } from './file-values.js';
 import { insecureProblems } from './open-ports.js';
-import { readSetting, settings, writeSetting } from './setting.js';
+import { settings } from './setting.js';
 import { readZooCfg } from './zoo-cfg.js';
 
 /** A configuration, with the remarks about its file that should be logged at the start. */
@@ -45,18 +45,8 @@ function readUtf8(file: string): string {
 
 function validate({ file, defaults, values, problems, remarks, ensemble }: FileValues): LoadedConfiguration {
   const candidate = Object.assign(new CoordinatorSettings(), defaults);
-  for (const { property, value } of values) writeSetting(candidate, property, value);
-
-  const found: ConfigurationProblem[] = [...problems];
-  const invalid = invalidSettings(candidate);
-  for (const { property, secret } of settings) {
-    const allowed = invalid.get(property);
-    if (allowed === undefined) continue;
-    const value = readSetting(candidate, property);
-    const source = values.find((written) => written.property === property);
-    const shown = secret ? 'is not shown here' : describe(value);
-    found.push({ key: source?.key ?? property, line: source?.line, sentence: `${shown}; allowed: ${allowed}` });
-  }
+  const secrets = settings.filter(({ secret }) => secret).map(({ property }) => property);
+  const found = [...problems, ...applySettings(candidate, values, secrets)];
   const ensembleConfig = found.length === 0 ? placeInEnsemble(candidate, ensemble, values, found) : undefined;
   // ZooKeeper's own default, 8080, is often another program's, and its members do without admin pages then.
   const adminRequired = defaults.adminPort === undefined || values.some(({ property }) => property === 'adminPort');
@@ -78,7 +68,7 @@ function validate({ file, defaults, values, problems, remarks, ensemble }: FileV
 function placeInEnsemble(
   candidate: CoordinatorSettings,
   ensemble: Ensemble,
-  values: readonly FileValue[],
+  values: readonly WrittenValue[],
   problems: ConfigurationProblem[],
 ): EnsembleConfig | undefined {
   const dataDirectory = resolve(candidate.dataDirectory ?? '.');
@@ -98,8 +88,4 @@ function remarksAbout(candidate: CoordinatorSettings, ensemble: EnsembleConfig |
   return [
     { level: 'warn', sentence: `peerType says ${peerType}, and ${line} says ${ensemble.self.role}, which counts` },
   ];
-}
-
-function describe(value: unknown): string {
-  return Array.isArray(value) ? JSON.stringify(value.join(',')) : JSON.stringify(value);
 }

@@ -25,15 +25,3 @@ export const { AddressSetting, ChoiceSetting, FlagSetting, IntegerSetting, Secre
   settingDecorators<SettingPlace>((place, rule, property, secret) =>
     settings.push({ ...place, ...rule, property, secret }),
   );
-
-/** The value of a setting in an object of settings. */
-export function readSetting(target: object, property: string): unknown {
-  return property.split('.').reduce<unknown>((value, part) => (value as Record<string, unknown>)[part], target);
-}
-
-/** Gives a setting its value. */
-export function writeSetting(target: object, property: string, value: unknown): void {
-  const dot = property.lastIndexOf('.');
-  const owner = dot < 0 ? target : (readSetting(target, property.slice(0, dot)) as object);
-  Object.assign(owner, { [property.slice(dot + 1)]: value });
-}

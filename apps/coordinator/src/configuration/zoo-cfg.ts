@@ -1,9 +1,10 @@
 /** Reads ZooKeeper's own configuration file. */
 import { judgeApacheKey } from './apache-keys.js';
 import { type ConfigurationProblem, nearest, systemCodeIn } from '@corral/primitives';
+import type { WrittenValue } from '@corral/server-kit';
 import { type CoordinatorSettings, settingsByZooCfgKey } from './coordinator-settings.js';
 import { type Ensemble, isEnsembleKey, parseEnsembleLines } from './ensemble-lines.js';
-import type { ConfigurationRemark, FileValue, FileValues } from './file-values.js';
+import type { ConfigurationRemark, FileValues } from './file-values.js';
 import { parseProperties, type Property } from './properties-file.js';
 
 /** A file that is no zoo.cfg may have a thousand keys. */
@@ -25,7 +26,7 @@ export type ReadText = (path: string) => string;
 /** The values, problems and remarks of a zoo.cfg. */
 export function readZooCfg(file: string, text: string, readText: ReadText): FileValues {
   const problems: ConfigurationProblem[] = [];
-  const values = new Map<string, FileValue>();
+  const values = new Map<string, WrittenValue>();
   const strangers: Property[] = [];
   const properties = [...lastOfEachKey(parseProperties(text)).values()];
 

@@ -1,5 +1,6 @@
-import type { SettingRule } from '@corral/primitives';
+import { type ConfigurationProblem, nearest, type SettingRule } from '@corral/primitives';
 import type * as Yaml from 'yaml';
+import type { WrittenValue } from './apply-settings.js';
 
 /** What a server does with the keys of its file. A path has dots between its levels. */
 export interface SettingsVisitor<Setting extends SettingRule> {
@@ -28,6 +29,32 @@ export class YamlSettings {
       line: this.#lines.linePos(pos[0]).line,
       sentence: `is not YAML: ${message}`,
     }));
+  }
+
+  /** Returns the values of the settings, which are keyed by their paths, and a problem for every other key that `takes` declines. */
+  read(
+    settings: ReadonlyMap<string, SettingRule & { readonly property: string }>,
+    takes: (path: string, pair: Yaml.Pair) => boolean,
+    suggestedPaths: readonly string[] = [...settings.keys()],
+  ): { values: WrittenValue[]; problems: ConfigurationProblem[] } {
+    const { contents } = this.document;
+    const values: WrittenValue[] = [];
+    const problems: ConfigurationProblem[] = this.syntaxErrors.map((error) => ({ key: '', ...error }));
+    if (problems.length > 0 || this.isEmpty(contents)) return { values, problems };
+    if (!this.#yaml.isMap(contents))
+      return {
+        values,
+        problems: [{ key: '', sentence: 'holds no settings; allowed: a corral.yaml, with "key: value" lines' }],
+      };
+    this.visit(contents, {
+      paths: [...settings.keys()],
+      settingAt: (path) => settings.get(path),
+      takes,
+      onValue: ({ property }, value, key, line) => values.push({ property, value, key, line }),
+      onProblem: (isGroup, key, line) =>
+        problems.push({ key, line, sentence: explainKey(key, isGroup, suggestedPaths) }),
+    });
+    return { values, problems };
   }
 
   visit<Setting extends SettingRule>(map: Yaml.YAMLMap, visitor: SettingsVisitor<Setting>, prefix = ''): void {
@@ -62,4 +89,17 @@ export class YamlSettings {
     const start = this.#yaml.isScalar(key) ? key.range?.[0] : undefined;
     return start === undefined ? undefined : this.#lines.linePos(start).line;
   }
+}
+
+function explainKey(key: string, isGroup: boolean, paths: readonly string[]): string {
+  const keys = new Set(
+    paths.flatMap((path) => path.split('.').map((_, at, steps) => steps.slice(0, at + 1).join('.'))),
+  );
+  const groupOf = (path: string): string => path.replace(/\.?[^.]*$/, '');
+  const listBelow = (group: string): string =>
+    [...keys].flatMap((each) => (groupOf(each) === group ? each.split('.').slice(-1) : [])).join(', ');
+  if (isGroup) return `is a group; allowed: ${listBelow(key) || 'settings'} below it`;
+  const [candidate, siblings] = [nearest(key, [...keys]), listBelow(groupOf(key))];
+  if (candidate !== undefined) return `does not exist; did you mean ${candidate}?`;
+  return siblings === '' ? 'does not exist' : `does not exist; allowed: ${siblings}`;
 }

@@ -1,5 +1,5 @@
 /** From a file and the environment to the configuration that a platform runs with. */
-import { invalidSettings } from '@corral/server-kit';
+import { applySettings, type WrittenValue } from '@corral/server-kit';
 import type { ConnectionOptions } from 'node:tls';
 import type { GateSpec } from '@corral/live-config/internal';
 import { type Audit, ConfigurationError, type ConfigurationProblem, isLoopback } from '@corral/primitives';
@@ -9,7 +9,7 @@ import { readNamedEntries } from './named-entries.js';
 import { PlatformSettings } from './platform-settings.js';
 import { readEnvironment } from './read-environment.js';
 import type { FileReading } from './read-file.js';
-import { settings, type WrittenValue } from './setting.js';
+import { settings } from './setting.js';
 import { problemOfWebhook, type WebhookSpec } from './webhooks.js';
 
 /** The configuration of a platform: complete, validated, frozen. */
@@ -45,13 +45,12 @@ export async function loadPlatformConfiguration(sources: ConfigurationSources): 
     written.push({ property: 'connect', value: sources.connect, key: '--server', place: 'command line' });
   }
   const candidate = new PlatformSettings();
-  for (const { property, value } of written) Object.assign(candidate, { [property]: value });
   const problems = [
     ...file.problems,
     ...environment.problems,
     ...gates.problems,
     ...webhooks.problems,
-    ...invalidValues(candidate, written),
+    ...applySettings(candidate, written),
   ];
   if (problems.length === 0) problems.push(...problemsAmong(candidate, written));
   if (problems.length > 0) throw new ConfigurationError(place, problems);
@@ -63,13 +62,6 @@ async function readFile(file: string | undefined): Promise<FileReading> {
   // The YAML parser is 25 ms of start that is not needed without a file.
   const { readPlatformFile } = await import('./read-file.js');
   return readPlatformFile(file);
-}
-
-function invalidValues(candidate: PlatformSettings, written: readonly WrittenValue[]): ConfigurationProblem[] {
-  return [...invalidSettings(candidate)].map(([property, allowed]) => ({
-    ...placeOf(property, written),
-    sentence: `${JSON.stringify(candidate[property as keyof PlatformSettings])}; allowed: ${allowed}`,
-  }));
 }
 
 /** What is wrong with settings that are each allowed. */
@@ -137,9 +129,9 @@ function isWithin(path: string, above: string): boolean {
   return `${path}/`.startsWith(`${above}/`);
 }
 
-function placeOf(property: string, written: readonly WrittenValue[]): { place: string; key: string } {
+function placeOf(property: string, written: readonly WrittenValue[]): Omit<ConfigurationProblem, 'sentence'> {
   const source = written.findLast((value) => value.property === property);
-  if (source !== undefined) return { place: source.place, key: source.key };
+  if (source !== undefined) return { place: source.place, line: source.line, key: source.key };
   return {
     place: 'defaults',
     key: `platform.${settings.find((setting) => setting.property === property)?.path ?? property}`,

@@ -1,5 +1,6 @@
 import type { ConfigurationProblem } from '@corral/primitives';
-import { findSetting, settings, type WrittenValue } from './setting.js';
+import type { WrittenValue } from '@corral/server-kit';
+import { findSetting, settings } from './setting.js';
 
 const PREFIX = 'CORRAL_PLATFORM_';
 const PLACE = 'environment';
@@ -23,7 +24,7 @@ export function readEnvironment(environment: NodeJS.ProcessEnv): {
   for (const [key, text] of Object.entries(environment)) {
     if (!key.startsWith(PREFIX) || text === undefined) continue;
     if (SERVICE_LINK_NAME.test(key) || SERVICE_LINK_VALUE.test(text)) continue;
-    const [setting, isDeprecated] = findSetting('variable', key);
+    const [setting, isDeprecated] = findSetting(key);
     if (setting !== undefined) {
       // The last value wins.
       values[isDeprecated ? 'unshift' : 'push']({

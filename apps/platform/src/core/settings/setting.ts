@@ -18,17 +18,6 @@ export interface Setting extends SettingRule {
 /** How a setting is written in a file and in the environment. */
 export type SettingName = Pick<Setting, 'path' | 'variable'>;
 
-/** A value of a setting before it is validated. */
-export interface WrittenValue {
-  /** The setting's property. */
-  readonly property: string;
-  readonly value: unknown;
-  /** As it is written: `platform.http.port`, or `CORRAL_PLATFORM_HTTP_PORT`. */
-  readonly key: string;
-  /** The file and line, or `environment`. */
-  readonly place: string;
-}
-
 /** All settings, in the order of their declaration. */
 export const settings: Setting[] = [];
 
@@ -55,10 +44,10 @@ export function DeprecatedPath(path: string): PropertyDecorator {
   };
 }
 
-/** The setting with this path or variable, and whether that name is deprecated. */
-export function findSetting(by: keyof SettingName, name: string): [setting: Setting, isDeprecated: boolean] | [] {
-  const setting = settings.find((each) => [each, ...each.deprecated].some((names) => names[by] === name));
-  return setting === undefined ? [] : [setting, setting[by] !== name];
+/** The setting with this variable, and whether that name is deprecated. */
+export function findSetting(name: string): [setting: Setting, isDeprecated: boolean] | [] {
+  const setting = settings.find((each) => [each, ...each.deprecated].some((names) => names.variable === name));
+  return setting === undefined ? [] : [setting, setting.variable !== name];
 }
 
 function nameOf(path: string): SettingName {
