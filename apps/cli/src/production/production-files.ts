@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { isIP } from 'node:net';
+import { Document, visit } from 'yaml';
 import { EVERYTHING, hashToken, makeToken } from '@corral/platform/internal';
 import { type DigestIdentity, makeIdentity } from '../acls/make-identity.js';
 import { CertificateAuthority, type Credentials } from './certificate-authority.js';
+import { memberSettings, platformSettings, type ServerLayout, type Settings } from './secured-settings.js';
 
 const LOCAL_HOSTS = ['localhost', '127.0.0.1'];
 
@@ -88,73 +89,38 @@ export async function productionFiles(installation: Installation): Promise<Produ
   ];
 }
 
-function memberYaml(installation: Installation, at: number, superDigest: string): string {
-  const { members, listenAddress, configDirectoryOf, dataDirectoryOf } = installation;
-  const name = `member-${at + 1}`;
+function layoutOf({ configDirectoryOf, dataDirectoryOf, listenAddress }: Installation, name: string): ServerLayout {
   const directory = configDirectoryOf(name);
+  return { address: listenAddress, directory, secretsDirectory: directory, dataDirectory: dataDirectoryOf(name) };
+}
+
+function memberYaml(installation: Installation, at: number, superDigest: string): string {
+  const { members } = installation;
+  const layout = layoutOf(installation, `member-${at + 1}`);
   const { adminPort, clientPort } = members[at]!;
-  return `# Member ${at + 1} of ${members.length}: corral serve ${directory}/corral.yaml
-data:
-  directory: ${quoted(dataDirectoryOf(name))}
-
-# Clients connect by TLS only, with a certificate of the CA.
-clients:
-  plainEnabled: false
-  tlsPort: ${clientPort}
-  tlsAddress: ${quoted(listenAddress)}
-  # No client takes all of a member. Requests above this are answered with an error, after which clients repeat them.
-  requestsPerSecondMax: 20000
-  bytesPerSecondMax: 100000000
-tls:
-  certFile: ${quoted(`${directory}/tls.pem`)}
-  caFile: ${quoted(`${directory}/ca.pem`)}
-
-members:
-${members.map(({ electionPort, host, quorumPort }, i) => `  ${i + 1}: ${host}:${quorumPort}:${electionPort}\n`).join('')}ensemble:
-  serverId: ${at + 1}
-  secretFile: ${quoted(`${directory}/ensemble-secret`)}
-  tlsEnabled: true
-  # Members know each other by the secret, so that further ones can join from any address: corral members add
-  peerAddresses: ['*']
-  reconfigEnabled: true
-security:
-  superDigest: ${quoted(superDigest)}
-
-admin:
-  address: 127.0.0.1
-  port: ${adminPort}
-audit:
-  enabled: true
-`;
+  const settings = memberSettings(layout, {
+    serverId: at + 1,
+    clientPort,
+    superDigest,
+    members: Object.fromEntries(
+      members.map(({ electionPort, host, quorumPort }, i) => [i + 1, `${host}:${quorumPort}:${electionPort}`]),
+    ),
+    admin: { address: '127.0.0.1', port: adminPort },
+  });
+  return `# Member ${at + 1} of ${members.length}: corral serve ${layout.directory}/corral.yaml\n${render(settings)}`;
 }
 
 function platformYaml(installation: Installation, connect: string): string {
-  const { configDirectoryOf, dataDirectoryOf, listenAddress, platformHosts } = installation;
-  const directory = configDirectoryOf('platform');
-  const file = (name: string): string => quoted(`${directory}/${name}`);
-  return `# All platforms: corral platform ${directory}/platform.yaml
-platform:
-  connect: ${connect}
-  connectTls:
-    caFile: ${file('ca.pem')}
-    certFile: ${file('tls.pem')}
-  auth:
-    tokenFile: ${file('tokens.yaml')}
-    credentialFile: ${file('platform.auth')}
-  # For HTTP and gRPC.
-  tls:
-    certFile: ${file('tls.pem')}
-  http:
-    address: ${quoted(listenAddress)}
-    hostNames: ${JSON.stringify(platformHosts.filter((host) => isIP(host) === 0))}
-  grpc:
-    address: ${quoted(listenAddress)}
-  config:
-    keyFile: ${file('keys.txt')}
-  audit:
-    enabled: true
-    directory: ${quoted(`${dataDirectoryOf('platform')}/audit`)}
-`;
+  const layout = layoutOf(installation, 'platform');
+  const platform = platformSettings(layout, connect, installation.platformHosts);
+  return `# All platforms: corral platform ${layout.directory}/platform.yaml\n${render({ platform })}`;
+}
+
+/** Writes each setting on one line, with an unquoted key, because operators' scripts edit these files by lines. */
+function render(settings: Settings): string {
+  const document = new Document(settings);
+  visit(document, { Seq: (_key, list) => void (list.flow = true) });
+  return document.toString({ lineWidth: 0, flowCollectionPadding: false }).replace(/^ {2}"(\d+)":/gm, '  $1:');
 }
 
 export function tokensYaml(token: string): string {
@@ -193,5 +159,3 @@ function environment(directory: string, connect: string, { credentials }: Digest
     '',
   ].join('\n');
 }
-
-const quoted = (text: string): string => JSON.stringify(text);

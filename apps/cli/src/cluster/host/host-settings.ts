@@ -1,13 +1,11 @@
 import { isLoopback } from '@corral/primitives';
-import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 import { parse } from 'yaml';
 import { durationMs } from '../../command-line/parsers.js';
 import { CommandFailedError } from '../../command.js';
+import { memberSettings, platformSettings, type Settings } from '../../production/secured-settings.js';
 import type { ClusterDirectory } from '../cluster-directory.js';
 import { type Cluster, type ClusterHost, connectStringOf, identityOf, peerAddressOf, PORTS } from '../cluster.js';
-
-type Settings = Readonly<Record<string, unknown>>;
 
 export interface BackupSchedule {
   readonly directory: string;
@@ -74,50 +72,30 @@ export function hostSettings(
 ): Settings {
   const isLocal = isLoopback(self.host);
   const everywhere = hasIpv6 ? '::' : '0.0.0.0';
-  const address = isLocal ? self.host : everywhere;
-  const tls = { certFile: directory.pathOf('tls.pem'), caFile: directory.pathOf('ca.pem') };
+  const layout = {
+    address: isLocal ? self.host : everywhere,
+    directory: directory.path,
+    secretsDirectory: directory.pathOf('generated'),
+    dataDirectory: directory.pathOf('data'),
+  };
   const peers = cluster.members.filter(({ host, id }) => host !== self.host || id === self.id);
-  return {
-    data: { directory: directory.pathOf('data') },
-    clients: {
-      plainEnabled: false,
-      tlsPort: PORTS.clients,
-      tlsAddress: address,
-      requestsPerSecondMax: 20_000,
-      bytesPerSecondMax: 100_000_000,
-    },
-    tls,
+  const member = memberSettings(layout, {
+    serverId: self.id,
+    clientPort: PORTS.clients,
+    superDigest: identityOf(cluster, 'operator').entry.replace(/^digest:/, ''),
     // These lines only lead to the cluster, whose own list then counts. A host that is no member yet must not vote meanwhile.
     members: {
       [self.id]: `${peerAddressOf(self.host)}:observer`,
       ...Object.fromEntries(peers.map(({ host, id }) => [id, peerAddressOf(host)])),
     },
-    ensemble: {
-      serverId: self.id,
-      secretFile: directory.pathOf('generated/ensemble-secret'),
-      tlsEnabled: true,
-      peerAddresses: ['*'],
-      listenOnAllAddresses: !isLocal,
-      reconfigEnabled: true,
-      standaloneEnabled: false,
-    },
-    security: { superDigest: identityOf(cluster, 'operator').entry.replace(/^digest:/, '') },
     admin: { address: isLocal ? self.host : '127.0.0.1' },
-    audit: { enabled: true },
-    platform: {
-      enabled: true,
-      connect: connectStringOf([self.host]),
-      connectTls: tls,
-      auth: {
-        tokenFile: directory.pathOf('tokens.yaml'),
-        credentialFile: directory.pathOf('generated/platform.auth'),
-        storedTokens: true,
-      },
-      tls: { certFile: tls.certFile },
-      http: { address, hostNames: [self.host, ...cluster.record.names].filter((name) => isIP(name) === 0) },
-      grpc: { address },
-      config: { keyFile: directory.pathOf('keys.txt') },
-      audit: { enabled: true, directory: directory.pathOf('data/audit') },
+  });
+  const platform = platformSettings(layout, connectStringOf([self.host]), [self.host, ...cluster.record.names]);
+  return mergeSettings(
+    { ...member, platform },
+    {
+      ensemble: { listenOnAllAddresses: !isLocal, standaloneEnabled: false },
+      platform: { enabled: true, auth: { storedTokens: true } },
     },
-  };
+  );
 }
