@@ -11,7 +11,7 @@ const LIFETIME_MS_MAX = 825 * 86_400_000;
 /** Returns the first CA of a cluster, or the successor of one. Certificates of both accept each other, so hosts may change in any order. */
 export async function nextAuthority(before?: Authority): Promise<Authority> {
   const generation = (before?.generation ?? 0) + 1;
-  const { cert, key } = (await CertificateAuthority.create(`Corral CA ${generation}`)).credentials;
+  const { cert, key } = (await CertificateAuthority.create(`Corral CA ${generation}`, 'ec')).credentials;
   if (before === undefined) return { generation, cert, key, crossCerts: [], earlierCerts: [] };
   const crossCerts = [await crossCertificate(cert, before.cert, before.key), ...before.crossCerts];
   return {
@@ -27,7 +27,9 @@ export const trustedCertsOf = ({ cert, earlierCerts }: Authority): string => [ce
 
 /** Returns a new certificate, its chain and its key in one PEM text. */
 export async function issueCertificate(authority: Authority, name: string, hosts: readonly string[]): Promise<string> {
-  const { cert, key } = await new CertificateAuthority(authority).issue(name, hosts);
+  // Hosts renew by themselves, so a cluster with an RSA CA keeps that key type, on which its cipher suites may depend.
+  const keyType = new X509Certificate(authority.cert).publicKey.asymmetricKeyType === 'rsa' ? 'rsa' : 'ec';
+  const { cert, key } = await new CertificateAuthority(authority).issue(name, hosts, keyType);
   const chain = authority.crossCerts.filter((each) => Date.parse(new X509Certificate(each).validTo) > Date.now());
   return [cert, ...chain, key].join('');
 }

@@ -1,6 +1,6 @@
 import type { InvalidIdentityInputError } from '@corral/identity';
 import { algorithmOf, privateKeyPem, rootCertificate, signerOf, type Validity } from '@corral/identity/internal';
-import { createPrivateKey, generateKeyPair, X509Certificate } from 'node:crypto';
+import { createPrivateKey, generateKeyPair, type KeyPairKeyObjectResult, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { promisify } from 'node:util';
 
@@ -12,7 +12,13 @@ const CERTIFICATE_DAYS = 823;
 const AUTHORITY_KEY_BITS = 3072;
 const KEY_BITS = 2048;
 /** A running member renews its own certificate, and must not miss heartbeats meanwhile. */
-const generateKeys = promisify(generateKeyPair);
+const generate = promisify(generateKeyPair);
+
+/** `ec` is ECDSA on P-256, with which a handshake costs a server much less than with RSA. */
+type KeyType = 'ec' | 'rsa';
+
+const generateKeys = (type: KeyType, rsaBits: number): Promise<KeyPairKeyObjectResult> =>
+  type === 'ec' ? generate('ec', { namedCurve: 'P-256' }) : generate('rsa', { modulusLength: rsaBits });
 
 /** A private key and its certificate, in PEM. */
 export interface Credentials {
@@ -47,15 +53,15 @@ export class CertificateAuthority {
   }
 
   /** A new self-signed authority. */
-  static async create(name: string): Promise<CertificateAuthority> {
-    const { privateKey } = await generateKeys('rsa', { modulusLength: AUTHORITY_KEY_BITS });
+  static async create(name: string, keyType: KeyType = 'rsa'): Promise<CertificateAuthority> {
+    const { privateKey } = await generateKeys(keyType, AUTHORITY_KEY_BITS);
     const cert = await rootCertificate(privateKey, { name: { CN: name }, altNames: [] }, validFor(AUTHORITY_DAYS));
     return new CertificateAuthority({ key: privateKeyPem(privateKey), cert });
   }
 
   /** A certificate that holds for servers and clients. `hosts` are names and IP addresses. */
-  async issue(name: string, hosts: readonly string[]): Promise<Credentials> {
-    const { privateKey, publicKey } = await generateKeys('rsa', { modulusLength: KEY_BITS });
+  async issue(name: string, hosts: readonly string[], keyType: KeyType = 'rsa'): Promise<Credentials> {
+    const { privateKey, publicKey } = await generateKeys(keyType, KEY_BITS);
     const altNames = hosts.map((value) => ({ type: isIP(value) === 0 ? ('dns' as const) : ('ip' as const), value }));
     const sign = await signerOf(this.#certificate.toString(), this.credentials.key);
     const cert = await sign({ name: { CN: name }, altNames }, publicKey, validFor(CERTIFICATE_DAYS));
