@@ -253,13 +253,14 @@ function driftSuite(section: object): void {
   });
 
   it('reports stalled storage for as long as a failed snapshot makes the primary refuse writes', async () => {
-    const [primary] = await startPair(['save 3600 1']);
+    const [primary] = await startPair(['save 3600 1'], section);
     const waiting = async () => (await primary.driver.inspect!('primary', signal)).waiting;
     expect(await waiting()).toBeUndefined();
     const snapshot = join((await primary.call('CONFIG GET dir')).split(' ').at(-1)!, 'dump.rdb');
     rmSync(snapshot, { force: true });
     mkdirSync(snapshot);
-    await primary.call('BGSAVE');
+    // Redis refuses a snapshot until it has reaped the child that sent the standby its copy.
+    await primary.replies('BGSAVE', 'Background saving started');
     await primary.replies('SADD writes 2', 'MISCONF');
     expect(await waiting()).toEqual({ storage: 0n });
     await primary.call('CONFIG SET stop-writes-on-bgsave-error no');
