@@ -325,6 +325,19 @@ function driftSuite(section: object): void {
 describeWith('the Redis driver', [redis.whyMissing], () => {
   driftSuite({});
 
+  it('demotes an old primary that nothing else has stopped, also if that answers only later', async () => {
+    const [primary, standby] = await startPair([]);
+    await standby.driver.detach?.(signal);
+    signalAll(redis.pids(primary.directory), 'SIGSTOP');
+    await standby.driver.promote(
+      { timeline: 2, standbys: { synchronousCount: 1, acknowledging: [primary.id] } },
+      signal,
+    );
+    signalAll(redis.pids(primary.directory), 'SIGCONT');
+    await primary.replies('SADD writes 2', 'READONLY');
+    expect(await standby.call('SADD writes 3')).toBe(':1');
+  });
+
   it('trusts the append-only file of a crashed primary only if it has every write', async () => {
     const server = await Server.create();
     const { driver } = server;

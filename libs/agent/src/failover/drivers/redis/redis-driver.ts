@@ -19,6 +19,7 @@ import { memoryInFile } from '../../timeline-memory.js';
 import { waitFor } from '../../tools/processes.js';
 import type { Tool } from '../../tools/run-tool.js';
 import { ConfigFile } from './config-file.js';
+import { demotePredecessor } from './demote-predecessor.js';
 import { examine, EXAMINE_MS_MAX, explain } from './examine.js';
 import { Follower } from './follower.js';
 import { NOWHERE, type RedisInfo } from './info.js';
@@ -26,6 +27,7 @@ import { durabilityOf, holdingsOf } from './lineage.js';
 import { Maintainer } from './maintainer.js';
 import { isInUse, observationOf } from './observation.js';
 import type { RedisOptions } from './options.js';
+import { addressOfUpstream } from './probe.js';
 import { SETTINGS, syncsEachWrite } from './profile.js';
 import { isDenied, isRefused } from './redis-cli.js';
 import { PAUSE_MS_MAX, RedisServer } from './server.js';
@@ -50,6 +52,8 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
   /** This flag is set from the start of a promotion to the end of the demotion. */
   #isPromoted = false;
   #syncsEachWrite = false;
+  /** Ends the attempts to demote the previous primary. */
+  #demoting: AbortController | undefined;
   /** The primary that was last seen in maintenance mode. It is adopted on the timeline that the operator was shown. */
   #watched: { readonly runId: string; readonly timeline: number } | undefined;
 
@@ -152,10 +156,19 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
     this.#isPromoted = true;
     await server.promote({ runId, timeline, replicationId, streamId: replicationId, durable }, signal);
     this.#watched = undefined;
+    const old = addressOfUpstream(lineage?.next?.upstream);
+    if (old === undefined || before.isPrimary) return;
+    // The promotion does not wait, because the old primary's host is usually dead.
+    this.#demoting = new AbortController();
+    demotePredecessor(server.cli, old, replicationId, this.#demoting.signal).then(
+      (isDemoted) => isDemoted && this.#context.logger('warn', 'demoted the old primary', { ...old }),
+      () => undefined,
+    );
   }
 
   async demote({ isGraceful }: { readonly isGraceful: boolean }, signal: AbortSignal): Promise<void> {
     const server = this.#server;
+    this.#demoting?.abort();
     this.#users.forget();
     this.#watched = undefined;
     // A stuck primary is killed, because one that is frozen or runs a script would accept writes the moment it continues.
@@ -241,6 +254,7 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
   }
 
   async letGo(): Promise<void> {
+    this.#demoting?.abort();
     this.#maintainer.stop();
     this.#users.forget();
     this.#isPromoted = false;
@@ -248,6 +262,7 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
 
   /** The server keeps running as a replica, because stopping it could lose its data. */
   async close(): Promise<void> {
+    this.#demoting?.abort();
     this.#maintainer.stop();
     this.#server.cli.close();
   }
