@@ -88,7 +88,9 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
       corral backup backups --keep 7d
       corral cluster rotate-token shop
       cp leaked.yaml disk-a/tokens.yaml`);
-    await expect(site.run(`corral cluster restore shop backups --hosts ${SPARE}`)).rejects.toThrow('still serves');
+    expect(await site.run(`cp -r shop copy; corral cluster restore copy backups --hosts ${SPARE} 2>&1`)).toContain(
+      'still serves',
+    );
     await site.run(`corral cluster restore shop backups --hosts ${SPARE} --rehearse drill`);
     const spare = site.start(`exec corral serve drill/hosts/${SPARE}`, SPARE);
     await site.run('until corral cluster status drill; do sleep 1; done');

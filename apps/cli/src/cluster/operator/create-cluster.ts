@@ -1,4 +1,3 @@
-import { HostClock } from '@corral/client/internal';
 import { makeToken } from '@corral/platform/internal';
 import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
@@ -17,9 +16,6 @@ import { nextId } from '../invitations.js';
 import { hasOtherToken, hexHashOf } from '../operator-token.js';
 import { askKnownHosts } from './hosts.js';
 import type { OperatorDirectory } from './operator-directory.js';
-
-/** Hosts that have just been told to stop may serve for this long. */
-const STOP_MS_MAX = 15_000;
 
 /** Writes the operator's directory and one for each host, and returns the paths of the latter. */
 export async function createCluster(
@@ -66,17 +62,20 @@ export interface Restored {
 }
 
 /** Restores the cluster itself, so that the directory leads to the new hosts from now on. */
-export async function restoreCluster(directory: OperatorDirectory, restore: Restore): Promise<Restored> {
-  const clock = HostClock.system;
-  for (const deadlineMs = clock.nowMs() + STOP_MS_MAX; ; await clock.sleep(1000)) {
-    const serving = (await askKnownHosts(directory)).find(({ state }) => isServing(state));
-    if (serving === undefined) break;
-    if (clock.nowMs() > deadlineMs)
-      throw new CommandFailedError(
-        `${serving.host} still serves this cluster, which the directory would no longer reach; stop its hosts, or try the backup with --rehearse DIR`,
-      );
-  }
-  return writeRestored(directory, directory.readCluster(), restore, restoredRecord);
+export async function restoreCluster(
+  directory: OperatorDirectory,
+  restore: Restore,
+  warn: (text: string) => void,
+): Promise<Restored> {
+  const serving = (await askKnownHosts(directory)).find(({ state }) => isServing(state));
+  const restored = await writeRestored(directory, directory.readCluster(), restore, restoredRecord);
+  // This is no error, because a script may stop the old hosts afterwards, or rehearse with a copy of the directory.
+  if (serving !== undefined)
+    warn(
+      `${serving.host} still serves the old cluster, which commands with ${directory.path} no longer reach, so a token that you revoke stays valid there. ` +
+        'Stop the old hosts. To go back instead, copy cluster.json from one of them, run "corral cluster status", and try the backup with --rehearse DIR',
+    );
+  return restored;
 }
 
 /**

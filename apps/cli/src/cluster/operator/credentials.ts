@@ -1,11 +1,9 @@
 import { HostClock } from '@corral/client/internal';
 import { makeToken } from '@corral/platform/internal';
-import { existsSync, rmSync } from 'node:fs';
-import { rootCertificates } from 'node:tls';
+import { rmSync } from 'node:fs';
 import { closeTree } from '../../acls/change-acls.js';
 import { makeIdentity } from '../../acls/make-identity.js';
 import { CommandFailedError } from '../../command.js';
-import { readTextFile } from '../../config-import/read-text-file.js';
 import { nextAuthority } from '../authority.js';
 import { askState, isServing } from '../change-members.js';
 import { ClusterDirectory } from '../cluster-directory.js';
@@ -13,7 +11,7 @@ import { changeRecord, rolesOf } from '../cluster-store.js';
 import { type Cluster, type DirectClient, hostsOf } from '../cluster.js';
 import { directVariables, environmentFile } from '../environment.js';
 import { hexHashOf, listedHashIn } from '../operator-token.js';
-import { answersOk } from './hosts.js';
+import { acceptsToken } from './hosts.js';
 import type { OperatorDirectory } from './operator-directory.js';
 
 /** A host notices a new CA within 2 s, and its ports load the new certificate within 5 s more. */
@@ -85,13 +83,6 @@ export function replaceOperatorToken(directory: OperatorDirectory): Promise<stri
     if (late.length === 0) rmSync(directory.pathOf('previous.token'), { force: true });
     return late;
   });
-}
-
-/** The port may have a company's certificate, whose CA the operator names as for any other command. */
-function acceptsToken(directory: OperatorDirectory, host: string, token: string): Promise<boolean> {
-  const caFile = process.env['CORRAL_CA_FILE'];
-  const ca = [directory.tls().ca, ...rootCertificates, ...(caFile && existsSync(caFile) ? [readTextFile(caFile)] : [])];
-  return answersOk(host, '/v1/me', { ca, headers: { authorization: `Bearer ${token}` } });
 }
 
 /** Changes the names that lead to any host. The hosts renew their certificates by themselves. @throws CommandFailedError */

@@ -1,24 +1,37 @@
 import { ConnectionLossError } from '@corral/client';
 import { readBackupRecord } from '@corral/platform/internal';
+import { existsSync } from 'node:fs';
 import { get, type RequestOptions } from 'node:https';
-import type { SecureContextOptions } from 'node:tls';
-import { CommandFailedError } from '../../command.js';
+import { json } from 'node:stream/consumers';
+import { rootCertificates, type SecureContextOptions } from 'node:tls';
+import { readTextFile } from '../../config-import/read-text-file.js';
 import { askState, changeMembers, isServing } from '../change-members.js';
 import { changeRecord, loadCluster } from '../cluster-store.js';
 import { hostsOf, PORTS } from '../cluster.js';
 import { findHost, invite } from '../invitations.js';
-import { hasOtherToken } from '../operator-token.js';
+import { followOperatorToken, hasOtherToken, hexHashOf } from '../operator-token.js';
 import type { OperatorDirectory } from './operator-directory.js';
 
 const ANSWER_MS_MAX = 5000;
 
 /** Invites a host, and returns the directory to copy to it. A host that is a member already gets one with which it copies the data again. */
-export function addHost(directory: OperatorDirectory, host: string, replaced: string | undefined): Promise<string> {
+export function addHost(
+  directory: OperatorDirectory,
+  host: string,
+  replaced: string | undefined,
+  warn: (text: string) => void,
+): Promise<string> {
   return directory.connected(async (client, known) => {
-    if (hasOtherToken(directory))
-      throw new CommandFailedError(
-        `the new host would accept an operator's token that is not the one in operator.token; correct ${directory.pathOf('tokens.yaml')}, or run "corral cluster rotate-token"`,
-      );
+    if (hasOtherToken(directory)) {
+      // The token was replaced by hand. Either file may be the outdated one, so the running hosts decide.
+      const token = directory.readRequired('operator.token').trim();
+      const accepts = await Promise.all(known.members.map((member) => acceptsToken(directory, member.host, token)));
+      if (accepts.filter(Boolean).length * 2 > accepts.length) followOperatorToken(directory, [hexHashOf(token)], []);
+      else
+        warn(
+          `the new host accepts the operator's token of ${directory.pathOf('tokens.yaml')}, which is not the one in operator.token; if that one is revoked, run "corral cluster rotate-token"`,
+        );
+    }
     const cluster = await changeRecord(client, known, (current) => invite(current, host, replaced));
     await directory.update(cluster);
     return directory.writeHost(cluster, findHost([...cluster.members, ...cluster.record.invitations], host)!);
@@ -98,11 +111,20 @@ async function askHost(host: string, tls: SecureContextOptions): Promise<string>
   const state = await askState(host, tls);
   if (!isServing(state)) return state;
   // The port may have a company's certificate. The request has no secret, and the member's port has just proved which host this is.
-  const isReady = await answersOk(host, '/health/ready', { ...tls, rejectUnauthorized: false });
-  return isReady ? state : `${state}, but port ${PORTS.http} is not ready`;
+  const answer = await askPlatform(host, '/health/ready', { ...tls, rejectUnauthorized: false });
+  return answer !== undefined ? state : `${state}, but port ${PORTS.http} is not ready`;
 }
 
-export function answersOk(host: string, path: string, options: RequestOptions): Promise<boolean> {
+/** Whether the host takes the token for the operator's. Its port may have a company's certificate, whose CA is named as for any command. */
+export async function acceptsToken(directory: OperatorDirectory, host: string, token: string): Promise<boolean> {
+  const caFile = process.env['CORRAL_CA_FILE'];
+  const ca = [directory.tls().ca, ...rootCertificates, ...(caFile && existsSync(caFile) ? [readTextFile(caFile)] : [])];
+  const me = await askPlatform(host, '/v1/me', { ca, headers: { authorization: `Bearer ${token}` } });
+  return (me as { readonly name?: string } | undefined)?.name === 'operator';
+}
+
+/** Resolves with the body of a successful answer, and otherwise with `undefined`. */
+function askPlatform(host: string, path: string, options: RequestOptions): Promise<unknown> {
   const request = {
     ...options,
     host,
@@ -111,7 +133,10 @@ export function answersOk(host: string, path: string, options: RequestOptions): 
     agent: false,
     signal: AbortSignal.timeout(ANSWER_MS_MAX),
   };
-  return new Promise((resolve) => {
-    get(request, (answer) => resolve(answer.resume().statusCode === 200)).on('error', () => resolve(false));
-  });
+  return new Promise((resolve, reject) => {
+    get(request, (answer) => resolve(answer.statusCode === 200 ? json(answer) : void answer.resume())).on(
+      'error',
+      reject,
+    );
+  }).catch(() => undefined);
 }

@@ -55,7 +55,7 @@ function defineCreation(group: Command): void {
       const [operator, directory] = await open(path);
       const restore = { backup, hosts: options.hosts, afterEpoch: epochOfAfter(options.after) };
       const { directories, lines } = await (options.rehearse === undefined
-        ? operator.restoreCluster(directory, restore)
+        ? operator.restoreCluster(directory, restore, warn)
         : operator.rehearseRestore(directory, new operator.OperatorDirectory(options.rehearse), restore));
       await show(options, { directories }, () => [...lines, ...startLines(directories)]);
       warnOfClients(operator, directory);
@@ -86,7 +86,7 @@ function defineHosts(group: Command): void {
     .option('--replace <host>', 'the host, dead or alive, that leaves in the same step', hostName)
     .action(async (path, host, options) => {
       const [operator, directory] = await open(path);
-      const directories = [await operator.addHost(directory, host, options.replace)];
+      const directories = [await operator.addHost(directory, host, options.replace, warn)];
       await show(options, { directories }, () => startLines(directories));
       warnOfClients(operator, directory);
     });
@@ -173,10 +173,12 @@ function defineIdentity(group: Command): void {
     });
 }
 
+const warn = (text: string): void => console.error(`corral: ${text}`);
+
 function warnOfClients(operator: typeof Operator, directory: Operator.OperatorDirectory): void {
   for (const name of operator.outdatedClients(directory.readCluster())) {
-    console.error(
-      `corral: the client ${name} lists a former host, and may not find the cluster at its next start; ` +
+    warn(
+      `the client ${name} lists a former host, and may not find the cluster at its next start; ` +
         `once the cluster is whole, run "corral cluster client ${directory.path} ${name}", and copy its directory again`,
     );
   }
