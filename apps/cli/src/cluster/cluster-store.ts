@@ -8,6 +8,7 @@ import { closeTree } from '../acls/change-acls.js';
 import { CommandFailedError } from '../command.js';
 import { type Cluster, type ClusterRecord, deriveSecret, identityOf } from './cluster.js';
 
+/** This znode holds the record. Each removed host that still runs has an ephemeral child with its name. */
 export const CLUSTER_PATH = '/corral/cluster';
 
 /** The cluster as it is stored, with the versions that a change must name. */

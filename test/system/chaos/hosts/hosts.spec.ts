@@ -113,6 +113,7 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
     site.install('d');
     await site.untilWhole();
     await site.powerOn('c').untilOutput(/no longer a member/);
+    await site.run("until corral cluster status shop | grep '^c .*removed'; do sleep 1; done");
     await site.cutPower('c');
     expect((await site.untilWhole()).sort()).toEqual(['a', 'b', 'd']);
     await expectNoHarm();

@@ -4,7 +4,7 @@ import { MEMBER_CERTIFICATE_NAME } from '@corral/coordinator';
 import { describeError, type Logger } from '@corral/primitives';
 import { changeMembers } from '../change-members.js';
 import type { ClusterDirectory } from '../cluster-directory.js';
-import { changeRecord, loadCluster } from '../cluster-store.js';
+import { changeRecord, CLUSTER_PATH, loadCluster } from '../cluster-store.js';
 import type { Cluster, ClusterHost } from '../cluster.js';
 import { followOperatorToken } from '../operator-token.js';
 
@@ -93,6 +93,9 @@ export class HostKeeper {
     this.#cluster = cluster;
     if (!isMember && invitation === undefined) {
       this.#report('warn', 'this host is no longer a member of the cluster; stop it, and delete its directory');
+      const path = `${CLUSTER_PATH}/${self.host}`;
+      if ((await client.exists(path)) === undefined)
+        await client.create(path, '', { mode: 'ephemeral', acl: (await client.getAcl(CLUSTER_PATH)).acl });
       return;
     }
     const known = directory.readCluster().record.operatorTokens ?? [];

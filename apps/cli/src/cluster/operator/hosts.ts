@@ -6,7 +6,7 @@ import { json } from 'node:stream/consumers';
 import { rootCertificates, type SecureContextOptions } from 'node:tls';
 import { readTextFile } from '../../config-import/read-text-file.js';
 import { askState, changeMembers, isServing } from '../change-members.js';
-import { changeRecord, loadCluster } from '../cluster-store.js';
+import { changeRecord, CLUSTER_PATH, loadCluster } from '../cluster-store.js';
 import { hostsOf, PORTS } from '../cluster.js';
 import { findHost, invite } from '../invitations.js';
 import { followOperatorToken, hasOtherToken, hexHashOf } from '../operator-token.js';
@@ -68,6 +68,8 @@ export interface ClusterStatus {
     readonly state: string;
     readonly replaces?: string | undefined;
   }[];
+  /** The hosts that were removed and still run. They do not affect `isHealthy`, because a replaced host is stopped only after that is true. */
+  readonly removedHosts: readonly string[];
   readonly clients: readonly string[];
   readonly caGeneration: number;
   readonly isRotatingCa: boolean;
@@ -98,6 +100,7 @@ export function readStatus(directory: OperatorDirectory): Promise<ClusterStatus>
     return {
       isHealthy: joining.length === 0 && voters.every(({ state }) => isServing(state)),
       hosts: [...voters, ...joining],
+      removedHosts: (await client.children(CLUSTER_PATH)).filter((host) => !findHost([...voters, ...joining], host)),
       clients: record.clients.map(({ name }) => name),
       caGeneration: record.authority.generation,
       isRotatingCa: record.authority.earlierCerts.length > 0,

@@ -189,13 +189,24 @@ const startLines = (directories: readonly string[]): string[] => [
   ...directories.map((path) => `  ${path}`),
 ];
 
-function statusLines({ caGeneration, clients, hosts, isRotatingCa, lastBackup }: Operator.ClusterStatus): string[] {
+function statusLines({
+  caGeneration,
+  clients,
+  hosts,
+  isRotatingCa,
+  lastBackup,
+  removedHosts,
+}: Operator.ClusterStatus): string[] {
   const rows = hosts.map(({ host, replaces, state }) => [
     host,
     replaces === undefined ? state : `${state}, to replace ${replaces}`,
   ]);
   return [
-    ...tableOf([['host', 'state'], ...rows]),
+    ...tableOf([
+      ['host', 'state'],
+      ...rows,
+      ...removedHosts.map((host) => [host, 'removed, but still running; stop it']),
+    ]),
     '',
     `CA: number ${caGeneration}${isRotatingCa ? '; the one before is trusted until "corral cluster rotate-ca --finish"' : ''}`,
     `last checked backup: ${lastBackup ?? 'none yet'}`,
