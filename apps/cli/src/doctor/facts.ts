@@ -66,6 +66,8 @@ export interface FaultFacts {
 export interface CertificateFacts {
   /** The file, or the port that shows it. */
   readonly where: string;
+  /** When the certificate becomes valid, in milliseconds since 1970. */
+  readonly validFromMs?: number;
   /** When the certificate expires, in milliseconds since 1970. */
   readonly expiresAtMs: number;
   /** Hosts by which the server is called, and which the certificate does not name. */

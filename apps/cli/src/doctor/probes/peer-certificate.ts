@@ -32,5 +32,10 @@ export function certificateFacts(
 ): CertificateFacts {
   const names = (host: string): boolean =>
     (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined;
-  return { where, expiresAtMs: Date.parse(certificate.validTo), unnamedHosts: hosts.filter((host) => !names(host)) };
+  return {
+    where,
+    validFromMs: Date.parse(certificate.validFrom),
+    expiresAtMs: Date.parse(certificate.validTo),
+    unnamedHosts: hosts.filter((host) => !names(host)),
+  };
 }

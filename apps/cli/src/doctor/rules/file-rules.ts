@@ -45,12 +45,15 @@ export function judgeFiles({ files }: Facts): Finding[] {
 
 /** Certificates of servers. */
 export function judgeCertificates({ certificates }: Facts, nowMs: number): Finding[] {
-  return certificates.flatMap(({ expiresAtMs, unnamedHosts, where }) => {
+  return certificates.flatMap(({ expiresAtMs, unnamedHosts, validFromMs = 0, where }) => {
     const findings: Finding[] = [];
     const days = Math.floor((expiresAtMs - nowMs) / DAY_MS);
     const fix = 'put a renewed certificate in the same file; no restart is needed';
     if (expiresAtMs <= nowMs) {
       findings.push({ severity: 'problem', where, why: 'The certificate has expired, and clients reject it.', fix });
+    } else if (validFromMs > nowMs) {
+      const why = 'The certificate is not yet valid, and clients reject it.';
+      findings.push({ severity: 'problem', where, why, fix: `correct this machine's clock, or ${fix}` });
     } else if (days < RENEWAL_DAYS) {
       const why = `The certificate expires in ${days} days, and clients will reject it then.`;
       findings.push({ severity: 'warning', where, why, fix });

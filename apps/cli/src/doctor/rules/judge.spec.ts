@@ -119,6 +119,8 @@ describe('a server', () => {
       'problem: a.pem: put a renewed certificate in the same file; no restart is needed',
     ]);
     expect(certificate(90, 'zk1')).toEqual(['problem: a.pem: issue one with the host as subjectAltName']);
+    const early = { where: 'a.pem', validFromMs: NOW_MS + 1, expiresAtMs: Infinity, unnamedHosts: [] };
+    expect(judged({ certificates: [early] })).toEqual([expect.stringMatching(/^problem: .* clock/)]);
   });
 
   it('keeps its secrets to itself', () => {

@@ -1,14 +1,16 @@
-import { type CoordinatorConfig, loadConfiguration } from '@corral/coordinator';
+import { type CoordinatorConfig, loadConfiguration, placeOf } from '@corral/coordinator';
 import type { PlatformConfig } from '@corral/platform';
 import { loadPlatformConfiguration } from '@corral/platform/internal';
 import { parseCredentials } from '@corral/client/internal';
 import { loadTlsFiles, loadTrustedCertificates } from '@corral/net';
 import { existsSync, readFileSync } from 'node:fs';
 import { extname } from 'node:path';
+import { hostsOf, PORTS } from '../../cluster/cluster.js';
 import { CommandFailedError } from '../../command.js';
 import { settingsFileOf } from '../../start/program.js';
 import { groupsIn } from '../../start/settings-groups.js';
 import { type Facts, joinFacts, type PartialFacts } from '../facts.js';
+import { askHttp } from '../probes/ask-http.js';
 import { isDenied } from '../probes/read-tree.js';
 import type { Credentials } from './client-port.js';
 import { surveyCoordinator } from './coordinator.js';
@@ -27,7 +29,7 @@ export async function surveyFile(path: string, own: Credentials): Promise<Facts>
   const parts = await (isYaml ? surveyYaml(file, own) : surveyZooCfg(file, own)).catch((error: unknown) => [
     { faults: faultsIn(error, file) },
   ]);
-  return joinFacts(isYaml ? 'yaml' : 'zoo.cfg', parts);
+  return joinFacts(isYaml ? 'yaml' : 'zoo.cfg', [...parts, ...(file === path ? [] : await surveyClocks(path))]);
 }
 
 async function surveyZooCfg(file: string, own: Credentials): Promise<PartialFacts[]> {
@@ -62,6 +64,20 @@ async function surveyYaml(file: string, own: Credentials): Promise<PartialFacts[
       ? []
       : await surveySpringMirror({ connect, ...credentialsOf(platform, own) }, springRoot, file);
   return [...found, ...(await surveyAccess(platform, file)), ...mirrors];
+}
+
+/** A host's own ports share this machine's clock, so the other hosts are asked. Their HTTP ports answer even if our certificate is invalid. */
+async function surveyClocks(directory: string): Promise<PartialFacts[]> {
+  const { ClusterDirectory } = await import('../../cluster/cluster-directory.js');
+  const hosts = ifUsable(() => hostsOf(new ClusterDirectory(directory).readCluster())) ?? [];
+  return Promise.all(
+    hosts.map(async (host) => {
+      const answer = await askHttp({ host, port: PORTS.http, hasTls: true }, '/health/live');
+      return {
+        members: [{ place: placeOf(host, PORTS.http), members: undefined, clockOffsetMs: answer?.clockOffsetMs }],
+      };
+    }),
+  );
 }
 
 /**
