@@ -30,6 +30,38 @@ tests:
               action: Restore the missing members before any maintenance.
       - { eval_time: 10m, alertname: CorralNoLeader, exp_alerts: [] }
 
+  - name: a rolling restart moves the leader three times
+    interval: 30s
+    input_series:
+      - { series: 'process_start_time_seconds{job="corral", instance="zk1"}', values: '1x10 2x30' }
+      - { series: 'process_start_time_seconds{job="corral", instance="zk2"}', values: '1x12 2x28' }
+      - { series: 'process_start_time_seconds{job="corral", instance="zk3"}', values: '1x14 2x26' }
+      - { series: 'corral_election_duration_seconds_count{instance="zk1"}', values: '5x10 1 1 2 2 4x26' }
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="CorralElectionsRepeat"})'
+        eval_time: 15m
+        exp_samples: []
+
+  - name: elections repeat without a restart
+    interval: 30s
+    input_series:
+      - { series: 'process_start_time_seconds{job="corral", instance="zk1"}', values: '1x40' }
+      - { series: 'corral_election_duration_seconds_count{instance="zk1"}', values: '1x10 2 3 4 5x26' }
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="CorralElectionsRepeat"})'
+        eval_time: 15m
+        exp_samples: [{ value: 1 }]
+
+  - name: elections repeat because one member keeps crashing
+    interval: 30s
+    input_series:
+      - { series: 'process_start_time_seconds{job="corral", instance="zk1"}', values: '1x10 2 3 4 5 6x25' }
+      - { series: 'corral_election_duration_seconds_count{instance="zk1"}', values: '1x10 2 3 4 5 6x25' }
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="CorralElectionsRepeat"})'
+        eval_time: 15m
+        exp_samples: [{ value: 1 }]
+
   - name: all members are down
     interval: 30s
     input_series:

@@ -32,7 +32,8 @@ groups:
           summary: 'member {{ $labels.member }} is {{ $value }} transactions behind'
           action: 'Compare its corral_log_sync_duration_seconds with those of the others; a slow disk or network is the usual cause.'
       - alert: CorralElectionsRepeat
-        expr: 'increase(corral_election_duration_seconds_count[30m]) > 3'
+        # A rolling restart may cost one election for each member. A member that restarts again and again is excused only once.
+        expr: 'increase(corral_election_duration_seconds_count[30m]) > 3 + scalar(count(changes(process_start_time_seconds{job="corral"}[30m]) > 0) or vector(0))'
         labels: { severity: warning }
         annotations:
           summary: 'member {{ $labels.instance }} looked for a leader {{ $value | humanize }} times in 30 minutes'
@@ -43,7 +44,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'the log of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to reach the disk'
-          action: 'Every write waits for it. Give the log a disk of its own (dataLogDir).'
+          action: 'Every write waits for it. Give the log a disk of its own (data.logDirectory, or dataLogDir in a zoo.cfg).'
       - alert: CorralSlowWrites
         expr: 'histogram_quantile(0.99, sum by (instance, le) (rate(corral_request_duration_seconds_bucket{kind="write"}[5m]))) > 1'
         for: 10m
