@@ -6,6 +6,7 @@ import type * as AdminModule from './admin/admin-server.js';
 import { loadConfiguration, type LoadedConfiguration } from './configuration/load-configuration.js';
 import { type OpenPort, openPortsOf } from './configuration/open-ports.js';
 import { type LineLogger, stdoutLineLogger, type StopSignal, stopSignalListener } from '@corral/server-kit';
+import { scrapeMember } from './metrics/scrape-member.js';
 import type { Coordinator } from './server/coordinator.js';
 import type { OpenTokens } from './server/authentication-options.js';
 import { CoordinatorServer } from './server/coordinator-server.js';
@@ -26,6 +27,8 @@ export interface MemberPlace {
   readonly connect: string;
   /** Returns the TLS options for each new connection. It is undefined if the member accepts connections without TLS. */
   readonly tls: (() => ConnectionOptions) | undefined;
+  /** Returns the member's metrics in Prometheus's text format. */
+  readonly scrape?: () => Promise<string>;
 }
 
 /** Starts the companion. It is called once the member serves clients. */
@@ -62,7 +65,11 @@ export async function serve(
     await coordinator.start();
     tellWhereClientsConnect(loaded, coordinator, log);
     await life.openAdmin(loaded, lines);
-    if (startCompanion !== undefined) await life.accompany(startCompanion, memberPlaceOf(loaded, coordinator));
+    if (startCompanion !== undefined)
+      await life.accompany(startCompanion, {
+        ...memberPlaceOf(loaded, coordinator),
+        scrape: () => scrapeMember(coordinator),
+      });
   } catch (error) {
     await life.abandon();
     throw startFailureOf(error, loaded.config);

@@ -124,7 +124,6 @@ const needsPrometheus: Requirement = () =>
 
 describeWith('with Prometheus,', [...requirements, needsPrometheus], () => {
   itFollows('docs/operations/monitoring.md', (rehearsal, page) => {
-    const settings = /^admin: .*/m.exec(read(page))![0].replace('address: 0.0.0.0, ', '');
     return rehearsal
       .follow('docs/operations/set-up.md', 'Start three hosts')
       .follow(page, 'Check a cluster')
@@ -136,14 +135,12 @@ describeWith('with Prometheus,', [...requirements, needsPrometheus], () => {
       ])
       .shell('corral cluster init idle --hosts 127.0.0.21,127.0.0.22,127.0.0.23')
       .shell('corral doctor idle/hosts/127.0.0.21 || true', ['no host has run in'])
-      .shell(`for host in shop/hosts/*; do echo '${settings}' > $host/settings.yaml; done`)
-      .follow('docs/operations/upgrade.md', 'Restart the hosts in turn')
       .follow(page, 'Prometheus and Grafana')
-      .follow(page, 'Check a cluster')
-      .shell(`cp shop/clients/prometheus/{ca.pem,tls.pem,token} '${repositoryRoot()}/config/monitoring/alerts.yml' .`)
+      .shell(`cp shop/ca.pem '${repositoryRoot()}/config/monitoring/alerts.yml' .`)
       .shell("echo 'global: { scrape_interval: 5s }' >> prometheus.yml")
       .shell('prometheus --config.file prometheus.yml --storage.tsdb.path tsdb --web.listen-address 127.0.0.1:9090 &')
-      .shell(`until curl -s '127.0.0.1:9090/api/v1/query?query=sum(up)' | grep '"6"'; do pause 1; done`);
+      .shell(`until curl -s '127.0.0.1:9090/api/v1/query?query=sum(up)' | grep '"6"'; do pause 1; done`)
+      .shell(`curl -s '127.0.0.1:9090/api/v1/query?query=count(corral_znodes)' | grep '"3"'`);
   });
 });
 

@@ -19,6 +19,7 @@ const OPEN = ['GET /health/live', 'GET /health/ready'];
 /** The lists and metrics that every caller with a role may read. Lists show only what the caller may see. */
 const LISTS = [
   'GET /metrics',
+  'GET /metrics/member',
   'GET /v1/prometheus/targets',
   'GET /v1/registry/services',
   'GET /v1/registry/calls',

@@ -22,6 +22,8 @@ export interface PlatformConfig extends Readonly<PlatformSettings> {
   readonly tracing?: Tracing | undefined;
   /** Returns the TLS options for reaching the member in the same process, if that member accepts only TLS. */
   readonly memberTls?: (() => ConnectionOptions) | undefined;
+  /** Returns the metrics of the member in the same process, if there is one. */
+  readonly scrapeMember?: (() => Promise<string>) | undefined;
 }
 
 /** Where a configuration comes from. */

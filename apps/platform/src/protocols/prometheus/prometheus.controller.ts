@@ -4,7 +4,7 @@ import type { HttpRequest } from '../../transport/http/exchange.js';
 import { Serves } from '../../transport/serves.decorator.js';
 import { PROMETHEUS, PrometheusService } from './prometheus.service.js';
 
-/** This route is handwritten because Prometheus expects its own text format, at a path outside of `/v1`. */
+/** These routes are handwritten because Prometheus expects its own text format, at a path outside of `/v1`. */
 @Controller()
 export class PrometheusController {
   constructor(private readonly service: PrometheusService) {}
@@ -18,5 +18,16 @@ export class PrometheusController {
   @Header('Content-Type', 'text/plain; version=0.0.4; charset=utf-8')
   scrape(@Req() { call }: HttpRequest): Promise<string> {
     return this.service.run(call, 'scrape', {});
+  }
+
+  @Get('metrics/member')
+  @ApiTags('operation')
+  @Serves(PROMETHEUS, 'scrapeMember')
+  @ApiOperation({ operationId: 'getMemberMetrics', summary: 'Prometheus metrics of the member in the same process' })
+  @ApiProduces('text/plain')
+  @ApiOkResponse({ description: 'Prometheus text format', schema: { type: 'string' } })
+  @Header('Content-Type', 'text/plain; version=0.0.4; charset=utf-8')
+  scrapeMember(@Req() { call }: HttpRequest): Promise<string> {
+    return this.service.run(call, 'scrapeMember', {});
   }
 }

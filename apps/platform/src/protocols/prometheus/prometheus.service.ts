@@ -1,16 +1,20 @@
+import { ProblemError } from '@corral/api';
 import { anyGrant, type Feature, type Nothing, type Operation, theService } from '@corral/api/internal';
 import { matchesFilter } from '@corral/registry';
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
+import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import { mayDo } from '../../core/security/access.js';
+import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { ServiceHistories } from '../../features/registry/history/service-histories.js';
 import { type TargetGroup, targetGroupOf } from './target-group.js';
 import { TargetsQuery } from './targets.query.js';
 
 export interface PrometheusOperations {
   readonly scrape: Operation<Nothing, string>;
+  readonly scrapeMember: Operation<Nothing, string>;
   /** Lists the scrape targets. Its URL is the one to give to Prometheus's `http_sd_configs`. */
   readonly targets: Operation<TargetsQuery, readonly TargetGroup[]>;
 }
@@ -22,6 +26,13 @@ export const PROMETHEUS: Feature<PrometheusOperations> = {
     scrape: {
       id: 'getMetrics',
       summary: 'Prometheus metrics',
+      role: 'reader',
+      on: anyGrant,
+      rate: 'reads',
+    },
+    scrapeMember: {
+      id: 'getMemberMetrics',
+      summary: 'Prometheus metrics of the member in the same process',
       role: 'reader',
       on: anyGrant,
       rate: 'reads',
@@ -45,6 +56,10 @@ export const PROMETHEUS: Feature<PrometheusOperations> = {
 export class PrometheusService extends ApiService<PrometheusOperations> {
   protected readonly operations: Served<PrometheusOperations> = {
     scrape: () => this.metrics.scrape(),
+    scrapeMember: () => {
+      if (this.config.scrapeMember !== undefined) return this.config.scrapeMember();
+      throw new ProblemError('not-found', "this platform runs without a member; scrape the members' admin ports");
+    },
     // Failing and draining instances are included, because their `up` is what alerts need.
     targets: async (query, { call: { caller } }) => {
       // Prometheus keeps its targets after an error, but would drop those that a partial list lacks.
@@ -62,6 +77,7 @@ export class PrometheusService extends ApiService<PrometheusOperations> {
     ensemble: Ensemble,
     private readonly services: ServiceHistories,
     private readonly metrics: PlatformMetrics,
+    @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
   ) {
     super(PROMETHEUS, ensemble);
   }
