@@ -28,12 +28,13 @@ let jobs: TestProcess[];
 
 async function setUp(): Promise<void> {
   site = new Site(await VirtualNetwork.open(['office', SPARE, ...SERVERS]));
-  writeFileSync(site.pathOf('settings.yaml'), 'backup: { every: 1m }');
+  writeFileSync(site.pathOf('settings.yaml'), 'backup: { every: 1m }\n');
   await site.run('corral cluster init shop --hosts a,b,c --name corral,office --settings settings.yaml');
   for (const host of ['a', 'b', 'c']) site.install(host);
   await site.untilWhole();
   site.startBalancer(SERVERS);
-  await site.run(`cp shop/ca.pem first-ca.pem
+  await site.run(`corral init --production company --members b --platforms b,corral,office
+    cat shop/ca.pem company/ca/ca.pem > first-ca.pem
     corral token issue app viewer:services=pricing > app.token
     corral token grant app 'writer:services=pricing,locks=*' reader:namespace=shop/pricing
     corral config set shop/pricing currency=EUR
@@ -83,10 +84,22 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
     await site.untilWhole();
   });
 
+  step("is whole with a company's certificate on a host's port 8181", async () => {
+    await site.servers.get('b')!.stop();
+    const certFile = site.pathOf('company/platform/tls.pem');
+    await site.run(`echo 'platform: { tls: { certFile: ${certFile} } }' >> disk-b/settings.yaml`);
+    site.powerOn('b');
+    await site.untilWhole();
+    expect(await site.run(`${through('b')} CORRAL_CA_FILE=company/ca/ca.pem corral config get shop/pricing`)).toContain(
+      'currency',
+    );
+    await expectNoHarm();
+  });
+
   step("replaces the operator's token, which neither an old file nor a rehearsed restore brings back", async () => {
     await site.run(`cp shop/operator.token leaked.token; cp shop/tokens.yaml leaked.yaml
       corral backup backups --keep 7d
-      corral cluster rotate-token shop
+      CORRAL_CA_FILE=first-ca.pem corral cluster rotate-token shop
       cp leaked.yaml disk-a/tokens.yaml`);
     expect(await site.run(`cp -r shop copy; corral cluster restore copy backups --hosts ${SPARE} 2>&1`)).toContain(
       'still serves',
