@@ -234,6 +234,7 @@ export interface paths {
   readonly '/v1/events': { readonly get: operations['listEvents'] };
   readonly '/v1/events/watch': { readonly get: operations['watchEvents'] };
   readonly '/metrics': { readonly get: operations['getMetrics'] };
+  readonly '/metrics/member': { readonly get: operations['getMemberMetrics'] };
   readonly '/v1/prometheus/targets': { readonly get: operations['listPrometheusTargets'] };
   readonly '/v1/mesh/namespaces/{namespace}': { readonly get: operations['getMeshStatus'] };
   readonly '/v1/ensemble': { readonly get: operations['getMembers'] };
@@ -3428,6 +3429,7 @@ export interface operations {
     };
   };
   readonly getMetrics: { readonly responses: { readonly 200: { content: { readonly 'text/plain': string } } } };
+  readonly getMemberMetrics: { readonly responses: { readonly 200: { content: { readonly 'text/plain': string } } } };
   readonly listPrometheusTargets: {
     readonly parameters: {
       readonly query?: {

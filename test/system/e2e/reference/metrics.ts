@@ -1,7 +1,7 @@
 /** docs/reference/metrics.md, from what a running member and platform expose. */
 import { withServer } from './with-server.js';
 
-const INTRODUCTION = `Members serve Prometheus metrics at \`/metrics\` on the admin port, and platforms on their HTTP port. The standard \`process_*\` and \`nodejs_*\` metrics are omitted here. See [Monitoring](../operations/monitoring.md) for alerts and dashboards.`;
+const INTRODUCTION = `Members serve Prometheus metrics at \`/metrics\` on the admin port, and platforms on their HTTP port. A platform in a member's process also serves that member's metrics, at \`/metrics/member\`. The standard \`process_*\` and \`nodejs_*\` metrics are omitted here. See [Monitoring](../operations/monitoring.md) for alerts and dashboards.`;
 
 export function metricsReference(): Promise<string> {
   return withServer(async (member, platform) =>

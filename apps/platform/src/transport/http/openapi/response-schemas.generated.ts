@@ -168,6 +168,7 @@ export const RESULT_SCHEMAS: Readonly<Record<string, object>> = {
   "tokens.issue": {"$ref":"#/components/schemas/IssuedToken"},
   "tokens.rotate": {"$ref":"#/components/schemas/IssuedToken"},
   "prometheus.scrape": {"type":"string"},
+  "prometheus.scrapeMember": {"type":"string"},
   "prometheus.targets": {"type":"array","items":{"$ref":"#/components/schemas/PrometheusTargetGroup"}},
   "mesh.status": {"$ref":"#/components/schemas/MeshStatus"},
   "config.namespaces": {"$ref":"#/components/schemas/NamespaceList"},
