@@ -55,7 +55,7 @@ function defineCreation(group: Command): void {
       const [operator, directory] = await open(path);
       const restore = { backup, hosts: options.hosts, afterEpoch: epochOfAfter(options.after) };
       const { directories, lines } = await (options.rehearse === undefined
-        ? operator.restoreCluster(directory, restore)
+        ? operator.restoreCluster(directory, restore, warn)
         : operator.rehearseRestore(directory, new operator.OperatorDirectory(options.rehearse), restore));
       await show(options, { directories }, () => [...lines, ...startLines(directories)]);
       warnOfClients(operator, directory);
@@ -86,7 +86,7 @@ function defineHosts(group: Command): void {
     .option('--replace <host>', 'the host, dead or alive, that leaves in the same step', hostName)
     .action(async (path, host, options) => {
       const [operator, directory] = await open(path);
-      const directories = [await operator.addHost(directory, host, options.replace)];
+      const directories = [await operator.addHost(directory, host, options.replace, warn)];
       await show(options, { directories }, () => startLines(directories));
       warnOfClients(operator, directory);
     });
@@ -173,10 +173,12 @@ function defineIdentity(group: Command): void {
     });
 }
 
+const warn = (text: string): void => console.error(`corral: ${text}`);
+
 function warnOfClients(operator: typeof Operator, directory: Operator.OperatorDirectory): void {
   for (const name of operator.outdatedClients(directory.readCluster())) {
-    console.error(
-      `corral: the client ${name} lists a former host, and may not find the cluster at its next start; ` +
+    warn(
+      `the client ${name} lists a former host, and may not find the cluster at its next start; ` +
         `once the cluster is whole, run "corral cluster client ${directory.path} ${name}", and copy its directory again`,
     );
   }
@@ -187,13 +189,24 @@ const startLines = (directories: readonly string[]): string[] => [
   ...directories.map((path) => `  ${path}`),
 ];
 
-function statusLines({ caGeneration, clients, hosts, isRotatingCa, lastBackup }: Operator.ClusterStatus): string[] {
+function statusLines({
+  caGeneration,
+  clients,
+  hosts,
+  isRotatingCa,
+  lastBackup,
+  removedHosts,
+}: Operator.ClusterStatus): string[] {
   const rows = hosts.map(({ host, replaces, state }) => [
     host,
     replaces === undefined ? state : `${state}, to replace ${replaces}`,
   ]);
   return [
-    ...tableOf([['host', 'state'], ...rows]),
+    ...tableOf([
+      ['host', 'state'],
+      ...rows,
+      ...removedHosts.map((host) => [host, 'removed, but still running; stop it']),
+    ]),
     '',
     `CA: number ${caGeneration}${isRotatingCa ? '; the one before is trusted until "corral cluster rotate-ca --finish"' : ''}`,
     `last checked backup: ${lastBackup ?? 'none yet'}`,
