@@ -155,8 +155,8 @@ describe('the recovery of a fleet', () => {
     await sleep(60_000);
     const sent = countRequests();
     await sleep(115_000);
-    // Each attempt waits 6.5 s, and is followed by a pause of about 4 s instead of 1 s.
-    expect([10, 11, 12]).toContain(sent('/heartbeat'));
+    // Each attempt waits 16 s, and is followed by a pause of about 2 s.
+    expect([6, 7]).toContain(sent('/link'));
     two.platforms[0].resume();
   });
 });

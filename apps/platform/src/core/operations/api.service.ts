@@ -5,6 +5,7 @@ import {
   type DeclaredOperation,
   type DirectCall,
   type Feature,
+  type InputClass,
   invalidField,
   operationsOf,
   type Stream,
@@ -12,6 +13,7 @@ import {
 import { ANSWER_MS_MAX, type Ensemble } from '../ensemble/ensemble.js';
 import { ItemFeed } from '../feeds/item-feed.js';
 import type { StateFeed } from '../feeds/state-feed.js';
+import { readBody } from '../input/input.pipe.js';
 import { requestOfMessage } from '../input/request-of-message.js';
 import { actorOf } from '../security/author.js';
 import { authorize, authorizeReader } from '../security/authorize.js';
@@ -73,6 +75,11 @@ export abstract class ApiService<Operations> {
     message: object,
   ): Promise<AnswerOf<Operations[Name]>> {
     return this.run(call, name, requestOfMessage(this.#declared.get(name)!, message));
+  }
+
+  /** Validates the body of an HTTP request. A subclass may skip what it has validated before. @throws ProblemError invalid-input */
+  readBody(inputClass: InputClass, body: unknown): object {
+    return readBody(inputClass, body);
   }
 
   /** Validates the path parameters and the input of an operation, which are given as one object. @throws ProblemError invalid-input */

@@ -3,6 +3,7 @@ import { type FollowDto, invalidField } from '@corral/api/internal';
 import { limits } from '@corral/live-config/internal';
 import { problemOf } from '../../core/errors/problem-of.js';
 import type { Call } from '../../core/operations/call.js';
+import { isSameJson } from './is-same-json.js';
 import { callFor, type LinkContext } from './link-context.js';
 
 /** The part whose reports are passed on. */
@@ -19,8 +20,8 @@ export class FollowReports {
   readonly #part: ReportingPart;
   /** The fields that name the subscriber, if the part is one. */
   readonly #subscriber: object | undefined;
-  /** The JSON of the last message's report, and the request that it was validated into. */
-  #report: { readonly text: string; readonly request: object } | undefined;
+  /** The last message's report, and the request that it was validated into. */
+  #report: { readonly given: object; readonly request: object } | undefined;
   #state: 'due' | 'refused' | 'stored' = 'due';
   #isWriting = false;
   /** The record lacks the process's release, so the process's word that its report is stored does not count. */
@@ -50,12 +51,16 @@ export class FollowReports {
   take(wanted: FollowDto, call: Call, sequence: number, wasElsewhere: boolean): void {
     if (this.#subscriber !== undefined) this.#renew(call);
     try {
-      const text = wanted.report && JSON.stringify(wanted.report);
-      const isNew = text !== this.#report?.text;
-      if (isNew) this.#report = text === undefined ? undefined : { text, request: this.#check(wanted) };
+      const isNew = !isSameJson(this.#report?.given, wanted.report);
+      if (isNew) this.#report = wanted.report && { given: wanted.report, request: this.#check(wanted) };
       if (this.#report === undefined) return;
-      if (this.#subscriber === undefined)
-        return void this.#link.kinds.instances.start(call, 'reportCaller', { ...this.#report.request, sequence });
+      if (this.#subscriber === undefined) {
+        // A platform keeps the report of an open watch, unless it releases instances.
+        const isKept = this.#part.isOpen && isSameJson([], wanted.report!['released']);
+        if (isNew || wasElsewhere || !isKept)
+          this.#link.kinds.instances.start(call, 'reportCaller', { ...this.#report.request, sequence });
+        return;
+      }
       if (wanted.isReported === true && !this.#isRecordBehind) this.#state = 'stored';
       else if (isNew || wasElsewhere || this.#state === 'refused') this.#state = 'due';
       void this.store();

@@ -5,14 +5,11 @@ import { followStaleness } from '../../core/feeds/follow-staleness.js';
 import type { Call, FollowOptions } from '../../core/operations/call.js';
 import { FeedCursor, feedRevisionIn } from './feed-cursor.js';
 import { FollowReports, type ReportingPart } from './follow-reports.js';
+import { isSameJson } from './is-same-json.js';
 import { callFor, type LinkContext } from './link-context.js';
-
-/** Two parts with the same description stand for the same watch. */
-export const describeFollow = ({ caller, kind, request }: FollowDto): string => JSON.stringify([kind, caller, request]);
 
 /** One watch of a process, which stays open between its messages. */
 export class LinkFollow implements ReportingPart {
-  readonly description: string;
   readonly reports: FollowReports;
   /** This is the error that the next answer has. */
   error: LinkError | undefined;
@@ -30,7 +27,6 @@ export class LinkFollow implements ReportingPart {
   constructor(link: LinkContext, wanted: FollowDto) {
     this.#link = link;
     this.#wanted = wanted;
-    this.description = describeFollow(wanted);
     this.reports = new FollowReports(link, this, wanted);
   }
 
@@ -52,6 +48,11 @@ export class LinkFollow implements ReportingPart {
 
   get hasNews(): boolean {
     return this.#state === 'ended' || this.error !== undefined || this.#events().length > 0;
+  }
+
+  standsFor(wanted: FollowDto | undefined): boolean {
+    const { caller, kind, request } = this.#wanted;
+    return wanted?.kind === kind && wanted.caller === caller && isSameJson(request, wanted.request);
   }
 
   /** A revision that this platform has not sent may be ahead of its view, so the watch is opened again, which catches up. */

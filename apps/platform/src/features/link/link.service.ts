@@ -8,7 +8,7 @@
  * `ProcessLink` decides when to answer. `LinkLeases`, `LinkFollow` and `FollowReports` pass the parts of a message to the operations of
  * the single routes, which `FollowKinds` names. `ResumeQueue` bounds how many processes open their watches at once.
  */
-import { invalidField, LINK, type LinkMessageDto, type LinkOperations } from '@corral/api/internal';
+import { type InputClass, invalidField, LINK, type LinkMessageDto, type LinkOperations } from '@corral/api/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
@@ -16,6 +16,7 @@ import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
 import { InstanceLeases } from '../registry/instance-leases.js';
 import { FollowKinds } from './follow-kinds.js';
+import { isSameJson } from './is-same-json.js';
 import { ProcessLink } from './process-link.js';
 import { ResumeQueue } from './resume-queue.js';
 
@@ -26,9 +27,6 @@ export class LinkService extends ApiService<LinkOperations> {
 
   protected readonly operations: Served<LinkOperations> = {
     exchange: (message, { call }) => {
-      const { follows = [] } = message;
-      if (new Set(follows.map(({ key }) => key)).size < follows.length)
-        throw invalidField('follows', 'must have each key once');
       call.checkConnected();
       return this.#linkFor(message, call).exchange(message, call);
     },
@@ -41,6 +39,22 @@ export class LinkService extends ApiService<LinkOperations> {
     private readonly streams: OpenStreams,
   ) {
     super(LINK, ensemble);
+  }
+
+  /** A process at rest repeats its parts, which are then taken from its last message instead of being validated again. */
+  override readBody(inputClass: InputClass, body: unknown): LinkMessageDto {
+    const { follows, instances, ...head } = (body ?? {}) as LinkMessageDto;
+    const last = this.#links.get(head.process)?.lastMessage;
+    if (last !== undefined && isSameJson(last.follows, follows) && isSameJson(last.instances, instances))
+      return {
+        ...(super.readBody(inputClass, head) as LinkMessageDto),
+        follows: last.follows,
+        instances: last.instances,
+      };
+    const message = super.readBody(inputClass, body) as LinkMessageDto;
+    if (new Set(message.follows?.map(({ key }) => key)).size < (message.follows?.length ?? 0))
+      throw invalidField('follows', 'must have each key once');
+    return message;
   }
 
   /** A message with another token begins anew, because the open watches were authorized for the previous one. */

@@ -7,7 +7,7 @@ import type { Caller, Requester } from '../../core/security/access.js';
 import type { InstanceLeases } from '../registry/instance-leases.js';
 import type { FollowKinds } from './follow-kinds.js';
 import type { LinkContext } from './link-context.js';
-import { describeFollow, LinkFollow } from './link-follow.js';
+import { LinkFollow } from './link-follow.js';
 import { LinkLeases } from './link-leases.js';
 import type { Resumable, ResumeQueue } from './resume-queue.js';
 
@@ -40,12 +40,12 @@ export class ProcessLink implements LinkContext, Resumable {
   readonly address: string;
   readonly ensemble: Ensemble;
   readonly kinds: FollowKinds;
+  lastMessage: LinkMessageDto | undefined;
   readonly #dependencies: LinkDependencies;
   readonly #follows = new Map<string, LinkFollow>();
   readonly #streams: OpenStream[] = [];
   readonly #stops: (() => void)[];
   #held: HeldMessage | undefined;
-  #sequence = -Infinity;
   #timer: unknown;
   #isCheckScheduled = false;
   /** The staleness and the leases in the last answer. A difference from them is news. */
@@ -65,6 +65,10 @@ export class ProcessLink implements LinkContext, Resumable {
     return this.#held !== undefined;
   }
 
+  get #sequence(): number {
+    return this.lastMessage?.sequence ?? -Infinity;
+  }
+
   belongsTo(caller: Caller): boolean {
     return caller === this.caller || isDeepStrictEqual(caller, this.caller);
   }
@@ -80,6 +84,7 @@ export class ProcessLink implements LinkContext, Resumable {
       this.#answerWithin(waitMs);
       try {
         this.#take(message, call);
+        this.lastMessage = message;
         if (!this.ensemble.isConnected) this.#dependencies.queue.add(this);
         this.#check();
       } catch (error) {
@@ -115,9 +120,9 @@ export class ProcessLink implements LinkContext, Resumable {
     const streamCount = Math.max(1, Math.ceil(follows.length / FOLLOWS_PER_STREAM));
     while (this.#streams.length < streamCount) this.#streams.push(this.#dependencies.streams.enter(this, this.close));
     for (const stream of this.#streams.splice(streamCount)) stream.leave();
-    const descriptions = new Map(follows.map((wanted) => [wanted.key, describeFollow(wanted)]));
+    const byKey = new Map(follows.map((wanted) => [wanted.key, wanted]));
     for (const [key, follow] of this.#follows) {
-      if (descriptions.get(key) === follow.description) continue;
+      if (follow.standsFor(byKey.get(key))) continue;
       follow.close();
       this.#follows.delete(key);
     }
@@ -127,7 +132,6 @@ export class ProcessLink implements LinkContext, Resumable {
       follow.take(wanted);
       follow.reports.take(wanted, call, sequence, sequence > this.#sequence + 1);
     }
-    this.#sequence = sequence;
   }
 
   readonly #check = (): void => {

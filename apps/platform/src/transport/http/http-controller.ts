@@ -1,6 +1,6 @@
 import { type DeclaredOperation, type Feature, nameInPath, operationsOf } from '@corral/api/internal';
 import { HttpCode, RequestMapping, RequestMethod, Res, type Type } from '@nestjs/common';
-import { readBody, readQuery } from '../../core/input/input.pipe.js';
+import { readQuery } from '../../core/input/input.pipe.js';
 import {
   ApiBody,
   ApiHeader,
@@ -58,7 +58,7 @@ function handlerOf(operation: DeclaredOperation, implied: object | undefined): H
   return function ({ call, request: { body, params, query } }: HttpReply) {
     const request: Fields = {};
     if (queryClass !== undefined) Object.assign(request, readQuery(queryClass, query));
-    if (bodyClass !== undefined) Object.assign(request, readBody(bodyClass, body));
+    if (bodyClass !== undefined) Object.assign(request, this.service.readBody(bodyClass, body));
     if (implied !== undefined) Object.assign(request, implied);
     for (const { field, rule } of names) request[field] = nameInPath(field, (params as Fields)[field] as string, rule);
     if (events !== undefined) return this.service.run(call, name, request, call.watcher(request));

@@ -1,4 +1,5 @@
 import { NAME_KINDS, type NameUser, type UsedName } from '@corral/recipes/internal';
+import { FastPath } from '../input/fast-path.js';
 import { ChoiceField, FlagField, FromWord, NameField } from '../input/fields.js';
 import { ZNODE_NAME } from '../input/names.js';
 import type { Feature, Stream } from '../operation.js';
@@ -6,6 +7,7 @@ import { INSTANCE_NAME } from '../registry/inputs.js';
 import { type Subject, theFailoverGroup, theLock, theService, theShardGroup } from '../subject.js';
 
 /** A query that says which service uses a name, and for what. */
+@FastPath()
 export class NameUseQuery {
   @ChoiceField({ description: 'What the name belongs to', choices: NAME_KINDS })
   readonly kind!: UsedName['kind'];

@@ -371,6 +371,7 @@ export const RELEASED_MAX = 1000;
  * What the reader of a stream has applied. Send this report when the stream opens, after each change, and every 5 s while `released` has
  * entries.
  */
+@FastPath()
 export class CallerReportDto {
   @IntegerField({ description: 'Grows with each report; the highest counts', min: 0, max: Number.MAX_SAFE_INTEGER })
   readonly sequence!: number;

@@ -6,16 +6,15 @@ import { LINK_WAIT_MS } from '../../contract/processes/link.js';
 const SHORT_WAIT_MS = 2000;
 /** One wait and one timeout take 2.6 of the three intervals of a lease, which leaves time to reach another platform. */
 const INTERVALS_UNTIL_TIMEOUT = 2.6;
-const AFTER_TIMEOUT = { waitMs: 1000, timeoutMs: 2000, growth: 1.25 };
+/** One URL is usually a load balancer. If one platform hangs behind it, only quick attempts find another within a lease's time. */
+const QUICK = { attempts: 4, waitMs: 1000, timeoutMs: 2000 };
+const LATE_MS = 500;
 const PAUSE = { minMs: 250, maxMs: 2000 };
 
 /** The waits, the timeout and the pause of a link, which depend on how its last exchanges ended. */
 export class LinkTiming {
   #failureCount = 0;
-  /**
-   * After a refusal, the servers may be restarting, and will be slow while the whole fleet returns. After a timeout alone, one platform may
-   * hang behind a load balancer, and only quick attempts find another within a lease's time.
-   */
+  /** The timeout is doubled after a failure and while answers are late, because a new connection would add to an overload. */
   #isPatient = false;
   #isCurrent = true;
 
@@ -30,20 +29,20 @@ export class LinkTiming {
     if (this.#isPatient) return { waitMs, timeoutMs: 2 * timeoutMs };
     if (!this.isFailing)
       return { waitMs: isUrgent || !this.#isCurrent ? Math.min(waitMs, SHORT_WAIT_MS) : waitMs, timeoutMs };
-    const grownMs = Math.ceil(AFTER_TIMEOUT.timeoutMs * AFTER_TIMEOUT.growth ** (this.#failureCount - 1));
-    return { waitMs: Math.min(waitMs, AFTER_TIMEOUT.waitMs), timeoutMs: Math.min(grownMs, 2 * timeoutMs) };
+    return { waitMs: Math.min(waitMs, QUICK.waitMs), timeoutMs: Math.min(timeoutMs, QUICK.timeoutMs) };
   }
 
-  /** `isResuming` says that some watch of the process is not current yet. */
-  noteAnswer(isCurrent: boolean, isResuming: boolean): void {
+  /** `isResuming` says that some watch of the process is not current yet. `lateMs` is the time beyond the message's wait. */
+  noteAnswer(isCurrent: boolean, isResuming: boolean, lateMs: number): void {
     this.#failureCount = 0;
     this.#isCurrent = isCurrent;
-    this.#isPatient &&= isResuming;
+    this.#isPatient = (this.#isPatient && isResuming) || lateMs > LATE_MS;
   }
 
   /** Returns the pause before the next attempt. */
   noteFailure({ cause }: Error, intervalMs: number, random: number): number {
-    this.#isPatient ||= !(cause instanceof PlatformUnreachableError && cause.hasTimedOut);
+    const mayHang = cause instanceof PlatformUnreachableError && cause.hasTimedOut && cause.failures.length === 1;
+    this.#isPatient ||= !mayHang || this.#failureCount >= QUICK.attempts;
     const pauseMs = backoffMs(this.#isPatient ? this.#failureCount : 0, PAUSE);
     this.#failureCount += 1;
     return jitteredMs(Math.min(pauseMs, intervalMs), random, 0.5, 1.5);

@@ -134,7 +134,7 @@ export class Link {
     const { timeoutMs: usualMs, waitMs } = this.#timing.limits(intervalMs, isUrgent);
     const leftMs = Math.max(waitMs + ANSWER_MS_MIN, Math.ceil((inheritedMs ?? Infinity) - clock.nowMs()));
     const timeoutMs = Math.min(usualMs, leftMs);
-    const deadlineMs = clock.nowMs() + timeoutMs;
+    const sentAtMs = clock.nowMs();
     const message = this.#messageOf(parts, waitMs, isUrgent);
     const isWanted = (): boolean => message.sequence === this.#sequence;
     const answer = await new Promise<LinkAnswer | void>((resolve, reject) => {
@@ -142,9 +142,13 @@ export class Link {
       this.#wake = isUrgent ? undefined : resolve;
       routesOf(this.#connection, LINK).exchange(message, { signal, timeoutMs, isWanted }).then(resolve, reject);
     }).finally(() => flushes.forEach((resolve) => resolve()));
-    if (answer === undefined) return deadlineMs;
+    if (answer === undefined) return sentAtMs + timeoutMs;
     this.#connection.reachability.noteAnswer(!answer.isCurrent);
-    this.#timing.noteAnswer(answer.isCurrent, answer.stale.length > answer.errors.length);
+    this.#timing.noteAnswer(
+      answer.isCurrent,
+      answer.stale.length > answer.errors.length,
+      clock.nowMs() - sentAtMs - waitMs,
+    );
     for (const [part, each] of sent) if (this.#parts.has(part)) each?.receive(answer);
     if (answer.events.some(({ kind }) => kind === 'config')) await this.#awaitNews(APPLY_MS);
     return undefined;
