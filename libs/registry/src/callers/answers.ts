@@ -27,6 +27,8 @@ export interface CallerEvidence extends Pick<CallerRow, 'confirms' | 'hasRelease
   readonly key: string;
   /** Among the evidence with the same key, the one with the highest sequence number counts. */
   readonly sequence: number;
+  /** The caller has ended its watch at one platform, although others may still keep it open for the next message of its link. */
+  readonly hasEnded?: boolean | undefined;
 }
 
 export interface CallerAnswer {
@@ -58,12 +60,15 @@ export function joinAnswers(answers: readonly CallerAnswer[]): CallerAnswer {
   };
 }
 
-/** Returns the rows, each updated with the newest evidence from its caller. */
+/** Returns one row for each caller, updated with its newest evidence. A caller behind a proxy has a row at several platforms. */
 export function withEvidence({ evidence, rows }: CallerAnswer): CallerRow[] {
-  const newest = new Map(evidence.toSorted((a, b) => a.sequence - b.sequence).map((each) => [each.key, each]));
-  return rows.map((row) => {
-    const { confirms, hasReleased, revision } = newest.get(row.key ?? '') ?? row;
-    return { ...row, confirms, hasReleased, revision };
+  // A caller that gives up on one platform sends the same sequence to the next, so an end loses a tie.
+  const rank = ({ hasEnded, sequence }: CallerEvidence): number => sequence - (hasEnded === true ? 0.5 : 0);
+  const newest = new Map(evidence.toSorted((a, b) => rank(a) - rank(b)).map((each) => [each.key, each]));
+  return [...new Map(rows.map((row) => [row.key ?? Symbol(), row])).values()].flatMap((row) => {
+    const known = newest.get(row.key ?? '');
+    const { confirms, hasReleased, revision } = known ?? row;
+    return known?.hasEnded === true ? [] : { ...row, confirms, hasReleased, revision };
   });
 }
 

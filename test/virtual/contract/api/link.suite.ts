@@ -126,6 +126,18 @@ describe('the link of a process', () => {
     await close();
   });
 
+  it('lists a caller behind a proxy once, and not for long after it has ended', async () => {
+    const { close } = await startProcess('proxy');
+    const callers = async () => (await other().get('/v1/registry/services/shop-stock/callers')).body.callers;
+    expect(await callers()).toMatchObject([{ name: 'cart', confirms: true }]);
+    await close();
+    await stage.sleep(5500);
+    for (let second = 0; second < 25; second += 1) {
+      expect(await callers()).toEqual([]);
+      await stage.sleep(1000);
+    }
+  });
+
   it('never goes back to the view of a platform that is cut off', async () => {
     const { close, seen } = await startProcess('proxy');
     stage.platforms[0]!.simulated.cutOff();

@@ -55,6 +55,8 @@ export interface FollowOptions {
 export interface Watcher {
   /** The last revision that the watcher has, if it resumes a stream. */
   readonly revision: string | undefined;
+  /** Whether the watcher has been away for so long that it cannot be just reconnecting. */
+  readonly isExpired?: () => boolean;
   /** Sends the events of the feed until the watcher is gone. */
   readonly follow: (feed: Feed, options?: FollowOptions) => Promise<void>;
 }

@@ -54,13 +54,8 @@ export class FollowReports {
       const isNew = !isSameJson(this.#report?.given, wanted.report);
       if (isNew) this.#report = wanted.report && { given: wanted.report, request: this.#check(wanted) };
       if (this.#report === undefined) return;
-      if (this.#subscriber === undefined) {
-        // A platform keeps the report of an open watch, unless it releases instances.
-        const isKept = this.#part.isOpen && isSameJson([], wanted.report!['released']);
-        if (isNew || wasElsewhere || !isKept)
-          this.#link.kinds.instances.start(call, 'reportCaller', { ...this.#report.request, sequence });
-        return;
-      }
+      if (this.#subscriber === undefined)
+        return void this.#link.kinds.instances.start(call, 'reportCaller', { ...this.#report.request, sequence });
       if (wanted.isReported === true && !this.#isRecordBehind) this.#state = 'stored';
       else if (isNew || wasElsewhere || this.#state === 'refused') this.#state = 'due';
       void this.store();
@@ -68,6 +63,14 @@ export class FollowReports {
       this.#report = undefined;
       this.#part.refuseReport(call, error);
     }
+  }
+
+  /** Records that a caller has ended its watch, so that drains do not wait for it at the other platforms that it has visited. */
+  noteEnd(call: Call, sequence: number): void {
+    if (this.#subscriber !== undefined || this.#report === undefined) return;
+    const request = { ...this.#report.request, sequence, hasEnded: true };
+    // Without this record, a drain only waits longer.
+    this.#link.kinds.instances.run(call, 'reportCaller', request).catch(() => undefined);
   }
 
   /** Makes the report due again, because the subscriber's record does not show the release that the process has. */

@@ -86,7 +86,8 @@ export class LinkFollow implements ReportingPart {
         link.kinds.record(call);
         if (isWanted()) await this.#follow(wanted, feed, options);
       };
-      link.kinds.watch(wanted, call, { revision: feedRevisionIn(wanted.revision), follow }).catch((error: unknown) => {
+      const watcher = { revision: feedRevisionIn(wanted.revision), follow, isExpired: (): boolean => link.isExpired };
+      link.kinds.watch(wanted, call, watcher).catch((error: unknown) => {
         opened();
         if (isWanted()) this.#fail(call, error);
       });

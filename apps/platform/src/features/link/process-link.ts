@@ -40,6 +40,7 @@ export class ProcessLink implements LinkContext, Resumable {
   readonly address: string;
   readonly ensemble: Ensemble;
   readonly kinds: FollowKinds;
+  isExpired = false;
   lastMessage: LinkMessageDto | undefined;
   readonly #dependencies: LinkDependencies;
   readonly #follows = new Map<string, LinkFollow>();
@@ -80,7 +81,11 @@ export class ProcessLink implements LinkContext, Resumable {
     const leases = new LinkLeases(this, this.#dependencies.leases, call, instances);
     return new Promise((resolve, reject) => {
       const held = (this.#held = { leases, isUrgent, dueAtMs: Infinity, resolve, reject });
-      call.onHangUp?.(() => void (this.#held === held && this.close()));
+      call.onHangUp?.(() => {
+        if (this.#held !== held) return;
+        for (const { reports } of this.#follows.values()) reports.noteEnd(call, sequence);
+        this.close();
+      });
       this.#answerWithin(waitMs);
       try {
         this.#take(message, call);
@@ -115,6 +120,11 @@ export class ProcessLink implements LinkContext, Resumable {
     for (const stop of this.#stops.splice(0)) stop();
   };
 
+  readonly #expire = (): void => {
+    this.isExpired = true;
+    this.close();
+  };
+
   /** @throws ProblemError if the platform has no room for the link, or is stopping */
   #take({ follows = [], sequence }: LinkMessageDto, call: Call): void {
     const streamCount = Math.max(1, Math.ceil(follows.length / FOLLOWS_PER_STREAM));
@@ -123,6 +133,7 @@ export class ProcessLink implements LinkContext, Resumable {
     const byKey = new Map(follows.map((wanted) => [wanted.key, wanted]));
     for (const [key, follow] of this.#follows) {
       if (follow.standsFor(byKey.get(key))) continue;
+      follow.reports.noteEnd(call, sequence);
       follow.close();
       this.#follows.delete(key);
     }
@@ -177,7 +188,7 @@ export class ProcessLink implements LinkContext, Resumable {
     this.#wasCurrent = isConnected;
     this.#held = undefined;
     clock.clearTimeout(this.#timer);
-    this.#timer = clock.background.setTimeout(() => this.close(), LINGER_MS);
+    this.#timer = clock.background.setTimeout(this.#expire, LINGER_MS);
     held.resolve(
       Buffer.from(`${JSON.stringify(outcomes).slice(0, -1)},${this.#answered},"events":[${events.join()}]}`),
     );

@@ -8,6 +8,7 @@ export interface StoredReport extends CallerReportDto {
   /** Identifies the caller, and includes the owner. The caller's stream may be at another platform. */
   readonly key: string;
   readonly untilMs: number;
+  readonly hasEnded?: boolean;
 }
 
 interface Share {

@@ -83,16 +83,16 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     });
   }
 
-  /** Lists the caller until the returned function is called. */
-  addStream(service: string, caller: StreamCaller): () => void {
+  /** Lists the caller until the returned function is called, and for a while afterwards unless it `isExpired`. */
+  addStream(service: string, caller: StreamCaller): (isExpired?: boolean) => void {
     const { kind, name } = caller;
     if (kind === 'observer') return () => undefined;
     const { readers, streams } = this.#of(service);
     streams.add(caller);
     if (caller.key !== undefined) readers.delete(name);
-    return () => {
+    return (isExpired = false) => {
       streams.delete(caller);
-      this.sawRead(service, kind, name, kind === 'poll' ? READ_MS : RECONNECT_MS);
+      if (!isExpired) this.sawRead(service, kind, name, kind === 'poll' ? READ_MS : RECONNECT_MS);
     };
   }
 
@@ -165,13 +165,16 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
       const dnsTtlMs = kind === 'dns' ? this.#dnsTtlMs : undefined;
       rows.push({ name, kind, dnsTtlMs, confirms: false, hasReleased: false });
     }
-    const evidence = this.#reports.of(service).map(({ confirms = true, key, released = [], revision, sequence }) => ({
-      key,
-      sequence,
-      revision,
-      confirms,
-      hasReleased: question.ids.every((id) => released.includes(id)),
-    }));
+    const evidence = this.#reports
+      .of(service)
+      .map(({ confirms = true, hasEnded, key, released = [], revision, sequence }) => ({
+        key,
+        sequence,
+        hasEnded,
+        revision,
+        confirms,
+        hasReleased: question.ids.every((id) => released.includes(id)),
+      }));
     const gaps = this.#gap.untilMs > nowMs ? [this.#gap.reason] : [];
     const cacheMs = Math.max(0, Math.ceil(this.#foreignAnswersUntilMs - nowMs));
     const usages = question.ids.length === 0 ? this.#usagesOf(service) : undefined;
