@@ -443,6 +443,7 @@ export interface components {
       readonly harmful?: boolean;
       readonly unconfirmed?: boolean;
       readonly restartPending?: boolean;
+      readonly restarting?: boolean;
       readonly soaked?: readonly string[];
       readonly counts?: readonly components['schemas']['CountAnswerDto'][];
       readonly abilities?: components['schemas']['AbilitiesDto'];

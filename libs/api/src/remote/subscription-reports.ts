@@ -141,6 +141,7 @@ export class SubscriptionReports {
       counts: requests.answers,
       abilities: status.abilities,
       restartPending: status.restartPending,
+      restarting: status.isRestarting,
       preflight: this.#preflight,
     });
   }

@@ -42,6 +42,7 @@ export interface Acknowledgement
   /** Whether the running release has only been delivered to the subscriber's program, without evidence of a reload. */
   readonly unconfirmed?: boolean | undefined;
   readonly restartPending?: boolean | undefined;
+  readonly restarting?: boolean | undefined;
   /** The releases that the subscriber runs instead, if there is an `error`. Default: those that it has acknowledged last. */
   readonly running?: ReleaseNumbers | undefined;
 }
@@ -125,6 +126,7 @@ export function acknowledged(known: Ack, said: Acknowledgement): AckData {
       isHarmed,
       counts,
       abilities,
+      ...(said.restarting === true && { isStarting: true }),
       ...(isStarting && { isServing: false }),
     },
     hosting: known.hosting && withSetbacks(known.hosting, known, runs),

@@ -187,7 +187,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   report(): void {
     if (this.#acks === undefined) return;
     this.#followSoaks();
-    const { failure, isDeferring, isHarmed, isStarting, isUnconfirmed, restartPending, running } =
+    const { failure, isDeferring, isHarmed, isRestarting, isStarting, isUnconfirmed, restartPending, running } =
       this.#subscriber.status;
     const { release, defaultsRelease } = running ?? NO_RELEASE;
     const { message } = this.#damage;
@@ -196,7 +196,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     const details = {
       isServing: running !== undefined,
       registeredAs: registeredAs === identity.instanceId ? undefined : registeredAs,
-      isStarting: isStarting || undefined,
+      isStarting: isStarting || isRestarting,
       isDeferring: isDeferring || undefined,
       isHarmed: isHarmed || undefined,
       soaked: this.#soaks!.soaked,

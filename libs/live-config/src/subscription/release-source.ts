@@ -34,7 +34,9 @@ export interface SubscriberStatus {
   readonly retracted: SubscriptionFailure | undefined;
   /** The last release before the running one that did no harm. It is absent if the process has started on the running one. */
   readonly replaced: ReleaseNumbers | undefined;
-  /** The process has yet to show that it can start on its first release, or is restarting for a candidate. */
+  /** The process is out of service while it restarts for a candidate. */
+  readonly isRestarting?: boolean | undefined;
+  /** The process has its first release, and has yet to show that it can start on it. */
   readonly isStarting: boolean;
   /** Whether the rejected release failed in the process, and not only in its validation. */
   readonly isHarmed: boolean;

@@ -174,7 +174,8 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
         countProblem: this.#countProblem,
         validates: this.#settings.validates !== false,
       },
-      isStarting: this.#change?.isCanaryRestart ?? (!this.#hasStarted && this.#replaced === undefined),
+      isStarting: !this.#hasStarted && this.#replaced === undefined,
+      isRestarting: this.#change?.isCanaryRestart,
       hasJudged: this.#judged !== undefined,
     };
   }

@@ -252,6 +252,9 @@ export class AcknowledgementDto {
   @FlagField({ description: 'A value of this release or an earlier one waits for a restart', optional: true })
   readonly restartPending?: boolean;
 
+  @FlagField({ description: 'It is out of service while it restarts for a staged release', optional: true })
+  readonly restarting?: boolean;
+
   @TextsField({
     description: 'The keys of the soak events whose time it has survived',
     optional: true,

@@ -172,6 +172,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
       counts: input.counts,
       abilities: input.abilities,
       restartPending: input.restartPending,
+      restarting: input.restarting,
       unconfirmed,
       isHarmed: harmful,
       running: running === undefined ? undefined : numbersOf(running),
