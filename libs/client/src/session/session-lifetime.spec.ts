@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
+import { OpCode } from '@corral/model';
 
 const SESSION_TIMEOUT_MS = 4000;
 
@@ -66,6 +67,22 @@ describe('the lifetime of a session', () => {
     ensemble.heal(client);
     await ensemble.pass(1000);
     expect(await confirming).toBeGreaterThanOrEqual(healedMs + SESSION_TIMEOUT_MS);
+  });
+
+  it('counts from the handshake when it is asked for while the next socket opens', async () => {
+    await ensemble.pass(2000);
+    ensemble.drop(client);
+    // A connection that has been dialled has no handshake yet.
+    while (client.lifetime.resumedUntilMs > -Infinity) if (!ensemble.step()) ensemble.advance();
+    const handshakeMs = nowMs();
+    const confirming = client.lifetime.confirm();
+    ensemble.untilRequest(OpCode.sync);
+    // A late answer proves no more than a prompt one.
+    ensemble.stall(500);
+    const aliveUntilMs = await ensemble.result(confirming);
+    expect(aliveUntilMs).toBe(handshakeMs + SESSION_TIMEOUT_MS);
+    ensemble.cut(client);
+    expect(await endOfSession()).toBeGreaterThanOrEqual(aliveUntilMs);
   });
 
   it('tells when its client is about to close, before the session ends', async () => {

@@ -81,7 +81,9 @@ export class SessionLifetime implements CallClient {
         stopWaiting,
       );
       // If the marks have changed, the request was resent on another connection and proves nothing about `heardMs`, so it is repeated.
-      if (marks === session.marks) return heardMs + session.timeoutMs;
+      if (marks !== session.marks) continue;
+      // A socket that was still opening had no marks yet. Its handshake has left since, and the leader took part in that.
+      return Math.max(heardMs, marks.handshakeMs) + session.timeoutMs;
     }
   }
 
