@@ -24,6 +24,7 @@ export interface Exchange {
   /** A shorter limit for the time until the head of the response has arrived. */
   readonly headMs?: number | undefined;
   readonly signal: AbortSignal | undefined;
+  readonly handshakeMs?: number | undefined;
   readonly isWanted?: (() => boolean) | undefined;
 }
 
@@ -96,11 +97,9 @@ export class Transport {
       let response: IncomingMessage | undefined;
       let isConnected = false;
       const giveUp = (error: Error): void => void (response ?? request).destroy(error);
-      const connectMs = Math.min(CONNECT_MS_MAX, timeoutMs);
-      const connecting = timers.setTimeout(
-        () => giveUp(new TimeoutError(`no connection within ${connectMs} ms`)),
-        connectMs,
-      );
+      const limitConnecting = (ms: number): unknown =>
+        timers.setTimeout(() => giveUp(new TimeoutError(`no connection within ${ms} ms`)), ms);
+      let connecting = limitConnecting(Math.min(CONNECT_MS_MAX, timeoutMs));
       if (headMs !== undefined) {
         const late = timers.setTimeout(() => giveUp(new LateHeadError(`no answer within ${headMs} ms`)), headMs);
         const cancel = (): void => timers.clearTimeout(late);
@@ -118,7 +117,13 @@ export class Transport {
             giveUp(new NoAnswerError(`no answer within ${timeoutMs} ms`)),
           );
         };
-        if (socket.connecting) socket.once('connect', () => onAddress(socket.remoteAddress));
+        const accepted = (): void => {
+          onAddress(socket.remoteAddress);
+          if (exchange.handshakeMs === undefined) return;
+          timers.clearTimeout(connecting);
+          connecting = limitConnecting(exchange.handshakeMs);
+        };
+        if (socket.connecting) socket.once('connect', accepted);
         else onAddress(socket.remoteAddress);
         const isOwn = createConnection === undefined;
         if (request.reusedSocket || !(isOwn || socket.connecting)) connected();

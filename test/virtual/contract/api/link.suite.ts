@@ -138,6 +138,26 @@ describe('the link of a process', () => {
     }
   });
 
+  it('stops waiting for a caller that has ended between two messages', async () => {
+    await addStock('a');
+    const follow = {
+      key: 'a',
+      kind: 'service' as const,
+      request: { service: 'shop-stock' },
+      caller: 'id=x&name=script',
+      report: {},
+    };
+    const script = stage.platformClient({ urls: [stage.platforms[0]!.url], token });
+    await stage.wait(
+      script.request('post', LINK, { body: { process: '0123456789abcdef', sequence: 1, follows: [follow] } }),
+    );
+    script.close();
+    const callers = async () => (await other().get('/v1/registry/services/shop-stock/callers')).body.callers;
+    expect(await callers()).toMatchObject([{ name: 'script', confirms: true }]);
+    await stage.sleep(5100);
+    expect(await callers()).toMatchObject([{ name: 'script', confirms: false }]);
+  });
+
   it('never goes back to the view of a platform that is cut off', async () => {
     const { close, seen } = await startProcess('proxy');
     stage.platforms[0]!.simulated.cutOff();

@@ -26,6 +26,8 @@ export interface Call extends Requester {
    * has then moved on, so such work must call this method before it writes, or it could undo something newer.
    */
   checkConnected(): void;
+  /** Whether the connection of the request has closed. */
+  readonly isGone?: boolean;
   /** Calls the listener if the caller hangs up before it has its answer. Only HTTP has this method. */
   onHangUp?(listener: () => void): void;
   /**
@@ -55,8 +57,8 @@ export interface FollowOptions {
 export interface Watcher {
   /** The last revision that the watcher has, if it resumes a stream. */
   readonly revision: string | undefined;
-  /** Whether the watcher has been away for so long that it cannot be just reconnecting. */
-  readonly isExpired?: () => boolean;
+  /** For how long the watch was kept open after the watcher's last request. That time counts as part of its absence. */
+  readonly absentMs?: () => number;
   /** Sends the events of the feed until the watcher is gone. */
   readonly follow: (feed: Feed, options?: FollowOptions) => Promise<void>;
 }

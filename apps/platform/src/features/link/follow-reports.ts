@@ -65,10 +65,11 @@ export class FollowReports {
     }
   }
 
-  /** Records that a caller has ended its watch, so that drains do not wait for it at the other platforms that it has visited. */
-  noteEnd(call: Call, sequence: number): void {
+  /** Records that a caller has ended or is silent, so that drains do not wait for it. Its next message at any platform outranks that. */
+  noteAbsence(sequence: number, absence: 'ended' | 'silent'): void {
     if (this.#subscriber !== undefined || this.#report === undefined) return;
-    const request = { ...this.#report.request, sequence, hasEnded: true };
+    const request = { ...this.#report.request, sequence, confirms: false, hasEnded: absence === 'ended' };
+    const call = callFor(this.#link, () => true);
     // Without this record, a drain only waits longer.
     this.#link.kinds.instances.run(call, 'reportCaller', request).catch(() => undefined);
   }

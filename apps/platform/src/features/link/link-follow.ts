@@ -86,7 +86,7 @@ export class LinkFollow implements ReportingPart {
         link.kinds.record(call);
         if (isWanted()) await this.#follow(wanted, feed, options);
       };
-      const watcher = { revision: feedRevisionIn(wanted.revision), follow, isExpired: (): boolean => link.isExpired };
+      const watcher = { revision: feedRevisionIn(wanted.revision), follow, absentMs: (): number => link.absentMs };
       link.kinds.watch(wanted, call, watcher).catch((error: unknown) => {
         opened();
         if (isWanted()) this.#fail(call, error);

@@ -13,6 +13,8 @@ import type { Resumable, ResumeQueue } from './resume-queue.js';
 
 /** The watches stay open for this long after an answer, because a proxy may give the next messages to other platforms. */
 const LINGER_MS = 20_000;
+/** A process that ends between two messages closes only its connection. After this time, drains then give it their fixed wait. */
+const SILENCE_MS = 5000;
 /** News waits at most this long for the other parts of its message, so that one answer usually has everything. */
 const GATHER_MS = 500;
 /** A link counts as one stream for each so many watches, so that the limits on streams still bound the memory. */
@@ -27,6 +29,7 @@ export interface LinkDependencies {
 }
 
 interface HeldMessage {
+  readonly call: Call;
   readonly leases: LinkLeases;
   readonly isUrgent: boolean;
   dueAtMs: number;
@@ -40,7 +43,7 @@ export class ProcessLink implements LinkContext, Resumable {
   readonly address: string;
   readonly ensemble: Ensemble;
   readonly kinds: FollowKinds;
-  isExpired = false;
+  absentMs = 0;
   lastMessage: LinkMessageDto | undefined;
   readonly #dependencies: LinkDependencies;
   readonly #follows = new Map<string, LinkFollow>();
@@ -80,10 +83,10 @@ export class ProcessLink implements LinkContext, Resumable {
     this.#held?.resolve(this.#noNews());
     const leases = new LinkLeases(this, this.#dependencies.leases, call, instances);
     return new Promise((resolve, reject) => {
-      const held = (this.#held = { leases, isUrgent, dueAtMs: Infinity, resolve, reject });
+      const held = (this.#held = { call, leases, isUrgent, dueAtMs: Infinity, resolve, reject });
       call.onHangUp?.(() => {
         if (this.#held !== held) return;
-        for (const { reports } of this.#follows.values()) reports.noteEnd(call, sequence);
+        for (const { reports } of this.#follows.values()) reports.noteAbsence(sequence, 'ended');
         this.close();
       });
       this.#answerWithin(waitMs);
@@ -120,8 +123,14 @@ export class ProcessLink implements LinkContext, Resumable {
     for (const stop of this.#stops.splice(0)) stop();
   };
 
+  #doubt({ isGone }: Call): void {
+    if (isGone === true)
+      for (const { reports } of this.#follows.values()) reports.noteAbsence(this.#sequence, 'silent');
+    this.#timer = this.ensemble.clock.background.setTimeout(this.#expire, LINGER_MS - SILENCE_MS);
+  }
+
   readonly #expire = (): void => {
-    this.isExpired = true;
+    this.absentMs = LINGER_MS;
     this.close();
   };
 
@@ -133,7 +142,7 @@ export class ProcessLink implements LinkContext, Resumable {
     const byKey = new Map(follows.map((wanted) => [wanted.key, wanted]));
     for (const [key, follow] of this.#follows) {
       if (follow.standsFor(byKey.get(key))) continue;
-      follow.reports.noteEnd(call, sequence);
+      follow.reports.noteAbsence(sequence, 'ended');
       follow.close();
       this.#follows.delete(key);
     }
@@ -188,7 +197,7 @@ export class ProcessLink implements LinkContext, Resumable {
     this.#wasCurrent = isConnected;
     this.#held = undefined;
     clock.clearTimeout(this.#timer);
-    this.#timer = clock.background.setTimeout(this.#expire, LINGER_MS);
+    this.#timer = clock.background.setTimeout(() => this.#doubt(held.call), SILENCE_MS);
     held.resolve(
       Buffer.from(`${JSON.stringify(outcomes).slice(0, -1)},${this.#answered},"events":[${events.join()}]}`),
     );

@@ -35,13 +35,13 @@ export class InstancesService extends ApiService<InstanceOperations> {
         const event = { revision: state.revision, kind: 'full', text: JSON.stringify(found) };
         return { event, isCurrent: this.ensemble.isConnected && !state.stale };
       }),
-    watch: (request, { call }, { follow, isExpired, revision }) => {
+    watch: (request, { call }, { absentMs, follow, revision }) => {
       const { service } = request;
       const caller = { selector: selectorOf(request), ...streamCallerOf(call, 'stream') };
       const resume = async (feed: ServiceFeed): Promise<void> => {
         if (isAhead(revision, feed.state?.revision)) await catchUp(this.ensemble, this.registry, service);
         const remove = this.callers.addStream(service, caller);
-        return follow(feed).finally(() => remove(isExpired?.()));
+        return follow(feed).finally(() => remove(absentMs?.()));
       };
       return this.feeds.during(service, this.ensemble.deadline(), resume, request);
     },

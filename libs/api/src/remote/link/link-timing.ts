@@ -7,9 +7,17 @@ const SHORT_WAIT_MS = 2000;
 /** One wait and one timeout take 2.6 of the three intervals of a lease, which leaves time to reach another platform. */
 const INTERVALS_UNTIL_TIMEOUT = 2.6;
 /** One URL is usually a load balancer. If one platform hangs behind it, only quick attempts find another within a lease's time. */
-const QUICK = { attempts: 4, waitMs: 1000, timeoutMs: 2000 };
+const QUICK = { attempts: 4, waitMs: 500, timeoutMs: 1500 };
+/** So many messages after such a hang wait only briefly, because the balancer may choose that platform again. */
+const WARY_MESSAGES = 30;
 const LATE_MS = 500;
 const PAUSE = { minMs: 250, maxMs: 2000 };
+
+interface ExchangeLimits {
+  readonly waitMs: number;
+  readonly timeoutMs: number;
+  readonly handshakeMs?: number;
+}
 
 /** The waits, the timeout and the pause of a link, which depend on how its last exchanges ended. */
 export class LinkTiming {
@@ -17,23 +25,27 @@ export class LinkTiming {
   /** The timeout is doubled after a failure and while answers are late, because a new connection would add to an overload. */
   #isPatient = false;
   #isCurrent = true;
+  #waryCount = 0;
 
   get isFailing(): boolean {
     return this.#failureCount > 0;
   }
 
   /** `intervalMs` is the shortest time between two renewals that a lease requires, and at most `LINK_WAIT_MS`. */
-  limits(intervalMs: number, isUrgent: boolean): { readonly waitMs: number; readonly timeoutMs: number } {
+  limits(intervalMs: number, isUrgent: boolean): ExchangeLimits {
     const waitMs = intervalMs < LINK_WAIT_MS ? Math.ceil(intervalMs / 2) : LINK_WAIT_MS;
     const timeoutMs = Math.ceil(intervalMs * INTERVALS_UNTIL_TIMEOUT) - waitMs;
-    if (this.#isPatient) return { waitMs, timeoutMs: 2 * timeoutMs };
-    if (!this.isFailing)
-      return { waitMs: isUrgent || !this.#isCurrent ? Math.min(waitMs, SHORT_WAIT_MS) : waitMs, timeoutMs };
-    return { waitMs: Math.min(waitMs, QUICK.waitMs), timeoutMs: Math.min(timeoutMs, QUICK.timeoutMs) };
+    const shortMs = Math.min(waitMs, SHORT_WAIT_MS);
+    if (this.#isPatient) return { waitMs, timeoutMs: 2 * timeoutMs, handshakeMs: 2 * timeoutMs };
+    if (this.isFailing)
+      return { waitMs: Math.min(waitMs, QUICK.waitMs), timeoutMs: Math.min(timeoutMs, QUICK.timeoutMs) };
+    if (this.#waryCount > 0) return { waitMs: shortMs, timeoutMs: timeoutMs - waitMs + shortMs };
+    return { waitMs: isUrgent || !this.#isCurrent ? shortMs : waitMs, timeoutMs };
   }
 
   /** `isResuming` says that some watch of the process is not current yet. `lateMs` is the time beyond the message's wait. */
   noteAnswer(isCurrent: boolean, isResuming: boolean, lateMs: number): void {
+    this.#waryCount = this.isFailing && !this.#isPatient ? WARY_MESSAGES : this.#waryCount - 1;
     this.#failureCount = 0;
     this.#isCurrent = isCurrent;
     this.#isPatient = (this.#isPatient && isResuming) || lateMs > LATE_MS;
@@ -43,7 +55,7 @@ export class LinkTiming {
   noteFailure({ cause }: Error, intervalMs: number, random: number): number {
     const mayHang = cause instanceof PlatformUnreachableError && cause.hasTimedOut && cause.failures.length === 1;
     this.#isPatient ||= !mayHang || this.#failureCount >= QUICK.attempts;
-    const pauseMs = backoffMs(this.#isPatient ? this.#failureCount : 0, PAUSE);
+    const pauseMs = this.#isPatient ? backoffMs(this.#failureCount, PAUSE) : 0;
     this.#failureCount += 1;
     return jitteredMs(Math.min(pauseMs, intervalMs), random, 0.5, 1.5);
   }

@@ -1,4 +1,5 @@
 import { linkSignals, pauseUnlessAborted } from '@corral/client/internal';
+import { jitteredMs } from '@corral/primitives';
 import type { HoldersState } from '../../contract/coordination/responses.js';
 import type { Connection } from '../connection.js';
 import type { Follower } from '../link/link-parts.js';
@@ -6,6 +7,17 @@ import { Link } from '../link/link.js';
 
 /** Candidates spread their requests for the successor's place over this time, so that most of them see it taken. */
 const SPREAD_MS = 3000;
+/**
+ * An outage ends all leaderships at once. For a minute after it, the former leader and its successor therefore get a head start of about
+ * the outage's length, so that the whole fleet does not ask while the servers are busiest.
+ */
+const AFTER_OUTAGE = { forMs: 60_000, headStartMsMax: 10_000 };
+
+interface Candidate {
+  readonly name: string;
+  readonly id: string;
+  readonly hasLed: boolean;
+}
 
 /**
  * Follows an election on the link, so that a candidate asks for it only while it has no leader or no successor. A place in line costs a
@@ -19,30 +31,38 @@ export class ElectionLine {
   /** The number of holders and waiters. It is infinite while the election is not known to be current. */
   #contenderCount = Infinity;
   #hasWaited = false;
+  #staleSinceMs: number | undefined;
+  #headStart = { ms: 0, untilMs: -Infinity };
 
-  constructor(connection: Connection, name: string, signal: AbortSignal) {
+  constructor(connection: Connection, { hasLed, id, name }: Candidate, signal: AbortSignal) {
     this.#connection = connection;
     this.#signal = linkSignals(signal, this.#closed.signal, connection.handles.closed).signal;
-    let state: HoldersState;
+    let state: HoldersState | undefined;
+    const doubt = (): void => {
+      const isFirst =
+        state === undefined || [...state.holders, ...state.waiting].slice(0, 2).some((each) => each.id === id);
+      if (!isFirst && !hasLed) this.#staleSinceMs ??= connection.clock.nowMs();
+      this.#count(Infinity);
+    };
     const follower: Follower = {
       kind: 'election',
       request: { name },
       onAnswer: (events, isStale) => {
         state = (events.at(-1)?.data as HoldersState | undefined) ?? state;
-        this.#count(isStale ? Infinity : state.holders.length + state.waiting.length);
+        if (isStale) doubt();
+        else this.#count(state!.holders.length + state!.waiting.length);
       },
       // After a refusal the candidate asks, and so gets the error of its own request.
-      onError: (error) => this.#count(connection.reachability.isOutage(error) ? Infinity : 0),
+      onError: (error) => (connection.reachability.isOutage(error) ? doubt() : this.#count(0)),
     };
     Link.of(connection).follow(follower, this.#signal);
   }
 
   /** Resolves when this candidate should ask for the election. @throws the reason of the signal */
   async awaitTurn(): Promise<void> {
-    const { clock, random } = this.#connection;
-    for (let dueAtMs = Infinity; this.#contenderCount > 0;) {
-      if (this.#contenderCount > 1) dueAtMs = Infinity;
-      else if (dueAtMs === Infinity) dueAtMs = clock.nowMs() + (this.#hasWaited ? random() * SPREAD_MS : 0);
+    const { clock } = this.#connection;
+    for (let dueAtMs = Infinity; ;) {
+      dueAtMs = this.#contenderCount > 1 ? Infinity : Math.min(dueAtMs, clock.nowMs() + this.#drawDelayMs());
       if (clock.nowMs() >= dueAtMs) break;
       this.#changed = new AbortController();
       await pauseUnlessAborted(clock, Math.ceil(dueAtMs - clock.nowMs()), this.#changed.signal, this.#signal);
@@ -56,7 +76,23 @@ export class ElectionLine {
     this.#closed.abort();
   }
 
+  #drawDelayMs(): number {
+    const { clock, random } = this.#connection;
+    const spreadMs = this.#hasWaited && this.#contenderCount > 0 ? random() * SPREAD_MS : 0;
+    return (
+      spreadMs + (clock.nowMs() < this.#headStart.untilMs ? jitteredMs(this.#headStart.ms, random(), 0.5, 1.5) : 0)
+    );
+  }
+
   #count(contenderCount: number): void {
+    const nowMs = this.#connection.clock.nowMs();
+    if (contenderCount < Infinity && this.#staleSinceMs !== undefined) {
+      this.#headStart = {
+        ms: Math.min(nowMs - this.#staleSinceMs, AFTER_OUTAGE.headStartMsMax),
+        untilMs: nowMs + AFTER_OUTAGE.forMs,
+      };
+      this.#staleSinceMs = undefined;
+    }
     if (contenderCount === this.#contenderCount) return;
     this.#contenderCount = contenderCount;
     this.#changed.abort();

@@ -35,8 +35,10 @@ export function lead(
     waitMs: SUCCESSOR_WAIT_MS,
     routes: routesOf(context.connection, HOLDINGS.election),
   };
+  let hasLed = false;
   const campaign = async (): Promise<Grant> => {
-    const line = new ElectionLine(context.connection, name, signal);
+    const line = new ElectionLine(context.connection, { hasLed, id, name }, signal);
+    hasLed = true;
     try {
       return (await acquire(context, { ...contender, awaitTurn: () => line.awaitTurn() }, signal)).grant;
     } finally {

@@ -3,6 +3,7 @@ import type { ConfigSnapshot, Scope } from '@corral/live-config';
 import {
   type Arrival,
   type HostedConnection,
+  limits,
   type SessionlessSubscriber,
   SessionlessSubscribers,
   type SubscriberRegistration,
@@ -123,7 +124,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
     call: Call,
     target: FeedTarget,
     subscribing: SubscriberOptions | undefined,
-    { follow, revision }: Watcher,
+    { absentMs, follow, revision }: Watcher,
   ): Promise<void> {
     // A caller without room for its stream does not become a subscriber either.
     if (subscribing !== undefined) call.checkRoom?.();
@@ -155,7 +156,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
         });
       });
     } finally {
-      registration?.end();
+      registration?.end(limits.presenceMs - (absentMs?.() ?? 0));
     }
   }
 

@@ -83,16 +83,16 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     });
   }
 
-  /** Lists the caller until the returned function is called, and for a while afterwards unless it `isExpired`. */
-  addStream(service: string, caller: StreamCaller): (isExpired?: boolean) => void {
+  /** Lists the caller until the returned function is called, and for a while after its last request. */
+  addStream(service: string, caller: StreamCaller): (absentMs?: number) => void {
     const { kind, name } = caller;
     if (kind === 'observer') return () => undefined;
     const { readers, streams } = this.#of(service);
     streams.add(caller);
     if (caller.key !== undefined) readers.delete(name);
-    return (isExpired = false) => {
+    return (absentMs = 0) => {
       streams.delete(caller);
-      if (!isExpired) this.sawRead(service, kind, name, kind === 'poll' ? READ_MS : RECONNECT_MS);
+      if (absentMs < RECONNECT_MS) this.sawRead(service, kind, name, kind === 'poll' ? READ_MS : RECONNECT_MS);
     };
   }
 
