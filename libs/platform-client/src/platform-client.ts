@@ -46,8 +46,6 @@ export interface RequestOptions {
   readonly timeoutMs?: number | undefined;
   /** Whether the request may be repeated after a lost answer. Default: only for `get`. */
   readonly idempotent?: boolean | undefined;
-  /** @internal The time for the TLS handshake, once a host has accepted the connection. Default: 5 s for both. */
-  readonly handshakeMs?: number | undefined;
   /** @internal Once this returns false, the request is not sent again. Unlike an abort, that keeps its connection open. */
   readonly isWanted?: (() => boolean) | undefined;
   /**
@@ -140,7 +138,6 @@ export class PlatformClient {
       headers: { ...input.headers, ...(body !== undefined && { 'content-type': 'application/json' }) },
       body: body === undefined ? undefined : JSON.stringify(body),
       isIdempotent: idempotent,
-      handshakeMs: input.handshakeMs,
       isWanted: input.isWanted,
       timeoutMs: input.timeoutMs ?? ANSWER_MS + waitMs,
       signal,

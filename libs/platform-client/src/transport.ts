@@ -7,6 +7,11 @@ import type { PlatformClientOptions } from './options.js';
 import { type PlatformTimers, TimeoutError } from './timers.js';
 
 const CONNECT_MS_MAX = 5000;
+/**
+ * When a server has refused or reset a connection, all its clients connect again at once. A TLS handshake then gets more time, because a
+ * client that gave up would only wait at the end of another line, and the server would still work on its first attempt.
+ */
+const AFTER_BREAK = { forMs: 20_000, handshakeMs: 15_000 };
 const KEEPALIVE_MS = 5000;
 /** The addresses behind a name change over time, so only this many failed ones are remembered. */
 const FAILED_MAX = 64;
@@ -24,7 +29,6 @@ export interface Exchange {
   /** A shorter limit for the time until the head of the response has arrived. */
   readonly headMs?: number | undefined;
   readonly signal: AbortSignal | undefined;
-  readonly handshakeMs?: number | undefined;
   readonly isWanted?: (() => boolean) | undefined;
 }
 
@@ -50,6 +54,7 @@ export class Transport {
   /** The number of addresses of each name, as of its last lookup. */
   readonly #addressCounts = new Map<string, number>();
   #lastAddress: string | undefined;
+  #brokenAtMs = -Infinity;
 
   constructor(options: TransportOptions, timers: PlatformTimers) {
     this.#options = options;
@@ -119,9 +124,9 @@ export class Transport {
         };
         const accepted = (): void => {
           onAddress(socket.remoteAddress);
-          if (exchange.handshakeMs === undefined) return;
+          if (timers.nowMs() > this.#brokenAtMs + AFTER_BREAK.forMs) return;
           timers.clearTimeout(connecting);
-          connecting = limitConnecting(exchange.handshakeMs);
+          connecting = limitConnecting(AFTER_BREAK.handshakeMs);
         };
         if (socket.connecting) socket.once('connect', accepted);
         else onAddress(socket.remoteAddress);
@@ -132,6 +137,7 @@ export class Transport {
       request.once('response', (head) => resolve((response = head)));
       request.on('error', (cause: NodeJS.ErrnoException) => {
         timers.clearTimeout(connecting);
+        if (cause.code === 'ECONNREFUSED' || cause.code === 'ECONNRESET') this.#brokenAtMs = timers.nowMs();
         // With several addresses for a host name, the error has only a code.
         reject(isConnected ? cause : new NotSentError(cause.message.trim() || cause.code, { cause }));
       });

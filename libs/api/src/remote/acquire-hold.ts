@@ -20,6 +20,8 @@ const LAST_ANSWER_MS = 1000;
 const SILENCE_MS_MAX = 15_000;
 const ANSWER_MS = 5000;
 
+export type AskForLease = (signal: AbortSignal) => Promise<HeldLease | undefined>;
+
 export interface Contender extends Holdable {
   readonly id: string;
   readonly ttlMs: number;
@@ -28,8 +30,8 @@ export interface Contender extends Holdable {
   readonly waitMs: number;
   /** How long the process waits in all. Default: no limit. */
   readonly patienceMs?: number | undefined;
-  /** Resolves when a request is worth sending. */
-  readonly awaitTurn?: (() => Promise<void>) | undefined;
+  /** Decides when a request is sent, and may withdraw it. It then resolves with `undefined`. */
+  readonly inTurn?: ((ask: AskForLease) => ReturnType<AskForLease>) | undefined;
   readonly routes: Pick<Routes<HoldingOperations>, 'acquire' | 'release' | 'renew'>;
 }
 
@@ -49,11 +51,10 @@ export async function acquireHold(
   const leftMs = (): number => Math.max(0, Math.round(startedMs + patienceMs - clock.nowMs()));
   const despiteOutages = <T>(send: () => Promise<T>): Promise<T> =>
     untilAnswered(connection, signal, send, startedMs + patienceMs);
+  const ask: AskForLease = (limit) =>
+    requestLease(connection, { ...contender, waitMs: Math.min(contender.waitMs, leftMs()) }, limit);
   for (;;) {
-    const lease = await despiteOutages(async () => {
-      if (contender.awaitTurn !== undefined) await contender.awaitTurn();
-      return requestLease(connection, { ...contender, waitMs: Math.min(contender.waitMs, leftMs()) }, signal);
-    });
+    const lease = await despiteOutages(() => contender.inTurn?.(ask) ?? ask(signal));
     if (lease === undefined) {
       if (leftMs() === 0) throw heldProblem(contender, patienceMs);
       const pauseMs = Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, (clock.nowMs() - startedMs) / 10));

@@ -1,5 +1,4 @@
 import type { ChildProcess } from 'node:child_process';
-import { getPriority, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { TestProcess } from '../../../harness/test-process.js';
 import type { GeneratorAnswer, GeneratorCommand, GeneratorCounts, GeneratorSetup } from './generator-protocol.js';
@@ -7,7 +6,6 @@ import { REPLICAS } from './process-fleet.js';
 
 /** A process of a baseline may have ten sockets, so this many stay below 20,000 open files. */
 const PROCESSES_PER_GENERATOR = 1700;
-const YIELDING_NICENESS = 10;
 
 /** The child processes that run a fleet together. */
 export class Generators {
@@ -47,15 +45,6 @@ export class Generators {
       counts[name] = answers.reduce((sum, each) => sum + each.counts[name], 0);
     const allLedAtMs = Math.max(...answers.map((each) => each.allLedAtMs));
     return { allLedAtMs, counts, durationMs: Math.max(...answers.map(({ durationMs }) => durationMs)) };
-  }
-
-  /**
-   * Lowers the generators' priority while no server listens, because the refused attempts of a real fleet take no CPU time from starting
-   * servers. Only root can raise a priority again, so for other users this method does nothing.
-   */
-  setYielding(isYielding: boolean): void {
-    if (process.getuid?.() !== 0) return;
-    for (const pid of this.pids) setPriority(pid, isYielding ? YIELDING_NICENESS : getPriority());
   }
 
   stop(): void {

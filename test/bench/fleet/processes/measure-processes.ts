@@ -23,8 +23,6 @@ export interface ProcessesRun extends Omit<GeneratorSetup, 'team'> {
 type Storm = Exclude<ProcessStep, 'release' | 'rest'>;
 type Goals = Partial<Record<ProcessStep, Readonly<Record<string, Partial<Measurement>>>>>;
 
-/** The generators keep their priority for this long after a kill, to learn that the ports are closed. */
-const NOTICE_MS = 1000;
 const CONVERGED = 'converged after';
 const RELEASED = 'a release reaches all subscribers in';
 const NO_GRANT_LOST = { 'locks lost': { valueMax: 0 }, 'leaderships lost': { valueMax: 0 } };
@@ -126,10 +124,8 @@ async function restart({ servers }: Cluster, generators: Generators, startMs: nu
   while (!urls.some(({ hostname, port }) => isListening(hostname, Number(port)))) {
     for (const server of servers) server.checkAlive();
     if (performance.now() - startMs > START_MS_MAX) throw new Error('no server has opened its port');
-    generators.setYielding(performance.now() - startMs > NOTICE_MS);
     await delay(100);
   }
-  generators.setYielding(false);
   report({ title: 'first port open after', ...secondsSince(startMs) });
 }
 

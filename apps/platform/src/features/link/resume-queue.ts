@@ -2,9 +2,12 @@ import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ConnectionBacklog } from '../../core/limits/connection-backlog.js';
 
-const RUNNING_MAX = 64;
+/** A resumption takes about ten round trips to a busy ensemble, so many must overlap. They then also share their reads and disk syncs. */
+const RUNNING_MAX = 512;
+/** A member may share this event loop, and must be able to answer its leader in between. */
+const STARTS_PER_TURN = 64;
 /** A process gives up its turn after this time, so that one whose watch waits, as for the choice of a canary, delays no others. */
-const TURN_MS_MAX = 2000;
+const TURN_MS_MAX = 5000;
 /** While connections wait to be accepted, processes resume only once in this many turns, because any connection may carry a renewal. */
 const ACCEPTS_PER_START = 256;
 
@@ -46,9 +49,11 @@ export class ResumeQueue {
     this.#isScheduled = false;
     if (turns > 1 && turns % ACCEPTS_PER_START !== 0) return this.#schedule();
     let isSynced: Promise<boolean> | undefined;
+    let startsLeft = STARTS_PER_TURN;
     for (const link of this.#waiting) {
       if (this.#runningCount >= RUNNING_MAX) return;
       if (!link.isHeld) continue;
+      if ((startsLeft -= 1) < 0) return this.#schedule();
       this.#waiting.delete(link);
       this.#runningCount += 1;
       this.ensemble.within(link.resume((isSynced ??= this.#sync())), TURN_MS_MAX).then(this.#finish, this.#finish);

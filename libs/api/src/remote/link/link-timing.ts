@@ -16,7 +16,6 @@ const PAUSE = { minMs: 250, maxMs: 2000 };
 interface ExchangeLimits {
   readonly waitMs: number;
   readonly timeoutMs: number;
-  readonly handshakeMs?: number;
 }
 
 /** The waits, the timeout and the pause of a link, which depend on how its last exchanges ended. */
@@ -36,7 +35,7 @@ export class LinkTiming {
     const waitMs = intervalMs < LINK_WAIT_MS ? Math.ceil(intervalMs / 2) : LINK_WAIT_MS;
     const timeoutMs = Math.ceil(intervalMs * INTERVALS_UNTIL_TIMEOUT) - waitMs;
     const shortMs = Math.min(waitMs, SHORT_WAIT_MS);
-    if (this.#isPatient) return { waitMs, timeoutMs: 2 * timeoutMs, handshakeMs: 2 * timeoutMs };
+    if (this.#isPatient) return { waitMs, timeoutMs: 2 * timeoutMs };
     if (this.isFailing)
       return { waitMs: Math.min(waitMs, QUICK.waitMs), timeoutMs: Math.min(timeoutMs, QUICK.timeoutMs) };
     if (this.#waryCount > 0) return { waitMs: shortMs, timeoutMs: timeoutMs - waitMs + shortMs };

@@ -131,7 +131,7 @@ export class Link {
     const flushes = this.#flushes.splice(0);
     const isAwaited = inheritedMs !== undefined || flushes.length > 0 || this.#timing.isFailing;
     const isUrgent = isAwaited || parts.some((part) => part.isUrgent === true);
-    const { handshakeMs, timeoutMs: usualMs, waitMs } = this.#timing.limits(intervalMs, isUrgent);
+    const { timeoutMs: usualMs, waitMs } = this.#timing.limits(intervalMs, isUrgent);
     const leftMs = Math.max(waitMs + ANSWER_MS_MIN, Math.ceil((inheritedMs ?? Infinity) - clock.nowMs()));
     const timeoutMs = Math.min(usualMs, leftMs);
     const sentAtMs = clock.nowMs();
@@ -140,9 +140,7 @@ export class Link {
     const answer = await new Promise<LinkAnswer | void>((resolve, reject) => {
       this.#hasNews = false;
       this.#wake = isUrgent ? undefined : resolve;
-      routesOf(this.#connection, LINK)
-        .exchange(message, { signal, timeoutMs, handshakeMs, isWanted })
-        .then(resolve, reject);
+      routesOf(this.#connection, LINK).exchange(message, { signal, timeoutMs, isWanted }).then(resolve, reject);
     }).finally(() => flushes.forEach((resolve) => resolve()));
     if (answer === undefined) return sentAtMs + timeoutMs;
     this.#connection.reachability.noteAnswer(!answer.isCurrent);

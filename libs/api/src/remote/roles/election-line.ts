@@ -1,6 +1,7 @@
 import { linkSignals, pauseUnlessAborted } from '@corral/client/internal';
 import { jitteredMs } from '@corral/primitives';
 import type { HoldersState } from '../../contract/coordination/responses.js';
+import type { AskForLease } from '../acquire-hold.js';
 import type { Connection } from '../connection.js';
 import type { Follower } from '../link/link-parts.js';
 import { Link } from '../link/link.js';
@@ -31,6 +32,7 @@ export class ElectionLine {
   /** The number of holders and waiters. It is infinite while the election is not known to be current. */
   #contenderCount = Infinity;
   #hasWaited = false;
+  #withdrawal: AbortController | undefined;
   #staleSinceMs: number | undefined;
   #headStart = { ms: 0, untilMs: -Infinity };
 
@@ -38,9 +40,9 @@ export class ElectionLine {
     this.#connection = connection;
     this.#signal = linkSignals(signal, this.#closed.signal, connection.handles.closed).signal;
     let state: HoldersState | undefined;
+    const place = (): number => [...state!.holders, ...state!.waiting].findIndex((each) => each.id === id);
     const doubt = (): void => {
-      const isFirst =
-        state === undefined || [...state.holders, ...state.waiting].slice(0, 2).some((each) => each.id === id);
+      const isFirst = state === undefined || [0, 1].includes(place());
       if (!isFirst && !hasLed) this.#staleSinceMs ??= connection.clock.nowMs();
       this.#count(Infinity);
     };
@@ -49,6 +51,7 @@ export class ElectionLine {
       request: { name },
       onAnswer: (events, isStale) => {
         state = (events.at(-1)?.data as HoldersState | undefined) ?? state;
+        if (place() > 1) this.#withdrawal?.abort();
         if (isStale) doubt();
         else this.#count(state!.holders.length + state!.waiting.length);
       },
@@ -58,8 +61,22 @@ export class ElectionLine {
     Link.of(connection).follow(follower, this.#signal);
   }
 
-  /** Resolves when this candidate should ask for the election. @throws the reason of the signal */
-  async awaitTurn(): Promise<void> {
+  /** Asks when a place is free. If others were faster, the request is withdrawn. @throws the reason of the signal */
+  async inTurn(ask: AskForLease): ReturnType<AskForLease> {
+    await this.#awaitTurn();
+    const withdrawn = (this.#withdrawal = new AbortController()).signal;
+    const { release, signal } = linkSignals(this.#signal, withdrawn);
+    try {
+      return await ask(signal);
+    } catch (error) {
+      if (withdrawn.aborted) return undefined;
+      throw error;
+    } finally {
+      release();
+    }
+  }
+
+  async #awaitTurn(): Promise<void> {
     const { clock } = this.#connection;
     for (let dueAtMs = Infinity; ;) {
       dueAtMs = this.#contenderCount > 1 ? Infinity : Math.min(dueAtMs, clock.nowMs() + this.#drawDelayMs());

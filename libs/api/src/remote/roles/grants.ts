@@ -17,7 +17,7 @@ import { endLease, type RoleContext, untilAnswered } from './retries.js';
 export const TTL_MS = 10_000;
 /** A request waits in line for at most this time and is then repeated, because only a missing answer shows that its platform hangs. */
 export const WAIT_MS = 10_000;
-/** Candidates that joined the line together leave it after this time, and then only one of them returns. */
+/** A successor asks again after this time, so that a place whose host has vanished does not stay. */
 const SUCCESSOR_WAIT_MS = 60_000;
 
 /** Runs the action whenever this process leads, as `Election.run` does. */
@@ -40,7 +40,7 @@ export function lead(
     const line = new ElectionLine(context.connection, { hasLed, id, name }, signal);
     hasLed = true;
     try {
-      return (await acquire(context, { ...contender, awaitTurn: () => line.awaitTurn() }, signal)).grant;
+      return (await acquire(context, { ...contender, inTurn: (ask) => line.inTurn(ask) }, signal)).grant;
     } finally {
       line.close();
     }
