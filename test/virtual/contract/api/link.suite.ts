@@ -158,6 +158,16 @@ describe('the link of a process', () => {
     expect(await callers()).toMatchObject([{ name: 'script', confirms: false }]);
   });
 
+  it('loses a subscriber 30 s after its last message, although its watch has stayed open for a part of that time', async () => {
+    await release(1);
+    const request = { namespace: 'shop', application: 'cart', instance: 'x', incarnation: 'y' };
+    await other().send('POST', LINK, { process: '0123456789abcdef', sequence: 1, follows: [{ key: 'cart', kind: 'subscription', request }] });
+    await stage.sleep(29_000);
+    expect(await subscriber()).toMatchObject({ instanceId: 'x' });
+    await stage.sleep(5000);
+    expect(await subscriber()).toBeUndefined();
+  });
+
   it('never goes back to the view of a platform that is cut off', async () => {
     const { close, seen } = await startProcess('proxy');
     stage.platforms[0]!.simulated.cutOff();

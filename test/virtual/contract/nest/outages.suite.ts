@@ -118,3 +118,20 @@ describe('a service behind one URL', () => {
     expect(subscribers.body.subscribers).toEqual([]);
   });
 });
+
+it('keeps one successor in line, and elects another candidate if an outage has ended the first two', async () => {
+  const terms: corral.Leadership[] = [];
+  const replicas = [];
+  for (const processName of 'abcd') replicas.push(await start('platform', { processName }, { providers: [leaderClass(terms)] }));
+  const line = async () => (await two.apis[0].get('/v1/elections/shop-billing')).body;
+  expect(await line()).toMatchObject({ holders: [{ id: 'a' }], waiting: [{ id: 'b' }] });
+  for (const platform of two.platforms) platform.crash();
+  for (const { close } of replicas.splice(0, 2)) await close();
+  await two.stage.sleep(20_000);
+  await two.platforms[0].start();
+  await two.stage.sleep(45_000);
+  const { holders, waiting } = await line();
+  expect([...holders, ...waiting].map(({ id }) => id).sort()).toEqual(['c', 'd']);
+  expect(terms.map(({ isHeld }) => isHeld)).toEqual([false, true]);
+  for (const { close } of replicas) await close();
+});

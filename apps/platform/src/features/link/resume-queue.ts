@@ -3,9 +3,9 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ConnectionBacklog } from '../../core/limits/connection-backlog.js';
 
 /** A resumption takes about ten round trips to a busy ensemble, so many must overlap. They then also share their reads and disk syncs. */
-const RUNNING_MAX = 512;
+const RUNNING_MAX = 256;
 /** A member may share this event loop, and must be able to answer its leader in between. */
-const STARTS_PER_TURN = 64;
+const STARTS_PER_TURN = 32;
 /** A process gives up its turn after this time, so that one whose watch waits, as for the choice of a canary, delays no others. */
 const TURN_MS_MAX = 5000;
 /** While connections wait to be accepted, processes resume only once in this many turns, because any connection may carry a renewal. */
