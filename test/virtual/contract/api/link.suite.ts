@@ -161,7 +161,11 @@ describe('the link of a process', () => {
   it('loses a subscriber 30 s after its last message, although its watch has stayed open for a part of that time', async () => {
     await release(1);
     const request = { namespace: 'shop', application: 'cart', instance: 'x', incarnation: 'y' };
-    await other().send('POST', LINK, { process: '0123456789abcdef', sequence: 1, follows: [{ key: 'cart', kind: 'subscription', request }] });
+    await other().send('POST', LINK, {
+      process: '0123456789abcdef',
+      sequence: 1,
+      follows: [{ key: 'cart', kind: 'subscription', request }],
+    });
     await stage.sleep(29_000);
     expect(await subscriber()).toMatchObject({ instanceId: 'x' });
     await stage.sleep(5000);

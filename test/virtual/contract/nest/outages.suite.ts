@@ -122,7 +122,8 @@ describe('a service behind one URL', () => {
 it('keeps one successor in line, and elects another candidate if an outage has ended the first two', async () => {
   const terms: corral.Leadership[] = [];
   const replicas = [];
-  for (const processName of 'abcd') replicas.push(await start('platform', { processName }, { providers: [leaderClass(terms)] }));
+  for (const processName of 'abcd')
+    replicas.push(await start('platform', { processName }, { providers: [leaderClass(terms)] }));
   const line = async () => (await two.apis[0].get('/v1/elections/shop-billing')).body;
   expect(await line()).toMatchObject({ holders: [{ id: 'a' }], waiting: [{ id: 'b' }] });
   for (const platform of two.platforms) platform.crash();
