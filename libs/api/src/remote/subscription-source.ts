@@ -189,7 +189,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
 
   async #preflight({ config, id }: PreflightQuestion): Promise<void> {
     const rejections: SubscriptionFailure[] = [];
-    await this.#accepted(config as EffectiveState, rejections);
+    await this.#accepted(config, rejections);
     this.#reports?.answerPreflight(id, rejections[0]?.error);
   }
 

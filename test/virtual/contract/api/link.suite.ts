@@ -34,7 +34,7 @@ describe('the link of a process', () => {
     });
   const addStock = (id: string) =>
     other().send('POST', '/v1/registry/services/shop-stock/instances', { id, address: '127.0.9.2', ttlMs: 300_000 });
-  const subscriber = async () => (await other().get(`/v1/${CART}/subscribers`)).body.subscribers[0];
+  const subscriber = async () => (await other().get(`/v1/${CART}/subscribers`)).body.subscribers[0] as unknown;
 
   /** A `proxy` sends each request to another platform, and a `lossy` one also loses every third answer. */
   async function startProcess(way = 'list', linkRoute = LINK) {
@@ -115,7 +115,7 @@ describe('the link of a process', () => {
   it.each(['freeze', 'cutOff', 'crash'] as const)('moves on within 9 s after a %s of its platform', async (fault) => {
     const { close, registration, seen } = await startProcess();
     const { leaseId } = registration.instance.lease!;
-    await stage.platforms[0]!.simulated[fault]();
+    stage.platforms[0]!.simulated[fault]();
     await release(2);
     await addStock('b');
     await stage.sleep(9000);
@@ -128,7 +128,7 @@ describe('the link of a process', () => {
 
   it('lists a caller behind a proxy once, and not for long after it has ended', async () => {
     const { close } = await startProcess('proxy');
-    const callers = async () => (await other().get('/v1/registry/services/shop-stock/callers')).body.callers;
+    const callers = async () => (await other().get('/v1/registry/services/shop-stock/callers')).body.callers as unknown;
     expect(await callers()).toMatchObject([{ name: 'cart', confirms: true }]);
     await close();
     await stage.sleep(5500);
@@ -152,7 +152,7 @@ describe('the link of a process', () => {
       script.request('post', LINK, { body: { process: '0123456789abcdef', sequence: 1, follows: [follow] } }),
     );
     script.close();
-    const callers = async () => (await other().get('/v1/registry/services/shop-stock/callers')).body.callers;
+    const callers = async () => (await other().get('/v1/registry/services/shop-stock/callers')).body.callers as unknown;
     expect(await callers()).toMatchObject([{ name: 'script', confirms: true }]);
     await stage.sleep(5100);
     expect(await callers()).toMatchObject([{ name: 'script', confirms: false }]);
@@ -178,7 +178,7 @@ describe('the link of a process', () => {
     await release(2);
     await addStock('b');
     await stage.sleep(12_000);
-    await stage.platforms[1]!.simulated.crash();
+    stage.platforms[1]!.simulated.crash();
     await stage.sleep(20_000);
     expect(seen).toMatchObject({ values: [1, 2], stock: ['a', 'b'], isStale: true });
     await close();

@@ -124,7 +124,8 @@ it('keeps one successor in line, and elects another candidate if an outage has e
   const replicas = [];
   for (const processName of 'abcd')
     replicas.push(await start('platform', { processName }, { providers: [leaderClass(terms)] }));
-  const line = async () => (await two.apis[0].get('/v1/elections/shop-billing')).body;
+  const line = async () =>
+    (await two.apis[0].get('/v1/elections/shop-billing')).body as Record<'holders' | 'waiting', { id: string }[]>;
   expect(await line()).toMatchObject({ holders: [{ id: 'a' }], waiting: [{ id: 'b' }] });
   for (const platform of two.platforms) platform.crash();
   for (const { close } of replicas.splice(0, 2)) await close();

@@ -69,7 +69,7 @@ export function follow<Data>({ connection, logger }: RoleContext, watch: LinkWat
     watch.onError?.(error);
     if (hasWarned || connection.reachability.isOutage(error) || isProblem(error, 'not-found')) return;
     hasWarned = true;
-    logger('warn', 'failed to watch, will retry', { ...(watch.request as LogFields), cause: describeError(error) });
+    logger('warn', 'failed to watch, will retry', { ...watch.request, cause: describeError(error) });
   };
   return watchOnLink(connection, { ...watch, onError, onStale: (isStale) => void (hasWarned &&= isStale) });
 }
