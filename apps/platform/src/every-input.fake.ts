@@ -243,6 +243,7 @@ export const everyInput: readonly InputCase[] = [
       {
         revision: '12.3',
         restartPending: true,
+        restarting: true,
         counts: [counts],
         abilities: { countsRequests: true, validates: false },
       },

@@ -96,6 +96,7 @@ const samples = {
     unconfirmed: true,
     running: '',
     restartPending: true,
+    restarting: true,
     soaked: [],
     counts: [],
     abilities: undefined,

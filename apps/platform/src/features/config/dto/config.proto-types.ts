@@ -46,6 +46,7 @@ export interface Applied {
   counts?: readonly CountAnswer[];
   abilities?: Abilities | null;
   preflight?: PreflightAnswer | null;
+  restarting?: boolean;
 }
 
 export interface Change {
