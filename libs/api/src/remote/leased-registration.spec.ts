@@ -20,7 +20,14 @@ const withLink =
   async (method, path, input) => {
     if (path !== '/v1/link') return request(method, path, input);
     const { instances = [], waitMs } = input.body as LinkMessageDto;
-    const answer = { isCurrent: true, renewed: [] as unknown[], gone: [] as unknown[], events: [], stale: [], errors: [] };
+    const answer = {
+      isCurrent: true,
+      renewed: [] as unknown[],
+      gone: [] as unknown[],
+      events: [],
+      stale: [],
+      errors: [],
+    };
     await new Promise((resolve) => setTimeout(resolve, waitMs));
     for (const query of instances) {
       await request('put', path, { ...input, query }).then(
@@ -32,7 +39,12 @@ const withLink =
   };
 
 async function register(request: Request, fields = instance): Promise<LeasedRegistration> {
-  const connection = new Connection({ request: withLink(request) } as unknown as PlatformClient, HostClock.system, () => 0.5, 'ada');
+  const connection = new Connection(
+    { request: withLink(request) } as unknown as PlatformClient,
+    HostClock.system,
+    () => 0.5,
+    'ada',
+  );
   const registration = new LeasedRegistration(connection, 'pricing', fields);
   await registration.start({}, undefined);
   return registration;

@@ -126,9 +126,9 @@ export class SessionlessSubscribers {
       isResendDue: hasSaidNothing && record.takeResend(),
       onQuestions: (listener) => void stops.push(record.onQuestions(listener)),
       onRollCall: (listener) => void stops.push(record.onRollCall(listener)),
-      end: (lingerMs = limits.presenceMs) => {
+      end: (lingerMs = limits.presenceMs, isSilent = false) => {
         for (const stop of stops.splice(0)) stop();
-        end(lingerMs);
+        end(lingerMs, isSilent);
       },
     };
   }

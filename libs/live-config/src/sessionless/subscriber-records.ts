@@ -24,6 +24,8 @@ export interface SubscriberRegistration {
 }
 
 export interface HostedConnection extends SubscriberRegistration {
+  /** If the subscriber `isSilent`, the end is no sign of life, and its time still counts from its last heartbeat at any platform. */
+  end(lingerMs?: number, isSilent?: boolean): void;
   /** Calls the listener with the questions for a subscriber that confirms, now and after each change, until the connection is over. */
   onQuestions?(listener: (questions: Questions) => void): void;
   /** Calls the listener when a poll or a stream should end without a change, because a rollout needs a new sign of life. */
@@ -93,14 +95,14 @@ export class SubscriberRecords {
     tenant: Tenant,
     session: bigint,
     sendsHeartbeats: boolean,
-  ): { readonly record: HeldRecord; readonly end: (lingerMs: number) => void } {
+  ): { readonly record: HeldRecord; readonly end: (lingerMs: number, isSilent?: boolean) => void } {
     const entry = this.#entryOf(tenant, session);
     const { record } = entry;
     this.#lingering.delete(entry);
     entry.sendsHeartbeats = sendsHeartbeats;
     record.connected();
     let hasEnded = false;
-    const end = (lingerMs: number): void => {
+    const end = (lingerMs: number, isSilent = false): void => {
       if (hasEnded) return;
       hasEnded = true;
       record.disconnected();
@@ -108,7 +110,7 @@ export class SubscriberRecords {
       if (record.lost.aborted || record.isConnected) return;
       this.#lingering.add(entry);
       if (lingerMs === 0) this.#leave(entry);
-      else this.#hear(entry);
+      else if (!isSilent) this.#hear(entry);
     };
     return { record, end };
   }

@@ -158,17 +158,16 @@ describe('the link of a process', () => {
     expect(await callers()).toMatchObject([{ name: 'script', confirms: false }]);
   });
 
-  it('loses a subscriber 30 s after its last message, although its watch has stayed open for a part of that time', async () => {
+  it('times a silent subscriber from its last message at any platform, and not from the end of a watch', async () => {
     await release(1);
     const request = { namespace: 'shop', application: 'cart', instance: 'x', incarnation: 'y' };
-    await other().send('POST', LINK, {
-      process: '0123456789abcdef',
-      sequence: 1,
-      follows: [{ key: 'cart', kind: 'subscription', request }],
-    });
+    const message = { process: '0123456789abcdef', follows: [{ key: 'cart', kind: 'subscription', request }] };
+    await stage.http(stage.platforms[0]!.url, token).send('POST', LINK, { ...message, sequence: 1 });
+    await stage.sleep(15_000);
+    await other().send('POST', LINK, { ...message, sequence: 2 });
     await stage.sleep(29_000);
     expect(await subscriber()).toMatchObject({ instanceId: 'x' });
-    await stage.sleep(5000);
+    await stage.sleep(16_000);
     expect(await subscriber()).toBeUndefined();
   });
 

@@ -156,7 +156,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
         });
       });
     } finally {
-      registration?.end(limits.presenceMs - (absentMs?.() ?? 0));
+      registration?.end(limits.presenceMs, (absentMs?.() ?? 0) > 0);
     }
   }
 
