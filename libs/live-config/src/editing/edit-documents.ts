@@ -34,7 +34,7 @@ export interface EditTask {
   readonly lists?: readonly (ListInForce | undefined)[];
 }
 
-/** As an edit, this copies the list. It has no `json` if the list cannot be copied with its secrets kept. */
+/** The edit that copies an inherited list. It has no `json` if the list cannot be copied with its secrets kept. */
 export interface ListInForce extends ValueEdit {
   readonly firstItem: ConfigValue | undefined;
 }
