@@ -21,7 +21,11 @@ const RULES = {
     ['decide', 'policy', 'eligibility', 'succession', 'succession-order'],
   ),
   authorization: rule('apps/platform/src/core/security', ['access', 'authorize'], ['access', 'authorize']),
-  stops: rule('libs/api/src/direct/evacuation', ['plan', 'minimum', 'reasons-to-stay', 'scope'], ['plan', 'place']),
+  stops: rule(
+    'libs/api/src/direct/fleet',
+    ['stops/plan', 'stops/minimum', 'stops/reasons-to-stay', 'stops/scope'],
+    ['stops/plan', 'place'],
+  ),
 };
 
 const name = process.env['RULE'];

@@ -2,8 +2,8 @@ import type { Client } from '@corral/client';
 import type { Registry } from '@corral/registry';
 import { HOSTS, type HostsApi } from '../contract/hosts/hosts.js';
 import { type Actor, DirectCalls, type DirectParts, type Implementation } from './calls.js';
-import { Evacuations } from './evacuation/evacuations.js';
-import { mayStop } from './evacuation/may-stop.js';
+import { Evacuations } from './fleet/evacuation/evacuations.js';
+import { mayStop } from './fleet/stops/may-stop.js';
 import { registryProblem } from './registry.js';
 
 export function hostOperations(client: Client, registry: Registry, evacuations: Evacuations): Implementation<HostsApi> {

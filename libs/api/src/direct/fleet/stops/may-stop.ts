@@ -1,12 +1,12 @@
 import type { CallOptions, Client } from '@corral/client';
 import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
-import type { StopAnswer } from '../../contract/hosts/responses.js';
+import type { StopAnswer } from '../../../contract/hosts/responses.js';
 import { prepareApprovedStops, withApproval, writeOfApprovedStops } from './approved-stops.js';
-import { EnsembleClock } from './ensemble-clock.js';
+import { EnsembleClock } from '../ensemble-clock.js';
 import { readFacts } from './read-facts.js';
 import { reasonsToStay, type StopFacts } from './reasons-to-stay.js';
-import { EvacuationRecords } from './records.js';
+import { EvacuationRecords } from '../evacuation/records.js';
 import { departuresOf } from './scope.js';
 
 const RESERVE_MS_DEFAULT = 60_000;

@@ -3,11 +3,11 @@ import type { MemberRole } from '@corral/client/internal';
 import { describe, expect, it } from '@jest/globals';
 import type { ServiceInstance } from '@corral/registry';
 import type { CallerUsage } from '@corral/registry/internal';
-import type { Fleet } from './fleet.js';
+import type { Fleet } from '../fleet.js';
 import { dependsOnCallers } from './minimum.js';
 import { planSteps, serviceStopOf } from './plan.js';
 import { reasonsToStay, type StopFacts } from './reasons-to-stay.js';
-import type { EvacuationRecord } from './records.js';
+import type { EvacuationRecord } from '../evacuation/records.js';
 import { minHealthyFor, type Scope, scopeOf } from './scope.js';
 
 const hostOf = (id: string): string => ({ h: 'here', e: 'evacuated' })[id[0]!] ?? 'staying';

@@ -7,7 +7,7 @@ import { decodeLeaseRecord, hostIn, type Layout, LOCAL_NAMES, type Located } fro
 import { Layout as ShardLayout } from '@corral/sharding/internal';
 import type { Fleet } from './fleet.js';
 import { hasUnknownName, knownPlaces } from './place.js';
-import type { Call } from './records.js';
+import type { Call } from './evacuation/records.js';
 
 /** Each lookup asks every member, so one observation makes at most this many. The remaining processes are reported as doubts. */
 const LOOKUPS_MAX = 200;

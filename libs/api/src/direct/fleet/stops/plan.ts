@@ -2,8 +2,8 @@
 import type { ServiceInstance } from '@corral/registry';
 import { type CallerUsage, type Place, takesWork } from '@corral/registry/internal';
 import type { GroupStatus as ShardStatus } from '@corral/sharding';
-import type { EvacuationStep } from '../../contract/hosts/responses.js';
-import type { Fleet } from './fleet.js';
+import type { EvacuationStep } from '../../../contract/hosts/responses.js';
+import type { Fleet } from '../fleet.js';
 import { type ServiceStop, shortfallOf } from './minimum.js';
 import { minHealthyFor, type Scope } from './scope.js';
 

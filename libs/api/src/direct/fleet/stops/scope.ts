@@ -3,7 +3,7 @@
  */
 import { type Located, Place } from '@corral/registry/internal';
 import { isApproved } from './approved-stops.js';
-import type { EvacuationRecord, StoredEvacuations } from './records.js';
+import type { EvacuationRecord, StoredEvacuations } from '../evacuation/records.js';
 
 /** All evacuations, and all stops that `may-stop` has approved. */
 export interface Departures {

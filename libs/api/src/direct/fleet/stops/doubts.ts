@@ -1,8 +1,8 @@
 /** Finds the processes that may be on a host although no step of its evacuation moves them. These functions do no I/O. */
 import { hostIn, LOCAL_NAMES, type Located, type Place } from '@corral/registry/internal';
 import { isIP } from 'node:net';
-import type { Fleet } from './fleet.js';
-import { addressesOf, claimedAddresses, hasKnownAddress, hasUnknownName, knownPlaces } from './place.js';
+import type { Fleet } from '../fleet.js';
+import { addressesOf, claimedAddresses, hasKnownAddress, hasUnknownName, knownPlaces } from '../place.js';
 import { idsOf, isMemberAt, type PlannedStep, quorumOf } from './plan.js';
 import type { Scope } from './scope.js';
 

@@ -3,10 +3,15 @@ import { undefinedIfMissing } from '@corral/client/internal';
 import { decodeRecord, encodeRecord } from '@corral/primitives';
 import { type EventKind, eventWrite, prepareEvents } from '@corral/recipes/internal';
 import type { Layout } from '@corral/registry/internal';
-import type { EvacuatedHost } from '../../contract/hosts/responses.js';
-import { ProblemError } from '../../contract/problem.js';
-import { type ApprovedStops, prepareApprovedStops, readApprovedStops, writeOfApprovedStops } from './approved-stops.js';
-import type { EnsembleClock } from './ensemble-clock.js';
+import type { EvacuatedHost } from '../../../contract/hosts/responses.js';
+import { ProblemError } from '../../../contract/problem.js';
+import {
+  type ApprovedStops,
+  prepareApprovedStops,
+  readApprovedStops,
+  writeOfApprovedStops,
+} from '../stops/approved-stops.js';
+import type { EnsembleClock } from '../ensemble-clock.js';
 
 export type Call = Pick<CallOptions, 'signal'>;
 

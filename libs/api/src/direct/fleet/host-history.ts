@@ -1,6 +1,6 @@
 import { type Client, NoAuthError } from '@corral/client';
 import { EventLog } from '@corral/recipes/internal';
-import type { Call } from './records.js';
+import type { Call } from './evacuation/records.js';
 
 const PAGES_MAX = 10;
 

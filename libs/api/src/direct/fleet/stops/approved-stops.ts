@@ -3,7 +3,7 @@
  * read, so that of two decisions which have not seen each other, one fails and is made again.
  */
 import { type CallOptions, type Client, type MultiOperation, ops } from '@corral/client';
-import type { EnsembleClock } from './ensemble-clock.js';
+import type { EnsembleClock } from '../ensemble-clock.js';
 
 /** This znode maps each instance id to the end of its approval, in milliseconds since 1970 by the ensemble's clock. */
 const PATH = '/corral/stops';

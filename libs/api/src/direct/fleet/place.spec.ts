@@ -1,12 +1,12 @@
 import type { MemberRole } from '@corral/client/internal';
 import { describe, expect, it } from '@jest/globals';
 import type { ServiceInstance } from '@corral/registry';
-import { doubtsAtFormerAddresses, doubtsOf } from './doubts.js';
+import { doubtsAtFormerAddresses, doubtsOf } from './stops/doubts.js';
 import type { FailoverFacts, Fleet } from './fleet.js';
 import { learnNames, namesOf } from './place.js';
-import { planSteps } from './plan.js';
-import type { EvacuationRecord } from './records.js';
-import { placeOf, type Scope, scopeOf } from './scope.js';
+import { planSteps } from './stops/plan.js';
+import type { EvacuationRecord } from './evacuation/records.js';
+import { placeOf, type Scope, scopeOf } from './stops/scope.js';
 
 function instance(address: string, host?: string, hostAddresses?: string[]): ServiceInstance {
   const facts = { status: 'UP', health: 'unknown', weight: 1, metadata: {}, registeredAtMs: 0 } as const;

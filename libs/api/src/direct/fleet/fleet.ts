@@ -6,7 +6,7 @@ import { ownHostName } from '@corral/recipes/internal';
 import type { Registry, ServiceInstance } from '@corral/registry';
 import { isServiceName, LOCAL_NAMES, type PresentCaller, readPresent } from '@corral/registry/internal';
 import { ShardGroup, type GroupStatus as ShardStatus, UnknownGroupError } from '@corral/sharding';
-import type { Call } from './records.js';
+import type { Call } from './evacuation/records.js';
 
 /** A view stays open for this time, so that the next observation need not read every instance again. */
 const VIEW_MS = 5000;

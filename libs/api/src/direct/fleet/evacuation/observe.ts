@@ -2,13 +2,13 @@ import type { Client } from '@corral/client';
 import type { Registry } from '@corral/registry';
 import type { CallerUsage } from '@corral/registry/internal';
 import { ShardGroup } from '@corral/sharding';
-import { drainOutcome } from './drain-step.js';
-import type { EnsembleClock } from './ensemble-clock.js';
-import type { Fleet } from './fleet.js';
-import { dependsOnCallers } from './minimum.js';
-import { counted, type PlannedStep, planSteps, serviceStopOf } from './plan.js';
+import { drainOutcome } from '../stops/drain-step.js';
+import type { EnsembleClock } from '../ensemble-clock.js';
+import type { Fleet } from '../fleet.js';
+import { dependsOnCallers } from '../stops/minimum.js';
+import { counted, type PlannedStep, planSteps, serviceStopOf } from '../stops/plan.js';
 import type { Call, EvacuationRecord } from './records.js';
-import type { Scope } from './scope.js';
+import type { Scope } from '../stops/scope.js';
 
 interface Sources {
   readonly client: Client;

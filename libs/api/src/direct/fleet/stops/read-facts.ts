@@ -2,7 +2,7 @@ import type { CallOptions, Client } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
 import { type GroupStatus, whyCommitsNeed } from '@corral/failover';
 import { isServing, type Registry } from '@corral/registry';
-import { readFailoverGroups } from './fleet.js';
+import { readFailoverGroups } from '../fleet.js';
 import { dependsOnCallers, type Shortfall, shortfallOf } from './minimum.js';
 import type { StopFacts } from './reasons-to-stay.js';
 import { type Departures, minHealthyFor } from './scope.js';
