@@ -79,15 +79,18 @@ const platformRules = platformRows.map((row, index) => ({
 }));
 
 /** In libs/api, `direct/` and `remote/` both import `contract/`, and never each other. */
-const apiRules = Object.entries({ contract: 'direct|remote', direct: 'remote', remote: 'direct' }).map(
-  ([folder, others]) => ({
-    name: `api-${folder}`,
-    comment: `libs/api/src/${folder} must not import ${others}; see libs/api/README.md.`,
-    severity: 'error',
-    from: { path: `^libs/api/src/${folder}/`, pathNot: testCode },
-    to: { path: `^libs/api/src/(${others})/` },
-  }),
-);
+const apiRules = Object.entries({
+  contract: 'direct|remote|release-wait',
+  'release-wait': 'direct|remote',
+  direct: 'remote',
+  remote: 'direct',
+}).map(([folder, others]) => ({
+  name: `api-${folder}`,
+  comment: `libs/api/src/${folder} must not import ${others}; see libs/api/README.md.`,
+  severity: 'error',
+  from: { path: `^libs/api/src/${folder}/`, pathNot: testCode },
+  to: { path: `^libs/api/src/(${others})/` },
+}));
 
 module.exports = {
   forbidden: [

@@ -19,4 +19,4 @@ export { directApi, type DirectOptions } from './direct/direct-api.js';
 export { type RemoteApi, remoteApi, type RemoteOptions } from './remote/remote-api.js';
 export type { HostsApi } from './contract/hosts/hosts.js';
 export { type AppliedState, CallerProgress } from './contract/registry/caller-progress.js';
-export { awaitRelease, type ReleaseWaitOptions, type WaitOutcome } from './contract/config/await-release.js';
+export { awaitRelease, type ReleaseWaitOptions, type WaitOutcome } from './release-wait/await-release.js';

@@ -49,6 +49,6 @@ export { Evacuations } from './direct/fleet/evacuation/evacuations.js';
 export { hostOperations } from './direct/hosts.js';
 export { guardedMayStop, mayStop, type MayStopOptions, type StopGuard } from './direct/fleet/stops/may-stop.js';
 export { processFinder } from './direct/subscriber-processes.js';
-export { stuckInWords } from './contract/config/stuck-canaries.js';
+export { stuckInWords } from './release-wait/stuck-canaries.js';
 export * from './contract/coordination/jobs.js';
 export * from './contract/names/names.js';

@@ -11,10 +11,10 @@ import {
   toHostClock,
   withLosses,
 } from '@corral/live-config/internal';
-import { isTransient } from '../problem.js';
-import type { ConfigOperations } from './config.js';
-import type { SubscriberList } from './responses.js';
-import type { ReleaseRef } from './scope.js';
+import { isTransient } from '../contract/problem.js';
+import type { ConfigOperations } from '../contract/config/config.js';
+import type { SubscriberList } from '../contract/config/responses.js';
+import type { ReleaseRef } from '../contract/config/scope.js';
 import { isStuck, runningOn, stuckInWords } from './stuck-canaries.js';
 
 /**

@@ -1,6 +1,6 @@
 import { needsRestart } from '@corral/live-config/internal';
-import type { Subscriber, SubscriberList } from './responses.js';
-import type { ReleaseRef } from './scope.js';
+import type { Subscriber, SubscriberList } from '../contract/config/responses.js';
+import type { ReleaseRef } from '../contract/config/scope.js';
 
 /** The subscribers that still run a release. */
 export function runningOn({ subscribers }: SubscriberList, { application, release }: ReleaseRef): Subscriber[] {
