@@ -16,7 +16,7 @@ const adapters = [
   'apps/cli/src/grants/{command-guard,machine-clock,spawn-guard}.ts',
   'apps/cli/src/start/compiled-code.ts',
   'libs/agent/src/failover/contract/*.ts',
-  'libs/agent/src/failover/drivers/postgres/*.ts',
+  'libs/agent/src/failover/drivers/postgres/**/*.ts',
   'libs/agent/src/failover/tools/*.ts',
   'libs/agent/src/failover/watchdog*.ts',
   'libs/agent/src/process/*.ts',

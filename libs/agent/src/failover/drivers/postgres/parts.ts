@@ -1,12 +1,12 @@
 import type { DriverContext } from '../../driver.js';
-import { ArchiveKeeper } from './archive-keeper.js';
-import { Connections } from './connections.js';
-import { DataBuilder } from './data-builder.js';
-import { DataDirectory } from './data-directory.js';
+import { ArchiveKeeper } from './archive/archive-keeper.js';
+import { Connections } from './server/connections.js';
+import { DataBuilder } from './data/data-builder.js';
+import { DataDirectory } from './data/data-directory.js';
 import type { PostgresOptions } from './options.js';
-import { Regression } from './regression.js';
-import { PostgresServer } from './server.js';
-import { SettingsKeeper } from './settings-keeper.js';
+import { Regression } from './checks/regression.js';
+import { PostgresServer } from './server/server.js';
+import { SettingsKeeper } from './settings/settings-keeper.js';
 
 /** What the steps of one driver share. */
 export interface Parts {

@@ -20,25 +20,31 @@ import { memoryInFile } from '../../timeline-memory.js';
 import { waitFor } from '../../tools/processes.js';
 import type { Tool } from '../../tools/run-tool.js';
 import { DiskProbe, whyCannotStore } from '../../tools/storage.js';
-import { configurationErrors, FREE_SEGMENTS_MIN } from './condition.js';
-import { Configurator } from './configurator.js';
-import { exhaustArchive, needsHigherLimits, replayedPosition, restartStandby, shutdownPosition } from './detachment.js';
-import { examine } from './examine.js';
-import { prepareStop } from './handover.js';
-import { Liveness } from './liveness.js';
-import { readConfiguration } from './observation.js';
+import { configurationErrors, FREE_SEGMENTS_MIN } from './checks/condition.js';
+import { Configurator } from './settings/configurator.js';
+import {
+  exhaustArchive,
+  needsHigherLimits,
+  replayedPosition,
+  restartStandby,
+  shutdownPosition,
+} from './role-changes/detachment.js';
+import { examine } from './checks/examine.js';
+import { prepareStop } from './role-changes/handover.js';
+import { Liveness } from './checks/liveness.js';
+import { readConfiguration } from './checks/observation.js';
 import type { PostgresOptions } from './options.js';
 import { type Parts, partsOf } from './parts.js';
-import { type Progress, PROGRESS_QUERY, REPLIES_QUERY, WaitObserver } from './progress.js';
-import { adoptPrimary, promoteStandby, resumePrimary } from './promotion.js';
-import { whyRecoveryIsPending } from './recovery-target.js';
-import { type Joining, Rejoiner } from './rejoin.js';
-import { checkSessionLibraries } from './session-libraries.js';
-import { RECOVERY_TARGETS } from './settings.js';
+import { type Progress, PROGRESS_QUERY, REPLIES_QUERY, WaitObserver } from './checks/progress.js';
+import { adoptPrimary, promoteStandby, resumePrimary } from './role-changes/promotion.js';
+import { whyRecoveryIsPending } from './data/recovery-target.js';
+import { type Joining, Rejoiner } from './role-changes/rejoin.js';
+import { checkSessionLibraries } from './settings/session-libraries.js';
+import { RECOVERY_TARGETS } from './settings/settings.js';
 import { Supervisor } from './supervisor.js';
-import { historyIn, timelinesIn } from './timelines.js';
-import { parseLsn } from './wal.js';
-import { observeServer } from './watching.js';
+import { historyIn, timelinesIn } from './replication/timelines.js';
+import { parseLsn } from './replication/wal.js';
+import { observeServer } from './checks/watching.js';
 
 const STOP_MS_MAX = 60_000;
 

@@ -4,7 +4,7 @@ import { parseAddress } from '../../address.js';
 import type { SectionReader } from '../../agent-settings.js';
 import { IsAddress, IsLine, IsWords, LINE, type SettingsFile } from '../../settings-file.js';
 import { PostgresDriver } from './postgres-driver.js';
-import { MANAGED_SETTINGS } from './settings.js';
+import { MANAGED_SETTINGS } from './settings/settings.js';
 
 const USER = textRule(/^\w[\w.-]*$/, 'a user name of letters, digits, dots, dashes and underscores');
 const SCOPE = textRule(/^\w[\w.-]*\/\w[\w.-]*$/, 'the name of a configuration, such as databases/orders-db');
