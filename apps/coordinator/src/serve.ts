@@ -8,9 +8,9 @@ import { type OpenPort, openPortsOf } from './configuration/open-ports.js';
 import { type LineLogger, stdoutLineLogger, type StopSignal, stopSignalListener } from '@corral/server-kit';
 import { scrapeMember } from './metrics/scrape-member.js';
 import type { Coordinator } from './server/coordinator.js';
-import type { OpenTokens } from './server/authentication-options.js';
+import type { OpenTokens } from './server/security/authentication-options.js';
 import { CoordinatorServer } from './server/coordinator-server.js';
-import { localHostOf, placeOf } from './server/listen-address.js';
+import { localHostOf, placeOf } from './server/ports/listen-address.js';
 import { startFailureOf } from './server/start-failure.js';
 import { CORRAL_VERSION, ZOOKEEPER_VERSION } from './version.js';
 

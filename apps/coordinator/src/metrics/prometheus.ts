@@ -1,7 +1,7 @@
 /** The metrics as Prometheus reads them. Nothing here runs between two scrapes. */
 import type { EnsembleStatus, LearnerStatus, MemberMode, MemberStatus, StatusSource } from '@corral/member';
 import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
-import type { DiskSpace } from '../server/disk-space.js';
+import type { DiskSpace } from '../server/files/disk-space.js';
 import type { Histogram } from './histogram.js';
 import type { MemberMetrics } from './member-metrics.js';
 

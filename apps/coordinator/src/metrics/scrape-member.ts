@@ -1,5 +1,5 @@
 import type { Coordinator } from '../server/coordinator.js';
-import { diskSpaceOf } from '../server/disk-space.js';
+import { diskSpaceOf } from '../server/files/disk-space.js';
 import type { PrometheusMetrics } from './prometheus.js';
 
 const opened = new WeakMap<Coordinator, PrometheusMetrics>();

@@ -9,10 +9,10 @@ import {
 import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
 import { quorumTlsOf } from '../configuration/tls-problems.js';
 import type { TlsSettings } from '../configuration/tls-settings.js';
-import { authenticationOf } from './authentication-options.js';
-import { readEnsembleSecret } from './ensemble-secret.js';
-import { checkDirectory } from './prepare-directories.js';
-import { storageLayoutOf } from './storage-layout.js';
+import { authenticationOf } from './security/authentication-options.js';
+import { readEnsembleSecret } from './security/ensemble-secret.js';
+import { checkDirectory } from './files/prepare-directories.js';
+import { storageLayoutOf } from './files/storage-layout.js';
 
 /**
  * Checks the directories, certificates, keys, secrets and logins that the configuration names, as a start does. The token file is the

@@ -11,7 +11,7 @@ import type {
 import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
 import type { EnsembleConfig } from '../configuration/ensemble-config.js';
 import { formatEnsemble } from '@corral/model';
-import type { ClientPortNumbers } from './client-ports.js';
+import type { ClientPortNumbers } from './ports/client-ports.js';
 import { CORRAL_VERSION, fullVersion } from '../version.js';
 
 const BYTES_PER_MB = 1_048_576;

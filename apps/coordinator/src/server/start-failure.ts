@@ -11,7 +11,7 @@ import {
   TreeStoreFormatError,
 } from '@corral/storage';
 import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
-import { DirectoryInUseError } from './directory-lock.js';
+import { DirectoryInUseError } from './files/directory-lock.js';
 
 /** The server could not start, for a reason that an operator can fix. */
 export class StartFailedError extends Error {

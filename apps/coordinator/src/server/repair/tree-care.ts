@@ -1,6 +1,6 @@
 import { existsSync, rmSync } from 'node:fs';
 import { type LmdbTreeStore, replaceFile, type TreeFileDamagedError } from '@corral/storage';
-import type { MemberMetrics } from '../metrics/member-metrics.js';
+import type { MemberMetrics } from '../../metrics/member-metrics.js';
 import { TreeScrubber } from './tree-scrubber.js';
 
 /** What a member needs from its server to find damage in its tree, and to react to it. */

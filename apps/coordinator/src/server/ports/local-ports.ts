@@ -1,8 +1,8 @@
 import { loadTlsFiles } from '@corral/net';
 import type { ConnectionOptions } from 'node:tls';
-import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
-import { adminTlsOf } from '../configuration/tls-problems.js';
-import type { TlsSettings } from '../configuration/tls-settings.js';
+import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
+import { adminTlsOf } from '../../configuration/tls-problems.js';
+import type { TlsSettings } from '../../configuration/tls-settings.js';
 import { localHostOf } from './listen-address.js';
 
 /** Where a program on this machine reaches a port of the server that a configuration is for. */

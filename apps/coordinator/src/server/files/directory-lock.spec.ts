@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DirectoryInUseError, DirectoryLock } from './directory-lock.js';
 
-const BUILT_MODULE = new URL('../../dist/server/directory-lock.js', import.meta.url).href;
+const BUILT_MODULE = new URL('../../../dist/server/files/directory-lock.js', import.meta.url).href;
 const PATH = process.env['PATH'];
 
 let directory: string;

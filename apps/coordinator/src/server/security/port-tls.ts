@@ -8,8 +8,8 @@ import {
   type TlsRules,
 } from '@corral/net';
 import type { Logger } from '@corral/primitives';
-import type { TlsSettings } from '../configuration/tls-settings.js';
-import { StartFailedError } from './start-failure.js';
+import type { TlsSettings } from '../../configuration/tls-settings.js';
+import { StartFailedError } from '../start-failure.js';
 
 /** Loads the files of a port. @throws StartFailedError if they cannot be used */
 export function openIdentity(tls: TlsSettings, name: string, logger: Logger): TlsIdentity {

@@ -1,8 +1,8 @@
 import { hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describeSystemError } from '@corral/primitives';
-import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
-import { StartFailedError } from './start-failure.js';
+import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
+import { StartFailedError } from '../start-failure.js';
 
 const CHARACTERS_MIN = 32;
 const KEY_BYTES = 32;

@@ -1,9 +1,9 @@
 import type { AuthenticationOptions, MemberOptions, TokenHolders } from '@corral/member';
 import type { Logger } from '@corral/primitives';
-import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
-import { openKerberosLogins } from '../kerberos/kerberos-logins.js';
+import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
+import { openKerberosLogins } from '../../kerberos/kerberos-logins.js';
 import { readSaslLogins, type SaslLogins } from './sasl-logins.js';
-import { StartFailedError } from './start-failure.js';
+import { StartFailedError } from '../start-failure.js';
 
 /** The tokens of a file that is read again when it changes. */
 export interface CoreTokens extends TokenHolders {

@@ -1,10 +1,10 @@
 import { accessSync, chmodSync, constants, existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { describeError, errorCodeOf } from '@corral/primitives';
-import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
+import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
 import type { Logger } from '@corral/primitives';
 import { DirectoryLock, LockUnsupportedError } from './directory-lock.js';
-import { StartFailedError } from './start-failure.js';
+import { StartFailedError } from '../start-failure.js';
 import { type StorageLayout, storageLayoutOf } from './storage-layout.js';
 
 /** The member's own directories, there and writable, and the lock on them. */

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { CoordinatorSettings } from '../configuration/coordinator-settings.js';
+import { CoordinatorSettings } from '../../configuration/coordinator-settings.js';
 import { heartbeatOf } from './heartbeat.js';
 
 it.each([

@@ -1,7 +1,7 @@
 /** Where a member keeps its files, inside directories that may be Apache ZooKeeper's own. */
 import { join } from 'node:path';
 import type { MemberFiles } from '@corral/storage';
-import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
+import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
 
 /** Paths below the configured directories. Apache's `version-2` lies beside them and is only read. */
 export interface StorageLayout {

@@ -9,7 +9,7 @@ import {
   replaceFile,
   syncDirectory,
 } from '@corral/storage';
-import { StartFailedError } from './start-failure.js';
+import { StartFailedError } from '../start-failure.js';
 import type { StorageLayout } from './storage-layout.js';
 
 /** What Apache's files held when Corral last looked at them. */

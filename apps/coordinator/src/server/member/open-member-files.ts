@@ -2,15 +2,15 @@ import { EnsembleMember, type EnsembleOptions, type EnsemblePorts, SessionIds } 
 import type { ElectionNetwork, QuorumNetwork } from '@corral/net';
 import type { Logger } from '@corral/primitives';
 import { type Quarantine, TreeChecksums, TreeFileDamagedError } from '@corral/storage';
-import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
-import type { DamageGuard } from './damage-guard.js';
-import { FileReplicaStorage } from './file-replica-storage.js';
+import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
+import type { DamageGuard } from '../repair/damage-guard.js';
+import { FileReplicaStorage } from '../files/file-replica-storage.js';
 import type { SharedPorts } from './lone-member.js';
-import type { OpenedMember } from './self-healing-member.js';
-import { SessionIdFile } from './session-id-file.js';
-import { SessionKeyFile } from './session-key-file.js';
-import { DerivedSessionPasswords } from './session-passwords.js';
-import type { StorageLayout } from './storage-layout.js';
+import type { OpenedMember } from '../repair/self-healing-member.js';
+import { SessionIdFile } from '../sessions/session-id-file.js';
+import { SessionKeyFile } from '../sessions/session-key-file.js';
+import { DerivedSessionPasswords } from '../sessions/session-passwords.js';
+import type { StorageLayout } from '../files/storage-layout.js';
 
 interface ServerParts {
   readonly config: CoordinatorConfig;

@@ -2,10 +2,10 @@ import { extname } from 'node:path';
 import type { AllowList, ElectionNetwork, PeerEndpoint, QuorumNetwork } from '@corral/net';
 import { counterOf, describeError, type Logger, type ServerId, type Zxid } from '@corral/primitives';
 import { type EnsembleServer, type EnsembleServers, parseEnsemble } from '@corral/model';
-import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
-import { writeDynamicConfig } from '../configuration/dynamic-config-file.js';
-import type { EnsembleConfig } from '../configuration/ensemble-config.js';
-import { OwnPorts } from './own-ports.js';
+import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
+import { writeDynamicConfig } from '../../configuration/dynamic-config-file.js';
+import type { EnsembleConfig } from '../../configuration/ensemble-config.js';
+import { OwnPorts } from '../ports/own-ports.js';
 
 export interface MemberChangesPorts {
   readonly config: Pick<CoordinatorConfig, 'clientPort' | 'file' | 'peerAddresses'>;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { SessionIdStore } from '@corral/member';
 import { errorCodeOf, formatSessionId, type SessionId, sessionIdOf } from '@corral/primitives';
 import { replaceFile } from '@corral/storage';
-import { StartFailedError } from './start-failure.js';
+import { StartFailedError } from '../start-failure.js';
 
 const FILE = 'next-session-id';
 

@@ -2,11 +2,11 @@ import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { PeerSecurity, type PeerTls, type TlsIdentity } from '@corral/net';
 import type { Audit, Logger, ServerId } from '@corral/primitives';
-import { auditRejected } from '../audit/audit-rejected.js';
-import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
-import type { EnsembleConfig } from '../configuration/ensemble-config.js';
-import { quorumTlsOf } from '../configuration/tls-problems.js';
-import type { MemberMetrics } from '../metrics/member-metrics.js';
+import { auditRejected } from '../../audit/audit-rejected.js';
+import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
+import type { EnsembleConfig } from '../../configuration/ensemble-config.js';
+import { quorumTlsOf } from '../../configuration/tls-problems.js';
+import type { MemberMetrics } from '../../metrics/member-metrics.js';
 import type { EnsembleSecret } from './ensemble-secret.js';
 import { acceptorOf, openIdentity, rulesOf } from './port-tls.js';
 

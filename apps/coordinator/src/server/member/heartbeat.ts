@@ -1,5 +1,5 @@
 import type { TimingSettings } from '@corral/zab';
-import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
+import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
 
 /** A peer is given up when it has missed this many of the heartbeats that an operator has set. */
 const HEARTBEATS_MISSED_MAX = 8;

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { SaslUsers } from '@corral/member';
 import { describeSystemError, type Logger, silentLogger } from '@corral/primitives';
 import { isJaasText, type JaasOption, JaasSyntaxError, type LoginModule, parseJaas } from './jaas-file.js';
-import { StartFailedError } from './start-failure.js';
+import { StartFailedError } from '../start-failure.js';
 
 /** Who can log in by SASL, as a file says it. */
 export interface SaslLogins {

@@ -10,7 +10,7 @@ import {
 } from '@corral/storage';
 import type { Logger, Zxid } from '@corral/primitives';
 import { memberFilesOf, type StorageLayout } from './storage-layout.js';
-import { verifyAtStart } from './tree-care.js';
+import { verifyAtStart } from '../repair/tree-care.js';
 
 /** More than a member alone keeps: a learner that was away for a while gets the rest of the log and not the whole tree. */
 const LOG_SEGMENTS_KEPT = 8;

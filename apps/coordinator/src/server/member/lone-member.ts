@@ -2,10 +2,10 @@ import { SessionIds, StandaloneMember, type MemberOptions, type MemberPorts } fr
 import { checkTreeExists, FileTransactionLog, LmdbTreeStore } from '@corral/storage';
 import type { Logger } from '@corral/primitives';
 import type { ServedMember } from './served-member.js';
-import { SessionIdFile } from './session-id-file.js';
-import { HmacSessionPasswords } from './session-passwords.js';
-import type { StorageLayout } from './storage-layout.js';
-import { refuseToServe, scrubberOf, type TreeCare, verifyAtStart } from './tree-care.js';
+import { SessionIdFile } from '../sessions/session-id-file.js';
+import { HmacSessionPasswords } from '../sessions/session-passwords.js';
+import type { StorageLayout } from '../files/storage-layout.js';
+import { refuseToServe, scrubberOf, type TreeCare, verifyAtStart } from '../repair/tree-care.js';
 
 /** What a member works with that is the same whether it is alone or not. */
 export type SharedPorts = Omit<MemberPorts, 'log' | 'store' | 'passwords' | 'sessionIds'>;

@@ -10,8 +10,8 @@ import type {
 import { Backoff, type Logger, type ServerId } from '@corral/primitives';
 import { type Quarantine, TreeFileDamagedError } from '@corral/storage';
 import { DamageGuard } from './damage-guard.js';
-import type { FileReplicaStorage } from './file-replica-storage.js';
-import type { ServedMember } from './served-member.js';
+import type { FileReplicaStorage } from '../files/file-replica-storage.js';
+import type { ServedMember } from '../member/served-member.js';
 import { refuseToServe, scrubberOf, type TreeCare } from './tree-care.js';
 import type { TreeScrubber } from './tree-scrubber.js';
 

@@ -9,26 +9,26 @@ import {
 } from '@corral/net';
 import type { ServerId } from '@corral/primitives';
 import { type LostData, timingOf } from '@corral/zab';
-import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
-import type { EnsembleConfig } from '../configuration/ensemble-config.js';
+import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
+import type { EnsembleConfig } from '../../configuration/ensemble-config.js';
 import { type EnsembleServers, formatEnsemble, parseEnsemble } from '@corral/model';
 import type { Audit, Logger } from '@corral/primitives';
 import { Quarantine } from '@corral/storage';
-import type { MemberMetrics } from '../metrics/member-metrics.js';
-import type { ClientPorts } from './client-ports.js';
-import type { EnsembleSecret } from './ensemble-secret.js';
+import type { MemberMetrics } from '../../metrics/member-metrics.js';
+import type { ClientPorts } from '../ports/client-ports.js';
+import type { EnsembleSecret } from '../security/ensemble-secret.js';
 import { heartbeatOf } from './heartbeat.js';
-import { memberListenHostOf } from './listen-address.js';
-import { listenWithRetry } from './listen-with-retry.js';
+import { memberListenHostOf } from '../ports/listen-address.js';
+import { listenWithRetry } from '../ports/listen-with-retry.js';
 import type { SharedPorts } from './lone-member.js';
-import { checkLogDirectory } from './lost-log.js';
+import { checkLogDirectory } from '../files/lost-log.js';
 import { openMemberFiles } from './open-member-files.js';
-import { REPLICA_TICK_MS, SelfHealingMember } from './self-healing-member.js';
+import { REPLICA_TICK_MS, SelfHealingMember } from '../repair/self-healing-member.js';
 import type { ServedMember } from './served-member.js';
 import { endpointsOf, MemberChanges } from './member-changes.js';
-import { openPeerSecurity } from './peer-security.js';
-import { memberFilesOf, type StorageLayout } from './storage-layout.js';
-import type { TreeCare } from './tree-care.js';
+import { openPeerSecurity } from '../security/peer-security.js';
+import { memberFilesOf, type StorageLayout } from '../files/storage-layout.js';
+import type { TreeCare } from '../repair/tree-care.js';
 
 /** An election takes less; ZooKeeper waits as long before it takes a member for cut off. */
 const READ_ONLY_GRACE_MS_MIN = 2000;

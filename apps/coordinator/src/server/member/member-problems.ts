@@ -2,8 +2,8 @@
 import type { MemberStatus } from '@corral/member';
 import type { MemberProblem } from '@corral/net';
 import { systemCodeIn } from '@corral/primitives';
-import type { CertificateFigures } from '../metrics/member-metrics.js';
-import type { DiskSpace } from './disk-space.js';
+import type { CertificateFigures } from '../../metrics/member-metrics.js';
+import type { DiskSpace } from '../files/disk-space.js';
 
 const MIB = 1_048_576;
 /** One flush of the tree can take this much. */

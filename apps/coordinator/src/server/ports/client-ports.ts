@@ -1,9 +1,9 @@
 import { ClientListener, type ClientPort, DEFAULT_CLIENT_LIMITS, type TlsIdentity } from '@corral/net';
 import type { Audit, Logger } from '@corral/primitives';
-import { auditRejected } from '../audit/audit-rejected.js';
-import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
+import { auditRejected } from '../../audit/audit-rejected.js';
+import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
 import { listenHostOf } from './listen-address.js';
-import { acceptorOf, openIdentity } from './port-tls.js';
+import { acceptorOf, openIdentity } from '../security/port-tls.js';
 
 /** The ports that are open, with -1 for one that is not, as ZooKeeper shows it. */
 export interface ClientPortNumbers {
