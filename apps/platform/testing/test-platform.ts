@@ -4,8 +4,8 @@ import type { PlatformConfig, RunningPlatform } from '@corral/platform';
 import { loadPlatformConfiguration, loadPlatformStart } from '@corral/platform/internal';
 import { formatLogLine, type LogFields, type LogLevel } from '@corral/primitives';
 import { type Logger, pino } from 'pino';
+import type { MemoryNetwork } from './memory-network.js';
 import { type DnsResponder, simulatedHost, simulatedListeners } from './simulated-host.js';
-import type { TestCluster } from './test-cluster.js';
 
 const HTTP_PORT = 8181;
 const GRPC_PORT = 8182;
@@ -20,17 +20,28 @@ export interface TestPlatformOptions extends TestHostOptions {
   readonly config?: Partial<PlatformConfig>;
 }
 
+/** The hosts, the network and the virtual time that `TestCluster` provides to a platform. */
+interface PlatformSurroundings {
+  readonly network: MemoryNetwork;
+  host(options: TestHostOptions): TestHost;
+  crash(host: TestHost): void;
+  cutOff(host: TestHost, from?: 'ensemble' | 'everything'): void;
+  heal(host: TestHost): void;
+  wait<T>(promise: Promise<T>): Promise<T>;
+  sleep(durationMs: number): Promise<void>;
+}
+
 /** The real Nest application of a platform on a simulated host. `TestCluster.startPlatform` creates one. */
 export class TestPlatform {
   readonly address: string;
-  readonly #cluster: TestCluster;
+  readonly #cluster: PlatformSurroundings;
   readonly #options: TestPlatformOptions;
   #host!: TestHost;
   #running: RunningPlatform | undefined;
   #dns: DnsResponder | undefined;
   #output = '';
 
-  constructor(cluster: TestCluster, address: string, options: TestPlatformOptions) {
+  constructor(cluster: PlatformSurroundings, address: string, options: TestPlatformOptions) {
     this.address = address;
     this.#cluster = cluster;
     this.#options = options;
