@@ -4,7 +4,7 @@ export { Backoff, type BackoffLimits, backoffMs, jitteredMs } from './backoff.js
 export { readInt32, readLong, writeInt32, writeLong } from './big-endian.js';
 export { type BrowserHeaders, isForeignWrite, isOwnHost } from './browser-requests.js';
 export { ConfigurationError, type ConfigurationProblem } from './configuration-error.js';
-export { describeError, formatLogLine, type LogEntry } from './log-line.js';
+export { describeError, formatLogLine, type LogEntry, messageOf } from './log-line.js';
 export { type LogFields, type Logger, type LogLevel, silentLogger } from './logger.js';
 export { type ClosableConnection, ConnectionRoom } from './connection-room.js';
 export { Listeners } from './listeners.js';

@@ -21,6 +21,11 @@ export function formatLogLine({ time, level, component, message, fields = {} }: 
   return `${time} ${level.toUpperCase().padEnd(5)} ${component.padEnd(9)} ${oneLine(message + shown.join(''))}\n`;
 }
 
+/** Returns the message of whatever was thrown, without its causes. */
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
 /** An error and its causes in one line. */
 export function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);

@@ -1,5 +1,7 @@
 /** The errors of the registry; those of the ensemble come through as the client throws them. */
 
+import { describeError } from '@corral/primitives';
+
 /** The base class of this package's errors. */
 export class RegistryError extends Error {
   override readonly name: string = 'RegistryError';
@@ -56,7 +58,7 @@ export class CallFailedError extends RegistryError {
     /** The failed attempts, in the order in which they were made. */
     readonly attempts: readonly FailedAttempt[],
   ) {
-    const failures = attempts.map(({ error, instanceId }) => `${instanceId}: ${reasonOf(error)}`).join('; ');
+    const failures = attempts.map(({ error, instanceId }) => `${instanceId}: ${describeError(error)}`).join('; ');
     super(
       `call to service ${service} failed after ${attempts.length} attempt${attempts.length === 1 ? '' : 's'}: ${failures}`,
       {
@@ -64,12 +66,6 @@ export class CallFailedError extends RegistryError {
       },
     );
   }
-}
-
-/** `fetch failed` says nothing; what it was caused by does. */
-function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  return error.cause instanceof Error ? `${error.message}: ${reasonOf(error.cause)}` : error.message;
 }
 
 /** The service has no healthy instance. */

@@ -1,6 +1,6 @@
 /** Reads ZooKeeper's own configuration file. */
 import { judgeApacheKey } from './apache-keys.js';
-import { type ConfigurationProblem, nearest, systemCodeIn } from '@corral/primitives';
+import { type ConfigurationProblem, messageOf, nearest, systemCodeIn } from '@corral/primitives';
 import type { WrittenValue } from '@corral/server-kit';
 import { type CoordinatorSettings, settingsByZooCfgKey } from './coordinator-settings.js';
 import { type Ensemble, isEnsembleKey, parseEnsembleLines } from './ensemble-lines.js';
@@ -88,7 +88,7 @@ function readEnsemble({ file, properties, readText, problems }: EnsembleSource):
       const text = readText(dynamic.value);
       all = [...own, ...parseProperties(text).filter((property) => isEnsembleKey(property.key))];
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       problems.push({
         key: dynamic.key,
         line: dynamic.line,

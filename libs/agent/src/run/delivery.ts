@@ -1,10 +1,9 @@
 import { pauseUnlessAborted } from '@corral/client/internal';
 import type { ApplyOutcome } from '@corral/live-config';
 import { withdrawalOf } from '@corral/live-config/internal';
-import { Backoff } from '@corral/primitives';
+import { Backoff, messageOf } from '@corral/primitives';
 import { type Stagger, withLimit } from '@corral/sdk/internal';
 import { isDeepStrictEqual } from 'node:util';
-import { messageOf } from './errors.js';
 import type { RunOptions } from './options.js';
 import type { Discovery, Subject } from './output/discovery.js';
 import { rehearseWrite } from './output/file-writing.js';

@@ -10,5 +10,3 @@ export class RunFailedError extends Error {
     super(message);
   }
 }
-
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

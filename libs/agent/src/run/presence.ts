@@ -1,9 +1,8 @@
 import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
-import type { Logger } from '@corral/primitives';
+import { type Logger, messageOf } from '@corral/primitives';
 import { type HealthState, type Probe, stepHealth } from '@corral/probes';
 import type { InstanceActivity } from '@corral/registry';
 import { within, withLimit } from '@corral/sdk/internal';
-import { messageOf } from './errors.js';
 import type { RunOptions, Timing } from './options.js';
 import { activityOf } from './program-activity.js';
 import type { Registrar } from './registrar.js';

@@ -1,6 +1,7 @@
+import { messageOf } from '@corral/primitives';
 import { constants } from 'node:os';
 import { FORWARDED_SIGNALS } from '../process/signals.js';
-import { messageOf, RunFailedError } from './errors.js';
+import { RunFailedError } from './errors.js';
 import { stopSignalsOf } from './known-programs.js';
 import type { RunOptions } from './options.js';
 

@@ -1,5 +1,6 @@
 import type { ConfigSubscriptionHandle } from '@corral/api';
 import { type HostClock, pauseUnlessAborted, uuidFrom } from '@corral/client/internal';
+import { messageOf } from '@corral/primitives';
 import type { Probe } from '@corral/probes';
 import { newIncarnation } from '@corral/recipes/internal';
 import { Stagger, within } from '@corral/sdk/internal';
@@ -8,7 +9,7 @@ import type { StartedProcess } from '../process/processes.js';
 import { isKeyboardSignal } from '../process/signals.js';
 import type { ProcessExit } from '../process/supervised-process.js';
 import { Delivery } from './delivery.js';
-import { messageOf, RunFailedError } from './errors.js';
+import { RunFailedError } from './errors.js';
 import { stopSignalsOf } from './known-programs.js';
 import type { Companion, ConfigSpec, RunOptions } from './options.js';
 import { Discovery } from './output/discovery.js';

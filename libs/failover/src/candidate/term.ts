@@ -1,5 +1,6 @@
 import { ConnectionLossError } from '@corral/client';
 import { onAbort, withDeadline } from '@corral/client/internal';
+import { describeError } from '@corral/primitives';
 import { type Grant, GrantLostError } from '@corral/recipes';
 import { SETTLE_MS } from '@corral/recipes/internal';
 import type { Step } from '../decision/decide.js';
@@ -8,7 +9,6 @@ import type { Handover, LastActive, TransitionCause } from '../decision/group-st
 import { activated, ended, NEW_GROUP, steppedDown } from '../decision/transitions.js';
 import type { GroupView } from '../group/group-view.js';
 import type { CandidateSettings } from '../options.js';
-import { messageOf } from '../message-of.js';
 import type { Replica } from '../replication/replica.js';
 import type { CandidateZnode } from './candidate-znode.js';
 import type { GroupAccess } from './group-access.js';
@@ -98,11 +98,11 @@ export class Term {
       await withDeadline({ signal, timeoutMs, timers }, (limit) => settings.fence?.(target, limit));
     } catch (error) {
       signal.throwIfAborted();
-      const fencingError = `failed to fence ${old.id}: ${messageOf(error)}`;
+      const fencingError = `failed to fence ${old.id}: ${describeError(error)}`;
       settings.logger('error', 'failed to fence the old active', {
         group,
         id: old.id,
-        error: messageOf(error),
+        error: describeError(error),
         onFailure,
       });
       znode.update({ fencingError });
@@ -184,7 +184,7 @@ export class Term {
       await view
         .writeRecord(steppedDown({ ...record, replication }, handover, isStopped), { fence, timeoutMs })
         .catch((error: unknown) => {
-          settings.logger('warn', 'failed to record the handover', { id: settings.id, error: messageOf(error) });
+          settings.logger('warn', 'failed to record the handover', { id: settings.id, error: describeError(error) });
         });
     }
     await this.#grant.release().catch(() => undefined);

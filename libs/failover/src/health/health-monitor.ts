@@ -1,7 +1,7 @@
 import type { Timers } from '@corral/client';
 import { pause, withDeadline } from '@corral/client/internal';
+import { describeError } from '@corral/primitives';
 import { type Probe, stepHealth, UNCHECKED } from '@corral/probes';
-import { messageOf } from '../message-of.js';
 
 /** How a candidate checks its own health. */
 export interface HealthCheck {
@@ -26,7 +26,7 @@ export async function monitorHealth(
   const { intervalMs, probe, timeoutMs } = check;
   let state = UNCHECKED;
   while (!signal.aborted) {
-    const problem = await withDeadline({ signal, timeoutMs, timers }, probe).then(() => undefined, messageOf);
+    const problem = await withDeadline({ signal, timeoutMs, timers }, probe).then(() => undefined, describeError);
     if (signal.aborted) return;
     const next = stepHealth(state, problem === undefined, check);
     if (next.health !== state.health)

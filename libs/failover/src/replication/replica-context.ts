@@ -1,10 +1,10 @@
 import type { Client } from '@corral/client';
 import { pause, withDeadline } from '@corral/client/internal';
+import { describeError } from '@corral/primitives';
 import type { CandidateZnode } from '../candidate/candidate-znode.js';
 import { decideStop, type PrimaryTrouble, type StopDecision } from '../decision/decide-stop.js';
 import { activeIn } from '../decision/group-state.js';
 import type { GroupView } from '../group/group-view.js';
-import { messageOf } from '../message-of.js';
 import type { CandidateSettings, ReplicationSettings } from '../options.js';
 import type { Condition, Inspection, Lifecycle, Peer } from './lifecycle.js';
 import { NO_REPLICATION, type ReplicaReport, type ReplicaTraits, type ReplicationRecord } from './replica-state.js';
@@ -88,7 +88,7 @@ export class ReplicaContext {
       );
     } catch (error) {
       signal.throwIfAborted();
-      return { unready: `failed to examine its database: ${messageOf(error)}` };
+      return { unready: `failed to examine its database: ${describeError(error)}` };
     }
   }
 

@@ -1,8 +1,8 @@
 import { ConnectionLossError, SessionExpiredError } from '@corral/client';
 import { onAbort } from '@corral/client/internal';
+import { describeError } from '@corral/primitives';
 import { type Grant, GrantLostError } from '@corral/recipes';
 import type { GroupRecord } from '../decision/group-state.js';
-import { messageOf } from '../message-of.js';
 import type { CrashNote } from './crash-note.js';
 import { readCrashNote, takeOverFromCrash } from './crash-takeover.js';
 import type { FailsafeRequest } from './lifecycle.js';
@@ -62,7 +62,7 @@ export class Replica {
       if (context.znode.isOwn) return;
     }
     const isFinal = (error: unknown): boolean => {
-      context.log('warn', 'failed to take the place of a process that has crashed', { error: messageOf(error) });
+      context.log('warn', 'failed to take the place of a process that has crashed', { error: describeError(error) });
       return !(error instanceof ConnectionLossError || error instanceof SessionExpiredError);
     };
     while (!(await takeOverFromCrash(context, this.#crashNote, signal).catch(isFinal)))
@@ -176,13 +176,13 @@ export class Replica {
       if (mark !== undefined) context.lifecycle.memory?.write(mark);
       await tenure.promote(signal);
     } catch (cause) {
-      if (!signal.aborted) this.#reportFailedPromotion(messageOf(cause));
+      if (!signal.aborted) this.#reportFailedPromotion(describeError(cause));
       await this.#retire(false).catch(() => undefined);
       return false;
     }
     onAbort(tenure.failed, () => {
       if (this.#tenure !== tenure || this.#retiring !== undefined) return;
-      const error = messageOf(tenure.failed.reason);
+      const error = describeError(tenure.failed.reason);
       context.log('error', 'the primary has failed', { error });
       context.znode.update({ databaseProblem: error });
       // With its unacknowledged commits, a stalled primary is the most advanced candidate, and would be promoted again.
@@ -253,7 +253,7 @@ export class Replica {
     };
     return (this.#retiring ??= leave(this.#tenure)
       .catch((error: unknown) =>
-        context.log('error', 'failed to leave the primary running', { error: messageOf(error) }),
+        context.log('error', 'failed to leave the primary running', { error: describeError(error) }),
       )
       .finally(() => {
         this.#tenure = this.#retiring = this.#catchUp = undefined;

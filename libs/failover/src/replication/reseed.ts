@@ -1,5 +1,5 @@
+import { describeError } from '@corral/primitives';
 import { activeIn, type Reseed } from '../decision/group-state.js';
-import { messageOf } from '../message-of.js';
 import type { Upstream } from './lifecycle.js';
 import type { ReplicaContext } from './replica-context.js';
 
@@ -32,7 +32,7 @@ export async function reseed(
     percent = 100;
     report('copied');
   } catch (error) {
-    report('failed', signal.aborted ? 'the group has changed during the copy' : messageOf(error));
+    report('failed', signal.aborted ? 'the group has changed during the copy' : describeError(error));
     throw error;
   }
 }

@@ -1,5 +1,5 @@
+import { describeError } from '@corral/primitives';
 import { activeIn } from '../decision/group-state.js';
-import { messageOf } from '../message-of.js';
 import type { ReplicaContext } from './replica-context.js';
 
 /** Restarts a standby's database at an operator's request, and reports the outcome. After a failure, the standby goes on trying to follow the active. */
@@ -15,7 +15,7 @@ export async function restart(context: ReplicaContext, token: number, signal: Ab
     await lifecycle.restart?.(signal);
     znode.update({ restart: { token } });
   } catch (cause) {
-    const error = signal.aborted ? 'the group has changed during the restart' : messageOf(cause);
+    const error = signal.aborted ? 'the group has changed during the restart' : describeError(cause);
     znode.update({ restart: { token, error } });
     signal.throwIfAborted();
     context.log('error', 'failed to restart the database', { error });

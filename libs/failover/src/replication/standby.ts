@@ -1,7 +1,6 @@
-import { ELECTIONS_UNSEEN_MAX, epochOf, type Zxid } from '@corral/primitives';
+import { describeError, ELECTIONS_UNSEEN_MAX, epochOf, type Zxid } from '@corral/primitives';
 import { activeIn, type GroupRecord } from '../decision/group-state.js';
 import { primaryInMaintenance, promotedByHand } from '../decision/maintenance-route.js';
-import { messageOf } from '../message-of.js';
 import { readCrashNote } from './crash-takeover.js';
 import { DetachDelay } from './detach-delay.js';
 import { claimOf, standingOf } from './history.js';
@@ -249,7 +248,7 @@ export class Standby {
         await attempt(signal).finally(() => (this.#isReplicating = false));
       } catch (cause) {
         if (signal.aborted) return;
-        const error = messageOf(cause);
+        const error = describeError(cause);
         this.#hasFailedToFollow = action !== 'detach' && !(cause instanceof UnresponsiveError);
         this.#answered = undefined;
         this.#isSeenAsPrimary = false;

@@ -1,7 +1,7 @@
 import type { Fence, SessionId } from '@corral/client';
 import { linkSignals, onAbort, withDeadline } from '@corral/client/internal';
+import { describeError } from '@corral/primitives';
 import type { PrimaryTrouble } from '../decision/decide-stop.js';
-import { messageOf } from '../message-of.js';
 import { CommitWatch } from './commit-watch.js';
 import { type CrashNote, encodeCrashNote } from './crash-note.js';
 import { TIMELINES_MAX } from './history.js';
@@ -243,7 +243,7 @@ export class Tenure {
       try {
         if (this.#grant !== undefined) await keeper.step(this.#grant.fence, this.#commits.withoutStandbysMs, signal);
       } catch (cause) {
-        const error = messageOf(cause);
+        const error = describeError(cause);
         if (!signal.aborted && error !== known) context.log('warn', 'failed to change the standbys', { error });
         known = error;
       }
@@ -360,7 +360,7 @@ export class Tenure {
         });
       }
     } catch (error) {
-      context.log('warn', 'failed to demote gracefully', { error: messageOf(error) });
+      context.log('warn', 'failed to demote gracefully', { error: describeError(error) });
     } finally {
       this.#lease.end();
     }
@@ -371,7 +371,7 @@ export class Tenure {
         await context.bounded(settings.stopTimeoutMs, never, (limit) => lifecycle.demote({ isGraceful: false }, limit));
         return undefined;
       } catch (error) {
-        context.log('error', 'failed to demote', { error: messageOf(error) });
+        context.log('error', 'failed to demote', { error: describeError(error) });
         if (mayGiveUp()) throw error;
         await context.pause(RETRY_MS, never);
       }

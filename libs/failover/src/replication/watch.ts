@@ -1,4 +1,4 @@
-import { messageOf } from '../message-of.js';
+import { describeError } from '@corral/primitives';
 import { TIMELINES_MAX } from './history.js';
 import type { Observation } from './lifecycle.js';
 import { reported } from './position.js';
@@ -32,7 +32,7 @@ export async function watchDatabase(
       sightings ??= await context.bounded(context.inspectTimeoutMs, signal, (limit) => store.read(limit));
       if (seen !== undefined) sightings = withObservation(sightings, seen);
     } catch (error) {
-      problem = `failed to observe its database: ${messageOf(error)}`;
+      problem = `failed to observe its database: ${describeError(error)}`;
     }
     signal.throwIfAborted();
     const role = roleOf(seen);

@@ -1,4 +1,4 @@
-import { assert, Backoff, formatZxid, InvariantBrokenError, type Zxid } from '@corral/primitives';
+import { assert, Backoff, formatZxid, InvariantBrokenError, messageOf, type Zxid } from '@corral/primitives';
 import type { ReceiveSnapshotEffect } from '@corral/zab';
 import type { ReplicaDriverPorts } from '../replication/driver-ports.js';
 import type { Links } from '../replication/links.js';
@@ -78,7 +78,7 @@ export class SnapshotInstaller {
     const { logger, metrics, monotonicMs } = this.#ports;
     const retryInMs = this.#backoff.nextDelayMs();
     this.#retryAtMs = monotonicMs() + retryInMs;
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     logger('error', 'failed to store snapshot from leader', { reason, retryInMs });
     metrics?.snapshotFailed();
     link.close();

@@ -3,7 +3,8 @@
  * `@nestjs/core` crashes when it is imported. So only this file imports its code, and only when a client is created.
  */
 import type * as Microservices from '@nestjs/microservices';
-import { ConfigUsageError, messageOf } from '@corral/sdk/internal';
+import { messageOf } from '@corral/primitives';
+import { ConfigUsageError } from '@corral/sdk/internal';
 
 let loaded: typeof Microservices | undefined;
 

@@ -1,4 +1,5 @@
 /** Reads one file with keys or certificates: PEM or PKCS#12, recognized by its content. */
+import { messageOf } from '@corral/primitives';
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { readPkcs12, type StoreContent, WrongPasswordError } from './pkcs12.js';
@@ -19,7 +20,7 @@ export function readStoreFile(file: string, password: string | undefined): Store
   try {
     return bytes[0] === DER_SEQUENCE ? readPkcs12(bytes, password ?? '') : readPem(bytes.toString('latin1'), password);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     const hint = password === undefined ? 'no password is set' : 'the password may be wrong';
     const mayBePassword = bytes[0] !== DER_SEQUENCE || error instanceof WrongPasswordError;
     throw new TlsFilesError(`failed to read ${file}: ${reason}${mayBePassword ? ` (${hint})` : ''}`, { cause: error });

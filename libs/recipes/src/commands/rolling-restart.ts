@@ -1,3 +1,4 @@
+import { messageOf } from '@corral/primitives';
 import { randomUUID } from 'node:crypto';
 import {
   type CallOptions,
@@ -204,7 +205,7 @@ export class RollingRestart {
     try {
       return (await this.#isHealthy(members, signal)) ? '' : 'not healthy';
     } catch (error) {
-      return `not healthy (${error instanceof Error ? error.message : String(error)})`;
+      return `not healthy (${messageOf(error)})`;
     }
   }
 }

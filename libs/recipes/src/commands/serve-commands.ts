@@ -1,6 +1,6 @@
 import { type Client, ClientClosedError, type Fence, FencedError, NoNodeError } from '@corral/client';
 import { childPath, nodeName, parentPath } from '@corral/model';
-import { backoffMs, encodeRecord } from '@corral/primitives';
+import { backoffMs, encodeRecord, messageOf } from '@corral/primitives';
 import { ZnodeCodec } from '../shared-value/codec.js';
 import type { Grant } from '../grant/grant.js';
 import { pauseWhileOpen } from '../pause.js';
@@ -117,7 +117,7 @@ async function handle<Command, Answer>(
     } catch (cause) {
       signal.throwIfAborted();
       if (cause instanceof FencedError) throw cause;
-      error = cause instanceof Error ? cause.message : String(cause);
+      error = messageOf(cause);
     }
     if (attempt < attemptsMax) {
       await write({ status: 'waiting', attempt, error });

@@ -1,4 +1,5 @@
 import { checkFunction } from '@corral/client/internal';
+import { messageOf } from '@corral/primitives';
 
 /** Translates between a value and the data of its znode. Either function throws if the value is invalid. */
 export interface Codec<T> {
@@ -14,7 +15,7 @@ export class InvalidValueError extends Error {
     readonly path: string,
     cause: unknown,
   ) {
-    super(`${path} is invalid: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    super(`${path} is invalid: ${messageOf(cause)}`, { cause });
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Timers } from '@corral/client';
 import { pause, withinTimeout } from '@corral/client/internal';
-import type { Logger } from '@corral/primitives';
+import { type Logger, messageOf } from '@corral/primitives';
 import type { DrainReport, InstanceActivity } from './caller.js';
 import { blindStopMs, describeActivity, type DrainEvidence, earliestIdleStopMs } from './drain-timing.js';
 import { namesOf } from './tally.js';
@@ -70,7 +70,7 @@ async function askCallers(drain: DrainWait, elapsedMs: () => number): Promise<Dr
       report = await withinTimeout({ timers }, 'survey', { signal, timeoutMs }, (call) => ask(call.signal));
       announcedMs ??= elapsedMs();
     } catch (error) {
-      const cause = error instanceof Error ? error.message : String(error);
+      const cause = messageOf(error);
       report = { ...report, unconfirmable: [`failed to ask the callers: ${cause}`] };
       break;
     }

@@ -1,6 +1,6 @@
 import { type Client, isConnected, type Timers } from '@corral/client';
 import { withDeadline } from '@corral/client/internal';
-import type { Logger } from '@corral/primitives';
+import { type Logger, messageOf } from '@corral/primitives';
 import { WorkingTime } from '@corral/presence/internal';
 import { whole } from '../check-value.js';
 import { hasChecks, PROBE_DEFAULTS } from '../checks/check-results.js';
@@ -214,7 +214,7 @@ export class HealthChecker {
       await withDeadline(deadline, (signal) => this.#probes[check.kind]?.({ instance, check, signal, onWarning }));
       return this.#claims.isContested(instance) ? undefined : finding;
     } catch (error) {
-      const reason = (error instanceof Error ? error.message : String(error)).slice(0, limits.reasonLengthMax);
+      const reason = messageOf(error).slice(0, limits.reasonLengthMax);
       return { health: 'failing', reason };
     }
   }

@@ -1,5 +1,5 @@
 import { ConfigNotReadyError } from '@corral/live-config';
-import { messageOf } from '../message-of.js';
+import { messageOf } from '@corral/primitives';
 
 /** An invalid value, by its dotted path: `pricing.discountPercent`. */
 export interface ConfigIssue {

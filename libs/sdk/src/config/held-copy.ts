@@ -1,6 +1,5 @@
 import type { LocalCopyStore } from '@corral/live-config';
-import type { Logger } from '@corral/primitives';
-import { messageOf } from '../message-of.js';
+import { type Logger, messageOf } from '@corral/primitives';
 
 const RETRY_MS = 10_000;
 

@@ -1,11 +1,11 @@
 /** The local mode runs the test kit's member in this process, so that every feature keeps its real rules. */
 import { InvalidOptionError } from '@corral/client';
 import { publish } from '@corral/live-config';
+import { messageOf } from '@corral/primitives';
 import type { InstanceSpec } from '@corral/registry';
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { CorralUses, SharedClient } from '../corral-options.js';
-import { messageOf } from '../message-of.js';
 import type { DirectOptions, LocalServer } from './resolve-connection.js';
 
 /** The kit is built after this package, so its types are not available here. */

@@ -1,6 +1,7 @@
 import { isProblem } from '@corral/api';
 import { NoAuthError } from '@corral/client';
 import { onAbort, pauseUnlessAborted, unlessAborted } from '@corral/client/internal';
+import { messageOf } from '@corral/primitives';
 import type { Grant } from '@corral/recipes';
 import {
   type JobHistory,
@@ -12,7 +13,6 @@ import {
 import type { DutyContext } from '../duties/duty-context.js';
 import { endsWithin } from '../lifecycle/background-work.js';
 import { InProgress } from '../lifecycle/in-progress.js';
-import { messageOf } from '../message-of.js';
 import { fullNameOf, type JobName } from '../names/job-scope.js';
 import { type FiringGrant, jobGrantOf } from './job-grant.js';
 import { type Firing, lastEndedMs, openRunOf, planRun } from './plan-run.js';

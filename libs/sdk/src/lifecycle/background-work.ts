@@ -1,8 +1,7 @@
 import { pauseUnlessAborted } from '@corral/client/internal';
-import type { LogFields } from '@corral/primitives';
+import { type LogFields, messageOf } from '@corral/primitives';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { DutyContext } from '../duties/duty-context.js';
-import { messageOf } from '../message-of.js';
 
 /** How long an instance whose method failed leaves the work to others. */
 const RETRY_MS = 5000;

@@ -1,3 +1,4 @@
+import { messageOf } from '@corral/primitives';
 import {
   type Collision,
   COLLISION_REMEDIES,
@@ -7,7 +8,6 @@ import {
   type UsedName,
 } from '@corral/recipes/internal';
 import type { DutyContext } from '../duties/duty-context.js';
-import { messageOf } from '../message-of.js';
 import { serviceOf } from './job-scope.js';
 
 export interface OwnName extends UsedName {

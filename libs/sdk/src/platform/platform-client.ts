@@ -5,9 +5,9 @@ import {
   type PlatformClientOptions,
   tokenFromFile,
 } from '@corral/platform-client';
+import { messageOf } from '@corral/primitives';
 import { readFileSync } from 'node:fs';
 import type { Credentials, Platforms } from '../connection/resolve-connection.js';
-import { messageOf } from '../message-of.js';
 
 /** The files of TLS are read again after this time, so that a rotated certificate needs no restart. */
 const REREAD_MS = 10_000;

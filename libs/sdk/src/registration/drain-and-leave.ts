@@ -1,9 +1,8 @@
 import type { Timers } from '@corral/client';
-import type { Logger } from '@corral/primitives';
+import { type Logger, messageOf } from '@corral/primitives';
 import type { Registration } from '@corral/registry';
 import { limits } from '@corral/registry/internal';
 import type { ServerActivity } from '../lifecycle/server-activity.js';
-import { messageOf } from '../message-of.js';
 import type { ServiceOptions } from './service-options.js';
 
 /** After a drain that was extended, the deregistration gets this long. */

@@ -1,5 +1,5 @@
 import type { Timers } from '@corral/client';
-import { Listeners, type Logger } from '@corral/primitives';
+import { Listeners, type Logger, messageOf } from '@corral/primitives';
 import { type InstanceSpec, type Registration, servingOf } from '@corral/registry';
 import { allChecks, hasChecks, type Probes, reportActivity } from '@corral/registry/internal';
 import type { Server } from 'node:net';
@@ -7,7 +7,6 @@ import { networkInterfaces } from 'node:os';
 import { Server as TlsServer } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import type { ServerActivity } from '../lifecycle/server-activity.js';
-import { messageOf } from '../message-of.js';
 import { advertisedAddress } from './advertised-address.js';
 import { checkServiceOptions } from './check-service-options.js';
 import { drainAndLeave } from './drain-and-leave.js';

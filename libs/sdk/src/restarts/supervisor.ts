@@ -1,10 +1,10 @@
 import { logWarnings as log, pauseUnlessAborted } from '@corral/client/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
 import { type Reservations, withdrawalOf } from '@corral/live-config/internal';
+import { messageOf } from '@corral/primitives';
 import { servingOf } from '@corral/registry';
 import type { ChildProcess } from 'node:child_process';
 import type { ConfigIssue } from '../config/config-errors.js';
-import { messageOf } from '../message-of.js';
 import type { FullSubscription } from '../ports/configuration.js';
 import type { OwnConnection } from '../variables/own-connection.js';
 import { checkIsReleased } from '../variables/read-variables.js';

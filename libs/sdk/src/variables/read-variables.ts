@@ -1,7 +1,7 @@
 import { logWarnings } from '@corral/client/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
+import { messageOf } from '@corral/primitives';
 import type { ConfigOptions } from '../corral-options.js';
-import { messageOf } from '../message-of.js';
 import { openOwnConnection } from './own-connection.js';
 import { type Variables, variablesOf, warnOfOverrides } from './variables.js';
 

@@ -1,3 +1,4 @@
+import { messageOf } from '@corral/primitives';
 import { statfsSync } from 'node:fs';
 import { dirname } from 'node:path';
 
@@ -9,7 +10,7 @@ export class TreeStoreFailedError extends Error {
     readonly file: string,
     cause: unknown,
   ) {
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = messageOf(cause);
     super(`the tree could not be written to ${file}: ${why}${spaceHint(file)}`, { cause });
   }
 }

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { errorCodeOf, type Zxid } from '@corral/primitives';
+import { errorCodeOf, messageOf, type Zxid } from '@corral/primitives';
 import type { Logger } from '@corral/primitives';
 import type { EntryMark } from './entry-index.js';
 
@@ -44,7 +44,7 @@ export class Checkpoint {
     try {
       writeFileSync(this.#file, text);
     } catch (error) {
-      const cause = error instanceof Error ? error.message : String(error);
+      const cause = messageOf(error);
       this.#logger('warn', 'failed to write checkpoint', { file: this.#file, cause });
     }
   }

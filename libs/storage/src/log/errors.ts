@@ -1,9 +1,11 @@
+import { messageOf } from '@corral/primitives';
+
 /** A write or a sync of the log failed. It is unknown what is on disk, so the log rejects entries until a restart. */
 export class LogFailedError extends Error {
   override readonly name = 'LogFailedError';
 
   constructor(file: string, doing: string, cause: unknown) {
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = messageOf(cause);
     super(`the transaction log failed ${doing} ${file}: ${why}`, { cause });
   }
 }

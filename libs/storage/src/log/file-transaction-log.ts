@@ -1,6 +1,6 @@
 import { unlink } from 'node:fs';
 import { join } from 'node:path';
-import { assert, formatZxid, type Zxid, ZXID_ZERO } from '@corral/primitives';
+import { assert, formatZxid, messageOf, type Zxid, ZXID_ZERO } from '@corral/primitives';
 import type { LogEntry, TransactionLog } from '@corral/zab';
 import { makeDirectory, syncDirectory } from '../file-system.js';
 import { type Logger, silentLogger } from '@corral/primitives';
@@ -237,7 +237,7 @@ export class FileTransactionLog implements TransactionLog {
     try {
       this.#writer?.undoWrite();
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       this.#logger('warn', 'failed to remove a failed write; the next start does', { error: reason });
     }
   }

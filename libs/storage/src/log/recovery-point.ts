@@ -1,6 +1,6 @@
 import { closeSync, constants, fsyncSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { errorCodeOf, type Logger, readLong, writeLong, type Zxid } from '@corral/primitives';
+import { errorCodeOf, type Logger, messageOf, readLong, writeLong, type Zxid } from '@corral/primitives';
 import { syncDirectory, writeFully } from '../file-system.js';
 import type { Segment } from './segments.js';
 
@@ -91,7 +91,7 @@ export class RecoveryPoint {
   }
 
   #giveUp(error: unknown): void {
-    const cause = error instanceof Error ? error.message : String(error);
+    const cause = messageOf(error);
     this.#logger('warn', 'failed to write recovery point of the transaction log', {
       directory: this.#directory,
       cause,

@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { createGunzip } from 'node:zlib';
-import type { Zxid } from '@corral/primitives';
+import { messageOf, type Zxid } from '@corral/primitives';
 import { readSnapshotDigest, RecordReader, SnapshotDecoder } from '@corral/wire';
 import { TreeStoreFailedError } from '../lmdb/errors.js';
 import type { TreeBuilder } from '../lmdb/tree-builder.js';
@@ -53,7 +53,7 @@ export async function readSnapshot(file: SnapshotFile, builder: TreeBuilder): Pr
     appliedZxid = digestZxid(afterTree);
   } catch (error) {
     if (error instanceof TreeStoreFailedError) throw error;
-    const why = error instanceof Error ? error.message : String(error);
+    const why = messageOf(error);
     throw new ImportFailedError(`${file.path} cannot be read: ${why}`, { cause: error });
   } finally {
     source.destroy();

@@ -1,6 +1,6 @@
 /** Waits for the own address of a member: the host name of a new pod has none at first. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorCodeOf } from '@corral/primitives';
+import { errorCodeOf, messageOf } from '@corral/primitives';
 import type { Logger } from '@corral/primitives';
 
 /** As long as ZooKeeper waits. */
@@ -32,7 +32,7 @@ export async function listenWithRetry(
     } catch (error) {
       if (!ADDRESS_MISSING.has(errorCodeOf(error) ?? '') || attempt === attemptsMax) throw error;
       if (attempt === 1) {
-        const cause = error instanceof Error ? error.message : String(error);
+        const cause = messageOf(error);
         logger('warn', 'failed to listen at the own address, trying again', { attemptsMax, cause });
       }
     }

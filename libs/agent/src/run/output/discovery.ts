@@ -1,13 +1,12 @@
 import { isTransient, type WatchOptions } from '@corral/api';
 import { pauseUnlessAborted } from '@corral/client/internal';
 import type { GroupStatus } from '@corral/failover';
-import { decodeRecord, encodeRecord, jitteredMs } from '@corral/primitives';
+import { decodeRecord, encodeRecord, jitteredMs, messageOf } from '@corral/primitives';
 import { isServing } from '@corral/probes';
 import { FileCopy, LocalCopy } from '@corral/recipes/internal';
 import type { ServiceInstance } from '@corral/registry';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { messageOf } from '../errors.js';
 import type { RunOptions } from '../options.js';
 import type { StalenessLog } from '../staleness-log.js';
 import { TemplateProgress } from './template-progress.js';

@@ -1,5 +1,5 @@
 /** A file is written in one of two ways: as a new file beside the old one, or in place. */
-import { errorCodeOf } from '@corral/primitives';
+import { errorCodeOf, messageOf } from '@corral/primitives';
 import { randomUUID } from 'node:crypto';
 import {
   accessSync,
@@ -19,7 +19,6 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { messageOf } from '../errors.js';
 import type { FileOwner } from '../options.js';
 
 const NEW_FILE_MODE = 0o600;

@@ -1,5 +1,5 @@
 import type { ConfigTree } from '@corral/live-config';
-import { messageOf } from '../errors.js';
+import { messageOf } from '@corral/primitives';
 import type { EnvSpec, FileFormat } from '../options.js';
 import { DOTENV_DIALECTS, type DotenvDialect, dotenvValue } from './dotenv-value.js';
 import { propertiesText } from './escaping.js';

@@ -1,11 +1,10 @@
-import { describeSystemError } from '@corral/primitives';
+import { describeSystemError, messageOf } from '@corral/primitives';
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import type { Processes } from '../../process/processes.js';
 import type { Release } from '../release.js';
-import { messageOf } from '../errors.js';
 import type { RunOptions } from '../options.js';
 import type { Discovery, Subject } from './discovery.js';
 import { followErrorLogs } from './error-logs.js';

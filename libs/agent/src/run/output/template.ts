@@ -1,5 +1,5 @@
+import { messageOf } from '@corral/primitives';
 import { AssignTag, type Context, Liquid, toValue, type Value } from 'liquidjs';
-import { messageOf } from '../errors.js';
 import type { ListedInstance } from './discovery.js';
 import { DOTENV_DIALECTS, dotenvValue } from './dotenv-value.js';
 import { nginxString, propertiesText, shellWord } from './escaping.js';

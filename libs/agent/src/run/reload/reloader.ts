@@ -1,7 +1,7 @@
 import { pauseUnlessAborted } from '@corral/client/internal';
 import type { ApplyOutcome } from '@corral/live-config';
+import { messageOf } from '@corral/primitives';
 import { withOutput } from '../../process/output-tail.js';
-import { messageOf } from '../errors.js';
 import type { RunOptions } from '../options.js';
 import type { ErrorSources, Program } from '../program.js';
 import { witnessOf } from './witness-of.js';
