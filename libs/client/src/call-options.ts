@@ -1,7 +1,8 @@
 import type { OptionNames } from '@corral/primitives';
 import { checkOptionNames, checkPositive } from './check-option.js';
+import { timedSignal } from './deadline.js';
 import { CallTimeoutError, type UnreachedServer } from './errors/connection-errors.js';
-import { type LinkedSignal, linkSignals, onAbort } from './on-abort.js';
+import { type LinkedSignal, onAbort } from './on-abort.js';
 import { systemTimers, type Timers } from './ports/timers.js';
 
 /** Limits how long a call may wait. The server may still carry out a request that was sent before the wait ended. */
@@ -107,17 +108,5 @@ const unrefTimers: Timers = { ...systemTimers, setTimeout: (run, delayMs) => set
 
 function limitedSignal(client: CallClient, call: string, { signal }: CallOptions, timeoutMs: number): LinkedSignal {
   checkPositive('timeoutMs', timeoutMs);
-  const limited = new AbortController();
-  const { timers } = client;
-  const timer = timers.setTimeout(() => {
-    limited.abort(new CallTimeoutError(call, timeoutMs, client.unreached));
-  }, timeoutMs);
-  const linked = linkSignals(limited.signal, signal);
-  return {
-    signal: linked.signal,
-    release: () => {
-      timers.clearTimeout(timer);
-      linked.release();
-    },
-  };
+  return timedSignal(client.timers, timeoutMs, [signal], () => new CallTimeoutError(call, timeoutMs, client.unreached));
 }

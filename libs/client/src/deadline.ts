@@ -1,4 +1,4 @@
-import { linkSignals, unlessAborted } from './on-abort.js';
+import { type LinkedSignal, linkSignals, pauseUnlessAborted, unlessAborted } from './on-abort.js';
 import { systemTimers, type Timers } from './ports/timers.js';
 
 export interface Deadline {
@@ -14,16 +14,69 @@ export interface Deadline {
  * @throws the signal's reason, the timeout error, what the action throws
  */
 export async function withDeadline<T>(
-  { timeoutMs, signal, timers = systemTimers, late = () => new Error(`no answer within ${timeoutMs} ms`) }: Deadline,
+  { timeoutMs, signal, timers = systemTimers, late }: Deadline,
   run: (signal: AbortSignal) => Promise<T> | T,
 ): Promise<T> {
-  const limit = new AbortController();
-  const timer = timers.setTimeout(() => limit.abort(late()), timeoutMs);
-  const linked = linkSignals(limit.signal, signal);
+  const limit = timedSignal(timers, timeoutMs, [signal], late);
   try {
-    return await unlessAborted(Promise.resolve(run(linked.signal)), linked.signal);
+    return await unlessAborted(Promise.resolve(run(limit.signal)), limit.signal);
   } finally {
-    linked.release();
-    timers.clearTimeout(timer);
+    limit.release();
   }
+}
+
+/**
+ * Runs an action with a signal that aborts after `timeoutMs`, or with one of `signals`. Unlike `withDeadline`, it waits until the action
+ * has ended, so the caller gets a lock or a process that the action acquired at the last moment.
+ */
+export async function withLimit<T>(
+  timers: Timers,
+  timeoutMs: number,
+  signals: readonly AbortSignal[],
+  run: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const { signal, release } = timedSignal(timers, timeoutMs, signals);
+  try {
+    return await run(signal);
+  } catch (error) {
+    throw signal.aborted ? signal.reason : error;
+  } finally {
+    release();
+  }
+}
+
+/** Returns whether the work ends within `timeoutMs` and before one of the signals aborts. The work is not cancelled. @throws its error */
+export async function endsWithin(
+  timers: Timers,
+  timeoutMs: number,
+  work: Promise<unknown>,
+  ...signals: readonly AbortSignal[]
+): Promise<boolean> {
+  const over = new AbortController();
+  const timeIsUp = pauseUnlessAborted(timers, timeoutMs, over.signal, ...signals);
+  try {
+    return await Promise.race([work.then(() => true), timeIsUp.then(() => false)]);
+  } finally {
+    over.abort();
+  }
+}
+
+/** Returns a signal that aborts with one of `signals`, or with the error of `late` after `timeoutMs`, which may be `Infinity`. */
+export function timedSignal(
+  timers: Pick<Timers, 'setTimeout' | 'clearTimeout'>,
+  timeoutMs: number,
+  signals: readonly (AbortSignal | undefined)[],
+  late: () => Error = () => new Error(`no answer within ${timeoutMs} ms`),
+): LinkedSignal {
+  const limit = new AbortController();
+  const linked = linkSignals(limit.signal, ...signals);
+  if (timeoutMs === Infinity) return linked;
+  const timer = timers.setTimeout(() => limit.abort(late()), timeoutMs);
+  return {
+    signal: linked.signal,
+    release: () => {
+      timers.clearTimeout(timer);
+      linked.release();
+    },
+  };
 }

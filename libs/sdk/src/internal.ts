@@ -47,7 +47,6 @@ export * from './registration/registrar.js';
 export * from './registration/service-options.js';
 export * from './restarts/stagger.js';
 export * from './restarts/supervisor-link.js';
-export * from './restarts/waiting.js';
 export * from './variables/config-of-environment.js';
 export * from './variables/loaded-variables.js';
 export * from './variables/protected-variables.js';

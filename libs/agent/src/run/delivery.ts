@@ -1,8 +1,8 @@
-import { pauseUnlessAborted } from '@corral/client/internal';
+import { pauseUnlessAborted, withLimit } from '@corral/client/internal';
 import type { ApplyOutcome } from '@corral/live-config';
 import { withdrawalOf } from '@corral/live-config/internal';
 import { Backoff, messageOf } from '@corral/primitives';
-import { type Stagger, withLimit } from '@corral/sdk/internal';
+import type { Stagger } from '@corral/sdk/internal';
 import { isDeepStrictEqual } from 'node:util';
 import type { RunOptions } from './options.js';
 import type { Discovery, Subject } from './output/discovery.js';

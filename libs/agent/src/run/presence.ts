@@ -1,8 +1,7 @@
-import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
+import { endsWithin, type HostClock, pauseUnlessAborted, withLimit } from '@corral/client/internal';
 import { type Logger, messageOf } from '@corral/primitives';
 import { type HealthState, type Probe, stepHealth } from '@corral/probes';
 import type { InstanceActivity } from '@corral/registry';
-import { within, withLimit } from '@corral/sdk/internal';
 import type { RunOptions, Timing } from './options.js';
 import { activityOf } from './program-activity.js';
 import type { Registrar } from './registrar.js';
@@ -67,7 +66,7 @@ export class Presence {
   async drain(skip: AbortSignal): Promise<void> {
     this.#stopMonitoring();
     if (this.#registrar?.isRegistered !== true) return this.leave();
-    await within(this.#clock, this.#timing.drainMs, this.#registrar.set('DRAINING'), skip);
+    await endsWithin(this.#clock, this.#timing.drainMs, this.#registrar.set('DRAINING'), skip);
     const { confirmWithinMs, drainMs: graceMs } = this.#timing;
     if (confirmWithinMs === undefined) return pauseUnlessAborted(this.#clock, graceMs, skip);
     const { awaitDrain } = await import('./await-drain.js');

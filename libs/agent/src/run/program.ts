@@ -1,5 +1,5 @@
-import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
-import { warnOfOverrides, withLimit } from '@corral/sdk/internal';
+import { type HostClock, pauseUnlessAborted, withLimit } from '@corral/client/internal';
+import { warnOfOverrides } from '@corral/sdk/internal';
 import { withOutput } from '../process/output-tail.js';
 import type { StartedProcess } from '../process/processes.js';
 import type { ProcessExit } from '../process/supervised-process.js';

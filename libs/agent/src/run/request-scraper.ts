@@ -1,8 +1,7 @@
 import type { ConfigSubscriptionHandle } from '@corral/api';
-import { pauseUnlessAborted } from '@corral/client/internal';
+import { pauseUnlessAborted, withLimit } from '@corral/client/internal';
 import type { RequestOutcome } from '@corral/live-config';
 import { messageOf } from '@corral/primitives';
-import { withLimit } from '@corral/sdk/internal';
 import { HttpStatusError } from './http-requests.js';
 import type { MetricsSpec, RunOptions } from './options.js';
 import { countsIn, openRequestsIn, type PageCounts } from './request-metrics.js';

@@ -1,9 +1,9 @@
 import type { ConfigSubscriptionHandle } from '@corral/api';
-import { type HostClock, pauseUnlessAborted, uuidFrom } from '@corral/client/internal';
+import { endsWithin, type HostClock, pauseUnlessAborted, uuidFrom } from '@corral/client/internal';
 import { messageOf } from '@corral/primitives';
 import type { Probe } from '@corral/probes';
 import { newIncarnation } from '@corral/recipes/internal';
-import { Stagger, within } from '@corral/sdk/internal';
+import { Stagger } from '@corral/sdk/internal';
 import { constants } from 'node:os';
 import type { StartedProcess } from '../process/processes.js';
 import { isKeyboardSignal } from '../process/signals.js';
@@ -108,14 +108,14 @@ export class Run {
     this.#subscription = config && (await this.#subscribe(config, delivery));
     this.#subscription?.setHealthy(this.#isHealthy);
     const started = this.#subscription?.started() ?? delivery.apply(NO_RELEASE, new AbortController().signal);
-    this.#isStarted = await within(this.#clock, config ? timing.waitMs : Infinity, started, signal);
+    this.#isStarted = await endsWithin(this.#clock, config ? timing.waitMs : Infinity, started, signal);
     if (!this.#isStarted && !delivery.hasBegun && !signal.aborted) {
       const cause = this.#subscription?.outage ?? 'the servers did not answer';
       const copy =
         localCopy === undefined ? 'use --local-copy to start during an outage' : 'there is no usable local copy';
       throw new Error(`got no configuration within ${timing.waitMs} ms: ${cause}; ${copy}`);
     }
-    this.#isStarted ||= await within(this.#clock, Infinity, started, signal);
+    this.#isStarted ||= await endsWithin(this.#clock, Infinity, started, signal);
     if (!once) return this.#countRequests();
     await this.#subscription?.close();
     await this.#discovery?.close();
@@ -280,7 +280,7 @@ export class Run {
     const exit = await this.#program?.stop(this.#stopSignal);
     await this.#registrar?.close();
     await Promise.all(this.#companions.map((each) => each.stop('SIGTERM', this.#options.timing.stopTimeoutMs)));
-    await within(this.#clock, CLOSE_MS_MAX, Promise.all([unsubscribed, saved]));
+    await endsWithin(this.#clock, CLOSE_MS_MAX, Promise.all([unsubscribed, saved]));
     return exit;
   }
 }

@@ -1,6 +1,6 @@
 import { isProblem } from '@corral/api';
 import { NoAuthError } from '@corral/client';
-import { onAbort, pauseUnlessAborted, unlessAborted } from '@corral/client/internal';
+import { endsWithin, HostClock, onAbort, pauseUnlessAborted, unlessAborted } from '@corral/client/internal';
 import { messageOf } from '@corral/primitives';
 import type { Grant } from '@corral/recipes';
 import {
@@ -11,7 +11,6 @@ import {
   RUN_ERROR_LENGTH_MAX,
 } from '@corral/recipes/internal';
 import type { DutyContext } from '../duties/duty-context.js';
-import { endsWithin } from '../lifecycle/background-work.js';
 import { InProgress } from '../lifecycle/in-progress.js';
 import { fullNameOf, type JobName } from '../names/job-scope.js';
 import { type FiringGrant, jobGrantOf } from './job-grant.js';
@@ -160,7 +159,7 @@ export class ExclusiveJobs {
     const writes = [...this.#active].map(async ([name, active]) => {
       if (active?.lock.isHeld === true) await this.#store(name, { ...active.run, state: 'interrupted' }, late.signal);
     });
-    await endsWithin(LAST_WRITE_MS, Promise.all(writes));
+    await endsWithin(HostClock.system, LAST_WRITE_MS, Promise.all(writes));
     late.abort();
     this.#interrupted.abort(new Error('the application shuts down'));
   }

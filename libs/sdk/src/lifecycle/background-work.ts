@@ -1,6 +1,5 @@
 import { pauseUnlessAborted } from '@corral/client/internal';
 import { type LogFields, messageOf } from '@corral/primitives';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { DutyContext } from '../duties/duty-context.js';
 
 /** How long an instance whose method failed leaves the work to others. */
@@ -48,15 +47,5 @@ export class BackgroundWork {
         await pauseUnlessAborted(clock, RETRY_MS, signal);
       }
     }
-  }
-}
-
-/** Whether the work ends in time. */
-export async function endsWithin(timeoutMs: number, work: Promise<unknown>): Promise<boolean> {
-  const over = new AbortController();
-  try {
-    return await Promise.race([work.then(() => true), delay(timeoutMs, false, { signal: over.signal })]);
-  } finally {
-    over.abort();
   }
 }

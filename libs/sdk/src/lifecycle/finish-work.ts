@@ -1,4 +1,4 @@
-import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
+import { endsWithin, type HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import type { CorralUses } from '../corral-options.js';
 import type { ExclusiveJobs } from '../jobs/exclusive-jobs.js';
@@ -49,7 +49,7 @@ export async function finishWork(
       log('info', 'shutting down with open streams; raise shutdownStreamTimeoutMs to wait longer', { streams });
   }, STREAM_POLL_MS);
   if (
-    !(await endsInTime(clock, shutdownTimeoutMs, allEnded().then(allEnded)).finally(() => clearInterval(streamTimer)))
+    !(await endsWithin(clock, shutdownTimeoutMs, allEnded().then(allEnded)).finally(() => clearInterval(streamTimer)))
   ) {
     log('warn', 'shutting down with work in progress; raise shutdownTimeoutMs to wait longer', {
       requests: requests.size,
@@ -59,12 +59,6 @@ export async function finishWork(
     });
   }
   await jobs.interrupt();
-  if (!(await endsInTime(clock, handlers.size > 0 ? LATE_RELEASE_MS_MAX : RELEASE_MS_MAX, released)))
+  if (!(await endsWithin(clock, handlers.size > 0 ? LATE_RELEASE_MS_MAX : RELEASE_MS_MAX, released)))
     log('warn', 'failed to give up every role; the rest expire by themselves');
-}
-
-async function endsInTime(clock: HostClock, timeoutMs: number, work: Promise<unknown>): Promise<boolean> {
-  const over = new AbortController();
-  const timeIsUp = pauseUnlessAborted(clock, timeoutMs, over.signal).then(() => false);
-  return Promise.race([work.then(() => true), timeIsUp]).finally(() => over.abort());
 }

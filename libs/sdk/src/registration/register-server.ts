@@ -1,6 +1,6 @@
 import { ProblemError } from '@corral/api';
+import { endsWithin, HostClock } from '@corral/client/internal';
 import type { Server } from 'node:net';
-import { endsWithin } from '../lifecycle/background-work.js';
 import type { ConnectionStatus } from '../ports/connection.js';
 import { type Registrar, UNREACHABLE_AFTER_MS } from './registrar.js';
 
@@ -19,8 +19,8 @@ export async function registerServer(
     registrar.addHttp(server);
     registrar.announce(server);
   });
-  if (!(await endsWithin(LISTEN_MS, announced))) return;
-  await endsWithin(UNREACHABLE_AFTER_MS, registrar.register(server)).catch((error: unknown) => {
+  if (!(await endsWithin(HostClock.system, LISTEN_MS, announced))) return;
+  await endsWithin(HostClock.system, UNREACHABLE_AFTER_MS, registrar.register(server)).catch((error: unknown) => {
     if (connection.refusal === undefined) throw error;
   });
   if (connection.refusal !== undefined) throw new ProblemError('unauthenticated', connection.refusal);

@@ -1,9 +1,8 @@
 import { type Api, type Hold, isProblem, isTransient } from '@corral/api';
-import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
+import { endsWithin, type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import { isSame, type ReleaseNumbers } from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
 import { servingOf } from '@corral/registry';
-import { within } from './waiting.js';
 
 const RETRY_MS = 1000;
 const DRAINED_MS = 5000;
@@ -123,7 +122,7 @@ export class Stagger {
     return () => {
       ended.abort();
       const released = held.then((hold) => hold.release());
-      return within(this.#options.host.clock, RELEASE_MS_MAX, released).catch(() => false);
+      return endsWithin(this.#options.host.clock, RELEASE_MS_MAX, released).catch(() => false);
     };
   }
 
