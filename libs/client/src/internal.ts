@@ -33,6 +33,7 @@ export { transferLeadership } from './operations/transfer-leadership.js';
 export { isCurrent } from './session/connection-state.js';
 export { parseCredentials } from './session/parse-credentials.js';
 export { endsWithin, withDeadline, withLimit } from './deadline.js';
+export { keepTrying, type RetryPolicy } from './keep-trying.js';
 export { readChildrenStats } from './operations/children-stats.js';
 export { linkSignals, onAbort, pause, pauseUnlessAborted, unlessAborted } from './on-abort.js';
 export { AsyncQueue } from './streams/async-queue.js';

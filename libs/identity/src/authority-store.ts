@@ -1,4 +1,5 @@
 import { type Client, NodeExistsError, type Znode } from '@corral/client';
+import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import { decodeRecord, describeError, encodeRecord, type Logger, newerRecordError } from '@corral/primitives';
 import { isOvertaken } from '@corral/recipes/internal';
 import { AuthorityUnavailableError } from './errors.js';
@@ -57,14 +58,16 @@ export class AuthorityStore {
 
   /** Follows the znode until the signal aborts. Never rejects. */
   async follow(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      try {
-        for await (const znode of this.#client.watchData(AUTHORITIES_PATH, { signal })) await this.#take(znode, signal);
-      } catch (error) {
-        if (!signal.aborted) this.#report(`failed to load the CA from ${AUTHORITIES_PATH}: ${describeError(error)}`);
-      }
-      await this.#client.lifetime.host.clock.sleep(RETRY_MS, signal).catch(() => undefined);
-    }
+    const retries: RetryPolicy = {
+      timers: this.#client.lifetime.host.clock,
+      signal,
+      pauseMs: RETRY_MS,
+      isEndless: true,
+      onFailure: (error) => this.#report(`failed to load the CA from ${AUTHORITIES_PATH}: ${describeError(error)}`),
+    };
+    await keepTrying(retries, async () => {
+      for await (const znode of this.#client.watchData(AUTHORITIES_PATH, { signal })) await this.#take(znode, signal);
+    });
   }
 
   /** Compare-and-set. `change` gets `undefined` if no authority is readable. @throws what `change` or the client throws */

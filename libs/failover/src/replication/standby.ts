@@ -1,3 +1,4 @@
+import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import { describeError, ELECTIONS_UNSEEN_MAX, epochOf, type Zxid } from '@corral/primitives';
 import { activeIn, type GroupRecord } from '../decision/group-state.js';
 import { primaryInMaintenance, promotedByHand } from '../decision/maintenance-route.js';
@@ -242,24 +243,23 @@ export class Standby {
 
   async #retry(action: string, attempt: (signal: AbortSignal) => Promise<void>, signal: AbortSignal): Promise<void> {
     const context = this.#context;
-    let known: string | undefined;
-    while (!signal.aborted) {
-      try {
-        await attempt(signal).finally(() => (this.#isReplicating = false));
-      } catch (cause) {
-        if (signal.aborted) return;
-        const error = describeError(cause);
+    const retries: RetryPolicy = {
+      timers: context.client.lifetime.timers,
+      signal,
+      pauseMs: RETRY_MS,
+      log: (cause) => context.log('error', `failed to ${action}`, { error: describeError(cause) }),
+      onFailure: (cause) => {
         this.#hasFailedToFollow = action !== 'detach' && !(cause instanceof UnresponsiveError);
         this.#answered = undefined;
         this.#isSeenAsPrimary = false;
         context.report({ role: 'starting', isCutOff: this.#isCutOff || undefined });
-        context.znode.update({ databaseProblem: `failed to ${action}: ${error}` });
-        if (error !== known) context.log('error', `failed to ${action}`, { error });
-        known = error;
-        await this.#reportIfCutOff(signal);
-        await context.pause(RETRY_MS, signal).catch(() => undefined);
-      }
-    }
+        context.znode.update({ databaseProblem: `failed to ${action}: ${describeError(cause)}` });
+        return this.#reportIfCutOff(signal);
+      },
+    };
+    await keepTrying(retries, async () => {
+      while (!signal.aborted) await attempt(signal).finally(() => (this.#isReplicating = false));
+    });
   }
 
   /**

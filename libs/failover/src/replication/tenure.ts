@@ -1,5 +1,5 @@
 import type { Fence, SessionId } from '@corral/client';
-import { linkSignals, onAbort, withDeadline } from '@corral/client/internal';
+import { keepTrying, linkSignals, onAbort, type RetryPolicy, withDeadline } from '@corral/client/internal';
 import { describeError } from '@corral/primitives';
 import type { PrimaryTrouble } from '../decision/decide-stop.js';
 import { CommitWatch } from './commit-watch.js';
@@ -366,15 +366,17 @@ export class Tenure {
     }
     if (!this.#isInCharge) return undefined;
     const never = new AbortController().signal;
-    for (;;) {
-      try {
-        await context.bounded(settings.stopTimeoutMs, never, (limit) => lifecycle.demote({ isGraceful: false }, limit));
-        return undefined;
-      } catch (error) {
-        context.log('error', 'failed to demote', { error: describeError(error) });
+    const retries: RetryPolicy = {
+      timers: context.client.lifetime.timers,
+      pauseMs: RETRY_MS,
+      log: (error) => context.log('error', 'failed to demote', { error: describeError(error) }),
+      onFailure: (error) => {
         if (mayGiveUp()) throw error;
-        await context.pause(RETRY_MS, never);
-      }
-    }
+      },
+    };
+    await keepTrying(retries, () =>
+      context.bounded(settings.stopTimeoutMs, never, (limit) => lifecycle.demote({ isGraceful: false }, limit)),
+    );
+    return undefined;
   }
 }

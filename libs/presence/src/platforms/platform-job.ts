@@ -1,9 +1,8 @@
 import { type Client, ClientClosedError, type Fence } from '@corral/client';
-import { pauseUnlessAborted } from '@corral/client/internal';
-import { backoffMs } from '@corral/primitives';
+import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import { Election } from '@corral/recipes';
 
-const RETRY = { minMs: 1000, maxMs: 60_000 };
+const PAUSES = { pauseMs: 1000, pauseMsMax: 60_000 };
 
 /** One period during which a job runs on this platform. */
 export interface Term {
@@ -58,18 +57,19 @@ export class PlatformJob {
   async #stand(signal: AbortSignal): Promise<void> {
     const { id, path } = this.#options;
     const { clock } = this.#client.lifetime.host;
-    for (let failuresInARow = 0; !signal.aborted;) {
-      const startedAtMs = clock.nowMs();
-      try {
+    const retries: RetryPolicy = {
+      timers: clock.background,
+      signal,
+      ...PAUSES,
+      isFinal: (error) => error instanceof ClientClosedError,
+      onFailure: (error) => this.#options.onFailed(error),
+    };
+    await keepTrying(retries, async () => {
+      while (!signal.aborted) {
         await this.#options.prepare?.(signal);
         const election = new Election(this.#client, path, id === undefined ? {} : { id });
         await election.run((grant) => this.#options.run(grant), { signal });
-      } catch (error) {
-        if (signal.aborted || error instanceof ClientClosedError) return;
-        this.#options.onFailed(error);
-        if (clock.nowMs() - startedAtMs > RETRY.maxMs) failuresInARow = 0;
-        await pauseUnlessAborted(clock.background, backoffMs(failuresInARow++, RETRY), signal);
       }
-    }
+    });
   }
 }

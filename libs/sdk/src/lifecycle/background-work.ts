@@ -1,4 +1,4 @@
-import { pauseUnlessAborted } from '@corral/client/internal';
+import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import { type LogFields, messageOf } from '@corral/primitives';
 import type { DutyContext } from '../duties/duty-context.js';
 
@@ -37,15 +37,12 @@ export class BackgroundWork {
     const { clock, log, state } = this.context;
     const { signal } = this.#shutdown;
     if (!state.hasStarted) await state.until(() => state.hasStarted, signal);
-    while (!signal.aborted) {
-      try {
-        await duty.run(signal);
-        return;
-      } catch (error) {
-        if (signal.aborted) return;
-        log('error', duty.failure, { ...duty.facts, error: messageOf(error), retryMs: RETRY_MS });
-        await pauseUnlessAborted(clock, RETRY_MS, signal);
-      }
-    }
+    const retries: RetryPolicy = {
+      timers: clock,
+      signal,
+      pauseMs: RETRY_MS,
+      log: (error, retryMs) => log('error', duty.failure, { ...duty.facts, error: messageOf(error), retryMs }),
+    };
+    await keepTrying(retries, () => duty.run(signal));
   }
 }

@@ -1,5 +1,13 @@
 import { type CallOptions, type Client, ClientClosedError, FencedError } from '@corral/client';
-import { checkOptionNames, logWarnings, onAbort, type OptionNames, pause } from '@corral/client/internal';
+import {
+  checkOptionNames,
+  keepTrying,
+  logWarnings,
+  onAbort,
+  type OptionNames,
+  pause,
+  type RetryPolicy,
+} from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
 import { Election, type Grant } from '@corral/recipes';
 import { shardsOf } from '../keys/shards-of.js';
@@ -48,17 +56,16 @@ export class ShardController {
 
   /** Runs until the signal aborts or the client is closed. Never rejects: failures are logged, and then another process may be elected. */
   async run({ signal }: Pick<CallOptions, 'signal'> = {}): Promise<void> {
-    while (signal?.aborted !== true) {
-      try {
-        await this.#election.run((grant) => this.#control(grant), { signal });
-      } catch (error) {
-        if (error instanceof ClientClosedError) return;
-        if (error !== signal?.reason) {
-          this.#logger('warn', 'failed to control shards', { group: this.#group, cause: describeError(error) });
-        }
-      }
-      await pause(this.#client.lifetime.timers, RETRY_MS, signal).catch(() => undefined);
-    }
+    const retries: RetryPolicy = {
+      timers: this.#client.lifetime.timers,
+      signal,
+      pauseMs: RETRY_MS,
+      isEndless: true,
+      isFinal: (error) => error instanceof ClientClosedError,
+      log: (error) =>
+        this.#logger('warn', 'failed to control shards', { group: this.#group, cause: describeError(error) }),
+    };
+    await keepTrying(retries, () => this.#election.run((grant) => this.#control(grant), { signal }));
   }
 
   /** Decides and writes, until the grant is lost. After any failure it reads everything anew: the outcome of a write may be unknown. */

@@ -1,5 +1,13 @@
 import { type Client, ClientClosedError } from '@corral/client';
-import { checkFunction, checkOptionNames, logWarnings, onAbort, pause } from '@corral/client/internal';
+import {
+  checkFunction,
+  checkOptionNames,
+  keepTrying,
+  logWarnings,
+  onAbort,
+  pause,
+  type RetryPolicy,
+} from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
 import { type Grant, Mutex } from '@corral/recipes';
 import { ownHostName } from '@corral/recipes/internal';
@@ -151,15 +159,17 @@ export class ShardWorker {
   async #serve(handlers: Handlers): Promise<void> {
     const { signal } = this.#stopping;
     const controlling = this.#controller?.run({ signal });
-    while (!signal.aborted) {
-      try {
-        await this.#hold(await this.#acquireSeat(signal), handlers);
-      } catch (error) {
-        if (signal.aborted || error instanceof ClientClosedError) break;
-        this.#logger('warn', 'failed to serve shards', { group: this.#group, cause: describeError(error) });
-        await pause(this.#client.lifetime.timers, RETRY_MS, signal).catch(() => undefined);
-      }
-    }
+    const retries: RetryPolicy = {
+      timers: this.#client.lifetime.timers,
+      signal,
+      pauseMs: RETRY_MS,
+      isFinal: (error) => error instanceof ClientClosedError,
+      log: (error) =>
+        this.#logger('warn', 'failed to serve shards', { group: this.#group, cause: describeError(error) }),
+    };
+    await keepTrying(retries, async () => {
+      while (!signal.aborted) await this.#hold(await this.#acquireSeat(signal), handlers);
+    });
     await Promise.all([controlling, this.#handlersEnded()]);
   }
 
