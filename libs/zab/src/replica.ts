@@ -1,3 +1,14 @@
+/**
+ * The members must agree on one order of transactions, although any of them can crash or be cut off. They elect a leader with the newest
+ * log of a quorum. The leader has a quorum accept a new epoch, which shuts out earlier leaders, and copies its log to a quorum before it
+ * proposes anything. A proposal is committed once a quorum has it on disk. Any two quorums share a member, so every later leader has every
+ * committed transaction.
+ *
+ * The phases are in `election/`, `discovery/`, `synchronization/` and `broadcast/`, and `roles/` takes a member through them. This package
+ * does no I/O: `libs/member/src/replication/replica-driver.ts` supplies the inputs and carries out the effects. "Replication" in the
+ * package's README has the rules for reconfiguration, leadership transfer and members without data.
+ */
+
 import { assert, type ServerId, type Zxid } from '@corral/primitives';
 import { type LeaderOrigin, ReplicaContext } from './replica-context.js';
 import type { AnswerMessage, Effect } from './effects.js';

@@ -1,3 +1,13 @@
+/**
+ * A failover group must replace a lost active without having two. No controller does that: every candidate watches the same znodes and
+ * applies the same pure rule, and the candidate that the rule names claims the group's grant. It fences a predecessor that may still be
+ * running, as the group's policy requires, and records itself as the active before it begins to work. That write carries the grant's fence,
+ * so a candidate that has lost the grant cannot become active.
+ *
+ * `../group/group-view.ts` follows the znodes, `../decision/decide.ts` is the rule, and `term.ts` leads from the fencing to the handover.
+ * For a database, `../replication/replica.ts` adds promotion and demotion, and the package's README argues why no write is lost.
+ */
+
 import { type Fence, FencedError, SessionExpiredError } from '@corral/client';
 import { onAbort } from '@corral/client/internal';
 import { type Grant, GrantLostError } from '@corral/recipes';

@@ -1,3 +1,14 @@
+/**
+ * A client may send a write to any member, yet all members must end with the same tree. So only the leader decides a write: it turns the
+ * request into a transaction that cannot fail, and every member applies the transactions in the order of their zxids. A client is told of a
+ * success only after a quorum has the transaction on disk and the client's own member has applied it.
+ *
+ * A write enters here from `client-requests.ts`, which keeps a connection's answers in order. On a follower, it waits in
+ * `../follower/forward-queue.ts` for the leader's answer. On the leader, `write-decider.ts` validates it and `../leader/leader-commit.ts`
+ * proposes it, and each member applies it in `../replication/applier.ts`. A standalone member commits in `../standalone/group-commit.ts`
+ * instead. "The path of a write" in the package's README lists the steps.
+ */
+
 import { ErrorCode, OpCode } from '@corral/model';
 import {
   create2Positions,

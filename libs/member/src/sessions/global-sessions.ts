@@ -1,3 +1,14 @@
+/**
+ * The ephemeral znodes of a client must disappear when the client dies, but not when it merely moves to another member. So they belong to a
+ * session, which outlives its connections. Creating and closing a session are transactions, and all members therefore agree on which
+ * sessions exist. Heartbeats are not logged: only the leader times the sessions, and a new leader gives each its whole timeout again. A
+ * session can thus expire late, but never before the leader has heard nothing of it for its timeout.
+ *
+ * `libs/znode/src/sessions.ts` keeps the deadlines, and `../follower/follower-sessions.ts` reports the heartbeats of a follower's clients.
+ * `session-connections.ts` ties a session to its connection, and `passwords/` lets only its own client resume it. The client's side is in
+ * `libs/client/src/session/`.
+ */
+
 import { formatSessionId, type Logger, type SessionId } from '@corral/primitives';
 import { OpCode } from '@corral/model';
 import type { SessionTouch } from '@corral/zab';

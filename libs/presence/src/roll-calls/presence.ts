@@ -1,3 +1,13 @@
+/**
+ * A process that only speaks to platforms has no session whose end would remove its instances and subscriptions. It renews a lease instead.
+ * Storing each renewal would make the ensemble's writes grow with the fleet, so platforms keep renewals in memory, and compare them only
+ * when a lease is about to end. A lease ends only if no platform has heard its process in time.
+ *
+ * `../clock/lease-clock.ts` has the stages of a lease, `../clock/working-time.ts` stops its time during an outage, and `roll-calls.ts` has
+ * the platforms' questions and answers. "How a lease ends" in the package's README describes that exchange. The leases of locks and other
+ * grants do store every renewal, in `../grants/grant-leases.ts`.
+ */
+
 import { type Client, type ConnectionState, isConnected, type Timers } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import { LeaseClock, type Moment } from '../clock/lease-clock.js';

@@ -1,3 +1,14 @@
+/**
+ * A grant, such as a lock or a leadership, is an ephemeral znode, and passes on when its holder's session expires. A holder that is cut off
+ * is not told of that, so it must stop by its own clock. It keeps asking the leader to confirm its session, and ends the grant 5 % before
+ * the confirmed session could expire. A follower's answer is not enough, because a partitioned follower still answers pings. The holder's
+ * signal therefore aborts before an expiry gives the grant to another process. A write that is already under way can still arrive later,
+ * and the servers reject it if it carries the grant's fence.
+ *
+ * `../contenders/contender-queue.ts` orders the contenders, `session-guard.ts` obtains the confirmations, and `clocked-signal.ts` covers a
+ * process that wakes from a stall. For processes without a session, see `libs/presence/src/grants/grant-leases.ts`.
+ */
+
 import { type Client, type Fence, NoNodeError, type WatchEvent } from '@corral/client';
 import { clockedSignal } from './clocked-signal.js';
 import { type Grant, type GrantEnd, GrantLostError } from './grant.js';

@@ -1,3 +1,13 @@
+/**
+ * An instance that simply stops fails the calls in flight, and those of callers that still have it in their lists. So it first becomes
+ * DRAINING, and then waits for evidence: its callers confirm that they have the new list, and the instance sees its last call end. Missing
+ * evidence never counts as a confirmation. A fixed wait stands in for it, and a deadline keeps a silent caller from blocking the shutdown.
+ *
+ * `../registration/drain-registration.ts` sets the status and deregisters afterwards. `caller-surveys.ts` asks the callers, `responder.ts`
+ * answers for them, and `drain-timing.ts` turns the answers into the time to stop. "Callers and drains" in the package's README explains
+ * how a survey reaches the callers.
+ */
+
 import type { Timers } from '@corral/client';
 import { pause, withinTimeout } from '@corral/client/internal';
 import { type Logger, messageOf } from '@corral/primitives';

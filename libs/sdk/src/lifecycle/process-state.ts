@@ -1,9 +1,13 @@
 /**
- * The one life cycle of a process: starting, then ready or not ready, then stopping. The application's start, its servers and its
- * registration feed it, and everything else asks it. Rollouts learn whether a canary works. Leaders, candidates, shard workers and jobs
- * wait for the start, and leave their role to a ready process while this one is not; see `duties/` and `jobs/`. The shutdown, with its
- * one time limit, is in `finish-work.ts`.
+ * A process can be an instance, a subscriber, a leader and a shard worker at once. If each of those judged the process for itself, it could
+ * take a role that it is not ready for. So a process has one life cycle: starting, then ready or not ready, then stopping. The
+ * application's start, its servers and its registration feed it, and everything else asks it. Rollouts learn whether a canary works.
+ * Leaders, candidates, shard workers and jobs wait for the start, and leave their role to a ready process while this one is not.
+ *
+ * `../registration/registrar.ts` supplies the result of the health check. `background-work.ts` runs the roles in `../duties/`, and
+ * `../jobs/` has the jobs. The shutdown, with its one time limit, is in `finish-work.ts`.
  */
+
 import { onAbort } from '@corral/client/internal';
 import type { RequestOutcome } from '@corral/live-config';
 import { Listeners } from '@corral/primitives';

@@ -1,3 +1,14 @@
+/**
+ * A shard must move between workers without having two owners at once. So workers never take shards themselves. An elected controller
+ * writes orders, and each worker reports what it holds. The controller first orders the old owner to release the shard, and orders the new
+ * one to acquire it only when the release is reported or the old owner's session or lease has ended. Each new holding has a higher epoch,
+ * by which other systems can reject a former owner. Every decision is stored before it takes effect, so the next controller continues where
+ * this one stopped. Without a controller, workers keep their shards.
+ *
+ * `../plan/plan-assignment.ts` says where the shards should be, `ownerships.ts` where they are, and `../schedule/next-transitions.ts` which
+ * moves may start now. `../controller/` stores the result, and `worker-step.ts` is the worker's half of the protocol.
+ */
+
 import type { Assignment, Pin, Transition } from '../model/assignment.js';
 import type { GroupDefinition } from '../model/group.js';
 import { OFFLINE } from '../model/state-model.js';

@@ -1,3 +1,13 @@
+/**
+ * An acknowledged write must survive a crash, but syncing the tree for each write would be too slow. So the transaction log makes a write
+ * durable, and the tree follows in occasional flushes. After a crash, a member opens the tree as it was last flushed, and replays the log
+ * from there. The log is purged only up to the last flush, so the tree and the log together always have every acknowledged write.
+ *
+ * `flush.ts` writes the tree, and `../log/file-transaction-log.ts` the log. At a start, `../log/recover.ts` cuts off a torn end of the log,
+ * which `../log/recovery-point.ts` tells from damage to synced entries. `../integrity/` finds damage in the tree. "Storage" in the
+ * package's README lists the files, and explains snapshots and imports.
+ */
+
 import { type Logger, type SessionId, sessionIdOf, silentLogger, type Zxid } from '@corral/primitives';
 import type { NewRecord, TreeState, TreeStore, ZnodeRecord } from '@corral/znode';
 import { Changes } from './changes.js';

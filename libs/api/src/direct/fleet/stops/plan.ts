@@ -1,4 +1,14 @@
-/** Plans what an evacuation still has to do, and finds the minimums that block it. These functions do no I/O. */
+/**
+ * Before a host stops, its instances, shards and leading roles must move, and enough must remain elsewhere. The functions here do no I/O.
+ * They compute the steps that are still needed from the present state of the fleet, so any process can continue an evacuation that another
+ * one began. A step that would break a minimum or a quorum is `blocked`. Other evacuated hosts and approved stops count as gone, so that
+ * two stops cannot each rely on what the other takes away.
+ *
+ * `../fleet.ts` reads the fleet, `scope.ts` says what is leaving, and `minimum.ts` has the rule for services.
+ * `../evacuation/evacuations.ts` admits and advances a plan, with the changes in `../evacuation/moves.ts`. `may-stop.ts` decides for a
+ * single instance, and `approved-stops.ts` orders concurrent decisions of both kinds.
+ */
+
 import type { ServiceInstance } from '@corral/registry';
 import { type CallerUsage, type Place, takesWork } from '@corral/registry/internal';
 import type { GroupStatus as ShardStatus } from '@corral/sharding';
