@@ -1,7 +1,7 @@
+import { RecipeStage } from '@corral/client/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
 import * as recipes from './index.js';
-import { RecipeStage } from './recipe-stage.fake.js';
 
 let stage: RecipeStage;
 let client: Client;

@@ -1,6 +1,6 @@
+import { type Outcome, RecipeStage } from '@corral/client/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type Client, InvalidPathError } from '@corral/client';
-import { type Outcome, RecipeStage } from './recipe-stage.fake.js';
 import {
   Barrier,
   Commands,

@@ -1,3 +1,4 @@
+import { type Outcome, RecipeStage } from '@corral/client/testing';
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { Client } from '@corral/client';
@@ -5,7 +6,6 @@ import { Election } from './election/election.js';
 import type { Grant } from './grant/grant.js';
 import { Mutex } from './locks/mutex.js';
 import { Semaphore } from './locks/semaphore.js';
-import { type Outcome, RecipeStage } from './recipe-stage.fake.js';
 
 /*
  * Random steps of several processes, against the simplest thing that could be right: a list, of which the first hold. The processes are on an

@@ -1,9 +1,9 @@
+import { type Outcome, RecipeStage } from '@corral/client/testing';
 import { type Grant, Mutex } from '@corral/recipes';
 import { readContenders } from '@corral/recipes/internal';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type Client, FencedError, type Logger } from '@corral/client';
 import { OpCode } from '@corral/model';
-import { type Outcome, LeaseStage } from '../lease-stage.fake.js';
 import { GrantLeases } from './grant-leases.js';
 import { type GrantLease, LeaseEndedError } from './lease.js';
 
@@ -12,7 +12,7 @@ const TTL_MS = 20_000;
 /** A lease ends at most this long after its time is over. That covers the time for a reply, and the delay of a lagging follower. */
 const LATE_MS_MAX = 1_500;
 
-let stage: LeaseStage;
+let stage: RecipeStage;
 /** The first process is connected to a follower that lags. The last one only waits for the lock. */
 let processes: { readonly client: Client; readonly leases: GrantLeases }[];
 let waiter: Client;
@@ -23,7 +23,7 @@ const logger: Logger = (level, message) => {
 
 beforeEach(async () => {
   warnings = [];
-  stage = await LeaseStage.open(3);
+  stage = await RecipeStage.open(3);
   processes = stage.clients.slice(0, 2).map((client) => ({ client, leases: new GrantLeases(client, { logger }) }));
   for (const { leases } of processes) leases.start();
   waiter = stage.clients[2]!;

@@ -1,6 +1,6 @@
+import { RecipeStage } from '@corral/client/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { CallTimeoutError, InvalidOptionError } from '@corral/client';
-import { RecipeStage } from '../recipe-stage.fake.js';
 import { Barrier } from './barrier.js';
 import { DoubleBarrier } from './double-barrier.js';
 

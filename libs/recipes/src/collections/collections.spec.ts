@@ -1,8 +1,8 @@
+import { RecipeStage } from '@corral/client/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { InvalidPathError } from '@corral/client';
 import { OpCode } from '@corral/model';
 import type { InvalidValueError } from '../shared-value/codec.js';
-import { RecipeStage } from '../recipe-stage.fake.js';
 import type { CollectionChange } from './shared-collection.js';
 import { SharedList } from './shared-list.js';
 import { SharedMap } from './shared-map.js';

@@ -1,8 +1,8 @@
+import { type Outcome, RecipeStage } from '@corral/client/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { CallTimeoutError, InvalidOptionError, InvalidPathError, NoNodeError } from '@corral/client';
 import { OpCode } from '@corral/model';
 import { Group } from '../membership/group.js';
-import { type Outcome, RecipeStage } from '../recipe-stage.fake.js';
 import { Commands } from './commands.js';
 import type { CommandOutcomes } from './outcome.js';
 import type { CommandAttempt } from './serve-commands.js';

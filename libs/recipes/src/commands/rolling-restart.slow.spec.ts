@@ -1,6 +1,6 @@
+import { RecipeStage } from '@corral/client/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { InvalidOptionError, InvalidPathError } from '@corral/client';
-import { RecipeStage } from '../recipe-stage.fake.js';
 import { InvalidEventError } from '../state-machine/state-machine.js';
 import { RollingRestart, type RollingRestartOptions } from './rolling-restart.js';
 

@@ -1,8 +1,8 @@
+import { RecipeStage } from '@corral/client/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { CallTimeoutError, ConnectionLossError, InvalidOptionError } from '@corral/client';
 import { OpCode } from '@corral/model';
 import { ForeignZnodeError } from '../contenders/foreign-znode-error.js';
-import { RecipeStage } from '../recipe-stage.fake.js';
 import { Counter } from './counter.js';
 import { IdBlocks } from './id-blocks.js';
 

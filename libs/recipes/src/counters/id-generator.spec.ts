@@ -1,7 +1,7 @@
+import { RecipeStage } from '@corral/client/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { InvalidOptionError } from '@corral/client';
 import { ForeignZnodeError } from '../contenders/foreign-znode-error.js';
-import { RecipeStage } from '../recipe-stage.fake.js';
 import { IdGenerator } from './id-generator.js';
 
 const PATH = '/ids/orders';

@@ -1,8 +1,8 @@
+import { RecipeStage } from '@corral/client/testing';
 import { getEventListeners } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { InvalidOptionError } from '@corral/client';
 import type { Grant } from '../grant/grant.js';
-import { RecipeStage } from '../recipe-stage.fake.js';
 import { type Candidate, Election } from './election.js';
 
 const PATH = '/elections/billing';

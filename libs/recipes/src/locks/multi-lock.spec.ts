@@ -1,7 +1,7 @@
+import { RecipeStage } from '@corral/client/testing';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { InvalidOptionError } from '@corral/client';
 import { Perms } from '@corral/model';
-import { RecipeStage } from '../recipe-stage.fake.js';
 import { MultiLock } from './multi-lock.js';
 import { Mutex } from './mutex.js';
 

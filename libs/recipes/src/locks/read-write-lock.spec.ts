@@ -1,8 +1,8 @@
+import { type Outcome, RecipeStage } from '@corral/client/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { InvalidOptionError } from '@corral/client';
 import { readContenders } from '../contenders/read-contenders.js';
 import type { Grant } from '../grant/grant.js';
-import { type Outcome, RecipeStage } from '../recipe-stage.fake.js';
 import { readerRule, ReadWriteLock } from './read-write-lock.js';
 
 const PATH = '/locks/catalogue';

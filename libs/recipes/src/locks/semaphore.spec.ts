@@ -1,7 +1,7 @@
+import { type Outcome, RecipeStage } from '@corral/client/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { CallTimeoutError, InvalidOptionError } from '@corral/client';
 import type { Grant } from '../grant/grant.js';
-import { type Outcome, RecipeStage } from '../recipe-stage.fake.js';
 import { permitted, Semaphore } from './semaphore.js';
 
 const PATH = '/semaphores/mail-server';

@@ -1,6 +1,6 @@
+import { type Outcome, RecipeStage } from '@corral/client/testing';
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { type Outcome, RecipeStage } from '../recipe-stage.fake.js';
 import type { Message } from './message.js';
 import { Queue } from './queues.js';
 

@@ -1,9 +1,9 @@
+import { type Outcome, RecipeStage } from '@corral/client/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { CallTimeoutError, InvalidOptionError } from '@corral/client';
 import { OpCode } from '@corral/model';
 import { ForeignZnodeError } from '../contenders/foreign-znode-error.js';
 import { GrantLostError } from '../grant/grant.js';
-import { type Outcome, RecipeStage } from '../recipe-stage.fake.js';
 import { QueueFullError } from './message-queue.js';
 import type { Message } from './message.js';
 import { DelayQueue, PriorityQueue, Queue } from './queues.js';

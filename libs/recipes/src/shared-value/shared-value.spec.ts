@@ -1,8 +1,8 @@
+import { RecipeStage } from '@corral/client/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { ConnectionLossError, FencedError, InvalidOptionError } from '@corral/client';
 import { OpCode } from '@corral/model';
 import { Mutex } from '../locks/mutex.js';
-import { RecipeStage } from '../recipe-stage.fake.js';
 import { type Codec, InvalidValueError } from './codec.js';
 import { SharedValue } from './shared-value.js';
 

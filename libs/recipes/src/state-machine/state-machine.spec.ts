@@ -1,9 +1,9 @@
+import { RecipeStage } from '@corral/client/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { FencedError, InvalidOptionError, InvalidPathError } from '@corral/client';
 import { OpCode } from '@corral/model';
 import { ForeignZnodeError } from '../contenders/foreign-znode-error.js';
 import { Mutex } from '../locks/mutex.js';
-import { RecipeStage } from '../recipe-stage.fake.js';
 import { InvalidEventError, StateMachine, type StateMachineOptions } from './state-machine.js';
 
 type State = { readonly name: 'new' | 'closed' } | { readonly name: 'paid'; readonly cents: number };

@@ -1,6 +1,6 @@
 import type { Client } from '@corral/client';
-import { TestEnsemble } from '@corral/client/testing';
 import type { OpCode } from '@corral/model';
+import { TestEnsemble } from './test-ensemble.js';
 
 /** The result or the error of a call, once it has one. */
 export interface Outcome<T> {
@@ -9,14 +9,14 @@ export interface Outcome<T> {
 }
 
 /** An ensemble of three with some clients, of which the first is connected to a follower that lags. */
-export class LeaseStage {
+export class RecipeStage {
   readonly ensemble = new TestEnsemble({}, { onRequest: (type) => this.#onRequest(type) });
   readonly clients: Client[] = [];
   readonly sessionTimeoutMs = 4000;
   #unanswered: OpCode | undefined;
 
-  static async open(clientCount: number): Promise<LeaseStage> {
-    const stage = new LeaseStage();
+  static async open(clientCount: number): Promise<RecipeStage> {
+    const stage = new RecipeStage();
     for (let count = 0; count < clientCount; count += 1) {
       stage.clients.push(await stage.ensemble.connect({ sessionTimeoutMs: stage.sessionTimeoutMs }));
     }
