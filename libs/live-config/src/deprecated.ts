@@ -5,9 +5,9 @@ import { limits as currentLimits } from './limits.js';
 import type { Target } from './legacy/target.js';
 import { checkProfiledScope, type Scope } from './names.js';
 import type { InstanceIdentity } from './rollout/spec.js';
-import type { Acknowledgement, SessionlessSubscriber } from './sessionless/hosted-record.js';
-import { SessionlessSubscribers } from './sessionless/sessionless-subscribers.js';
-import type { SubscriberRegistration } from './sessionless/subscriber-records.js';
+import type { Acknowledgement, SessionlessSubscriber } from './server/sessionless/hosted-record.js';
+import { SessionlessSubscribers } from './server/sessionless/sessionless-subscribers.js';
+import type { SubscriberRegistration } from './server/sessionless/subscriber-records.js';
 
 export {
   /** @deprecated Not part of the documented API. */
@@ -116,15 +116,15 @@ export {
 export {
   /** @deprecated Not part of the documented API. */
   type Acknowledgement,
-} from './sessionless/hosted-record.js';
+} from './server/sessionless/hosted-record.js';
 export {
   /** @deprecated Not part of the documented API. */
   type SessionlessSubscribersOptions as HostedSubscribersOptions,
-} from './sessionless/sessionless-subscribers.js';
+} from './server/sessionless/sessionless-subscribers.js';
 export {
   /** @deprecated Not part of the documented API. */
   type SubscriberRegistration as Hosting,
-} from './sessionless/subscriber-records.js';
+} from './server/sessionless/subscriber-records.js';
 export {
   /** @deprecated Not part of the documented API. */
   type Properties,

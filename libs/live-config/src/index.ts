@@ -11,7 +11,7 @@ export type {
   ReleasePlanRequest,
   ScopePlan,
 } from './plan/types.js';
-export type { RequestOutcome } from './subscription/request-outcome.js';
+export type { RequestOutcome } from './subscription/reporting/request-outcome.js';
 export type { ApprovalDetails } from './policy/approvals.js';
 export type { NamespacePolicy, ReleaseChoices } from './policy/policy.js';
 export type { Approval } from './policy/proposal-store.js';

@@ -78,17 +78,17 @@ export { checkPolicy, checkStrategy } from './policy/policy.js';
 export { followRollout, type RolloutProgress } from './rollout/progress.js';
 export { RolloutController } from './rollout/controller.js';
 export { createGates, gateNames, type GateSpec } from './rollout/gates.js';
-export { outcomeOfStatus, statusOfError, statusOfGrpcCode } from './subscription/request-outcome.js';
+export { outcomeOfStatus, statusOfError, statusOfGrpcCode } from './subscription/reporting/request-outcome.js';
 export { StageJudge } from './rollout/stage-judge.js';
 export type { InstanceIdentity, StageSpec } from './rollout/spec.js';
 export { leaveStage, type RolloutOutcome, type RolloutState } from './rollout/state.js';
 export { reportOf } from './store/subscribers/acknowledgement.js';
 export { Subscribers } from './store/subscribers/subscribers.js';
 export type { Soak } from './rollout/trials.js';
-export type { Questions } from './sessionless/held-record.js';
-export type { Acknowledgement, Arrival, SessionlessSubscriber } from './sessionless/hosted-record.js';
-export { SessionlessSubscribers } from './sessionless/sessionless-subscribers.js';
-export type { HostedConnection, SubscriberRegistration } from './sessionless/subscriber-records.js';
+export type { Questions } from './server/sessionless/held-record.js';
+export type { Acknowledgement, Arrival, SessionlessSubscriber } from './server/sessionless/hosted-record.js';
+export { SessionlessSubscribers } from './server/sessionless/sessionless-subscribers.js';
+export type { HostedConnection, SubscriberRegistration } from './server/sessionless/subscriber-records.js';
 export { propertiesOf, propertiesText, propertyName, propertyPath } from './spring/properties-view.js';
 export { SpringImport } from './spring/spring-import.js';
 export { SpringMirror } from './spring/spring-mirror.js';
@@ -100,14 +100,14 @@ export { checkWait } from './store/subscribers/subscribers.js';
 export type { DocumentChangeInfo, DocumentInfo, SubscriberInfo } from './store/types.js';
 export { ConfigSubscription } from './subscription/config-subscription.js';
 export { maskSecrets } from './encryption/mask-secrets.js';
-export { withoutEncrypted } from './subscription/conceal.js';
-export { copyIn } from './subscription/copy-directory.js';
-export { effectiveSnapshot, type EffectiveState } from './subscription/effective-snapshot.js';
-export { EnsembleSource } from './subscription/ensemble-source.js';
-export { errorText, SubscriberCallbacks } from './subscription/subscriber-callbacks.js';
+export { withoutEncrypted } from './subscription/reporting/conceal.js';
+export { copyIn } from './subscription/snapshots/copy-directory.js';
+export { effectiveSnapshot, type EffectiveState } from './subscription/snapshots/effective-snapshot.js';
+export { EnsembleSource } from './subscription/following/ensemble-source.js';
+export { errorText, SubscriberCallbacks } from './subscription/applying/subscriber-callbacks.js';
 export type { Choice, ReleaseSource, Subscriber } from './subscription/release-source.js';
-export { type Origin, snapshotOf, type SubscriberState } from './subscription/snapshot.js';
-export { SoakTimers } from './subscription/soak-timers.js';
+export { type Origin, snapshotOf, type SubscriberState } from './subscription/snapshots/snapshot.js';
+export { SoakTimers } from './subscription/reporting/soak-timers.js';
 export { SubscriptionMachine } from './subscription/subscription-machine.js';
 export {
   hostOf,
@@ -133,14 +133,19 @@ export { quotedPathIn } from './editing/key-path.js';
 export { isWithin, jsonIn, matchesKey } from './keys/key-names.js';
 export { chooseDifferences, portableKeyOf } from './keys/promotion.js';
 export { choicesUnder } from './policy/policy.js';
-export { needsRestart, type Reservations, restartReason } from './subscription/needs-restart.js';
-export { ReleaseWithdrawnError, withdrawalOf } from './subscription/applier.js';
+export { needsRestart, type Reservations, restartReason } from './subscription/applying/needs-restart.js';
+export { ReleaseWithdrawnError, withdrawalOf } from './subscription/applying/applier.js';
 export type { CountQuestion } from './rollout/requests/records.js';
 export { comparisonInWords } from './rollout/requests/requests-gate.js';
 export { surveyOf } from './rollout/requests/survey.js';
 export { withWarmUp } from './rollout/requests/verdict.js';
-export { type Candidates, choiceFor, type CurrentReleases, type InstanceChoice } from './subscription/candidates.js';
-export { ConfigTable } from './served/config-table.js';
-export type { ConfigListener, ServedConfig } from './served/served-config.js';
+export {
+  type Candidates,
+  choiceFor,
+  type CurrentReleases,
+  type InstanceChoice,
+} from './subscription/choosing/candidates.js';
+export { ConfigTable } from './server/served/config-table.js';
+export type { ConfigListener, ServedConfig } from './server/served/served-config.js';
 export { startTimedOut } from './subscription/not-ready.js';
 export { checkMs } from './subscription/subscription-settings.js';

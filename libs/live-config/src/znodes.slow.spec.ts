@@ -9,7 +9,7 @@ import { ConfigStage, SCOPE } from './config-stage.fake.js';
 import { limits } from './limits.js';
 import { CALLER } from './policy/identity.js';
 import { RolloutController } from './rollout/controller.js';
-import { SessionlessSubscribers } from './sessionless/sessionless-subscribers.js';
+import { SessionlessSubscribers } from './server/sessionless/sessionless-subscribers.js';
 import { SpringMirror } from './spring/spring-mirror.js';
 import type { ConfigStore } from './store/config-store.js';
 import type { ConfigSubscription } from './subscription/config-subscription.js';

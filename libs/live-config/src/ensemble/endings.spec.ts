@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals';
 import { ConfigStage, SCOPE } from '../config-stage.fake.js';
 import { RolloutController } from '../rollout/controller.js';
 import { bucketOf } from '../rollout/select.js';
-import { SessionlessSubscribers } from '../sessionless/sessionless-subscribers.js';
+import { SessionlessSubscribers } from '../server/sessionless/sessionless-subscribers.js';
 
 async function open() {
   const stage = new ConfigStage();

@@ -4,7 +4,7 @@ import { KeyRing } from '../encryption/key-ring.js';
 import { CALLER } from '../policy/identity.js';
 import type { ConfigStore } from '../store/config-store.js';
 import { client, stage } from '../store-stage.fake.js';
-import { restartReason, restartTestOf } from '../subscription/needs-restart.js';
+import { restartReason, restartTestOf } from '../subscription/applying/needs-restart.js';
 import { chooseDifferences } from './promotion.js';
 import type { KeyEdit } from './types.js';
 

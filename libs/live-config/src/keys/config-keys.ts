@@ -5,7 +5,7 @@ import { IntegrityError, InvalidInputError, NotFoundError } from '../errors.js';
 import { checkProfiles, checkScope, checkText, describeScope, type Scope } from '../names.js';
 import type { PolicyStore } from '../policy/policy-store.js';
 import type { Subscribers } from '../store/subscribers/subscribers.js';
-import { restartTestOf } from '../subscription/needs-restart.js';
+import { restartTestOf } from '../subscription/applying/needs-restart.js';
 import { KeyHistory } from './key-history.js';
 import { effectiveKeysOf, type KeyLayer, revealedText } from './key-layers.js';
 import { coversKey } from './key-names.js';

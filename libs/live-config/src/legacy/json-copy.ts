@@ -3,8 +3,8 @@ import { decodeRecord } from '@corral/primitives';
 import { readFile, rm, stat } from 'node:fs/promises';
 import { IntegrityError } from '../errors.js';
 import type { ProfiledScope } from '../names.js';
-import type { EffectiveState } from '../subscription/effective-snapshot.js';
-import { encodeCopy } from '../subscription/local-copy.js';
+import type { EffectiveState } from '../subscription/snapshots/effective-snapshot.js';
+import { encodeCopy } from '../subscription/snapshots/local-copy.js';
 import type { LocalCopyStore } from '../subscription/types.js';
 import type { ConfigTree } from '../values/tree.js';
 

@@ -1,6 +1,6 @@
 import { releaseOf } from '../store/subscribers/acknowledgement.js';
 import type { ConfigStore } from '../store/config-store.js';
-import { needsRestart } from '../subscription/needs-restart.js';
+import { needsRestart } from '../subscription/applying/needs-restart.js';
 import type { Gate, GateQuestion } from './controller.js';
 import type { GateReading } from './gate-watch.js';
 import { APPLIED, AUTO, CONFIRMED, REQUESTS } from './spec.js';

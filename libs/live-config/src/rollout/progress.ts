@@ -2,7 +2,7 @@ import { HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import type { Scope } from '../names.js';
 import type { ConfigStore } from '../store/config-store.js';
 import type { ScopeStatus } from '../store/types.js';
-import { needsRestart } from '../subscription/needs-restart.js';
+import { needsRestart } from '../subscription/applying/needs-restart.js';
 import { comparisonInWords } from './requests/requests-gate.js';
 import { surveyOf } from './requests/survey.js';
 import { type Clock, toHostClock } from '../legacy/clock-option.js';

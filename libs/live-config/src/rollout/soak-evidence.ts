@@ -1,5 +1,5 @@
 import type { Ack } from '../layout/ack.js';
-import { needsRestart } from '../subscription/needs-restart.js';
+import { needsRestart } from '../subscription/applying/needs-restart.js';
 import { type Group, isRegistered } from './groups.js';
 import { seesCandidate } from './select.js';
 import { APPLIED, CONFIRMED } from './spec.js';

@@ -2,9 +2,9 @@ import type { ConfigClient } from '../ensemble/client-port.js';
 import type { Scope } from '../names.js';
 import type { Removal } from '../store/types.js';
 import type { ConfigValue } from '../values/tree.js';
-import { EnsembleSource } from './ensemble-source.js';
-import type { Releases } from './release-loader.js';
-import type { Reservations } from './needs-restart.js';
+import { EnsembleSource } from './following/ensemble-source.js';
+import type { Releases } from './choosing/release-loader.js';
+import type { Reservations } from './applying/needs-restart.js';
 import { SubscriptionMachine } from './subscription-machine.js';
 import { hostOf, subscriptionSettings } from './subscription-settings.js';
 import type {
@@ -17,7 +17,7 @@ import type {
   SubscriptionOptions,
   SubscriptionView,
 } from './types.js';
-import type { RequestOutcome } from './request-outcome.js';
+import type { RequestOutcome } from './reporting/request-outcome.js';
 
 /**
  * Keeps the configuration of an application current. It always shows one complete release, and keeps the last valid one when a newer one

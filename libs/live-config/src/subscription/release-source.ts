@@ -1,8 +1,8 @@
 /** The interface between the rules of a subscription and the source of its releases, which is the ensemble or the platforms. */
 import type { RequestCounter } from '../rollout/requests/request-counter.js';
-import type { SubscriberCallbacks } from './subscriber-callbacks.js';
-import type { SavedState } from './local-copy.js';
-import type { Origin, SubscriberState } from './snapshot.js';
+import type { SubscriberCallbacks } from './applying/subscriber-callbacks.js';
+import type { SavedState } from './snapshots/local-copy.js';
+import type { Origin, SubscriberState } from './snapshots/snapshot.js';
 import type { ConfigSnapshot, ReleaseNumbers, SubscriptionFailure } from './types.js';
 import type { Abilities } from '../layout/ack.js';
 

@@ -4,15 +4,15 @@ import { LocalCopy } from '@corral/recipes/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { cutError } from '../layout/ack.js';
 import { RequestCounter } from '../rollout/requests/request-counter.js';
-import { Applier } from './applier.js';
-import { effectiveSnapshot } from './effective-snapshot.js';
-import { errorText, SubscriberCallbacks } from './subscriber-callbacks.js';
-import { decodeCopy, encodeCopy, type LocalCopy as SavedCopy, type SavedState } from './local-copy.js';
-import type { Reservations } from './needs-restart.js';
+import { Applier } from './applying/applier.js';
+import { effectiveSnapshot } from './snapshots/effective-snapshot.js';
+import { errorText, SubscriberCallbacks } from './applying/subscriber-callbacks.js';
+import { decodeCopy, encodeCopy, type LocalCopy as SavedCopy, type SavedState } from './snapshots/local-copy.js';
+import type { Reservations } from './applying/needs-restart.js';
 import { startRejected } from './not-ready.js';
 import type { Choice, ReleaseSource, Subscriber, SubscriberStatus } from './release-source.js';
-import { ReloadSchedule } from './reload-schedule.js';
-import { SnapshotStream } from './snapshot-stream.js';
+import { ReloadSchedule } from './following/reload-schedule.js';
+import { SnapshotStream } from './snapshots/snapshot-stream.js';
 import type { SubscriptionSettings } from './subscription-settings.js';
 import {
   type CloseOptions,
@@ -21,7 +21,7 @@ import {
   type ReleaseNumbers,
   type SubscriptionFailure,
 } from './types.js';
-import type { RequestOutcome } from './request-outcome.js';
+import type { RequestOutcome } from './reporting/request-outcome.js';
 
 const RETRY_LIMITS = { minMs: 500, maxMs: 30_000 };
 const LOCAL_COPY_AFTER_MS = 3000;

@@ -1,6 +1,6 @@
 import type { HostClock } from '@corral/client/internal';
 import { WARM_UP_MS } from '../gate-watch.js';
-import type { RequestOutcome } from '../../subscription/request-outcome.js';
+import type { RequestOutcome } from '../../subscription/reporting/request-outcome.js';
 import type { RequestCounts } from './comparison.js';
 import type { CountAnswer, CountQuestion } from './records.js';
 

@@ -1,7 +1,7 @@
 import { isKeyMissingText } from '../../encryption/key-missing.js';
 import type { Ack } from '../../layout/ack.js';
 import { describeScope, type Scope } from '../../names.js';
-import { needsRestart } from '../../subscription/needs-restart.js';
+import { needsRestart } from '../../subscription/applying/needs-restart.js';
 import type { Withdrawals } from '../reading/withdrawals.js';
 import type { AcknowledgementReport, SubscriberInfo } from '../types.js';
 

@@ -4,7 +4,7 @@ import { beforeEach, expect, it } from '@jest/globals';
 import { SCOPE } from '../../config-stage.fake.js';
 import { KeyRing } from '../../encryption/key-ring.js';
 import type { Scope } from '../../names.js';
-import { SessionlessSubscribers } from '../../sessionless/sessionless-subscribers.js';
+import { SessionlessSubscribers } from '../../server/sessionless/sessionless-subscribers.js';
 import type { SnapshotValidator } from '../../subscription/types.js';
 
 const atMost = (max: number): SnapshotValidator[] => [

@@ -7,7 +7,7 @@ import { IntegrityError, KeyMissingError } from '../../errors.js';
 import type { Ack } from '../../layout/ack.js';
 import type { DocumentEntry } from '../../layout/record.js';
 import { describeScope, type Scope } from '../../names.js';
-import { hiddenTexts } from '../../subscription/conceal.js';
+import { hiddenTexts } from '../../subscription/reporting/conceal.js';
 import type { ReleaseNumbers } from '../../subscription/types.js';
 import { clearDocument, decryptAhead, levelDocument, storedDocument } from '../reading/levels.js';
 import { maskedLevel } from '../reading/masked-level.js';

@@ -1,0 +1,38 @@
+import type { ConnectionState } from '@corral/client';
+import type { Logger } from '@corral/primitives';
+import type { KeyRing } from '../../encryption/key-ring.js';
+import type { ConfigClient } from '../../ensemble/client-port.js';
+import { ScopeReader } from '../../ensemble/scope-reader.js';
+import { SharedWatches } from '../../ensemble/shared-watches.js';
+import { type ConfigListener, type ConfigSelection, ServedConfig, type TableParts } from './served-config.js';
+
+export interface ConfigTableOptions {
+  readonly root: string;
+  readonly keys: KeyRing | undefined;
+  readonly logger: Logger;
+}
+
+/**
+ * The configurations that a platform serves. It has thousands, so whatever they can share is kept here once: the reader, the watch and the
+ * listener of the connection.
+ */
+export class ConfigTable {
+  readonly #parts: TableParts;
+  readonly #rows = new Set<ServedConfig>();
+
+  constructor(client: ConfigClient, { keys, logger, root }: ConfigTableOptions) {
+    const reader = new ScopeReader(client, root);
+    const watches = SharedWatches.of(client, reader.root);
+    this.#parts = { client, keys, logger, reader, watches, onClosed: (row) => void this.#rows.delete(row) };
+    client.onState((state: ConnectionState) => {
+      for (const row of this.#rows) row.connectionChanged(state);
+    });
+  }
+
+  /** Follows a configuration until the row is closed. @throws InvalidInputError */
+  open(selection: ConfigSelection, listener: ConfigListener): ServedConfig {
+    const row = new ServedConfig(this.#parts, selection, listener);
+    this.#rows.add(row);
+    return row;
+  }
+}

@@ -1,0 +1,59 @@
+import type { ConfigClient } from '../../ensemble/client-port.js';
+import type { ScopeReader } from '../../ensemble/scope-reader.js';
+import { SharedWatches } from '../../ensemble/shared-watches.js';
+import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
+import type { PreflightRequest } from '../../layout/preflight-request.js';
+import type { Scope } from '../../names.js';
+import type { InstanceIdentity } from '../../rollout/spec.js';
+import type { Level } from '../../rollout/trials.js';
+import type { ReleaseNumbers } from '../../subscription/types.js';
+
+export interface ApplicationWatchInputs {
+  readonly client: ConfigClient;
+  readonly reader: ScopeReader;
+}
+
+/** Follows the rollouts and the preflight of one application. All subscribers of the application at a platform share one watch. */
+export class ApplicationWatch {
+  /** A level is set only during its rollout. */
+  readonly current: Partial<Record<Level, CurrentRelease>> = {};
+  readonly #stable: Record<Level, number> = { defaults: 0, own: 0 };
+  preflight: PreflightRequest | undefined;
+  readonly #stops: readonly (() => void)[];
+
+  /** `changed` is not called for a release without a rollout. */
+  constructor({ client, reader }: ApplicationWatchInputs, scope: Scope, changed: () => void) {
+    const watches = SharedWatches.of(client, reader.root);
+    const follow = (level: Level, of: Scope): (() => void) =>
+      watches.followCurrent(of, {
+        onValue: ({ current }) => {
+          const before = this.current[level]?.rollout;
+          this.current[level] = current.rollout && current;
+          this.#stable[level] = current.stable?.release ?? 0;
+          if ((before ?? current.rollout) !== undefined) changed();
+        },
+      });
+    const onPreflight = (request: PreflightRequest | undefined): void => {
+      this.preflight = request;
+      if (request !== undefined) changed();
+    };
+    this.#stops = [
+      follow('defaults', { namespace: scope.namespace }),
+      follow('own', scope),
+      watches.followPreflight(scope, { onValue: onPreflight }),
+    ];
+  }
+
+  /** The releases that a connected subscriber is given now. */
+  releasesFor(instance: InstanceIdentity): ReleaseNumbers {
+    const at = (level: Level): number => {
+      const current = this.current[level];
+      return (current && releaseFor(current, instance)?.release) ?? this.#stable[level];
+    };
+    return { release: at('own'), defaultsRelease: at('defaults') };
+  }
+
+  close(): void {
+    for (const stop of this.#stops) stop();
+  }
+}

@@ -1,0 +1,86 @@
+import { BoundedCache } from '../../ensemble/bounded-cache.js';
+import type { ScopeReader } from '../../ensemble/scope-reader.js';
+import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
+import type { ReleaseRef } from '../../layout/record.js';
+import { limits } from '../../limits.js';
+import type { ProfiledScope, Scope } from '../../names.js';
+import type { InstanceIdentity } from '../../rollout/spec.js';
+import { readDocuments } from '../../store/reading/levels.js';
+import type { CurrentReleases } from './candidates.js';
+import type { ScopeState, SubscriberState } from '../snapshots/snapshot.js';
+
+export type { CurrentReleases };
+
+/** Which releases a subscriber is to see. Two that are equal need no reload. */
+export interface Releases {
+  readonly defaults: ReleaseRef | undefined;
+  readonly own: ReleaseRef | undefined;
+}
+
+/** Returns the releases that an instance is to see. The instance decides this itself, from the current releases. */
+export function releasesFor(currentReleases: CurrentReleases, instance: InstanceIdentity | undefined): Releases {
+  return { defaults: releaseFor(currentReleases.defaults, instance), own: releaseFor(currentReleases.own, instance) };
+}
+
+/** Whether both are the same releases. */
+export function sameReleases(one: Releases | undefined, other: Releases): boolean {
+  const same = (a: ReleaseRef | undefined, b: ReleaseRef | undefined): boolean =>
+    a?.release === b?.release && a?.record.hash === b?.record.hash;
+  return one !== undefined && same(one.defaults, other.defaults) && same(one.own, other.own);
+}
+
+/**
+ * The states that subscriptions of this process have loaded. The hashes of the two records and the profiles identify the content of a
+ * state.
+ */
+const shared = new BoundedCache<SubscriberState>(limits.statesBytesMax);
+
+function keyOf({ profiles }: ProfiledScope, currentReleases: CurrentReleases, releases: Releases): string {
+  const { defaults, own } = releases;
+  return `${defaults?.record.hash},${own?.record.hash},${isCandidate(currentReleases, releases)},${profiles.join()}`;
+}
+
+function isCandidate(currentReleases: CurrentReleases, { own }: Releases): boolean {
+  return own !== undefined && own.release === currentReleases.own.rollout?.candidate.release;
+}
+
+/** The state, if a subscription of this process has loaded it already. */
+export function knownState(
+  read: ProfiledScope,
+  currentReleases: CurrentReleases,
+  releases: Releases,
+): SubscriberState | undefined {
+  return shared.get(keyOf(read, currentReleases, releases));
+}
+
+/**
+ * Reads both releases completely. They are identified by number and hash, so the result is consistent even if the current release changes
+ * meanwhile.
+ * @throws IntegrityError when something is missing or was changed
+ */
+export async function loadState(
+  reader: ScopeReader,
+  read: ProfiledScope,
+  currentReleases: CurrentReleases,
+  releases: Releases,
+  signal: AbortSignal,
+): Promise<SubscriberState> {
+  const { namespace, application, profiles } = read;
+  const load = async (scope: Scope, ref: ReleaseRef | undefined, { inline }: CurrentRelease): Promise<ScopeState> => {
+    const record = await reader.record(scope, ref, inline, signal);
+    const documents = await readDocuments(reader, scope, record, { inline, signal }, profiles);
+    return { release: record.release, documents };
+  };
+  const [defaults, own] = await Promise.all([
+    load({ namespace }, releases.defaults, currentReleases.defaults),
+    load({ namespace, application }, releases.own, currentReleases.own),
+  ]);
+  const state = { defaults, own, isCandidate: isCandidate(currentReleases, releases) };
+  shared.set(keyOf(read, currentReleases, releases), state, sizeOf(defaults) + sizeOf(own));
+  return state;
+}
+
+/** Estimates the size of a state in bytes, with a fixed overhead for each document. */
+function sizeOf({ documents }: ScopeState): number {
+  return documents.reduce((sum, { sizeBytes }) => sum + sizeBytes + 256, 256);
+}

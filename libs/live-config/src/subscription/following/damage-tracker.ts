@@ -1,0 +1,53 @@
+import type { Logger } from '@corral/primitives';
+import type { CurrentZnode } from '../../ensemble/scope-reader.js';
+import { IntegrityError } from '../../errors.js';
+import type { CurrentRelease } from '../../layout/current-release.js';
+import type { CurrentReleases } from '../choosing/release-loader.js';
+
+interface Damage {
+  readonly error: IntegrityError;
+  /** Neither the current release nor its backup nor a release is left. */
+  readonly isLost: boolean;
+}
+
+/** Which of a subscriber's currentReleases are damaged. A subscriber that once saw a release does not go back to none because a znode is gone. */
+export class DamageTracker {
+  readonly #logger: Logger;
+  readonly #damages = new Map<keyof CurrentReleases, Damage>();
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  /** What is damaged, with the path of the znode. */
+  get message(): string | undefined {
+    const messages = [...this.#damages.values()].map(({ error }) => error.message);
+    return messages.length === 0 ? undefined : messages.join('; ');
+  }
+
+  /** Whether the ensemble no longer tells what is current. */
+  get isLost(): boolean {
+    return [...this.#damages.values()].some((damage) => damage.isLost);
+  }
+
+  /** Takes note of what was read. Gives the current release to go by: nothing when there is none left, and the last state is to be kept. */
+  check(
+    which: keyof CurrentReleases,
+    path: string,
+    read: CurrentZnode,
+    held: CurrentRelease | undefined,
+  ): CurrentRelease | undefined {
+    const isGone = read.current.lastRelease === 0 && (held?.lastRelease ?? 0) > 0;
+    const error =
+      read.damage ?? (isGone ? new IntegrityError(path, 'is missing, and all releases with it') : undefined);
+    if (error === undefined) {
+      if (this.#damages.delete(which)) this.#logger('info', 'configuration znode is intact again', { path });
+      return read.current;
+    }
+    const isLost = read.current.lastRelease === 0;
+    this.#damages.set(which, { error, isLost });
+    const release = (isLost ? held : read.current)?.stable?.release ?? 0;
+    this.#logger('warn', 'configuration znode is damaged, kept last release', { error: error.message, release });
+    return isLost ? undefined : read.current;
+  }
+}

@@ -1,0 +1,11 @@
+import { FileCopy } from '@corral/recipes/internal';
+import { join } from 'node:path';
+import { withJsonCopy } from '../../legacy/json-copy.js';
+import type { ProfiledScope } from '../../names.js';
+import type { LocalCopyStore } from '../types.js';
+
+/** The file of a scope in a directory of local copies. */
+export function copyIn(directory: string, scope: ProfiledScope): LocalCopyStore {
+  const name = join(directory, [scope.namespace, scope.application, ...scope.profiles].join('+'));
+  return withJsonCopy(new FileCopy(`${name}.copy`), `${name}.json`, scope);
+}
