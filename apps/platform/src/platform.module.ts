@@ -20,7 +20,7 @@ import { ShardingModule } from './features/sharding/sharding.module.js';
 import { StopsModule } from './features/stops/stops.module.js';
 import { TokensModule } from './features/tokens/tokens.module.js';
 import { WebhooksModule } from './features/webhooks/webhooks.module.js';
-import { WorkersModule } from './features/workers/workers.module.js';
+import { BackgroundModule } from './features/background/background.module.js';
 import { PrometheusModule } from './protocols/prometheus/prometheus.module.js';
 import { MeshModule } from './protocols/xds/mesh.module.js';
 import { GrpcModule } from './transport/grpc/grpc.module.js';
@@ -31,7 +31,7 @@ import { HostsModule } from './features/hosts/hosts.module.js';
 const DRAIN_MS_MAX = 3_000;
 
 /**
- * The composition root. A stop goes through the modules in this order: streams end and requests are drained, workers hand leases and
+ * The composition root. A stop goes through the modules in this order: streams end and requests are drained, background tasks hand leases and
  * rollouts over, feeds close, and the connection to the ensemble closes last.
  */
 @Module({})
@@ -66,7 +66,7 @@ export class PlatformModule implements BeforeApplicationShutdown {
         PrometheusModule,
         MeshModule,
         ...optional,
-        WorkersModule,
+        BackgroundModule,
         WebhooksModule,
       ],
     };

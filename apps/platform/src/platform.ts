@@ -17,7 +17,7 @@ import { servesDns } from './core/settings/serves-dns.js';
 import type { PlatformConfig } from './core/settings/load-platform-configuration.js';
 import { createApplication } from './create-application.js';
 import { EnsembleAccess } from './features/admin/ensemble-access.js';
-import { ProbeGuard } from './features/workers/probe-guard.js';
+import { ProbeGuard } from './features/background/probe-guard.js';
 import { type Listeners, SOCKET_LISTENERS } from './listeners.js';
 import { PlatformModule } from './platform.module.js';
 import type { RunningDns } from './protocols/dns/start-dns.js';

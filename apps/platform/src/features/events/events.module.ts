@@ -13,7 +13,7 @@ import { apiControllers } from '../../transport/api-controller.js';
 import { EnsembleSurvey } from '../admin/members/ensemble-survey.js';
 import { MembersModule } from '../admin/members/members.module.js';
 import { RegistryModule } from '../registry/registry.module.js';
-import { Workers } from '../workers/workers.js';
+import { BackgroundTasks } from '../background/background-tasks.js';
 import { EventsService } from './events.service.js';
 import { createRecorder } from './recorder/create-recorder.js';
 import { TimelineSignals } from './timeline-signals.js';
@@ -31,7 +31,9 @@ type Dependencies = [
   InitialLoad,
 ];
 
-function recorderWorkers(...[ensemble, registry, survey, config, log, metrics, signals, load]: Dependencies): Workers {
+function recorderTasks(
+  ...[ensemble, registry, survey, config, log, metrics, signals, load]: Dependencies
+): BackgroundTasks {
   const host = ownHostName();
   const recorder = config.eventsEnabled
     ? createRecorder(ensemble.client, registry, {
@@ -49,7 +51,7 @@ function recorderWorkers(...[ensemble, registry, survey, config, log, metrics, s
     'Attempts to write the timeline that failed, and were repeated.',
     () => recorder?.failureCount ?? 0,
   );
-  return new Workers(recorder === undefined ? [] : [recorder], ensemble, log);
+  return new BackgroundTasks(recorder === undefined ? [] : [recorder], ensemble, log);
 }
 
 /** Records and serves the timeline. */
@@ -61,7 +63,7 @@ function recorderWorkers(...[ensemble, registry, survey, config, log, metrics, s
     {
       provide: RECORDER,
       inject: [Ensemble, Registry, EnsembleSurvey, PLATFORM_CONFIG, LOG, PlatformMetrics, TimelineSignals, InitialLoad],
-      useFactory: recorderWorkers,
+      useFactory: recorderTasks,
     },
     EventsService,
     TimelineSignals,

@@ -4,7 +4,7 @@ import { type IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { Host } from '../../core/host/host.js';
 import { readSecrets, type WebhookSpec } from '../../core/settings/webhooks.js';
-import type { ProbeGuard } from '../workers/probe-guard.js';
+import type { ProbeGuard } from '../background/probe-guard.js';
 import type { Message } from './outbox.js';
 import { slackBody } from './slack-body.js';
 

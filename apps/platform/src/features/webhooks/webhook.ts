@@ -6,7 +6,7 @@ import { type EventLog, isKindPattern, type TimelineEvent } from '@corral/recipe
 import { inBatches } from '../../core/in-batches.js';
 import type { WebhookSpec } from '../../core/settings/webhooks.js';
 import type { TimelineSignals } from '../events/timeline-signals.js';
-import type { Worker } from '../workers/workers.js';
+import type { BackgroundTask } from '../background/background-tasks.js';
 import type { EventSource, SourceEvent } from './event-sources.js';
 import { type Message, Outbox } from './outbox.js';
 import { ReceiverError } from './send-message.js';
@@ -44,7 +44,7 @@ const retryDelayMs = (failureCount: number, maxMs: number, random: number): numb
   jitteredMs(backoffMs(failureCount - 1, { minMs: POLL_MS, maxMs }), random, 0.75);
 
 /** Delivers the events of one webhook at least once. The platforms that have the webhook configured elect one of them to deliver. */
-export class Webhook implements Worker {
+export class Webhook implements BackgroundTask {
   failedCount = 0;
   droppedCount = 0;
   readonly #name: string;

@@ -11,9 +11,9 @@ import { ConfigModule } from '../config/config.module.js';
 import { EventsModule } from '../events/events.module.js';
 import { TimelineSignals } from '../events/timeline-signals.js';
 import { FailoverModule } from '../failover/failover.module.js';
-import { ProbeGuard } from '../workers/probe-guard.js';
-import { Workers } from '../workers/workers.js';
-import { WorkersModule } from '../workers/workers.module.js';
+import { ProbeGuard } from '../background/probe-guard.js';
+import { BackgroundTasks } from '../background/background-tasks.js';
+import { BackgroundModule } from '../background/background.module.js';
 import { EventSources } from './event-sources.js';
 import { sendMessage } from './send-message.js';
 import { Webhook } from './webhook.js';
@@ -22,7 +22,7 @@ const WEBHOOKS = Symbol('WEBHOOKS');
 
 /** Signed notifications of releases, rollbacks, approvals, failovers and events of the timeline. */
 @Module({
-  imports: [ConfigModule, EventsModule, FailoverModule, WorkersModule],
+  imports: [ConfigModule, EventsModule, FailoverModule, BackgroundModule],
   providers: [
     EventSources,
     {
@@ -70,7 +70,7 @@ const WEBHOOKS = Symbol('WEBHOOKS');
           sumOf('failedCount'),
         );
         metrics.counter('webhook_events_dropped_total', 'Webhook events that were given up.', sumOf('droppedCount'));
-        return new Workers(webhooks, ensemble, log);
+        return new BackgroundTasks(webhooks, ensemble, log);
       },
     },
   ],

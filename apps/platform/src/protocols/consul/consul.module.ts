@@ -2,7 +2,7 @@ import { Module } from '@nestjs/common';
 import { ConfigModule } from '../../features/config/config.module.js';
 import { FailoverModule } from '../../features/failover/failover.module.js';
 import { RegistryModule } from '../../features/registry/registry.module.js';
-import { WorkersModule } from '../../features/workers/workers.module.js';
+import { BackgroundModule } from '../../features/background/background.module.js';
 import { HttpModule } from '../../transport/http/http.module.js';
 import { AgentReads } from './agent/agent-reads.js';
 import { AgentWrites } from './agent/agent-writes.js';
@@ -29,7 +29,7 @@ export { ConsulServer };
 
 /** Consul's HTTP API, as a view of the registry, the configuration and the failover groups. */
 @Module({
-  imports: [HttpModule, RegistryModule, ConfigModule, FailoverModule, WorkersModule],
+  imports: [HttpModule, RegistryModule, ConfigModule, FailoverModule, BackgroundModule],
   providers: [
     ...[ConsulServer, ConsulEdge, BlockingQueries, Catalog, CatalogService],
     ...[AgentReads, AgentWrites, OwnServices, Predecessors, HostEvidence, CriticalReaper, IgnoredFieldsLog],

@@ -3,7 +3,7 @@ import { pauseUnlessAborted } from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
 import { PlatformJob, type Term } from '@corral/presence/internal';
 import { EVENT_PATHS, prepareEvents } from '@corral/recipes/internal';
-import type { Worker } from '../../workers/workers.js';
+import type { BackgroundTask } from '../../background/background-tasks.js';
 import { LogWriter, type Retention } from './log-writer.js';
 import { RecorderTerm, type RecorderTermDependencies } from './recorder-term.js';
 
@@ -19,7 +19,7 @@ export interface EventRecorderDependencies extends RecorderTermDependencies {
  * their zxids. This way, third-party clients, earlier releases and expired sessions produce events too, and no service needs write access
  * to the log.
  */
-export class EventRecorder implements Worker {
+export class EventRecorder implements BackgroundTask {
   failureCount = 0;
   readonly #dependencies: EventRecorderDependencies;
   /** Aborting this controller makes the current term take one last step and end. */

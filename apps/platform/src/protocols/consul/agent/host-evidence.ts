@@ -2,7 +2,7 @@ import { withDeadline } from '@corral/client/internal';
 import { hasChecks, hostPortOf, isRefusal, isSignOfLife, type Probe } from '@corral/registry/internal';
 import { Injectable } from '@nestjs/common';
 import { Host } from '../../../core/host/host.js';
-import { ProbeGuard } from '../../../features/workers/probe-guard.js';
+import { ProbeGuard } from '../../../features/background/probe-guard.js';
 import { HostAddresses } from '../../dns/host-addresses.js';
 import { Catalog } from '../catalog/catalog.js';
 import type { AgentService } from './agent-index.js';

@@ -19,7 +19,7 @@ import { RegistryModule } from '../registry/registry.module.js';
 import { KeptZnodes } from './kept-znodes.js';
 import { ProbeGuard } from './probe-guard.js';
 import { Rebalancer } from './rebalancer.js';
-import { type Worker, Workers } from './workers.js';
+import { type BackgroundTask, BackgroundTasks } from './background-tasks.js';
 
 /** The injection token of the host's probes, restricted to allowed addresses. */
 const PROBES = Symbol('Probes');
@@ -122,13 +122,13 @@ const PROBES = Symbol('Probes');
           : undefined,
     },
     {
-      provide: Workers,
+      provide: BackgroundTasks,
       inject: [
         ...[Ensemble, LOG, RolloutController, LeaseKeeper, HealthChecker, VanishedInstanceProber, SpringMirror],
         ...[KeptZnodes, Rebalancer],
       ],
-      useFactory: (ensemble: Ensemble, log: Logger, ...workers: (Worker | undefined)[]) =>
-        new Workers(
+      useFactory: (ensemble: Ensemble, log: Logger, ...workers: (BackgroundTask | undefined)[]) =>
+        new BackgroundTasks(
           workers.filter((worker) => worker !== undefined),
           ensemble,
           log,
@@ -137,7 +137,7 @@ const PROBES = Symbol('Probes');
   ],
   exports: [ProbeGuard],
 })
-export class WorkersModule {
+export class BackgroundModule {
   constructor(
     metrics: PlatformMetrics,
     rollouts: RolloutController,

@@ -6,29 +6,29 @@ import type { Ensemble } from '../../core/ensemble/ensemble.js';
 const STOP_MS_MAX = 2_000;
 
 /** Something that a platform does without being asked. */
-export interface Worker {
+export interface BackgroundTask {
   start(): Promise<void> | void;
   /** Hands its work over to other platforms. */
   stop(): Promise<void> | void;
 }
 
-/** Starts all workers with the application. When it stops, they hand over while the ensemble is still connected. */
-export class Workers implements OnApplicationBootstrap, OnApplicationShutdown {
-  readonly #workers: readonly Worker[];
+/** Starts all tasks with the application. When it stops, they hand over while the ensemble is still connected. */
+export class BackgroundTasks implements OnApplicationBootstrap, OnApplicationShutdown {
+  readonly #tasks: readonly BackgroundTask[];
   readonly #ensemble: Ensemble;
   readonly #log: Logger;
   #isStopping = false;
 
-  constructor(workers: readonly Worker[], ensemble: Ensemble, log: Logger) {
-    this.#workers = workers;
+  constructor(tasks: readonly BackgroundTask[], ensemble: Ensemble, log: Logger) {
+    this.#tasks = tasks;
     this.#ensemble = ensemble;
     this.#log = log;
   }
 
   onApplicationBootstrap(): void {
-    for (const worker of this.#workers) {
+    for (const task of this.#tasks) {
       // A start waits for the ensemble. It fails when the platform stops before that is reached, and nothing is lost.
-      Promise.resolve(worker.start()).catch((err: unknown) => {
+      Promise.resolve(task.start()).catch((err: unknown) => {
         if (!this.#isStopping) this.#log.warn({ err }, 'failed to start worker');
       });
     }
@@ -36,10 +36,8 @@ export class Workers implements OnApplicationBootstrap, OnApplicationShutdown {
 
   async onApplicationShutdown(): Promise<void> {
     this.#isStopping = true;
-    // Without the ensemble nothing can be handed over; what a worker holds there goes with the session.
-    const stops = this.#workers.map(async (worker) =>
-      this.#ensemble.within(Promise.resolve(worker.stop()), STOP_MS_MAX),
-    );
+    // Without the ensemble nothing can be handed over; what a task holds there goes with the session.
+    const stops = this.#tasks.map(async (task) => this.#ensemble.within(Promise.resolve(task.stop()), STOP_MS_MAX));
     for (const stopped of await Promise.allSettled(stops)) {
       if (stopped.status === 'fulfilled') continue;
       const reason = (stopped.reason as Error).message;
