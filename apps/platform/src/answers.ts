@@ -23,7 +23,7 @@ export type {
 export type * from './features/admin/responses.js';
 export type { InstanceState } from './features/registry/history/instance-state.js';
 export type { InstanceEvent, InstanceEvents } from './features/registry/history/service-history.js';
-export type { Grant, Role } from './core/security/access.js';
+export type { Grant, Role } from '@corral/api/internal';
 export type { IdentityStatus } from './features/identity/identity.service.js';
 export type { MeshStatus, ProxyStatus, ServicePolicy } from './protocols/xds/status/mesh-status.dto.js';
 export type * from './features/tokens/responses.js';

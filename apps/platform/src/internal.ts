@@ -11,7 +11,7 @@ export { readBackupRecord, recordBackup } from './features/admin/backup-record.j
 export { memberAddresses } from './features/admin/members/member-addresses.js';
 export { parseWholeTokenFile, readTokenFile, TokenFileStore } from './core/security/token-file-store.js';
 export { TokenFileError } from './core/security/token-store.js';
-export { EVERYTHING } from './core/security/access.js';
+export { EVERYTHING } from '@corral/api/internal';
 export { hashToken, makeToken } from './core/security/token-hash.js';
 export type { Host } from './core/host/host.js';
 export type { UnservedVersion } from './protocols/xds/status/unserved-versions.js';

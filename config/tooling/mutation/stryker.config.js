@@ -20,7 +20,7 @@ const RULES = {
     ['decide', 'eligibility', 'succession', 'quarantine'],
     ['decide', 'policy', 'eligibility', 'succession', 'succession-order'],
   ),
-  authorization: rule('apps/platform/src/core/security', ['access', 'authorize'], ['access', 'authorize']),
+  authorization: rule('libs/api/src/serving', ['access', 'authorize'], ['access', 'authorize']),
   stops: rule(
     'libs/api/src/direct/fleet',
     ['stops/plan', 'stops/minimum', 'stops/reasons-to-stay', 'stops/scope'],

@@ -24,7 +24,7 @@ import { LoadMetrics } from './limits/load-metrics.js';
 import { OpenConnections } from './limits/open-connections.js';
 import { OpenStreams } from './limits/open-streams.js';
 import { Overload } from './limits/overload.js';
-import { RateLimits } from './limits/rate-limiter.js';
+import { RateLimits } from './limits/rate-limits.js';
 import { RequestQueue } from './limits/request-queue.js';
 import { UnreadBytes } from './limits/unread-bytes.js';
 import { type StartState, YieldingTransport } from './limits/yielding-transport.js';

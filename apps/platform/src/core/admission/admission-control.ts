@@ -1,12 +1,11 @@
 import { ProblemError } from '@corral/api';
-import type { RateClass } from '@corral/api/internal';
+import type { Caller, RateClass, Requester } from '@corral/api/internal';
 import { HostClock } from '@corral/client/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import type { Socket } from 'node:net';
 import { EarlyReturns } from '../limits/early-returns.js';
-import { RateLimits } from '../limits/rate-limiter.js';
+import { RateLimits } from '../limits/rate-limits.js';
 import { RequestQueue } from '../limits/request-queue.js';
-import type { Caller, Requester } from '../security/access.js';
 import { type AuditedRequest, AuditTrail } from '../security/audit-trail.js';
 import { Authenticator } from '../security/authenticator.js';
 

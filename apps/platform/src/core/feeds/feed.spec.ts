@@ -1,5 +1,5 @@
+import { type ChangeListener, ChangeSignal } from '@corral/api/internal';
 import { describe, expect, it } from '@jest/globals';
-import { type ChangeListener, ChangeSignal } from './change-signal.js';
 import { type Feed, type FeedEvent, sendFeed } from './feed.js';
 
 /** A feed of numbers that keeps the last two changes. */

@@ -1,4 +1,4 @@
-import type { ChangeListener } from './change-signal.js';
+import type { ChangeListener } from '@corral/api/internal';
 
 /** What watchers are told: one text, already serialized, so that a thousand of them cost one serialization. */
 export interface FeedEvent {

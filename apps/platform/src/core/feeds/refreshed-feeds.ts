@@ -1,6 +1,6 @@
+import { type Closeable, FeedPool } from '@corral/api/internal';
 import type { OnApplicationShutdown } from '@nestjs/common';
 import type { Ensemble } from '../ensemble/ensemble.js';
-import { type Closeable, FeedPool } from './feed-pool.js';
 
 const FEEDS_MAX = 10_000;
 const IDLE_MS = 60_000;

@@ -1,5 +1,5 @@
+import { ANONYMOUS, type Caller } from '@corral/api/internal';
 import { describe, expect, it } from '@jest/globals';
-import { ANONYMOUS, type Caller } from '../security/access.js';
 import { OpenStreams } from './open-streams.js';
 
 const ada: Caller = { name: 'ada', grants: [] };

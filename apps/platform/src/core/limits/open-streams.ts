@@ -1,6 +1,6 @@
 import { ProblemError } from '@corral/api';
+import { type Caller, limitKeyOf, type Requester } from '@corral/api/internal';
 import { tooManyRequests } from '../errors/edge-problems.js';
-import { type Caller, limitKeyOf, type Requester } from '../security/access.js';
 import { unauthenticated } from '../security/authenticator.js';
 
 /** When a caller without a free stream should come again. */

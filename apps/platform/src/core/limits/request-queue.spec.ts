@@ -1,8 +1,7 @@
-import type { RateClass } from '@corral/api/internal';
+import { ANONYMOUS, type RateClass } from '@corral/api/internal';
 import { HostClock } from '@corral/client/internal';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { tooManyRequests } from '../errors/edge-problems.js';
-import { ANONYMOUS } from '../security/access.js';
 import { ConnectionBacklog } from './connection-backlog.js';
 import { type QueueLimits, RequestQueue } from './request-queue.js';
 

@@ -1,7 +1,6 @@
 import type { ProblemError } from '@corral/api';
-import type { RateClass } from '@corral/api/internal';
+import { limitKeyOf, type RateClass, type Requester } from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
-import { limitKeyOf, type Requester } from '../security/access.js';
 import type { ConnectionBacklog } from './connection-backlog.js';
 import { FairQueue } from './fair-queue.js';
 import { WriteWindow } from './write-window.js';

@@ -1,9 +1,8 @@
-import { namesBelow } from '@corral/api/internal';
+import { inBatches, namesBelow } from '@corral/api/internal';
 import type { Logger } from 'pino';
 import type { Ensemble } from '../ensemble/ensemble.js';
 import { problemOf } from '../errors/problem-of.js';
 import { sharedRead } from '../feeds/shared-read.js';
-import { inBatches } from '../in-batches.js';
 
 /** A scrape waits this long for a count. A slower count goes on, and a later scrape reports it. */
 const WAIT_MS_MAX = 1000;

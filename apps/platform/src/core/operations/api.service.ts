@@ -1,6 +1,9 @@
 import type { RequestOf, ResultOf } from '@corral/api';
 import {
   type Actor,
+  actorOf,
+  authorize,
+  authorizeReader,
   checkRequest,
   type DeclaredOperation,
   type DirectCall,
@@ -15,8 +18,6 @@ import { ItemFeed } from '../feeds/item-feed.js';
 import type { StateFeed } from '../feeds/state-feed.js';
 import { readBody } from '../input/input.pipe.js';
 import { requestOfMessage } from '../input/request-of-message.js';
-import { actorOf } from '../security/author.js';
-import { authorize, authorizeReader } from '../security/authorize.js';
 import type { Call, FeedState, Wait, Watcher } from './call.js';
 
 type Fields = Record<string, unknown>;

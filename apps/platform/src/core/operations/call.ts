@@ -1,6 +1,5 @@
-import type { LongPollQuery, Subject } from '@corral/api/internal';
+import type { LongPollQuery, Requester, Subject } from '@corral/api/internal';
 import type { Feed, FeedEvent } from '../feeds/feed.js';
-import type { Requester } from '../security/access.js';
 
 /** An authenticated HTTP request or gRPC call, as an operation sees it. */
 export interface Call extends Requester {

@@ -1,7 +1,6 @@
 import type { ProblemKind } from '@corral/api';
-import type { Subject } from '@corral/api/internal';
+import { ANONYMOUS, type Requester, type Subject } from '@corral/api/internal';
 import type { Audit } from '@corral/primitives';
-import { ANONYMOUS, type Requester } from './access.js';
 
 /** A request that is refused with one of these problems is recorded even if it is a read. */
 const REFUSALS: ReadonlySet<string | undefined> = new Set<ProblemKind>([

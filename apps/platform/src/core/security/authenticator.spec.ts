@@ -1,8 +1,7 @@
 import { ProblemError } from '@corral/api';
+import { ANONYMOUS, authorize } from '@corral/api/internal';
 import { describe, expect, it } from '@jest/globals';
-import { ANONYMOUS } from './access.js';
 import { Authenticator } from './authenticator.js';
-import { authorize } from './authorize.js';
 import { OPEN_STORE, type TokenStore } from './token-store.js';
 
 const ada = { name: 'ada', grants: [{ role: 'reader', namespace: 'shop' } as const] };

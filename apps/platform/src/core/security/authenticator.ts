@@ -1,8 +1,7 @@
 import { ProblemError } from '@corral/api';
+import { ANONYMOUS, type Caller, RateLimiter } from '@corral/api/internal';
 import type { Socket } from 'node:net';
 import { tooManyRequests } from '../errors/edge-problems.js';
-import { RateLimiter } from '../limits/rate-limiter.js';
-import { ANONYMOUS, type Caller } from './access.js';
 import { certificateSubjectOf } from './client-certificate.js';
 import type { TokenStore } from './token-store.js';
 

@@ -1,6 +1,6 @@
 /** From the claims of a verified token to a caller. */
+import type { Caller } from '@corral/api/internal';
 import type { JWTPayload } from 'jose';
-import type { Caller } from './access.js';
 import type { Issuer } from './token-file-issuers.js';
 
 /** Where Keycloak, Entra and others put a name for people, the most specific first. */

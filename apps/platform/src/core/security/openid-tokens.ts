@@ -1,9 +1,9 @@
 import { ProblemError } from '@corral/api';
+import type { Caller } from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
+import type { Logger } from '@corral/primitives';
 import { decodeJwt, jwtVerify, type JWTPayload } from 'jose';
 import { isDeepStrictEqual } from 'node:util';
-import type { Logger } from '@corral/primitives';
-import type { Caller } from './access.js';
 import { IssuerKeys } from './issuer-keys.js';
 import { keySourceOf } from './key-sources.js';
 import { callerOf, claimAt } from './openid-claims.js';

@@ -1,4 +1,5 @@
 import { ProblemError } from '@corral/api';
+import type { Grant } from '@corral/api/internal';
 import { BadVersionError, NodeExistsError, type Znode } from '@corral/client';
 import { type HostClock, pauseUnlessAborted, undefinedIfMissing } from '@corral/client/internal';
 import { type Acl, Perms } from '@corral/model';
@@ -11,7 +12,6 @@ import {
   newerRecordError,
 } from '@corral/primitives';
 import type { Ensemble } from '../ensemble/ensemble.js';
-import type { Grant } from './access.js';
 import type { TokenEntry } from './token-file.js';
 import { TokenIndex } from './token-index.js';
 

@@ -1,8 +1,8 @@
 /** Reads what a token file says about OpenID providers: the further `issuers`, and the `groups` of the one in the settings. */
-import { dirname, resolve } from 'node:path';
+import type { Grant } from '@corral/api/internal';
 import { isLoopback } from '@corral/primitives';
+import { dirname, resolve } from 'node:path';
 import { isMap } from 'yaml';
-import type { Grant } from './access.js';
 import { readGrant, readList, type Refuse } from './token-file.js';
 
 /** Grants by the name of a group or of a subject. */

@@ -1,7 +1,7 @@
+import type { Caller } from '@corral/api/internal';
 import { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { readFileSync, statSync } from 'node:fs';
-import type { Caller } from './access.js';
 import { Revocations } from './revocations.js';
 import { parseTokenFile, type TokenEntry } from './token-file.js';
 import { type GrantsByName, type Issuer, parseGroups, parseIssuers } from './token-file-issuers.js';

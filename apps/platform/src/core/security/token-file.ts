@@ -1,7 +1,7 @@
 /** Reads a token file: YAML with one entry for each caller, known by the hash of its token, by its certificate, or by both. */
+import { type Grant, type Role, ROLES } from '@corral/api/internal';
 import { NAME_PATTERN } from '@corral/live-config/internal';
 import { isMap, isScalar, isSeq, LineCounter, parseDocument, type YAMLMap } from 'yaml';
-import { type Grant, ROLES, type Role } from './access.js';
 import { TokenFileError } from './token-store.js';
 
 /** A caller that is known. */

@@ -1,4 +1,4 @@
-import { type Caller, ANONYMOUS } from './access.js';
+import { ANONYMOUS, type Caller } from '@corral/api/internal';
 import type { Revocations } from './revocations.js';
 
 /** Finds the caller of a token. */

@@ -1,12 +1,19 @@
 import { ProblemError } from '@corral/api';
-import { anyGrant, everything, type Feature, type Nothing, type Operation } from '@corral/api/internal';
+import {
+  ANONYMOUS,
+  anyGrant,
+  everything,
+  type Feature,
+  mayDo,
+  type Nothing,
+  type Operation,
+} from '@corral/api/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { InitialLoad } from '../../core/initial-load.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
-import { ANONYMOUS, mayDo } from '../../core/security/access.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { EnsembleAccess } from './ensemble-access.js';
 import type { Me, Readiness } from './responses.js';

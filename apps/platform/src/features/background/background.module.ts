@@ -127,9 +127,9 @@ const PROBES = Symbol('Probes');
         ...[Ensemble, LOG, RolloutController, LeaseKeeper, HealthChecker, VanishedInstanceProber, SpringMirror],
         ...[KeptZnodes, Rebalancer],
       ],
-      useFactory: (ensemble: Ensemble, log: Logger, ...workers: (BackgroundTask | undefined)[]) =>
+      useFactory: (ensemble: Ensemble, log: Logger, ...tasks: (BackgroundTask | undefined)[]) =>
         new BackgroundTasks(
-          workers.filter((worker) => worker !== undefined),
+          tasks.filter((task) => task !== undefined),
           ensemble,
           log,
         ),

@@ -1,10 +1,10 @@
+import { RateLimiter } from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
-import { CheckDeniedError, portOf, type Probe, type Probes, type ProbeTarget } from '@corral/registry/internal';
 import { isLoopback } from '@corral/primitives';
+import { CheckDeniedError, portOf, type Probe, type Probes, type ProbeTarget } from '@corral/registry/internal';
 import { lookup as lookupHost } from 'node:dns';
 import { isIP, type LookupFunction } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { RateLimiter } from '../../core/limits/rate-limiter.js';
 import { NetworkList } from '../../core/security/network-list.js';
 import type { PlatformSettings } from '../../core/settings/platform-settings.js';
 

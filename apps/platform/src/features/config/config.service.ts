@@ -1,8 +1,11 @@
 import {
+  authorize,
   CONFIG,
   type ConfigOperations,
   configOperations,
   type DeclaredOperation,
+  mayDo,
+  readable,
   theNamespace,
 } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
@@ -11,8 +14,6 @@ import { Journal } from '@corral/recipes/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served, type ServedCall } from '../../core/operations/api.service.js';
-import { mayDo, readable } from '../../core/security/access.js';
-import { authorize } from '../../core/security/authorize.js';
 import { StoredDocuments } from './stored-documents.js';
 import { ConfigFeeds } from './subscriptions/config-feeds.js';
 

@@ -1,11 +1,10 @@
-import { DEFAULTS } from '@corral/api/internal';
+import { DEFAULTS, inBatches } from '@corral/api/internal';
 import { ConfigStore, LiveConfigError, type ReleaseInfo, type Scope, type ScopeStatus } from '@corral/live-config';
 import { scopePaths } from '@corral/live-config/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { sharedRead } from '../../core/feeds/shared-read.js';
-import { inBatches } from '../../core/in-batches.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 
 const RELEASES_MAX = 5;

@@ -6,7 +6,9 @@ import {
   type HoldRef,
   namesBelow,
   obtainGrant,
+  ownerOf,
   pluralOf,
+  readable,
   theLock,
   znodeOf,
 } from '@corral/api/internal';
@@ -15,7 +17,6 @@ import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
-import { ownerOf, readable } from '../../core/security/access.js';
 import { heldLeaseOf } from './held-lease.js';
 import { HoldersFeeds } from './holders-feed.js';
 

@@ -1,4 +1,4 @@
-import { type HoldRef, type JobLeaseRef, type JobOperations, JOBS, theLock } from '@corral/api/internal';
+import { type HoldRef, type JobLeaseRef, type JobOperations, JOBS, readable, theLock } from '@corral/api/internal';
 import {
   hasFailed,
   isUnfinished,
@@ -13,7 +13,6 @@ import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
-import { readable } from '../../core/security/access.js';
 import { HoldingsService } from './holdings.service.js';
 
 const SCRAPE_MS_MAX = 1000;

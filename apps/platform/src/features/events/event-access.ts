@@ -1,6 +1,5 @@
 import type { EventSubject, TimelineEvent } from '@corral/api';
-import { type Subject, theNamespace } from '@corral/api/internal';
-import { type Caller, mayDo } from '../../core/security/access.js';
+import { type Caller, mayDo, type Subject, theNamespace } from '@corral/api/internal';
 
 /** Returns the subject that a caller must be allowed to read in order to see an event. */
 export function accessSubjectOf({ kind, name }: EventSubject): Subject {

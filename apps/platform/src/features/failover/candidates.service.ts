@@ -4,6 +4,7 @@ import {
   type CandidateLeaseRef,
   type CandidateOperations,
   FAILOVER_CANDIDATES,
+  ownerOf,
   type TermDto,
 } from '@corral/api/internal';
 import { BadVersionError } from '@corral/client';
@@ -14,7 +15,6 @@ import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served, type ServedCall } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
-import { ownerOf } from '../../core/security/access.js';
 import { heldLeaseOf } from '../coordination/held-lease.js';
 import { HoldingsService } from '../coordination/holdings.service.js';
 import { ZnodeFeeds } from './znode-feeds.js';

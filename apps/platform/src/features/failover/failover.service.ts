@@ -1,9 +1,14 @@
-import { FAILOVER, type FailoverOperations, failoverOperations, theFailoverGroup } from '@corral/api/internal';
+import {
+  FAILOVER,
+  failoverOperations,
+  type FailoverOperations,
+  readable,
+  theFailoverGroup,
+} from '@corral/api/internal';
 import { Journal } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
-import { readable } from '../../core/security/access.js';
 
 /** The operations on failover groups. */
 @Injectable()

@@ -1,10 +1,17 @@
 import { type HostsApi, ProblemError } from '@corral/api';
-import { Evacuations, guardedMayStop, hostOperations, HOSTS, type StopGuard } from '@corral/api/internal';
+import {
+  type Caller,
+  Evacuations,
+  guardedMayStop,
+  hostOperations,
+  HOSTS,
+  mayDo,
+  type StopGuard,
+} from '@corral/api/internal';
 import { Registry } from '@corral/registry';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
-import { type Caller, mayDo } from '../../core/security/access.js';
 
 /** Evacuations of hosts, and approvals of stops. */
 @Injectable()

@@ -1,6 +1,6 @@
+import { onceForEach } from '@corral/api/internal';
 import { createHash } from 'node:crypto';
 import type { Feed, FeedEvent } from '../../core/feeds/feed.js';
-import { onceForEach } from '../../core/feeds/once-for-each.js';
 
 /** These events change no revision, and their feed hands each out once. */
 const QUESTIONS: readonly string[] = ['soak', 'preflight'];

@@ -3,7 +3,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';
 import { problemOf } from '../../core/errors/problem-of.js';
-import { RateLimits } from '../../core/limits/rate-limiter.js';
+import { RateLimits } from '../../core/limits/rate-limits.js';
 import type { Call, Watcher } from '../../core/operations/call.js';
 import { AuditTrail, pathOf } from '../../core/security/audit-trail.js';
 import { SubscriptionsService } from '../config/subscriptions/subscriptions.service.js';

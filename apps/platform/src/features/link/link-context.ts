@@ -1,7 +1,7 @@
 import { ProblemError } from '@corral/api';
+import type { Requester } from '@corral/api/internal';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { Call } from '../../core/operations/call.js';
-import type { Requester } from '../../core/security/access.js';
 import type { FollowKinds } from './follow-kinds.js';
 
 /** What the parts of a link know of it. */

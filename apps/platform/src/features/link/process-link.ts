@@ -1,9 +1,15 @@
-import { LINK_WAIT_MS, type LinkAnswer, type LinkError, type LinkMessageDto } from '@corral/api/internal';
+import {
+  type Caller,
+  LINK_WAIT_MS,
+  type LinkAnswer,
+  type LinkError,
+  type LinkMessageDto,
+  type Requester,
+} from '@corral/api/internal';
 import { isDeepStrictEqual } from 'node:util';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';
 import type { Call } from '../../core/operations/call.js';
-import type { Caller, Requester } from '../../core/security/access.js';
 import type { InstanceLeases } from '../registry/instance-leases.js';
 import type { FollowKinds } from './follow-kinds.js';
 import type { LinkContext } from './link-context.js';

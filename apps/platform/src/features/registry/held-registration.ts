@@ -1,9 +1,8 @@
-import { invalidField, type RegisterDto } from '@corral/api/internal';
+import { invalidField, ownerOf, type RegisterDto } from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
 import { type Lease, LeaseNotFoundError } from '@corral/registry';
 import type { Changer, GrantOptions, LeaseKeeper } from '@corral/registry/internal';
 import type { Call } from '../../core/operations/call.js';
-import { ownerOf } from '../../core/security/access.js';
 import type { InstanceInput, RegisterInput } from './dto/registry.input.js';
 import { changerOf } from './instance-changer.js';
 import { sourceOf } from './request-source.js';

@@ -1,5 +1,5 @@
 import { type GoneInstance, type HeartbeatsReport, type LeaseView, ProblemError } from '@corral/api';
-import { type LeaseOperations, LEASES, type RegisterDto, type UpdateInstanceDto } from '@corral/api/internal';
+import { type LeaseOperations, LEASES, ownerOf, type RegisterDto, type UpdateInstanceDto } from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
 import { Journal } from '@corral/recipes/internal';
 import { type Lease, LeaseNotFoundError, Registry, type ServiceInstance } from '@corral/registry';
@@ -9,7 +9,6 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { problemOf } from '../../core/errors/problem-of.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
-import { ownerOf } from '../../core/security/access.js';
 import type { RegisterInput } from './dto/registry.input.js';
 import { heartbeatIntervalMs } from './heartbeat-interval.js';
 import { HeldRegistration } from './held-registration.js';

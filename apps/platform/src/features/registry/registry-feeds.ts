@@ -1,7 +1,7 @@
+import { FeedPool } from '@corral/api/internal';
 import { HostClock } from '@corral/client/internal';
 import { type InstanceFilter, Registry } from '@corral/registry';
 import { Injectable } from '@nestjs/common';
-import { FeedPool } from '../../core/feeds/feed-pool.js';
 import { ServiceFeed } from './service-feed.js';
 
 export type WatchFilter = Pick<InstanceFilter, 'healthy' | 'metadata' | 'tags'>;

@@ -1,7 +1,7 @@
 /** This file converts instances to the messages of registry.proto. */
+import { onceForEach } from '@corral/api/internal';
 import type { Lease, ServiceInstance } from '@corral/registry';
 import type { FeedEvent } from '../../core/feeds/feed.js';
-import { onceForEach } from '../../core/feeds/once-for-each.js';
 import type { FeedState } from '../../core/operations/call.js';
 import { encodeAnswer } from '../../transport/grpc/encoded-messages.js';
 import type * as proto from './dto/registry.proto-types.js';

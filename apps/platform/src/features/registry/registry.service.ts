@@ -1,5 +1,6 @@
 import { unlessMissing } from '@corral/api';
 import {
+  readable,
   REGISTRY,
   type RegistryOperations,
   registryOperations,
@@ -13,7 +14,6 @@ import { CheckReports, readServices } from '@corral/registry/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
-import { readable } from '../../core/security/access.js';
 import { hasHiddenHeaders, withStoredHeaders } from './hidden-headers.js';
 import { RegistryFeeds } from './registry-feeds.js';
 

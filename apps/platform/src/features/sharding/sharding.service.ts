@@ -1,5 +1,8 @@
 import {
+  actorOf,
+  ANONYMOUS,
   type Implementation,
+  readable,
   type ShardGroupRef,
   SHARDING,
   type ShardingOperations,
@@ -11,8 +14,6 @@ import { decodeDefinition, Layout } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served, type ServedCall } from '../../core/operations/api.service.js';
-import { ANONYMOUS, readable } from '../../core/security/access.js';
-import { actorOf } from '../../core/security/author.js';
 import type { GroupOperation } from './group-thread.js';
 import { type GroupSize, GroupThreads, isLarge } from './group-threads.js';
 import { OwnersFeeds } from './owners-feeds.js';

@@ -1,10 +1,12 @@
 import { ProblemError, type StopAnswer } from '@corral/api';
 import {
+  type Caller,
   DurationField,
   type Feature,
   guardedMayStop,
   INSTANCE_NAME,
   type InstanceRef,
+  mayDo,
   NAME,
   type Operation,
   SERVICE_PATH,
@@ -19,7 +21,6 @@ import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
-import { type Caller, mayDo } from '../../core/security/access.js';
 
 const ASK_AGAIN_MS = 1000;
 

@@ -1,4 +1,4 @@
-import type { Grant } from '../../core/security/access.js';
+import type { Grant } from '@corral/api/internal';
 
 /** A token without its secret. */
 export interface TokenInfo {

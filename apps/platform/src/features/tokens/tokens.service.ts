@@ -1,10 +1,9 @@
 import { ProblemError } from '@corral/api';
-import { invalidField } from '@corral/api/internal';
+import { type Grant, invalidField } from '@corral/api/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { ApiService, type Served, type ServedCall } from '../../core/operations/api.service.js';
-import type { Grant } from '../../core/security/access.js';
 import { SECRETS, type Secrets } from '../../core/security/secrets.js';
 import type { StoredToken, StoredTokens } from '../../core/security/stored-tokens.js';
 import { hashToken, makeToken } from '../../core/security/token-hash.js';

@@ -1,9 +1,9 @@
+import { inBatches } from '@corral/api/internal';
 import type { Client } from '@corral/client';
 import { linkSignals, pause } from '@corral/client/internal';
-import { backoffMs, describeError, jitteredMs, type Logger } from '@corral/primitives';
 import { PlatformJob, type Term as JobTerm } from '@corral/presence/internal';
+import { backoffMs, describeError, jitteredMs, type Logger } from '@corral/primitives';
 import { type EventLog, isKindPattern, type TimelineEvent } from '@corral/recipes/internal';
-import { inBatches } from '../../core/in-batches.js';
 import type { WebhookSpec } from '../../core/settings/webhooks.js';
 import type { TimelineSignals } from '../events/timeline-signals.js';
 import type { BackgroundTask } from '../background/background-tasks.js';

@@ -1,7 +1,7 @@
+import { onceForEach } from '@corral/api/internal';
 import type { ServiceInstance } from '@corral/registry';
 import { consulExtrasOf } from '@corral/registry/internal';
 import { isIP } from 'node:net';
-import { onceForEach } from '../../core/feeds/once-for-each.js';
 
 const extrasOf = onceForEach((instance: ServiceInstance) => consulExtrasOf(instance));
 

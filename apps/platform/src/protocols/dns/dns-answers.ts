@@ -1,3 +1,4 @@
+import { type Endpoint, endpointsOf } from '@corral/api/internal';
 import type { Registry } from '@corral/registry';
 import { consulStatusOf } from '@corral/registry/internal';
 import type { Answer, Question } from 'dns-packet';
@@ -10,7 +11,6 @@ import { CONSUL_DOMAIN, type ConsulReading, consulReadings, isConsulParent } fro
 import type { DnsReply } from './dns-message.js';
 import { type DnsSubject, isAtOrBelow, type ServiceSubject, type SubjectFilter, subjectOf } from './dns-name.js';
 import type { FollowedGroups } from './followed-groups.js';
-import { type Endpoint, endpointsOf } from './group-records.js';
 import type { HostAddresses } from './host-addresses.js';
 import {
   addressRecords,

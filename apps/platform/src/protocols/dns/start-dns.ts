@@ -1,3 +1,4 @@
+import { RateLimiter } from '@corral/api/internal';
 import { formatHost } from '@corral/client/internal';
 import { Failover } from '@corral/failover';
 import { isLoopback } from '@corral/primitives';
@@ -5,7 +6,6 @@ import { Registry } from '@corral/registry';
 import type { INestApplication } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { RateLimiter } from '../../core/limits/rate-limiter.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { RegistryFeeds } from '../../features/registry/registry-feeds.js';

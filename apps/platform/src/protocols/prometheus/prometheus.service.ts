@@ -1,12 +1,11 @@
 import { ProblemError } from '@corral/api';
-import { anyGrant, type Feature, type Nothing, type Operation, theService } from '@corral/api/internal';
+import { anyGrant, type Feature, mayDo, type Nothing, type Operation, theService } from '@corral/api/internal';
 import { matchesFilter } from '@corral/registry';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
-import { mayDo } from '../../core/security/access.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { ServiceHistories } from '../../features/registry/history/service-histories.js';
 import { type TargetGroup, targetGroupOf } from './target-group.js';

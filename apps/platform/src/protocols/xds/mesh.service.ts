@@ -1,4 +1,13 @@
-import { type Feature, invalidField, type Operation, theNamespace } from '@corral/api/internal';
+import {
+  authorize,
+  type Caller,
+  type Feature,
+  invalidField,
+  type Operation,
+  ownerOf,
+  type Requester,
+  theNamespace,
+} from '@corral/api/internal';
 import { unlessAborted } from '@corral/client/internal';
 import { SessionlessSubscribers, TRAFFIC_APPLICATION } from '@corral/live-config/internal';
 import { DENY_ALL } from '@corral/mesh';
@@ -8,8 +17,6 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { OpenStream } from '../../core/limits/open-streams.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
-import { type Caller, ownerOf, type Requester } from '../../core/security/access.js';
-import { authorize } from '../../core/security/authorize.js';
 import type { ConfigFeed } from '../../features/config/subscriptions/config-feed.js';
 import { ConfigFeeds } from '../../features/config/subscriptions/config-feeds.js';
 import { PlatformCallers } from '../../features/registry/callers/platform-callers.js';

@@ -1,5 +1,5 @@
 import type { ProblemKind } from '@corral/api';
-import { CALLER_HEADER, type Subject } from '@corral/api/internal';
+import { ANONYMOUS, type Caller, CALLER_HEADER, type Subject } from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { Socket } from 'node:net';
@@ -11,7 +11,6 @@ import { StateFeed } from '../../core/feeds/state-feed.js';
 import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';
 import type { TurnSlices } from '../../core/limits/turn-slices.js';
 import type { Call, Watcher } from '../../core/operations/call.js';
-import { ANONYMOUS, type Caller } from '../../core/security/access.js';
 import { pathOf } from '../../core/security/audit-trail.js';
 import { requestIdOf } from '../request-id.js';
 import { streamOf } from './caller-session.js';

@@ -1,8 +1,7 @@
-import { type DeclaredOperation, type Feature, operationsOf } from '@corral/api/internal';
+import { type DeclaredOperation, type Feature, onceForEach, operationsOf } from '@corral/api/internal';
 import type { Type } from '@nestjs/common';
 import { Ctx, GrpcMethod } from '@nestjs/microservices';
 import type { FeedEvent } from '../../core/feeds/feed.js';
-import { onceForEach } from '../../core/feeds/once-for-each.js';
 import { requestOfMessage } from '../../core/input/request-of-message.js';
 import type { ApiService } from '../../core/operations/api.service.js';
 import type { FeedState } from '../../core/operations/call.js';

@@ -1,6 +1,6 @@
+import { onceForEach } from '@corral/api/internal';
 import { type CanActivate, type ExecutionContext, Injectable, SetMetadata } from '@nestjs/common';
 import { AdmissionControl } from '../../core/admission/admission-control.js';
-import { onceForEach } from '../../core/feeds/once-for-each.js';
 import { admissionOf } from '../serves.decorator.js';
 import type { GrpcCall } from './grpc-call.js';
 import { peekMessage, StreamBrokenError } from './stream-aborts.js';

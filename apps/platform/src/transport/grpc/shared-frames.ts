@@ -1,4 +1,4 @@
-import { onceForEach } from '../../core/feeds/once-for-each.js';
+import { onceForEach } from '@corral/api/internal';
 
 /** The part of a call in which grpc-js 1.14 puts the header of a frame before a message. */
 interface FramingCall {

@@ -1,7 +1,7 @@
+import { onceForEach } from '@corral/api/internal';
+import { unpooled } from '@corral/client/internal';
 import { promisify } from 'node:util';
 import { constants, gzip } from 'node:zlib';
-import { unpooled } from '@corral/client/internal';
-import { onceForEach } from '../../core/feeds/once-for-each.js';
 
 /** A shorter answer takes three packets at most, and each caller would spend more on inflating it than on receiving it. */
 const COMPRESSED_BYTES_MIN = 4_096;

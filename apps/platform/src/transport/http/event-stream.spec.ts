@@ -1,9 +1,9 @@
+import { ANONYMOUS } from '@corral/api/internal';
 import { HostClock } from '@corral/client/internal';
-import { EventEmitter } from 'node:events';
 import { expect, it } from '@jest/globals';
+import { EventEmitter } from 'node:events';
 import type { Feed } from '../../core/feeds/feed.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
-import { ANONYMOUS } from '../../core/security/access.js';
 import { sendEvents, WatcherGoneError } from './event-stream.js';
 import type { HttpReply } from './exchange.js';
 

@@ -1,9 +1,9 @@
 /** Server-sent events. */
 import { ProblemError } from '@corral/api';
+import { onceForEach } from '@corral/api/internal';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import { type Feed, type FeedEvent, sendFeed } from '../../core/feeds/feed.js';
 import { followStaleness } from '../../core/feeds/follow-staleness.js';
-import { onceForEach } from '../../core/feeds/once-for-each.js';
 import { type OpenStreams, REBALANCING } from '../../core/limits/open-streams.js';
 import { PLATFORM_VERSION } from '../../core/version.js';
 import type { HttpReply } from './exchange.js';

@@ -1,11 +1,17 @@
-import { CALLER_HEADER, type LongPollQuery, type Subject, waitMsOf } from '@corral/api/internal';
+import {
+  ANONYMOUS,
+  type Caller,
+  CALLER_HEADER,
+  type LongPollQuery,
+  type Subject,
+  waitMsOf,
+} from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
 import type { Socket } from 'node:net';
 import type { Admission, ArrivingCall } from '../../core/admission/admission-control.js';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { OpenStreams } from '../../core/limits/open-streams.js';
 import type { Call, FeedState, Wait, Watcher } from '../../core/operations/call.js';
-import { ANONYMOUS, type Caller } from '../../core/security/access.js';
 import { KEEPALIVE_MS, sendEvents, WatcherGoneError } from './event-stream.js';
 import { type HttpReply, type HttpRequest, pathOf } from './exchange.js';
 import { waitForChange } from './long-poll.js';

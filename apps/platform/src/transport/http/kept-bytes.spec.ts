@@ -1,5 +1,5 @@
+import { onceForEach } from '@corral/api/internal';
 import { describe, expect, it } from '@jest/globals';
-import { onceForEach } from '../../core/feeds/once-for-each.js';
 import { compressedBody } from './compressed-body.js';
 import { answerOf } from './send-state.js';
 

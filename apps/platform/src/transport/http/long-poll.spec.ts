@@ -1,9 +1,9 @@
+import { ANONYMOUS } from '@corral/api/internal';
 import { HostClock } from '@corral/client/internal';
 import { describe, expect, it } from '@jest/globals';
 import { EventEmitter } from 'node:events';
 import { StateFeed } from '../../core/feeds/state-feed.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
-import { ANONYMOUS } from '../../core/security/access.js';
 import type { HttpReply } from './exchange.js';
 import { waitForChange } from './long-poll.js';
 

@@ -1,6 +1,6 @@
+import { onceForEach } from '@corral/api/internal';
 import { unpooled } from '@corral/client/internal';
 import type { FeedEvent } from '../../core/feeds/feed.js';
-import { onceForEach } from '../../core/feeds/once-for-each.js';
 import { compressedBody, isCompressed } from './compressed-body.js';
 import type { HttpReply } from './exchange.js';
 import { COUNTED_BYTES_MIN } from './unread-answers.js';

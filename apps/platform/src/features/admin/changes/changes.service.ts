@@ -1,13 +1,11 @@
-import { anyGrant, type Feature, type Operation } from '@corral/api/internal';
+import { anyGrant, type Feature, inBatches, type Operation, readable } from '@corral/api/internal';
 import { Failover, type Transition } from '@corral/failover';
 import { EventLog, Journal } from '@corral/recipes/internal';
 import type { ServiceInstance } from '@corral/registry';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import { inBatches } from '../../../core/in-batches.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call } from '../../../core/operations/call.js';
-import { readable } from '../../../core/security/access.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
 import { accessSubjectOf, readableBy } from '../../events/event-access.js';
 import type { ChangeList, ChangeView } from '../responses.js';

@@ -1,8 +1,8 @@
 import type { TimelineEvent } from '@corral/api';
+import { inBatches } from '@corral/api/internal';
 import { Registry, type ServiceInstance } from '@corral/registry';
 import { isServiceName } from '@corral/registry/internal';
 import { Injectable } from '@nestjs/common';
-import { inBatches } from '../../../core/in-batches.js';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { RegistryFeeds } from '../../registry/registry-feeds.js';
 import type { ChangeView } from '../responses.js';

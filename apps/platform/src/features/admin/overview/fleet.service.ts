@@ -1,11 +1,18 @@
-import { anyGrant, type Feature, type Nothing, type Operation, theService } from '@corral/api/internal';
+import {
+  anyGrant,
+  type Feature,
+  mayDo,
+  type Nothing,
+  type Operation,
+  readable,
+  theService,
+} from '@corral/api/internal';
 import { EventLog } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { sharedRead } from '../../../core/feeds/shared-read.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call } from '../../../core/operations/call.js';
-import { mayDo, readable } from '../../../core/security/access.js';
 import { stateOf } from '../../registry/history/instance-state.js';
 import { ServiceHistories } from '../../registry/history/service-histories.js';
 import type { DepartureList, HostList, ServiceDepartures } from '../responses.js';

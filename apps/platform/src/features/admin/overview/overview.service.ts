@@ -1,9 +1,18 @@
-import { anyGrant, DEFAULTS, type Feature, type Nothing, type Operation, theNamespace } from '@corral/api/internal';
+import {
+  anyGrant,
+  type Caller,
+  DEFAULTS,
+  type Feature,
+  mayDo,
+  type Nothing,
+  type Operation,
+  readable,
+  theNamespace,
+} from '@corral/api/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call } from '../../../core/operations/call.js';
-import { type Caller, mayDo, readable } from '../../../core/security/access.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
 import { accessSubjectOf } from '../../events/event-access.js';
 import { ServiceHistories } from '../../registry/history/service-histories.js';

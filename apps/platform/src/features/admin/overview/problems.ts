@@ -1,4 +1,4 @@
-import { namesBelow } from '@corral/api/internal';
+import { inBatches, namesBelow } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
 import { COLLISION_REMEDIES, type NameCollision, readNameCollisions } from '@corral/recipes/internal';
@@ -6,7 +6,6 @@ import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { problemOf } from '../../../core/errors/problem-of.js';
 import { sharedRead } from '../../../core/feeds/shared-read.js';
-import { inBatches } from '../../../core/in-batches.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
 import { ShardingService } from '../../sharding/sharding.service.js';
 import type { ProblemView } from '../responses.js';

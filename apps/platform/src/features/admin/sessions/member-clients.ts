@@ -1,8 +1,8 @@
+import { FeedPool } from '@corral/api/internal';
 import { Client } from '@corral/client';
 import { silentLogger } from '@corral/primitives';
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import { FeedPool } from '../../../core/feeds/feed-pool.js';
 import { Host } from '../../../core/host/host.js';
 
 const CLIENTS_MAX = 100;

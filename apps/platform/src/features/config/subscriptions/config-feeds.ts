@@ -1,9 +1,9 @@
+import { FeedPool } from '@corral/api/internal';
 import type { KeyRing, Scope } from '@corral/live-config';
 import { type Candidates, checkLabels, checkName, ConfigTable } from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { unknownIfUnanswered } from '../../../core/errors/problem-of.js';
-import { FeedPool } from '../../../core/feeds/feed-pool.js';
 import { stopping } from '../../../core/limits/open-streams.js';
 import { SubscribedFeed } from './subscribed-feed.js';
 import { type SharedFeed, SubscriberFeed } from './subscriber-feed.js';

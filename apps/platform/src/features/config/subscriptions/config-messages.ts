@@ -1,6 +1,6 @@
 import type { EffectiveDocument, PreflightQuestion, SoakQuestion } from '@corral/api';
+import { onceForEach } from '@corral/api/internal';
 import type { FeedEvent } from '../../../core/feeds/feed.js';
-import { onceForEach } from '../../../core/feeds/once-for-each.js';
 import type { FeedState } from '../../../core/operations/call.js';
 import { encodeAnswer } from '../../../transport/grpc/encoded-messages.js';
 import type * as proto from '../dto/config.proto-types.js';

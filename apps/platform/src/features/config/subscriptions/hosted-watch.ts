@@ -3,7 +3,7 @@
  * a while afterwards.
  */
 import { invalidField } from '@corral/api/internal';
-import type { Acknowledgement, ReleaseNumbers, SubscriberRegistration } from '@corral/live-config/internal';
+import type { SubscriberRegistration } from '@corral/live-config/internal';
 import type { FeedTarget } from './config-feeds.js';
 
 /** Checks that a subscriber names its instance. `field` is the name of that field in the error. @throws ProblemError */
@@ -20,14 +20,4 @@ export function instanceOf({ application, instanceId, labels, namespace, profile
 /** Returns the revision after which a watcher resumes. A release that it has seen but not acknowledged is sent again. */
 export function resumeFrom({ known }: SubscriberRegistration, lastSeen: string | undefined): string | undefined {
   return lastSeen === `${known.release}.${known.defaultsRelease}` ? lastSeen : undefined;
-}
-
-/** Builds the acknowledgement of a revision, which consists of the release of the application and that of its namespace's defaults. */
-export function acknowledgementOf(revision: string, error: string | undefined): Acknowledgement {
-  return { ...numbersOf(revision), error };
-}
-
-export function numbersOf(revision: string): ReleaseNumbers {
-  const [release = 0, defaultsRelease = 0] = revision.split('.').map(Number);
-  return { release, defaultsRelease };
 }

@@ -1,4 +1,4 @@
-import { applicationOf, invalidField, theNamespace } from '@corral/api/internal';
+import { applicationOf, hasRole, invalidField, numbersOf, ownerOf, theNamespace } from '@corral/api/internal';
 import type { ConfigSnapshot, Scope } from '@corral/live-config';
 import {
   type Arrival,
@@ -13,11 +13,10 @@ import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import type { Feed } from '../../../core/feeds/feed.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call, FeedState, Wait, Watcher } from '../../../core/operations/call.js';
-import { hasRole, ownerOf } from '../../../core/security/access.js';
 import { type ConfigFeed, eventOf } from './config-feed.js';
 import { ConfigFeeds, type FeedTarget } from './config-feeds.js';
 import { FallbackFeed } from './fallback-feed.js';
-import { checkSubscriber, instanceOf, numbersOf, resumeFrom } from './hosted-watch.js';
+import { checkSubscriber, instanceOf, resumeFrom } from './hosted-watch.js';
 import type { AcknowledgementDto, EffectiveQuery, SubscriberQuery } from './inputs.js';
 import { MissedStarts } from './missed-starts.js';
 import { registerUnlessOutage } from './outage-registration.js';

@@ -1,6 +1,6 @@
+import { inBatches } from '@corral/api/internal';
 import { type CallOptions, type Client, type Fence, type MultiOperation, ops } from '@corral/client';
 import { EVENT_PATHS, packList, unpackLists } from '@corral/recipes/internal';
-import { inBatches } from '../../../core/in-batches.js';
 import type { Facts } from '../sources/source.js';
 
 /** Without a fact, the path is removed. */

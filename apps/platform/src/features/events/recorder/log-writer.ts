@@ -1,3 +1,4 @@
+import { inBatches } from '@corral/api/internal';
 import { type Client, type MultiOperation, ops } from '@corral/client';
 import { undefinedIfMissing } from '@corral/client/internal';
 import { encodeRecord, newerRecordError } from '@corral/primitives';
@@ -11,7 +12,6 @@ import {
   type TimelineEvent,
   unpackLists,
 } from '@corral/recipes/internal';
-import { inBatches } from '../../../core/in-batches.js';
 import type { InboxFact } from '../sources/journal-sources.js';
 import { Checkpoint, type FactWrite, type FencedCall } from './checkpoint.js';
 import { idsToSkip, type LastWrite } from './restored-log.js';

@@ -1,10 +1,10 @@
 import type { ServiceSummaries } from '@corral/api';
+import { type Caller, mayDo } from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { RefreshedFeed } from '../../../core/feeds/refreshed-feed.js';
 import { RefreshedFeeds } from '../../../core/feeds/refreshed-feeds.js';
-import { type Caller, mayDo } from '../../../core/security/access.js';
 import { ServiceHistories } from './service-histories.js';
 
 /** A deployment changes thousands of instances: their services are counted together. */

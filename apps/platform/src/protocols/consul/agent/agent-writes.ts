@@ -1,10 +1,9 @@
 import { ProblemError, unlessMissing } from '@corral/api';
-import { invalidField, theService } from '@corral/api/internal';
+import { invalidField, ownerOf, theService } from '@corral/api/internal';
 import { type CheckReport, Registry, type ServiceInstance } from '@corral/registry';
 import { CheckReports, escapeConsulId, limits, subjectOf, writeResult } from '@corral/registry/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import { ownerOf } from '../../../core/security/access.js';
 import { RegistryService } from '../../../features/registry/registry.service.js';
 import { Catalog } from '../catalog/catalog.js';
 import { NotServedError } from '../http/answer.js';

@@ -1,7 +1,6 @@
 import { ProblemError } from '@corral/api';
-import { anyGrant, invalidField } from '@corral/api/internal';
+import { anyGrant, type Caller, invalidField, mayDo, ownerOf } from '@corral/api/internal';
 import { Injectable } from '@nestjs/common';
-import { type Caller, mayDo, ownerOf } from '../../../core/security/access.js';
 import { Catalog } from '../catalog/catalog.js';
 import type { ConsulCall } from '../http/consul-call.js';
 import type { AgentService, IdKind } from './agent-index.js';

@@ -1,8 +1,6 @@
-import { anyGrant, invalidField, type Subject } from '@corral/api/internal';
+import { anyGrant, type Caller, invalidField, mayDo, onceForEach, type Subject } from '@corral/api/internal';
 import { Injectable } from '@nestjs/common';
 import { hash } from 'node:crypto';
-import { onceForEach } from '../../../core/feeds/once-for-each.js';
-import { type Caller, mayDo } from '../../../core/security/access.js';
 import { PlatformCallers } from '../../../features/registry/callers/platform-callers.js';
 import { type Answer, jsonAnswer } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';

@@ -1,4 +1,4 @@
-import type { Subject } from '@corral/api/internal';
+import { type Caller, mayDo, onceForEach, type Subject } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { Registry, type ServiceInstance, type ServiceView } from '@corral/registry';
 import { AllServices, hasHostAnswered, type StoredResult, storedResults } from '@corral/registry/internal';
@@ -6,9 +6,7 @@ import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../../core/core.tokens.js';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import { onceForEach } from '../../../core/feeds/once-for-each.js';
 import { libraryLogger } from '../../../core/logging/log.js';
-import { type Caller, mayDo } from '../../../core/security/access.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
 import { AgentIndex } from '../agent/agent-index.js';
 import type { Answer } from '../http/answer.js';

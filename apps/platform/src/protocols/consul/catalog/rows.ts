@@ -1,4 +1,5 @@
 /** These pure functions convert instances to the rows of Consul's answers. */
+import { endpointsOf } from '@corral/api/internal';
 import type { GroupStatus } from '@corral/failover';
 import type { ServiceInstance } from '@corral/registry';
 import {
@@ -15,7 +16,6 @@ import {
 } from '@corral/registry/internal';
 import { hash } from 'node:crypto';
 import { isIP } from 'node:net';
-import { endpointsOf } from '../../dns/group-records.js';
 import { agentRecordOf } from '../agent/agent-record.js';
 
 /** Rows carry no indexes, because rows must be the same on every platform, and indexes are not. */

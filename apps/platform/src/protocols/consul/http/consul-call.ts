@@ -1,13 +1,11 @@
 import { ProblemError } from '@corral/api';
-import { invalidField, type Subject } from '@corral/api/internal';
+import { ANONYMOUS, authorize, type Caller, invalidField, type Subject } from '@corral/api/internal';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Admission, ArrivingCall } from '../../../core/admission/admission-control.js';
 import type { OpenStreams } from '../../../core/limits/open-streams.js';
 import type { UnreadBytes } from '../../../core/limits/unread-bytes.js';
 import type { Call } from '../../../core/operations/call.js';
-import { ANONYMOUS, type Caller } from '../../../core/security/access.js';
-import { authorize } from '../../../core/security/authorize.js';
 import type { NetworkList } from '../../../core/security/network-list.js';
 import { compressedBody, isCompressed } from '../../../transport/http/compressed-body.js';
 import { WatcherGoneError } from '../../../transport/http/event-stream.js';

@@ -1,7 +1,6 @@
+import { ChangeSignal, numbersOf } from '@corral/api/internal';
 import type { Scope } from '@corral/live-config';
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
-import { ChangeSignal } from '../../../core/feeds/change-signal.js';
-import { numbersOf } from '../../../features/config/subscriptions/hosted-watch.js';
 import type { SubscriberFeed } from '../../../features/config/subscriptions/subscriber-feed.js';
 import { sharedBarrier } from '../queries/barrier.js';
 import type { KeysState } from './indexes/key-history.js';

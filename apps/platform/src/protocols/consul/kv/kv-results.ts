@@ -1,6 +1,6 @@
 /** These pure functions compute the answer to a KV read, and its index. */
+import { onceForEach } from '@corral/api/internal';
 import { baseOfKeys, type KeyEntry } from '@corral/live-config/internal';
-import { onceForEach } from '../../../core/feeds/once-for-each.js';
 import type { Answer } from '../http/answer.js';
 import type { KeysState } from './indexes/key-history.js';
 import { combinedIndex, emptyIndex, stampOf } from './indexes/key-indexes.js';

@@ -1,10 +1,8 @@
-import { anyGrant } from '@corral/api/internal';
+import { anyGrant, type Caller, mayDo, onceForEach } from '@corral/api/internal';
 import type { Scope } from '@corral/live-config';
 import { LOOSE_APPLICATION, namespaceOfKey, ROOT_SCOPE } from '@corral/live-config/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import { onceForEach } from '../../../core/feeds/once-for-each.js';
-import { type Caller, mayDo } from '../../../core/security/access.js';
 import { ConfigFeeds, type FeedTarget } from '../../../features/config/subscriptions/config-feeds.js';
 import type { ConsulCall } from '../http/consul-call.js';
 import { BlockingQueries, indexSeenBy } from '../queries/blocking-queries.js';

@@ -1,3 +1,4 @@
+import { numbersOf, ownerOf } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
 import {
   type Acknowledgement,
@@ -11,9 +12,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../../core/core.tokens.js';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import { ownerOf } from '../../../core/security/access.js';
 import type { FeedTarget } from '../../../features/config/subscriptions/config-feeds.js';
-import { numbersOf } from '../../../features/config/subscriptions/hosted-watch.js';
 import { registerUnlessOutage } from '../../../features/config/subscriptions/outage-registration.js';
 import { Catalog } from '../catalog/catalog.js';
 import type { ConsulCall } from '../http/consul-call.js';

@@ -1,12 +1,10 @@
+import { type Caller, FeedPool, hasRole, inBatches } from '@corral/api/internal';
 import type { Scope } from '@corral/live-config';
 import { describeScope, checkScope, type ReleaseNumbers, ScopeReader } from '@corral/live-config/internal';
 import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../../core/core.tokens.js';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import { FeedPool } from '../../../core/feeds/feed-pool.js';
-import { inBatches } from '../../../core/in-batches.js';
-import { type Caller, hasRole } from '../../../core/security/access.js';
 import { SECRETS, type Secrets } from '../../../core/security/secrets.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
 import { KeyHistory, type KeysState } from './indexes/key-history.js';

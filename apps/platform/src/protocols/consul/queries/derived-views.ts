@@ -1,8 +1,6 @@
 import { ProblemError } from '@corral/api';
+import { type Caller, FeedPool, onceForEach } from '@corral/api/internal';
 import type { HostClock } from '@corral/client/internal';
-import { FeedPool } from '../../../core/feeds/feed-pool.js';
-import { onceForEach } from '../../../core/feeds/once-for-each.js';
-import type { Caller } from '../../../core/security/access.js';
 import { type Indexed, IndexedView } from './indexed-view.js';
 
 /** The topic of views that any change may concern. */

@@ -1,5 +1,5 @@
+import { ChangeSignal } from '@corral/api/internal';
 import { hash } from 'node:crypto';
-import { ChangeSignal } from '../../../core/feeds/change-signal.js';
 import { mergedIndex, nextIndex } from './query-index.js';
 
 /** A value with its index, in decimal. */

@@ -1,8 +1,8 @@
+import { endpointsOf } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { clusterTarget, loadAssignment } from '@corral/mesh';
 import type { ServiceInstance } from '@corral/registry';
 import { Injectable } from '@nestjs/common';
-import { endpointsOf } from '../../dns/group-records.js';
 import { type ActiveAddress, activeInstance } from './mesh-instances.js';
 import { EncodedResource } from '../resources/resource-encoder.js';
 

@@ -1,3 +1,4 @@
+import { acknowledgementOf } from '@corral/api/internal';
 import { pauseUnlessAborted } from '@corral/client/internal';
 import type { Scope } from '@corral/live-config';
 import type {
@@ -8,7 +9,6 @@ import type {
 import type { Reader } from '@corral/mesh';
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { problemOf } from '../../../core/errors/problem-of.js';
-import { acknowledgementOf } from '../../../features/config/subscriptions/hosted-watch.js';
 import type { ProxySecrets } from '../secrets/proxy-secrets.js';
 import type { Proxy } from './proxy.js';
 

@@ -1,4 +1,5 @@
 import { ProblemError } from '@corral/api';
+import { authorize, type Requester } from '@corral/api/internal';
 import type { ClientHost, HostClock } from '@corral/client/internal';
 import { CertificateAuthority, type IssuedCertificate, renewalDelayMs } from '@corral/identity';
 import { describeError } from '@corral/primitives';
@@ -6,9 +7,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../../core/core.tokens.js';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import type { Requester } from '../../../core/security/access.js';
 import { AuditTrail, pathOf } from '../../../core/security/audit-trail.js';
-import { authorize } from '../../../core/security/authorize.js';
 import { IDENTITY_DISABLED } from '../../../features/identity/identity.service.js';
 import { TrustDomain } from '../../../features/identity/trust-domain.js';
 import { NO_SECRETS, type ProxySecrets, SecretSources } from './proxy-secrets.js';

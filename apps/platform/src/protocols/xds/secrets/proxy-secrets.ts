@@ -1,4 +1,4 @@
-import type { Requester } from '../../../core/security/access.js';
+import type { Requester } from '@corral/api/internal';
 import type { Proxy } from '../proxy/proxy.js';
 import type { EncodedResource } from '../resources/resource-encoder.js';
 

@@ -1,8 +1,8 @@
+import { RateLimiter } from '@corral/api/internal';
 import { HostClock } from '@corral/client/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../../../core/core.tokens.js';
-import { RateLimiter } from '../../../../core/limits/rate-limiter.js';
 import type { IgnoredFields } from './ignored-fields.js';
 
 const REPEAT_AFTER_S = 3600;

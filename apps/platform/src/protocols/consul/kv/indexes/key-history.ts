@@ -1,8 +1,8 @@
+import { onceForEach } from '@corral/api/internal';
 import { KeyMissingError, LiveConfigError } from '@corral/live-config';
 import type { ReleaseNumbers, ScopeKeys } from '@corral/live-config/internal';
 import type { Logger } from 'pino';
 import type { Ensemble } from '../../../../core/ensemble/ensemble.js';
-import { onceForEach } from '../../../../core/feeds/once-for-each.js';
 import { type Checkpoint, readCheckpoint, type StoredCheckpoint, writeCheckpoint } from './index-checkpoints.js';
 import { advanceIndexes, indexesFrom, type KeyIndexes, rewindIndexes } from './key-indexes.js';
 import {

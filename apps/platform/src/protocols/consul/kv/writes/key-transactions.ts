@@ -1,5 +1,5 @@
 import { ProblemError } from '@corral/api';
-import { onBehalfOf } from '@corral/api/internal';
+import { actorOf, authorize, type Caller, mayDo, onBehalfOf } from '@corral/api/internal';
 import { ConfigStore, ConflictError, RolloutActiveError, type Scope } from '@corral/live-config';
 import {
   describeScope,
@@ -21,9 +21,6 @@ import { PLATFORM_CONFIG } from '../../../../core/core.tokens.js';
 import { Ensemble } from '../../../../core/ensemble/ensemble.js';
 import { unknownIfUnanswered } from '../../../../core/errors/problem-of.js';
 import { RequestQueue } from '../../../../core/limits/request-queue.js';
-import { type Caller, mayDo } from '../../../../core/security/access.js';
-import { actorOf } from '../../../../core/security/author.js';
-import { authorize } from '../../../../core/security/authorize.js';
 import { SECRETS, type Secrets } from '../../../../core/security/secrets.js';
 import type { PlatformConfig } from '../../../../core/settings/load-platform-configuration.js';
 import { ConfigFeeds } from '../../../../features/config/subscriptions/config-feeds.js';

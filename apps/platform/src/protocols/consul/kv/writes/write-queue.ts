@@ -1,7 +1,7 @@
+import type { Caller } from '@corral/api/internal';
 import { describeScope, scopeOfKey } from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { problemOf } from '../../../../core/errors/problem-of.js';
-import type { Caller } from '../../../../core/security/access.js';
 import { isOnTree, isWrite, type KeyOperation, type Outcome } from './key-operations.js';
 
 /** A merged write is no larger than a transaction may be. */

@@ -1,4 +1,4 @@
-import type { Subject } from '@corral/api/internal';
+import type { Subject } from '../contract/subject.js';
 
 /** This file defines the roles, the grants that scope them, and the functions that decide whether a caller is authorized. */
 

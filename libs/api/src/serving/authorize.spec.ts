@@ -1,5 +1,5 @@
-import type { Subject } from '@corral/api/internal';
 import { describe, expect, it } from '@jest/globals';
+import type { Subject } from '../contract/subject.js';
 import { ANONYMOUS, type Caller, type Grant, limitKeyOf, ownerOf, readable, type Role } from './access.js';
 import { authorize, authorizeReader } from './authorize.js';
 

@@ -1,4 +1,4 @@
-import type { Actor } from '@corral/api/internal';
+import type { Actor } from '../direct/calls.js';
 import { ANONYMOUS, type Caller, ownerOf } from './access.js';
 
 /** Who has done something, as history keeps it: with authentication the name of the token, and an author that the caller gives before it. */

@@ -1,5 +1,5 @@
-import type { Subject } from '@corral/api/internal';
 import { describe, expect, it } from '@jest/globals';
+import type { Subject } from '../contract/subject.js';
 import { ANONYMOUS, type Caller, type Grant, mayDo, type Role } from './access.js';
 
 const with_ = (...grants: Grant[]): Caller => ({ name: 'test', grants });

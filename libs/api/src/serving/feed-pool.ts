@@ -1,5 +1,5 @@
-import { ProblemError } from '@corral/api';
 import type { HostClock } from '@corral/client/internal';
+import { ProblemError } from '../contract/problem.js';
 
 const SWEEP_MS = 30_000;
 

@@ -1,5 +1,5 @@
-import { ProblemError } from '@corral/api';
-import type { Subject } from '@corral/api/internal';
+import { ProblemError } from '../contract/problem.js';
+import type { Subject } from '../contract/subject.js';
 import { type Caller, hasRole, mayDo, type Role } from './access.js';
 
 /** @throws ProblemError forbidden */
