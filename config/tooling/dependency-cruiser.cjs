@@ -19,7 +19,7 @@ const bytesHomes = anyOf(homesWhere((layer) => layer.floor === 'bytes'));
 const testCode = '(\\.(spec|fake)\\.ts$|^(libs|apps)/[^/]+/testing/|^test/)';
 const ENTRY_POINT = '^(libs|apps)/[^/]+/(src/(index|internal|env|restart)|testing/index)\\.ts$';
 const NEST_USERS = [
-  '^(apps/|libs/api/src/contract/input/|libs/nest/|libs/server-kit/|test/system/e2e/nest/|test/virtual/quick/|test/bench/peers/)',
+  '^(apps/|libs/api/src/contract/input/|libs/consul/|libs/nest/|libs/server-kit/|test/system/e2e/nest/|test/virtual/quick/|test/bench/peers/)',
   // These tests run Nest applications that take part in rollouts and evacuations.
   '^test/(virtual/contract/(config/nest\\.suite|nest/[^/]+)|virtual/fleet/corral/processes/nest|bench/soak/rollouts/nest-service|ecosystem/discovery/evacuation/(pricing|slow-starter))\\.ts$',
   // The X.509 library that this file uses requires reflect-metadata.
@@ -78,12 +78,12 @@ const platformRules = platformRows.map((row, index) => ({
   to: { path: '^apps/platform/src/', pathNot: `^apps/platform/src/${anyOf(platformRows.slice(index))}/` },
 }));
 
-/** In libs/api, `direct/` and `remote/` both import `contract/`, and never each other. */
+/** In libs/api, `direct/` and `remote/` both import `contract/`, and never each other. Only servers load `serving/`. */
 const apiRules = Object.entries({
-  contract: 'direct|remote|release-wait',
-  'release-wait': 'direct|remote',
-  direct: 'remote',
-  remote: 'direct',
+  contract: 'direct|remote|release-wait|serving',
+  'release-wait': 'direct|remote|serving',
+  direct: 'remote|serving',
+  remote: 'direct|serving',
 }).map(([folder, others]) => ({
   name: `api-${folder}`,
   comment: `libs/api/src/${folder} must not import ${others}; see libs/api/README.md.`,
@@ -99,6 +99,17 @@ module.exports = {
     ...typeRules,
     ...platformRules,
     ...apiRules,
+    {
+      name: 'modules-know-no-protocol',
+      comment: "Consul's API and the mesh are views of the modules, so a module must be readable without them.",
+      severity: 'error',
+      // Every ConfigStore rejects invalid traffic policies, also in a program that knows no platform, so that check needs their schema.
+      from: {
+        path: `^${anyOf(homesWhere((layer) => layer.floor === 'module'))}/`,
+        pathNot: '^libs/live-config/src/traffic/',
+      },
+      to: { path: '^libs/(consul|mesh|xds)/' },
+    },
     {
       name: 'pure-means-pure',
       comment: 'A pure package imports pure packages: nothing of Node, nothing from npm.',

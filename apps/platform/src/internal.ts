@@ -1,7 +1,6 @@
 /** This entry point is for Corral's own packages only, and may change in any release. It does not load NestJS. */
 import type * as recorder from './features/events/recorder/index.js';
 import type { startPlatformOn as start } from './platform.js';
-import type * as unserved from './protocols/xds/status/unserved-versions.js';
 
 export type * from './answers.js';
 export { checkPlatformFiles } from './core/settings/check-files.js';
@@ -14,7 +13,6 @@ export { TokenFileError } from './core/security/token-store.js';
 export { EVERYTHING } from '@corral/api/internal';
 export { hashToken, makeToken } from './core/security/token-hash.js';
 export type { Host } from './core/host/host.js';
-export type { UnservedVersion } from './protocols/xds/status/unserved-versions.js';
 export type { Listeners } from './listeners.js';
 
 /** Loads NestJS, and the function that starts a platform on any host, for `TestPlatform`. */
@@ -22,7 +20,3 @@ export const loadPlatformStart = async (): Promise<typeof start> => (await impor
 
 /** Loads the event recorder, for the simulation of the timeline. */
 export const loadRecorder = (): Promise<typeof recorder> => import('./features/events/recorder/index.js');
-
-/** Loads the search for versions without a serving instance, for `corral doctor`. */
-export const loadUnservedVersions = (): Promise<typeof unserved> =>
-  import('./protocols/xds/status/unserved-versions.js');

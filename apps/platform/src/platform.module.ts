@@ -1,5 +1,5 @@
 import { HostClock } from '@corral/client/internal';
-import { type BeforeApplicationShutdown, type DynamicModule, Module, type Type } from '@nestjs/common';
+import { type BeforeApplicationShutdown, type DynamicModule, Module } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import type { Server } from 'node:http';
 import type { Logger } from 'pino';
@@ -42,7 +42,7 @@ export class PlatformModule implements BeforeApplicationShutdown {
   ) {}
 
   /** `optional` lists the modules that are loaded only if their settings enable them. */
-  static forRoot(config: PlatformConfig, log: Logger, host: Host, optional: readonly Type[] = []): DynamicModule {
+  static forRoot(config: PlatformConfig, log: Logger, host: Host, optional: DynamicModule[] = []): DynamicModule {
     return {
       module: PlatformModule,
       imports: [

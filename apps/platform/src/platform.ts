@@ -87,8 +87,8 @@ interface BuiltPlatform {
 async function build(host: Host, settings: PlatformConfig, log: Logger): Promise<BuiltPlatform> {
   const config = await withTracing(settings, log);
   const tls = PortTls.open(config, log);
-  const consul = config.consulEnabled ? await import('./protocols/consul/consul.module.js') : undefined;
-  const root = PlatformModule.forRoot(config, log, host, consul && [consul.ConsulModule]);
+  const consul = config.consulEnabled ? await (await import('./protocols/consul.module.js')).loadConsul() : undefined;
+  const root = PlatformModule.forRoot(config, log, host, consul && [consul.module]);
   const application = await createApplication(root, config, log, tls);
   return {
     application,

@@ -11,12 +11,12 @@ import type * as configInternal from '@corral/live-config/internal';
 import type * as mesh from '@corral/mesh';
 import type * as registry from '@corral/registry';
 import type * as sharding from '@corral/sharding';
+import type { MeshStatus, ProxyStatus, ServicePolicy } from '@corral/xds/internal';
 import type * as admin from './features/admin/responses.js';
 import type { IdentityStatus } from './features/identity/identity.service.js';
 import type { InstanceEvents } from './features/registry/history/service-history.js';
 import type * as tokens from './features/tokens/responses.js';
 import type { TargetGroup } from './protocols/prometheus/target-group.js';
-import type { MeshStatus, ProxyStatus, ServicePolicy } from './protocols/xds/status/mesh-status.dto.js';
 
 // The types are added by module augmentation, because the transport must not import the features.
 declare module './transport/http/openapi/response.decorators.js' {

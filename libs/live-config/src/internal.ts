@@ -1,59 +1,24 @@
 /** These exports are for Corral's own packages, and may change in any release. */
 export { type Clock, toHostClock } from './legacy/clock-option.js';
-export { editKeys, isPropertyName, type KeyChange } from './consul/edit-keys.js';
-export { type KeyDocument, parseAsTexts, readKeyDocuments } from './consul/key-documents.js';
-export {
-  baseOfKeys,
-  guessDataFormat,
-  isLooseScope,
-  isSameScope,
-  LOOSE_APPLICATION,
-  mayHoldPrefix,
-  namespaceOfKey,
-  placeOfKey,
-  ROOT_SCOPE,
-  scopeOfKey,
-} from './consul/key-place.js';
-export { KeyRelease, linesOf } from './consul/key-release.js';
-export {
-  decodeKeyTable,
-  digestOfText,
-  emptyKeyTable,
-  encodeKeyTable,
-  FILE_DOCUMENT,
-  isSameValue,
-  isUint64,
-  KEY_TABLE,
-  type KeyRow,
-  type KeyTable,
-  type KeyValue,
-  keyValueOf,
-  PROPERTIES_DOCUMENT,
-  secretId,
-} from './consul/key-table.js';
-export type { DataFormat, KeyEntry } from './consul/native-keys.js';
-export { ScopeKeys } from './consul/scope-keys.js';
-export { hasSecrets, isInherited, secretNamesOf } from './consul/suppliers.js';
 export type { DocumentDiff, ReleaseDiff, ValueChange } from './diff/documents.js';
 export { unifiedDiff } from './diff/lines.js';
 export { type EffectiveConfig, SOURCE_FORMATS, type StoredDocument } from './documents.js';
 export { editProperties } from './editing/properties-edits.js';
-export { textsByName } from './consul/suppliers.js';
-export { editText } from './editing/edit-text.js';
+export { editText, type SettableFormat } from './editing/edit-text.js';
 export { type LevelDocument, mergeLevels, overridesDocument, overrideWarning } from './effective.js';
-export { ENCRYPT_MARK, hasEncryptedValues } from './encryption/encrypted-document.js';
-export { decryptText, encryptText, isEncrypted, maskTokens } from './encryption/encrypted-value.js';
+export { ENCRYPT_MARK, hasEncryptedValues, mayHaveSecrets, UNENCRYPTED_MARK } from './encryption/encrypted-document.js';
+export { decryptText, encryptText, isEncrypted, MASK, maskTokens } from './encryption/encrypted-value.js';
 export { isKeyMissingText } from './encryption/key-missing.js';
 export { ScopeReader } from './ensemble/scope-reader.js';
 export { SharedWatches } from './ensemble/shared-watches.js';
 export { isBlank } from './formats/blank.js';
 export { toStoredFormat } from './formats/convert.js';
-export { parseContent, parseNewContent } from './formats/parse.js';
+export { parseContent, parseNewContent, parseTexts } from './formats/parse.js';
 export { escapePropertyKey, escapePropertyValue, propertyLines } from './formats/properties-lines.js';
 export { type CurrentRelease, decodeCurrentRelease, releaseFor } from './layout/current-release.js';
 export { isCurrentRelease, lastReleaseIn, releaseCounterPaths, withLastRelease } from './layout/release-counter.js';
 export { releasePath, scopePaths, springWritersPath } from './layout/paths.js';
-export { decodeContent, encodeLargeContent } from './layout/content.js';
+export { decodeContent, encodeContent, encodeLargeContent, reencodeContent } from './layout/content.js';
 export {
   decodeRecordZnode,
   EMPTY_RECORD,
@@ -69,12 +34,14 @@ export {
   checkScope,
   describeScope,
   documentId,
+  KEY_TABLE,
   NAME_PATTERN,
+  PROPERTIES_DOCUMENT,
 } from './names.js';
 export { plannedRelease } from './plan/planned-release.js';
 export { hasChanges } from './plan/planner.js';
 export { CALLER } from './policy/identity.js';
-export { checkPolicy, checkStrategy } from './policy/policy.js';
+export { checkPolicy, checkStrategy, choicesUnder } from './policy/policy.js';
 export { followRollout, type RolloutProgress } from './rollout/progress.js';
 export { RolloutController } from './rollout/controller.js';
 export { createGates, gateNames, type GateSpec } from './rollout/gates.js';
@@ -83,7 +50,7 @@ export { StageJudge } from './rollout/stage-judge.js';
 export type { InstanceIdentity, StageSpec } from './rollout/spec.js';
 export { leaveStage, type RolloutOutcome, type RolloutState } from './rollout/state.js';
 export { reportOf } from './store/subscribers/acknowledgement.js';
-export { Subscribers } from './store/subscribers/subscribers.js';
+export { checkWait, Subscribers } from './store/subscribers/subscribers.js';
 export type { Soak } from './rollout/trials.js';
 export type { Questions } from './server/sessionless/held-record.js';
 export type { Acknowledgement, Arrival, SessionlessSubscriber } from './server/sessionless/hosted-record.js';
@@ -95,8 +62,7 @@ export { SpringMirror } from './spring/spring-mirror.js';
 export { SpringView, type SpringWriteResult } from './spring/spring-view.js';
 export { type JointPart, JointPublisher } from './store/publishing/joint-publisher.js';
 export { isRace } from './store/publishing/release-writer.js';
-export { levelsOf } from './store/reading/levels.js';
-export { checkWait } from './store/subscribers/subscribers.js';
+export { clearDocument, decryptAhead, levelDocument, levelsOf, readDocuments } from './store/reading/levels.js';
 export type { DocumentChangeInfo, DocumentInfo, SubscriberInfo } from './store/types.js';
 export { ConfigSubscription } from './subscription/config-subscription.js';
 export { maskSecrets } from './encryption/mask-secrets.js';
@@ -110,10 +76,11 @@ export { type Origin, snapshotOf, type SubscriberState } from './subscription/sn
 export { SoakTimers } from './subscription/reporting/soak-timers.js';
 export { SubscriptionMachine } from './subscription/subscription-machine.js';
 export {
+  checkMs,
   hostOf,
   SUBSCRIBE_OPTIONS,
-  type SubscriptionSettings,
   subscriptionSettings,
+  type SubscriptionSettings,
 } from './subscription/subscription-settings.js';
 export { isSame, type ReleaseNumbers, type SnapshotSource } from './subscription/types.js';
 export {
@@ -132,7 +99,6 @@ export { withoutHoldMark } from './legacy/held-plan.js';
 export { quotedPathIn } from './editing/key-path.js';
 export { isWithin, jsonIn, matchesKey } from './keys/key-names.js';
 export { chooseDifferences, portableKeyOf } from './keys/promotion.js';
-export { choicesUnder } from './policy/policy.js';
 export { needsRestart, type Reservations, restartReason } from './subscription/applying/needs-restart.js';
 export { ReleaseWithdrawnError, withdrawalOf } from './subscription/applying/applier.js';
 export type { CountQuestion } from './rollout/requests/records.js';
@@ -148,4 +114,7 @@ export {
 export { ConfigTable } from './server/served/config-table.js';
 export type { ConfigListener, ServedConfig } from './server/served/served-config.js';
 export { startTimedOut } from './subscription/not-ready.js';
-export { checkMs } from './subscription/subscription-settings.js';
+export { isLarge, parseInBackground } from './ensemble/content-cache.js';
+export { maskedLevel } from './store/reading/masked-level.js';
+export { APPLICATION_SCHEMA } from './validation/schema-check.js';
+export { Pace, workOf } from './background/pace.js';

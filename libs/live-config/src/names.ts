@@ -126,3 +126,8 @@ export function describeScope({ namespace, application }: Scope): string {
 export function typeName(value: unknown): string {
   return value === null ? 'null' : Array.isArray(value) ? 'a list' : typeof value;
 }
+
+/** This document lists the keys that were written through Consul's API. */
+export const KEY_TABLE = 'consul-keys';
+/** This document of each profile holds the values of those keys. */
+export const PROPERTIES_DOCUMENT = 'properties';

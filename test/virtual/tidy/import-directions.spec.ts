@@ -19,6 +19,8 @@ const planted: readonly (readonly [rule: string, file: string, text: string])[] 
   ['platform-transport', 'apps/platform/src/transport/upward.ts', use('../features/inside.js')],
   ['platform-features', 'apps/platform/src/features/upward.ts', use('../protocols/inside.js')],
   ['platform-protocols', 'apps/platform/src/protocols/upward.ts', use('../inside.js')],
+  ['modules-know-no-protocol', 'libs/live-config/src/knows-mesh.ts', use('@corral/mesh')],
+  ['modules-know-no-protocol', 'libs/registry/src/knows-consul.ts', use('@corral/consul/internal')],
   ['npm-net', 'libs/net/src/from-npm.ts', use('left-pad')],
   ['pure-means-pure', 'libs/primitives/src/node-inside.ts', use('node:fs')],
   ['pure-means-pure', 'libs/znode/src/npm-inside.ts', use('left-pad')],

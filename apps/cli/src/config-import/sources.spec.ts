@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { effectiveValues } from './effective-values.js';
-import { type ExportedKey, type KeySelection, readExports, selectKeys } from './consul-export.js';
+import { type ExportedKey, type KeySelection, readExports, selectKeys } from './consul/consul-export.js';
 import { fromApollo } from './from-apollo.js';
-import { fromConsul } from './from-consul.js';
+import { fromConsul } from './consul/from-consul.js';
 import { fromNacos } from './from-nacos.js';
 import { fromSpring } from './from-spring.js';
 import type { SourceFile } from './imported-document.js';

@@ -1,4 +1,5 @@
 import { Option } from '@commander-js/extra-typings';
+import { type ConsulAccess, ConsulClient, ConsulSide, CorralSide, Mirror } from '@corral/consul/internal';
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { DefineCommand } from '../../command-line/command-table.js';
@@ -10,10 +11,6 @@ import { hostLogger } from '../../host/host-logger.js';
 import { hostOf } from '../../host/system-host.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { withRegistry } from '../service/with-registry.js';
-import { type ConsulAccess, ConsulClient } from './consul-client.js';
-import { ConsulSide } from './consul-side.js';
-import { CorralSide } from './corral-side.js';
-import { Mirror } from './mirror.js';
 
 const INTERVAL_MS = 500;
 const TTL_MS = { default: 30_000, min: 3_000, max: 86_400_000 };

@@ -1,21 +1,15 @@
 import { type Command, Option } from '@commander-js/extra-typings';
 import type { ConfigApi } from '@corral/api';
-import {
-  checkScope,
-  describeScope,
-  encodeKeyTable,
-  KEY_TABLE,
-  placeOfKey,
-  scopeOfKey,
-} from '@corral/live-config/internal';
+import { encodeKeyTable, KEY_TABLE, placeOfKey, scopeOfKey } from '@corral/consul/internal';
+import { checkScope, describeScope } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { listed } from '../../command-line/parsers.js';
-import { editedDocuments, editsFor } from '../../config-import/consul-edits.js';
-import { type ExportedKey, readExports, selectKeys } from '../../config-import/consul-export.js';
-import { type Conversion, convertKeys, keysByScope, tableAfter } from '../../config-import/consul-keys.js';
-import type { PresentScope } from '../../config-import/consul-scope.js';
-import { CONSUL_FORMATS, type ConsulOptions } from '../../config-import/from-consul.js';
+import { editedDocuments, editsFor } from '../../config-import/consul/consul-edits.js';
+import { type ExportedKey, readExports, selectKeys } from '../../config-import/consul/consul-export.js';
+import { type Conversion, convertKeys, keysByScope, tableAfter } from '../../config-import/consul/consul-keys.js';
+import type { PresentScope } from '../../config-import/consul/consul-scope.js';
+import { CONSUL_FORMATS, type ConsulOptions } from '../../config-import/consul/from-consul.js';
 import type { ImportedDocument } from '../../config-import/imported-document.js';
 import { readFiles } from '../../config-import/read-files.js';
 import { some } from '../../config-import/source.js';

@@ -1,15 +1,14 @@
 import { type ConfigApi, isProblem } from '@corral/api';
+import { isLooseScope, parseAsTexts } from '@corral/consul/internal';
 import type { DocumentKey, Scope } from '@corral/live-config';
 import {
   describeScope,
   ENCRYPT_MARK,
   hasEncryptedValues,
-  isLooseScope,
   levelsOf,
-  parseAsTexts,
   type StoredDocument,
 } from '@corral/live-config/internal';
-import { type PresentDocument, PresentScope } from '../../config-import/consul-scope.js';
+import { type PresentDocument, PresentScope } from '../../config-import/consul/consul-scope.js';
 
 /** Reads what the scopes have before an import of Consul's keys. Each scope is read once. */
 export class PresentScopes {

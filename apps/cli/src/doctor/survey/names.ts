@@ -1,6 +1,6 @@
 import { Client } from '@corral/client';
 import type { PlatformConfig } from '@corral/platform';
-import { loadPlatformConfiguration, loadUnservedVersions } from '@corral/platform/internal';
+import { loadPlatformConfiguration } from '@corral/platform/internal';
 import { silentLogger } from '@corral/primitives';
 import { readNameCollisions } from '@corral/recipes/internal';
 import type { PartialFacts } from '../facts.js';
@@ -27,7 +27,7 @@ export async function withNames(
     client = await Client.connect(options, { timeoutMs: ANSWER_MS_MAX });
     const collisions = await readNameCollisions(client, AbortSignal.timeout(ANSWER_MS_MAX));
     const roots = platform ?? (await loadPlatformConfiguration({ environment: {} }));
-    const { readUnservedVersions } = await loadUnservedVersions();
+    const { readUnservedVersions } = await import('@corral/xds/internal');
     // Credentials may read the names and not the configuration.
     const unservedVersions = await readUnservedVersions(client, roots, AbortSignal.timeout(ANSWER_MS_MAX)).catch(
       () => [],

@@ -1,4 +1,6 @@
+import { Failover } from '@corral/failover';
 import { Registry } from '@corral/registry';
+import { MeshGroups, MeshReleases, MeshServices, SecretSources } from '@corral/xds/internal';
 import { Module, type OnApplicationShutdown } from '@nestjs/common';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { ConfigModule } from '../../features/config/config.module.js';
@@ -6,14 +8,10 @@ import { FailoverModule } from '../../features/failover/failover.module.js';
 import { IdentityModule } from '../../features/identity/identity.module.js';
 import { RegistryModule } from '../../features/registry/registry.module.js';
 import { apiControllers } from '../../transport/api-controller.js';
-import { MeshGroups } from './endpoints/mesh-groups.js';
-import { MeshServices } from './endpoints/mesh-services.js';
 import { MeshService } from './mesh.service.js';
-import { MeshReleases } from './resources/mesh-releases.js';
-import { IdentitySecrets } from './secrets/identity-secrets.js';
-import { SecretSources } from './secrets/proxy-secrets.js';
-import { MESH_STATUS, MeshStatusService } from './status/mesh-status.service.js';
-import { DelayedProxies } from './stream/delayed-proxies.js';
+import { IdentitySecrets } from './identity-secrets.js';
+import { MESH_STATUS, MeshStatusService } from './mesh-status.service.js';
+import { DelayedProxies } from './delayed-proxies.js';
 import { XdsGrpcController } from './xds.grpc-controller.js';
 
 /** Serves the configuration of a service mesh to its proxies, over xDS. */
@@ -23,7 +21,7 @@ import { XdsGrpcController } from './xds.grpc-controller.js';
   providers: [
     { provide: MeshServices, inject: [Registry], useFactory: (registry: Registry) => new MeshServices(registry) },
     { provide: SecretSources, useClass: IdentitySecrets },
-    MeshGroups,
+    { provide: MeshGroups, inject: [Failover], useFactory: (failover: Failover) => new MeshGroups(failover) },
     MeshReleases,
     MeshStatusService,
     DelayedProxies,

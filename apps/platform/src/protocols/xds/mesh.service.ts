@@ -1,59 +1,24 @@
+import { type Feature, type Operation, theNamespace } from '@corral/api/internal';
+import { SessionlessSubscribers } from '@corral/live-config/internal';
 import {
-  authorize,
-  type Caller,
-  type Feature,
-  invalidField,
-  type Operation,
-  ownerOf,
-  type Requester,
-  theNamespace,
-} from '@corral/api/internal';
-import { unlessAborted } from '@corral/client/internal';
-import { SessionlessSubscribers, TRAFFIC_APPLICATION } from '@corral/live-config/internal';
-import { DENY_ALL } from '@corral/mesh';
-import type { ServerDuplexStream } from '@grpc/grpc-js';
+  MeshGroups,
+  MeshReleases,
+  MeshServices,
+  type Proxy,
+  type ProxyConnection,
+  ProxyServer,
+  type ProxyServerDependencies,
+  SecretSources,
+  useProtoOptions,
+} from '@corral/xds/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import type { OpenStream } from '../../core/limits/open-streams.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
-import type { Call } from '../../core/operations/call.js';
-import type { ConfigFeed } from '../../features/config/subscriptions/config-feed.js';
 import { ConfigFeeds } from '../../features/config/subscriptions/config-feeds.js';
 import { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
-import { MeshGroups } from './endpoints/mesh-groups.js';
-import { MeshServices } from './endpoints/mesh-services.js';
-import { VisibleServices } from './endpoints/visible-services.js';
-import { proxyCaller } from './proxy/proxy-caller.js';
-import { ProxyResources } from './proxy/proxy-resources.js';
-import { factsOf, ProxySubscriber } from './proxy/proxy-subscriber.js';
-import type { Proxy } from './proxy/proxy.js';
-import { MeshRelease } from './resources/mesh-release.js';
-import { MeshReleases } from './resources/mesh-releases.js';
-import type { DiscoveryVariant } from './resources/resource-encoder.js';
-import { NO_SECRETS, SecretSources } from './secrets/proxy-secrets.js';
-import { AnswerPace } from './stream/answer-pace.js';
-import { DelayedProxies } from './stream/delayed-proxies.js';
-import type { ProxyMessages } from './stream/proxy-messages.js';
-import type { DiscoveryMessage } from './stream/proxy-request.js';
-import { ProxyStream } from './stream/proxy-stream.js';
-
-/** The stream of a proxy that has sent its first message. */
-export interface ProxyConnection {
-  readonly call: ServerDuplexStream<DiscoveryMessage, object>;
-  readonly variant: DiscoveryVariant;
-  readonly messages: ProxyMessages;
-  readonly first: DiscoveryMessage;
-  readonly stream: OpenStream;
-  /** Counts a message against the caller's rate. @throws ProblemError */
-  readonly admit: () => void;
-}
-
-interface Follower {
-  readonly proxy: Proxy;
-  readonly requester: Requester;
-  readonly subscriber: ProxySubscriber;
-  readonly feed: ConfigFeed;
-}
+import { DelayedProxies } from './delayed-proxies.js';
+import { problemOf } from '../../core/errors/problem-of.js';
+import { PROTO_OPTIONS } from '../../transport/grpc/proto-files.js';
 
 export interface XdsOperations {
   readonly follow: Operation<{ readonly proxy: Proxy; readonly connection: ProxyConnection }, void>;
@@ -73,119 +38,26 @@ export const XDS: Feature<XdsOperations> = {
   },
 };
 
-/** Tells proxies where requests go. */
+/** Authorizes a proxy's stream, and gives `ProxyServer` what it needs of this platform. */
 @Injectable()
-export class MeshService extends ApiService<XdsOperations> {
-  @Inject(DelayedProxies) private readonly delays!: DelayedProxies;
-  @Inject(PlatformCallers) private readonly callers!: PlatformCallers;
-  @Inject(MeshGroups) private readonly groups!: MeshGroups;
-  @Inject(SecretSources) private readonly secrets!: SecretSources;
+export class MeshService extends ApiService<XdsOperations> implements ProxyServerDependencies {
+  @Inject(ConfigFeeds) readonly feeds!: ConfigFeeds;
+  @Inject(SessionlessSubscribers) readonly hosted!: SessionlessSubscribers;
+  @Inject(MeshServices) readonly services!: MeshServices;
+  @Inject(MeshGroups) readonly groups!: MeshGroups;
+  @Inject(MeshReleases) readonly releases!: MeshReleases;
+  @Inject(SecretSources) readonly secrets!: SecretSources;
+  @Inject(PlatformCallers) readonly callers!: PlatformCallers;
+  @Inject(DelayedProxies) readonly delays!: DelayedProxies;
+  readonly problemOf = problemOf;
+  readonly #server: ProxyServer = new ProxyServer(this);
 
   protected readonly operations: Served<XdsOperations> = {
-    follow: ({ connection, proxy }, { call }) => this.#follow(call, proxy, connection),
+    follow: ({ connection, proxy }, { call }) => this.#server.follow(call, proxy, connection),
   };
 
-  constructor(
-    ensemble: Ensemble,
-    private readonly feeds: ConfigFeeds,
-    private readonly hosted: SessionlessSubscribers,
-    private readonly services: MeshServices,
-    private readonly releases: MeshReleases,
-  ) {
+  constructor(override readonly ensemble: Ensemble) {
     super(XDS, ensemble);
-  }
-  async #follow(requester: Call, proxy: Proxy, connection: ProxyConnection): Promise<void> {
-    const { caller } = requester;
-    const { ensemble, feeds, hosted, releases } = this;
-    this.#check(caller, proxy);
-    await releases.ready();
-    const { id: instanceId, labels, namespace } = proxy;
-    const scope = { namespace, application: TRAFFIC_APPLICATION };
-    const subscription = { scope, instanceId, labels, host: proxy.process?.host, owner: ownerOf(caller) };
-    const subscriber = new ProxySubscriber(subscription, hosted, ensemble);
-    subscriber.describe(factsOf(proxy, NO_SECRETS));
-    subscriber.register().catch((error: Error) => connection.stream.abort(error));
-    try {
-      await feeds.during({ ...scope, instanceId, labels, profiles: [] }, ensemble.deadline(), (feed) =>
-        this.#serveProxy(connection, { proxy, requester, subscriber, feed }),
-      );
-    } finally {
-      subscriber.close();
-    }
-  }
-
-  /** @throws ProblemError */
-  #check(caller: Caller, { hasIdentity, upstreams }: Proxy): void {
-    if (hasIdentity && this.secrets.trustDomain === undefined) {
-      throw invalidField('node.metadata.identity', 'requires a platform with platform.identity.enabled');
-    }
-    for (const { kind, name } of upstreams) {
-      // The sidecars of a failover group are the instances of the service with its name.
-      if (kind === 'service' || hasIdentity) authorize(caller, 'reader', { kind: 'service', service: name });
-      if (kind === 'failover') authorize(caller, 'reader', { kind: 'failover-group', group: name });
-    }
-  }
-
-  async #serveProxy(connection: ProxyConnection, { feed, proxy, requester, subscriber }: Follower): Promise<void> {
-    const { admit, call, first, messages, stream, variant } = connection;
-    const { delays, ensemble, groups, releases, secrets, services } = this;
-    const resources = new ProxyResources(
-      proxy,
-      new MeshRelease('0.0', { meshSecurity: DENY_ALL }),
-      services,
-      new VisibleServices(services, requester.caller),
-      secrets.trustDomain,
-    );
-    const fail = (error: Error): void => stream.abort(error);
-    const proxyStream = new ProxyStream({
-      proxy,
-      variant,
-      call,
-      feed,
-      releases,
-      services,
-      resources,
-      fail,
-      report: (report) => subscriber.report(report),
-      admit,
-      clock: ensemble.clock,
-    });
-    const removeCaller = this.callers.addProxy(proxyCaller(proxy, proxyStream, resources));
-    const stopServices = services.listen(proxyStream);
-    const stopReleases = feed.onChange({ changed: proxyStream.releaseChanged, ended: fail });
-    try {
-      await ensemble.within(services.ready());
-      for (const { kind, name } of proxy.upstreams) {
-        if (kind === 'failover') resources.groups.set(name, groups.join(name, proxyStream));
-      }
-      for (const { ready } of resources.groups.values()) await ensemble.within(ready);
-      const secretsChanged = (): void => {
-        proxyStream.secretsChanged();
-        subscriber.describe(factsOf(proxy, resources.secrets));
-      };
-      if (proxy.hasIdentity) resources.secrets = await secrets.open(requester, proxy, secretsChanged);
-      subscriber.describe(factsOf(proxy, resources.secrets));
-      proxyStream.releaseChanged();
-      const pace = new AnswerPace();
-      const answer = (message: DiscoveryMessage): Promise<void> | undefined => {
-        const waiting = proxyStream.receive(message);
-        return waiting && ensemble.within(waiting);
-      };
-      const receive = (message: DiscoveryMessage): Promise<void> | undefined => {
-        const waitMs = pace.take(message, ensemble.clock.nowMs());
-        if (waitMs === 0) return answer(message);
-        delays.delayed(proxy, message);
-        return ensemble.clock.sleep(waitMs, stream.signal).then(() => receive(message));
-      };
-      await receive(first);
-      await unlessAborted(messages.handle(receive), stream.signal);
-    } finally {
-      stopReleases();
-      stopServices();
-      removeCaller();
-      for (const name of resources.groups.keys()) groups.leave(name, proxyStream);
-      resources.secrets.close();
-      proxyStream.close();
-    }
+    useProtoOptions(PROTO_OPTIONS);
   }
 }

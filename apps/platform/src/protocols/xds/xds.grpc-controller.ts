@@ -1,4 +1,12 @@
 import { ProblemError } from '@corral/api';
+import {
+  authorizationIn,
+  type DiscoveryMessage,
+  type DiscoveryVariant,
+  type ProxyConnection,
+  ProxyMessages,
+  proxyOf,
+} from '@corral/xds/internal';
 import { Controller } from '@nestjs/common';
 import { Ctx, GrpcStreamCall } from '@nestjs/microservices';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
@@ -8,11 +16,7 @@ import { GrpcCall } from '../../transport/grpc/grpc-call.js';
 import { TokenInFirstMessage } from '../../transport/grpc/grpc.guard.js';
 import { firstMessage } from '../../transport/grpc/stream-aborts.js';
 import { Serves } from '../../transport/serves.decorator.js';
-import { MeshService, type ProxyConnection, XDS } from './mesh.service.js';
-import { authorizationIn, proxyOf } from './proxy/proxy.js';
-import type { DiscoveryVariant } from './resources/resource-encoder.js';
-import { ProxyMessages } from './stream/proxy-messages.js';
-import type { DiscoveryMessage } from './stream/proxy-request.js';
+import { MeshService, XDS } from './mesh.service.js';
 
 const SERVICE = 'envoy.service.discovery.v3.AggregatedDiscoveryService';
 /** A platform without the ensemble ends the stream of each proxy within this time, so that the proxy can find a current one. */

@@ -2,7 +2,6 @@ import { convertInBackground, rewriteSecrets, rewriteWorkOf } from '../../backgr
 import { Pace } from '../../background/pace.js';
 import type { TimeBudget } from '../../background/run-in-background.js';
 import { checkFlag, checkOneOf } from '../../check-value.js';
-import { KEY_TABLE, PROPERTIES_DOCUMENT } from '../../consul/key-table.js';
 import { type DocumentChange, type DocumentWrite, SOURCE_FORMATS } from '../../documents.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import { ENCRYPT_MARK, type EncryptableDocument } from '../../encryption/encrypted-document.js';
@@ -13,7 +12,7 @@ import { parseNewContent } from '../../formats/parse.js';
 import { type EncodedContent, encodeLargeContent } from '../../layout/content.js';
 import type { DocumentEntry, ReleaseRecord } from '../../layout/record.js';
 import { limits } from '../../limits.js';
-import { checkDocumentKey, documentId, type Scope } from '../../names.js';
+import { checkDocumentKey, documentId, KEY_TABLE, PROPERTIES_DOCUMENT, type Scope } from '../../names.js';
 import { checkOptionNames } from '../../option-names.js';
 import { leavesOf } from '../../values/json-pointer.js';
 import type { ConfigValue } from '../../values/tree.js';

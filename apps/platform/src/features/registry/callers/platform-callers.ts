@@ -13,6 +13,7 @@ import {
   sumEdges,
   usageOf,
 } from '@corral/registry/internal';
+import type { ProxyCaller } from '@corral/xds/internal';
 import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../../core/core.tokens.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
@@ -31,15 +32,6 @@ const SERVICES_MAX = 20_000;
 const READERS_MAX = 20;
 const READ_USAGES_MAX = 50;
 const REPORTS_MAX = 100_000;
-
-/** A proxy of the mesh, which follows many services on one stream. */
-export interface ProxyCaller {
-  /** Describes the proxy as a caller of the service, or returns `undefined` if it does not follow the service. */
-  describe(service: string, question: CallerQuestion): CallerRow | undefined;
-  /** Returns the subsets of the service that the proxy's traffic policies route to. The list is empty if they treat all instances alike. */
-  usages(service: string): CallerUsage[];
-  edges(): CallEdge[];
-}
 
 interface TrackedCallers {
   readonly streams: Set<StreamCaller>;

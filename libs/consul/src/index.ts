@@ -1,0 +1,2 @@
+/** This package has no public API. Corral's own packages import `@corral/consul/internal`. */
+export {};

@@ -1,0 +1,111 @@
+import { numbersOf, ownerOf } from '@corral/api/internal';
+import { ConfigStore } from '@corral/live-config';
+import {
+  type Acknowledgement,
+  isSame,
+  type ReleaseNumbers,
+  SessionlessSubscribers,
+} from '@corral/live-config/internal';
+import type { ServiceInstance } from '@corral/registry';
+import { hasChecks } from '@corral/registry/internal';
+import { Injectable } from '@nestjs/common';
+import { Catalog } from '../catalog/catalog.js';
+import type { ConsulCall } from '../http/consul-call.js';
+import { ConsulPlatform, Ensemble, type FeedTarget } from '../platform.js';
+
+/** How often the checks of a waiting subscriber are examined. That reads only memory. */
+const HEALTH_POLL_MS = 1_000;
+
+/** One blocking query of a named caller. */
+export interface Poll {
+  /** Records that the caller holds the keys that it watches at this revision. A later call replaces an earlier one. */
+  holds(revision: string): void;
+  end(): void;
+}
+
+/**
+ * Registers callers that name their node as subscribers. Consul's clients acknowledge nothing, so their next poll proves delivery, and
+ * their health checks are the only evidence of what a staged release has done to them.
+ */
+@Injectable()
+export class PollingSubscribers {
+  constructor(
+    private readonly ensemble: Ensemble,
+    private readonly hosted: SessionlessSubscribers,
+    private readonly store: ConfigStore,
+    private readonly catalog: Catalog,
+    private readonly platform: ConsulPlatform,
+  ) {}
+
+  async begin(call: ConsulCall, target: FeedTarget): Promise<Poll> {
+    const { ensemble, hosted } = this;
+    const scope = { namespace: target.namespace, application: target.application };
+    const subscriber = { instanceId: call.node, owner: ownerOf(call.caller), checkWanted: () => call.checkConnected() };
+    await this.catalog.loading();
+    const connection = await this.platform.registerUnlessOutage(target, () =>
+      hosted.host(scope, { ...subscriber, labels: target.labels }),
+    );
+    let following: AbortController | undefined;
+    const follow = async (held: ReleaseNumbers, signal: AbortSignal): Promise<void> => {
+      const checkWanted = (): void => signal.throwIfAborted();
+      const { failed } = connection.known;
+      // A rejection stands, even if the checks recover.
+      let hasRejected = failed != null && isSame(failed, held);
+      let isDelivered = isSame(connection.known, held);
+      let isStaged: boolean | undefined;
+      while (!signal.aborted && !hasRejected && !(isDelivered && isStaged === false)) {
+        try {
+          isStaged ??= await this.#isStaged(target, held);
+          const verdict = verdictOn(held, isStaged ? this.#instancesOf(call, target) : []);
+          if (verdict?.error !== undefined && !(isStaged = await this.#isStaged(target, held))) continue;
+          if (verdict !== undefined && (verdict.error !== undefined || !isDelivered)) {
+            await ensemble.within(hosted.acknowledge(scope, { ...subscriber, checkWanted }, verdict));
+            [isDelivered, hasRejected] = [true, verdict.error !== undefined];
+          }
+        } catch (err) {
+          this.platform.log.debug({ err, instance: call.node }, 'failed to record the delivery of a release');
+        }
+        await ensemble.clock.background.sleep(HEALTH_POLL_MS, signal).catch(() => undefined);
+      }
+    };
+    return {
+      holds: (revision) => {
+        following?.abort('replaced');
+        following = new AbortController();
+        void follow(numbersOf(revision), following.signal);
+      },
+      end: () => {
+        following?.abort('answered');
+        connection.end();
+      },
+    };
+  }
+
+  async #isStaged({ application, namespace }: FeedTarget, held: ReleaseNumbers): Promise<boolean> {
+    const call = { signal: this.ensemble.deadline() };
+    const [own, defaults] = await Promise.all([
+      this.store.status({ namespace, application }, call),
+      this.store.status({ namespace }, call),
+    ]);
+    return own.rollout?.release === held.release || defaults.rollout?.release === held.defaultsRelease;
+  }
+
+  /**
+   * Returns the instances whose health judges a release. They are the node's instances of the service that has the application's name or,
+   * if there are none, all instances that the caller has registered on the node.
+   */
+  #instancesOf({ caller, node }: ConsulCall, { application }: FeedTarget): ServiceInstance[] {
+    const onNode = this.catalog.agents.onNode(node);
+    const named = onNode.filter(({ instance }) => instance.service === application);
+    const judged = named.length > 0 ? named : onNode.filter(({ record }) => record.owner === ownerOf(caller));
+    return judged.map(({ instance }) => instance).concat(this.catalog.instance(application!, node) ?? []);
+  }
+}
+
+/** Derives an acknowledgement or a rejection from the health of instances. It returns `undefined` while a check has no result. */
+function verdictOn(held: ReleaseNumbers, instances: readonly ServiceInstance[]): Acknowledgement | undefined {
+  const failing = instances.find(({ health }) => health === 'failing');
+  if (failing !== undefined) return { ...held, error: `a health check fails: ${failing.healthReason ?? failing.id}` };
+  const isOpen = instances.some((instance) => hasChecks(instance) && instance.health === 'unknown');
+  return isOpen ? undefined : { ...held, unconfirmed: true };
+}

@@ -1,0 +1,14 @@
+/** These exports are for Corral's own packages, and may change in any release. They do not load NestJS. */
+export { readUnservedVersions, type UnservedVersion } from './status/unserved-versions.js';
+export type { DiscoveryMessage } from './stream/proxy-request.js';
+export { authorizationIn, type Proxy, proxyOf } from './proxy/proxy.js';
+export { NO_SECRETS, type ProxySecrets, SecretSources } from './proxy/proxy-secrets.js';
+export { type DiscoveryVariant, EncodedResource, useProtoOptions } from './resources/resource-encoder.js';
+export type { ProxyFacts } from './proxy/proxy-subscriber.js';
+export type { MeshStatus, ProxyStatus, ServicePolicy } from './status/mesh-status.dto.js';
+export type { ProxyCaller } from './proxy/proxy-caller.js';
+export { MeshGroups } from './endpoints/mesh-groups.js';
+export { MeshServices } from './endpoints/mesh-services.js';
+export { MeshReleases } from './resources/mesh-releases.js';
+export { type ProxyConnection, ProxyServer, type ProxyServerDependencies } from './proxy-server.js';
+export { ProxyMessages } from './stream/proxy-messages.js';

@@ -1,0 +1,150 @@
+import { authorize, type Caller, invalidField, ownerOf, type Requester } from '@corral/api/internal';
+import { unlessAborted } from '@corral/client/internal';
+import { type SessionlessSubscribers, TRAFFIC_APPLICATION } from '@corral/live-config/internal';
+import { DENY_ALL } from '@corral/mesh';
+import type { ServerDuplexStream } from '@grpc/grpc-js';
+import type { MeshGroups } from './endpoints/mesh-groups.js';
+import type { MeshServices } from './endpoints/mesh-services.js';
+import { VisibleServices } from './endpoints/visible-services.js';
+import { type ProxyCaller, proxyCaller } from './proxy/proxy-caller.js';
+import { ProxyResources } from './proxy/proxy-resources.js';
+import { factsOf, ProxySubscriber } from './proxy/proxy-subscriber.js';
+import type { Proxy } from './proxy/proxy.js';
+import { MeshRelease } from './resources/mesh-release.js';
+import type { MeshReleases } from './resources/mesh-releases.js';
+import type { DiscoveryVariant } from './resources/resource-encoder.js';
+import { NO_SECRETS, type SecretSources } from './proxy/proxy-secrets.js';
+import { AnswerPace } from './stream/answer-pace.js';
+import type { ProxyMessages } from './stream/proxy-messages.js';
+import type { DiscoveryMessage } from './stream/proxy-request.js';
+import { ProxyStream } from './stream/proxy-stream.js';
+import type { ConfigFeed, XdsPlatform } from './platform.js';
+
+/** The stream of a proxy that has sent its first message. */
+export interface ProxyConnection {
+  readonly call: ServerDuplexStream<DiscoveryMessage, object>;
+  readonly variant: DiscoveryVariant;
+  readonly messages: ProxyMessages;
+  readonly first: DiscoveryMessage;
+  readonly stream: AbortController;
+  /** Counts a message against the caller's rate. @throws ProblemError */
+  readonly admit: () => void;
+}
+
+interface Follower {
+  readonly proxy: Proxy;
+  readonly requester: Requester;
+  readonly subscriber: ProxySubscriber;
+  readonly feed: ConfigFeed;
+}
+
+export interface ProxyServerDependencies extends XdsPlatform {
+  readonly hosted: SessionlessSubscribers;
+  readonly services: MeshServices;
+  readonly groups: MeshGroups;
+  readonly releases: MeshReleases;
+  readonly secrets: SecretSources;
+  readonly callers: { addProxy(proxy: ProxyCaller): () => void };
+  readonly delays: { delayed(proxy: Proxy, message: DiscoveryMessage): void };
+}
+
+/** Tells proxies where requests go. */
+export class ProxyServer {
+  constructor(private readonly dependencies: ProxyServerDependencies) {}
+
+  /** Serves a proxy until its stream ends. */
+  async follow(requester: Requester, proxy: Proxy, connection: ProxyConnection): Promise<void> {
+    const { caller } = requester;
+    const { ensemble, feeds, hosted, releases } = this.dependencies;
+    this.#check(caller, proxy);
+    await releases.ready();
+    const { id: instanceId, labels, namespace } = proxy;
+    const scope = { namespace, application: TRAFFIC_APPLICATION };
+    const subscription = { scope, instanceId, labels, host: proxy.process?.host, owner: ownerOf(caller) };
+    const subscriber = new ProxySubscriber(subscription, hosted, this.dependencies);
+    subscriber.describe(factsOf(proxy, NO_SECRETS));
+    subscriber.register().catch((error: Error) => connection.stream.abort(error));
+    try {
+      await feeds.during({ ...scope, instanceId, labels, profiles: [] }, ensemble.deadline(), (feed) =>
+        this.#serveProxy(connection, { proxy, requester, subscriber, feed }),
+      );
+    } finally {
+      subscriber.close();
+    }
+  }
+
+  /** @throws ProblemError */
+  #check(caller: Caller, { hasIdentity, upstreams }: Proxy): void {
+    if (hasIdentity && this.dependencies.secrets.trustDomain === undefined) {
+      throw invalidField('node.metadata.identity', 'requires a platform with platform.identity.enabled');
+    }
+    for (const { kind, name } of upstreams) {
+      // The sidecars of a failover group are the instances of the service with its name.
+      if (kind === 'service' || hasIdentity) authorize(caller, 'reader', { kind: 'service', service: name });
+      if (kind === 'failover') authorize(caller, 'reader', { kind: 'failover-group', group: name });
+    }
+  }
+
+  async #serveProxy(connection: ProxyConnection, { feed, proxy, requester, subscriber }: Follower): Promise<void> {
+    const { admit, call, first, messages, stream, variant } = connection;
+    const { callers, delays, ensemble, groups, releases, secrets, services } = this.dependencies;
+    const resources = new ProxyResources(
+      proxy,
+      new MeshRelease('0.0', { meshSecurity: DENY_ALL }),
+      services,
+      new VisibleServices(services, requester.caller),
+      secrets.trustDomain,
+    );
+    const fail = (error: Error): void => stream.abort(error);
+    const proxyStream = new ProxyStream({
+      proxy,
+      variant,
+      call,
+      feed,
+      releases,
+      services,
+      resources,
+      fail,
+      report: (report) => subscriber.report(report),
+      admit,
+      clock: ensemble.clock,
+    });
+    const removeCaller = callers.addProxy(proxyCaller(proxy, proxyStream, resources));
+    const stopServices = services.listen(proxyStream);
+    const stopReleases = feed.onChange({ changed: proxyStream.releaseChanged, ended: fail });
+    try {
+      await ensemble.within(services.ready());
+      for (const { kind, name } of proxy.upstreams) {
+        if (kind === 'failover') resources.groups.set(name, groups.join(name, proxyStream));
+      }
+      for (const { ready } of resources.groups.values()) await ensemble.within(ready);
+      const secretsChanged = (): void => {
+        proxyStream.secretsChanged();
+        subscriber.describe(factsOf(proxy, resources.secrets));
+      };
+      if (proxy.hasIdentity) resources.secrets = await secrets.open(requester, proxy, secretsChanged);
+      subscriber.describe(factsOf(proxy, resources.secrets));
+      proxyStream.releaseChanged();
+      const pace = new AnswerPace();
+      const answer = (message: DiscoveryMessage): Promise<void> | undefined => {
+        const waiting = proxyStream.receive(message);
+        return waiting && ensemble.within(waiting);
+      };
+      const receive = (message: DiscoveryMessage): Promise<void> | undefined => {
+        const waitMs = pace.take(message, ensemble.clock.nowMs());
+        if (waitMs === 0) return answer(message);
+        delays.delayed(proxy, message);
+        return ensemble.clock.sleep(waitMs, stream.signal).then(() => receive(message));
+      };
+      await receive(first);
+      await unlessAborted(messages.handle(receive), stream.signal);
+    } finally {
+      stopReleases();
+      stopServices();
+      removeCaller();
+      for (const name of resources.groups.keys()) groups.leave(name, proxyStream);
+      resources.secrets.close();
+      proxyStream.close();
+    }
+  }
+}
