@@ -80,7 +80,7 @@ export {
 } from './callers/drain-timing.js';
 export { sumEdges } from './callers/caller-surveys.js';
 export { type CallerQuestion, type CallerRelay, type LocalCaller, PLAIN_WATCH } from './callers/local-callers.js';
-export { type PresentCaller, readPresent } from './callers/presence.js';
+export { type PresentCaller, readPresent } from './callers/announcements.js';
 export { namesOf as callerNames } from './callers/tally.js';
 export { drainedPlaceIn } from './registration/evacuated.js';
 export { hostIn, LOCAL_NAMES, type Located, Place } from './instance/place.js';

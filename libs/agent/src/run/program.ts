@@ -4,7 +4,7 @@ import { withOutput } from '../process/output-tail.js';
 import type { StartedProcess } from '../process/processes.js';
 import type { ProcessExit } from '../process/supervised-process.js';
 import type { RunOptions } from './options.js';
-import { failureOf, type Presence } from './presence.js';
+import { failureOf, type ProgramMonitor } from './program-monitor.js';
 
 const POLL_MS = 200;
 const RELOAD_MS_MAX = 30_000;
@@ -13,7 +13,7 @@ export type Variables = Readonly<Record<string, string>>;
 
 export interface ProgramParts {
   readonly options: Pick<RunOptions, 'check' | 'command' | 'host' | 'logger' | 'reload' | 'stopSignal' | 'timing'>;
-  readonly presence: Presence | undefined;
+  readonly monitor: ProgramMonitor | undefined;
   /** A server is meant to keep running, so it fails even by exiting with 0. */
   readonly isServer: boolean;
   readonly sharesTerminal: boolean;
@@ -97,7 +97,7 @@ export class Program {
   }
 
   start(variables: Variables): void {
-    const { keepsOutput, onExit, options, presence, sharesTerminal } = this.#parts;
+    const { keepsOutput, onExit, options, monitor, sharesTerminal } = this.#parts;
     if (options.command === undefined) return;
     warnOfOverrides(variables, options.logger);
     const env = { ...process.env, ...variables };
@@ -112,7 +112,7 @@ export class Program {
     void this.#process.exited.then((exit) => {
       if (!this.#isStopping && !this.hasFinished) this.#hasFault = true;
       alive.abort();
-      presence?.leave();
+      monitor?.leave();
       if (!this.#isChanging) onExit(exit);
     });
   }
@@ -129,13 +129,13 @@ export class Program {
 
   /** Registers the program once it is healthy. */
   async enter(): Promise<void> {
-    if (this.exit === undefined) await this.#parts.presence?.enter();
+    if (this.exit === undefined) await this.#parts.monitor?.enter();
   }
 
   async drain(skip: AbortSignal): Promise<void> {
     if (this.exit !== undefined) return;
     await withLimit(this.#clock, Infinity, [skip, this.#alive.signal], async (over) =>
-      this.#parts.presence?.drain(over),
+      this.#parts.monitor?.drain(over),
     );
   }
 

@@ -14,7 +14,7 @@ import { stopSignalsOf } from './known-programs.js';
 import type { Companion, ConfigSpec, RunOptions } from './options.js';
 import { Discovery } from './output/discovery.js';
 import { Outputs } from './output/outputs.js';
-import { failureOf, Presence } from './presence.js';
+import { failureOf, ProgramMonitor } from './program-monitor.js';
 import { activityOf, drainFieldsOf } from './program-activity.js';
 import { Program } from './program.js';
 import { Registrar } from './registrar.js';
@@ -173,9 +173,9 @@ export class Run {
       });
     const program = (this.#program = new Program({
       options,
-      presence:
+      monitor:
         (instance ?? config) &&
-        new Presence(this.#registrar, options, {
+        new ProgramMonitor(this.#registrar, options, {
           onHealth: (isHealthy) => this.#setHealthy(isHealthy),
           onUnhealthy: (error) => void this.#blameCandidate(`the health check fails (${error})`),
         }),

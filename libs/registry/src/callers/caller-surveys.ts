@@ -5,7 +5,7 @@ import type { Layout } from '../layout.js';
 import { CALLERS_MAX, encodeAnswer, isAwaited } from './answers.js';
 import type { CallEdge, CallGraph, DrainReport, ServiceCallers } from './caller.js';
 import type { LocalCallers } from './local-callers.js';
-import { ownServiceIn, readPresent } from './presence.js';
+import { ownServiceIn, readPresent } from './announcements.js';
 import { callerIn, drainReportOf, type Tally, tally } from './tally.js';
 import type { CallerUsage } from './usage.js';
 

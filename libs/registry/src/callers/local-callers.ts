@@ -4,7 +4,7 @@ import type { Layout } from '../layout.js';
 import type { ServiceCache } from '../watch/service-cache.js';
 import { type CallerAnswer, type CallerRow, NO_ANSWER } from './answers.js';
 import type { CallEdge, CallerIdentity, CallerKind } from './caller.js';
-import { announce, type PresentCaller } from './presence.js';
+import { announce, type PresentCaller } from './announcements.js';
 import { type Answerer, respond } from './responder.js';
 import { type InstanceSelector, usageOf } from './usage.js';
 

@@ -2,7 +2,7 @@
 import type { SurveyState } from '@corral/client/internal';
 import { type CallerAnswer, type CallerRow, decodeAnswer, isAwaited, joinAnswers, withEvidence } from './answers.js';
 import type { DrainReport, ServiceCaller } from './caller.js';
-import type { PresentCaller } from './presence.js';
+import type { PresentCaller } from './announcements.js';
 
 const WAITING_MAX = 100;
 const NAMES_MAX = 5;

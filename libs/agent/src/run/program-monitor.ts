@@ -31,7 +31,7 @@ export interface HealthListener {
 }
 
 /** Checks the health of a process, and keeps its registration in line with that. */
-export class Presence {
+export class ProgramMonitor {
   readonly #registrar: Registrar | undefined;
   readonly #check: Probe | undefined;
   readonly #timing: Timing;
