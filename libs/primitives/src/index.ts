@@ -7,9 +7,11 @@ export { ConfigurationError, type ConfigurationProblem } from './configuration-e
 export { describeError, formatLogLine, type LogEntry, messageOf } from './log-line.js';
 export { type LogFields, type Logger, type LogLevel, silentLogger } from './logger.js';
 export { type ClosableConnection, ConnectionRoom } from './connection-room.js';
+export { isSameJson } from './is-same-json.js';
 export { Listeners } from './listeners.js';
 export { nearest } from './nearest.js';
 export { decodeRecord, encodeRecord, NewerRecordError, newerRecordError } from './record-version.js';
+export { type PropertyLine, readPropertyLines } from './property-lines.js';
 export { Queue } from './queue.js';
 export {
   COUNTER_MAX,

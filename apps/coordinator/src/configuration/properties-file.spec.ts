@@ -15,6 +15,8 @@ describe('parseProperties', () => {
     ['a\\ b=c', 'a b', 'c'],
     ['a\\=b=c', 'a=b', 'c'],
     ['a=\\u0041\\t\\q', 'a', 'A\tq'],
+    ['a=C:\\users', 'a', 'C:users'],
+    ['a=\\u00\\\n  41', 'a', 'A'],
     ['a=C:\\\\data', 'a', 'C:\\data'],
     ['\uFEFFa=b', 'a', 'b'],
     ['server.1=h:2888:3888;2181', 'server.1', 'h:2888:3888;2181'],

@@ -1,9 +1,9 @@
 import { isProblem, isTransient } from '@corral/api';
 import { type FollowDto, invalidField } from '@corral/api/internal';
 import { limits } from '@corral/live-config/internal';
+import { isSameJson } from '@corral/primitives';
 import { problemOf } from '../../core/errors/problem-of.js';
 import type { Call } from '../../core/operations/call.js';
-import { isSameJson } from './is-same-json.js';
 import { callFor, type LinkContext } from './link-context.js';
 
 /** The part whose reports are passed on. */

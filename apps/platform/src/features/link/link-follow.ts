@@ -1,11 +1,11 @@
 import type { FollowDto, LinkError } from '@corral/api/internal';
 import { onAbort } from '@corral/client/internal';
+import { isSameJson } from '@corral/primitives';
 import type { Feed, FeedEvent } from '../../core/feeds/feed.js';
 import { followStaleness } from '../../core/feeds/follow-staleness.js';
 import type { Call, FollowOptions } from '../../core/operations/call.js';
 import { FeedCursor, feedRevisionIn } from './feed-cursor.js';
 import { FollowReports, type ReportingPart } from './follow-reports.js';
-import { isSameJson } from './is-same-json.js';
 import { callFor, type LinkContext } from './link-context.js';
 
 /** One watch of a process, which stays open between its messages. */

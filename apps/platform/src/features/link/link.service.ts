@@ -9,6 +9,7 @@
  * the single routes, which `FollowKinds` names. `ResumeQueue` bounds how many processes open their watches at once.
  */
 import { type InputClass, invalidField, LINK, type LinkMessageDto, type LinkOperations } from '@corral/api/internal';
+import { isSameJson } from '@corral/primitives';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
@@ -16,7 +17,6 @@ import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
 import { InstanceLeases } from '../registry/instance-leases.js';
 import { FollowKinds } from './follow-kinds.js';
-import { isSameJson } from './is-same-json.js';
 import { ProcessLink } from './process-link.js';
 import { ResumeQueue } from './resume-queue.js';
 
