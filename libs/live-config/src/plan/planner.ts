@@ -1,3 +1,15 @@
+/**
+ * A plan tells an operator what applying a folder would change, before anything is written. Checking each scope alone would not do,
+ * because an application's configuration is merged with the defaults of its namespace, and both may change. The planner therefore
+ * validates the desired state of the namespace as a whole, and orders the releases so that the states in between are valid too.
+ *
+ * A plan takes no lock. Each of its releases names the release that it was planned against, and fails with a conflict if the scope has
+ * changed since, so it never overwrites what the operator has not seen.
+ *
+ * `scope-comparison.ts` finds the differences, `repairs.ts` protects fixes that were made outside the folder, `staging.ts` decides on the
+ * stages, and `planned-release.ts` turns the plan of a scope into a release. `release-plan.ts` previews a single change instead, by
+ * rehearsing its publication.
+ */
 import { createHmac } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { rewriteSecrets, rewriteWorkOf } from '../background/offload.js';

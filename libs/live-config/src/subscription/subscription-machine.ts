@@ -1,3 +1,14 @@
+/**
+ * A running program must follow its configuration although releases may come faster than it can apply them, may be unacceptable to it, or
+ * may be unreachable at its start. One state machine has the rules for all of that, so that they are the same over a session and through
+ * a platform. It validates and applies one release at a time, skips to the newest, keeps the last good one when a newer one is rejected,
+ * and starts from the local copy when its source has nothing to offer.
+ *
+ * A `ReleaseSource` tells the machine what to run and reports the outcome: `following/ensemble-source.ts` with znodes, and
+ * `PlatformSource` in `libs/api` over HTTP. At a start whose release is rejected, the ensemble offers the earlier releases, and a
+ * platform only the stable one. `choosing/` decides which release this instance takes, `applying/` calls the program's validators and
+ * handlers, `reporting/` writes the acknowledgements, and `snapshots/` builds what the program reads and its local copy.
+ */
 import { pauseUnlessAborted } from '@corral/client/internal';
 import { Backoff } from '@corral/primitives';
 import { LocalCopy } from '@corral/recipes/internal';
@@ -35,10 +46,7 @@ const STARTED = 'the start is over';
 
 type Call = { readonly signal?: AbortSignal | undefined };
 
-/**
- * The rules of a subscription, whatever its source: it validates and applies one release at a time, skips to the newest, keeps the last
- * good one when a newer one is rejected, and starts from the local copy when the source has nothing to offer.
- */
+/** Validates and applies the releases that a source offers, and reports each outcome to it. */
 export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases> = ReleaseSource<Releases>>
   implements Subscriber, AsyncDisposable
 {

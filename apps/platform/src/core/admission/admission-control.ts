@@ -1,3 +1,14 @@
+/**
+ * A platform serves a whole fleet on one event loop, so a flood of requests could delay heartbeats until healthy instances expire. Every
+ * request, in whichever protocol, therefore passes the same steps before it runs: its caller is authenticated, it is counted against that
+ * caller's rate, and it waits for its turn. Renewals never wait, and a request that is rejected here has had no effect, so its caller can
+ * safely repeat it.
+ *
+ * `security/authenticator.ts` identifies the caller, `limits/rate-limits.ts` counts, `limits/request-queue.ts` gives out the turns,
+ * `limits/early-returns.ts` slows down callers that ignore `Retry-After`, and `security/audit-trail.ts` records the outcome.
+ * Authorization comes later, in `operations/api.service.ts`, because its subject may be named in the body. The platform's README shows
+ * where each protocol takes these steps.
+ */
 import { ProblemError } from '@corral/api';
 import type { Caller, RateClass, Requester } from '@corral/api/internal';
 import { HostClock } from '@corral/client/internal';

@@ -1,3 +1,13 @@
+/**
+ * Thousands of callers may watch the same service or configuration, and a watch and a serialization for each would overload the ensemble
+ * and the platform. A feed keeps one watch, and serializes each state once for all its watchers. A watcher holds only a revision, and
+ * pulls the events after it whenever its connection can take more. No queue grows for a slow watcher: it skips the states that have
+ * become outdated, and still arrives at the newest.
+ *
+ * `state-feed.ts` always sends the whole state, and `delta-feed.ts` sends changes to watchers that are not too far behind. `item-feed.ts`
+ * is the exception for streams that must skip nothing, and has one watcher. `FeedPool` in `libs/api/src/serving` opens a feed for its
+ * first user, and closes it after it has been idle.
+ */
 import type { ChangeListener } from '@corral/api/internal';
 
 /** What watchers are told: one text, already serialized, so that a thousand of them cost one serialization. */
@@ -10,10 +20,7 @@ export interface FeedEvent {
   readonly text: string;
 }
 
-/**
- * Something that changes, kept up to date by one watch for any number of watchers.
- * Watchers pull: a slow one skips outdated events, so no queue grows.
- */
+/** Something that changes, kept up to date by one watch for any number of watchers. */
 export interface Feed {
   /** Whether it has yet to catch up with the ensemble, if it can tell. */
   readonly isStale?: boolean;

@@ -1,3 +1,13 @@
+/**
+ * A release may change several documents, and its publisher may crash or race with another, yet a subscriber must never see half of it.
+ * Contents are therefore stored by their hash and never changed, and one transaction switches the scope's `current` znode to the new
+ * release. That transaction is conditional on what the publisher has read, so a release takes effect only on top of the state against
+ * which it was validated. A publisher that loses a race builds its draft again, or reports a conflict. One that crashes leaves only
+ * unreferenced content, which is collected after an hour.
+ *
+ * This file applies the namespace's policy and runs the steps. `draft.ts` lays the changes over the last release, `release-check.ts`
+ * validates the result, `plan/staging.ts` decides on a rollout, and `release-writer.ts` writes and retries.
+ */
 import type { MultiOperation } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import { budgetOf, type TimeBudget } from '../../background/run-in-background.js';
