@@ -1,5 +1,7 @@
 /** These exports are for Corral's own packages, and may change in any release. They do not load NestJS. */
-export { readUnservedVersions, type UnservedVersion } from './status/unserved-versions.js';
+import type * as unserved from './status/unserved-versions.js';
+
+export type { UnservedVersion } from './status/unserved-versions.js';
 export type { DiscoveryMessage } from './stream/proxy-request.js';
 export { authorizationIn, type Proxy, proxyOf } from './proxy/proxy.js';
 export { NO_SECRETS, type ProxySecrets, SecretSources } from './proxy/proxy-secrets.js';
@@ -12,3 +14,6 @@ export { MeshServices } from './endpoints/mesh-services.js';
 export { MeshReleases } from './resources/mesh-releases.js';
 export { type ProxyConnection, ProxyServer, type ProxyServerDependencies } from './proxy-server.js';
 export { ProxyMessages } from './stream/proxy-messages.js';
+
+/** Loads the search for versions without a serving instance, for `corral doctor`. */
+export const loadUnservedVersions = (): Promise<typeof unserved> => import('./status/unserved-versions.js');

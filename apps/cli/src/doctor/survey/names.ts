@@ -3,6 +3,7 @@ import type { PlatformConfig } from '@corral/platform';
 import { loadPlatformConfiguration } from '@corral/platform/internal';
 import { silentLogger } from '@corral/primitives';
 import { readNameCollisions } from '@corral/recipes/internal';
+import { loadUnservedVersions } from '@corral/xds/internal';
 import type { PartialFacts } from '../facts.js';
 import type { Credentials } from './client-port.js';
 
@@ -27,7 +28,7 @@ export async function withNames(
     client = await Client.connect(options, { timeoutMs: ANSWER_MS_MAX });
     const collisions = await readNameCollisions(client, AbortSignal.timeout(ANSWER_MS_MAX));
     const roots = platform ?? (await loadPlatformConfiguration({ environment: {} }));
-    const { readUnservedVersions } = await import('@corral/xds/internal');
+    const { readUnservedVersions } = await loadUnservedVersions();
     // Credentials may read the names and not the configuration.
     const unservedVersions = await readUnservedVersions(client, roots, AbortSignal.timeout(ANSWER_MS_MAX)).catch(
       () => [],
