@@ -1,9 +1,13 @@
+import { HostClock } from '@corral/client/internal';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { once } from 'node:events';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { Server as TlsServer } from 'node:tls';
+import { ConnectionBacklog } from './core/limits/connection-backlog.js';
 import type { ListenDns } from './protocols/dns/start-dns.js';
 import { GRPC_ON_SOCKETS, type GrpcListener } from './transport/grpc/grpc-transport.js';
+import { paceHandshakes } from './transport/http/pace-handshakes.js';
 
 /** The system drops a connection beyond this many that wait, and its client tries again only after a second or more. */
 const BACKLOG = 4096;
@@ -18,8 +22,11 @@ export interface Listeners {
 
 export const SOCKET_LISTENERS: Listeners = {
   http: async (application, address, port) => {
+    const server = application.getHttpServer();
+    if (server instanceof TlsServer)
+      paceHandshakes(server, application.get(HostClock), application.get(ConnectionBacklog).accepted);
     await application.getHttpAdapter().getInstance().listen({ port, host: address, backlog: BACKLOG });
-    return (application.getHttpServer().address() as AddressInfo).port;
+    return (server.address() as AddressInfo).port;
   },
   grpc: GRPC_ON_SOCKETS,
   dns: (server, address, port) => server.listen(address, port),

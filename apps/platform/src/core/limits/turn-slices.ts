@@ -14,19 +14,22 @@ export class TurnSlices {
   /** In this turn. A next turn is scheduled whenever it is above 0. */
   #started = 0;
 
-  constructor(clock: HostClock) {
+  constructor(
+    clock: HostClock,
+    private readonly tasksPerTurn = TASKS_PER_TURN,
+  ) {
     this.#clock = clock;
   }
 
   /** Runs the task now, or in a later turn, in the order of the calls. It must not throw. */
   readonly run = (task: () => void): void => {
-    if (this.#started >= TASKS_PER_TURN) return this.#waiting.push(task);
+    if (this.#started >= this.tasksPerTurn) return this.#waiting.push(task);
     if ((this.#started += 1) === 1) this.#clock.defer(this.#nextTurn);
     task();
   };
 
   readonly #nextTurn = (): void => {
     this.#started = 0;
-    while (this.#waiting.size > 0 && this.#started < TASKS_PER_TURN) this.run(this.#waiting.shift()!);
+    while (this.#waiting.size > 0 && this.#started < this.tasksPerTurn) this.run(this.#waiting.shift()!);
   };
 }
