@@ -208,6 +208,30 @@ describe('the link of a process', () => {
     expect(await outcomes('viewer', 2)).toEqual(['stock', 'foreign 403', 'typo 400', 'cart 403', 0]);
   });
 
+  it('opens the instances of a crowd before its elections, and those of a single process at once', async () => {
+    await addStock('a');
+    const follows = [
+      { key: 'stock', kind: 'service', request: { service: 'shop-stock' } },
+      { key: 'work', kind: 'election', request: { name: 'shop-work' } },
+    ];
+    const client = stage.platformClient({ urls: [stage.platforms[1]!.url], token });
+    const opened = async (name: string, sequence = 1) => {
+      const body = { process: name.padEnd(16, '-'), sequence, follows };
+      return ((await client.request('post', LINK, { body } as never)) as LinkAnswer).events.map(({ key }) => key);
+    };
+    const crowd = (name: string) => stage.wait(Promise.all(Array.from({ length: 200 }, (_, at) => opened(name + at))));
+    expect(await stage.wait(opened('alone'))).toEqual(['stock', 'work']);
+    await crowd('first');
+    expect(await stage.wait(opened('late'))).toEqual(['stock']);
+    await stage.sleep(16_000);
+    await crowd('second');
+    expect(await stage.wait(opened('late', 2))).toEqual(['stock', 'work']);
+    expect(await stage.wait(opened('later'))).toEqual(['stock']);
+    await stage.sleep(4000);
+    expect(await stage.wait(opened('later', 2))).toEqual(['stock', 'work']);
+    client.close();
+  });
+
   it('brings back each role that was removed', async () => {
     const { close } = await startProcess();
     await other().send('DELETE', '/v1/registry/services/shop-cart/instances/instance');

@@ -16,7 +16,7 @@ export class LinkFollow implements ReportingPart {
   readonly #link: LinkContext;
   #wanted: FollowDto;
   /** A watch that has `ended` is opened again only by the next message, because its subscriber may have left on purpose. */
-  #state: 'closed' | 'ended' | 'open' | 'opening' | 'waiting' = 'waiting';
+  #state: 'closed' | 'ended' | 'open' | 'opening' | 'postponed' | 'waiting' = 'waiting';
   #cursor: FeedCursor | undefined;
   #endWatch: (() => void) | undefined;
   /** The next message has this revision, unless an answer was lost or another platform has answered. */
@@ -39,10 +39,11 @@ export class LinkFollow implements ReportingPart {
   }
 
   get isWorking(): boolean {
-    return this.isOpen ? this.reports.isWorking : this.#state !== 'ended';
+    return this.isOpen ? this.reports.isWorking : this.#state === 'opening' || this.isWaiting;
   }
 
   get isStale(): boolean {
+    if (this.#state === 'postponed') return true;
     return !this.#link.ensemble.isConnected || this.#cursor === undefined || this.#cursor.feed.isStale === true;
   }
 
@@ -56,10 +57,11 @@ export class LinkFollow implements ReportingPart {
   }
 
   /** A revision that this platform has not sent may be ahead of its view, so the watch is opened again, which catches up. */
-  take(wanted: FollowDto): void {
+  take(wanted: FollowDto, isPostponed: boolean): void {
     this.#wanted = wanted;
     const isForeign = this.isOpen && wanted.revision !== this.#expected;
     if (isForeign || (this.#state === 'ended' && this.error?.isOfReport !== false)) this.#state = 'waiting';
+    if (this.isWaiting || this.#state === 'postponed') this.#state = isPostponed ? 'postponed' : 'waiting';
   }
 
   /** Returns the events for an answer. */

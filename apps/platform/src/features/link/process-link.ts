@@ -21,8 +21,13 @@ import type { Resumable, ResumeQueue } from './resume-queue.js';
 const LINGER_MS = 20_000;
 /** A process that ends between two messages closes only its connection. After this time, drains then give it their fixed wait. */
 const SILENCE_MS = 5000;
-/** News waits at most this long for the other parts of its message, so that one answer usually has everything. */
+/** News waits at most this long for the other parts of its message, so that one answer usually has everything. In a crowd, it waits for them all. */
 const GATHER_MS = 500;
+/**
+ * While a fleet returns, these watches of a new link wait for a later message. A leader that is elected during
+ * the overload would soon lose its lease, and its requests would delay everyone's instances and configuration.
+ */
+const POSTPONED = { kinds: ['election', 'name'], forMsMax: 15_000 };
 /** A link counts as one stream for each so many watches, so that the limits on streams still bound the memory. */
 const FOLLOWS_PER_STREAM = 16;
 
@@ -55,6 +60,7 @@ export class ProcessLink implements LinkContext, Resumable {
   readonly #follows = new Map<string, LinkFollow>();
   readonly #streams: OpenStream[] = [];
   readonly #stops: (() => void)[];
+  readonly #postponesUntilMs: number;
   #held: HeldMessage | undefined;
   #timer: unknown;
   #isCheckScheduled = false;
@@ -68,6 +74,7 @@ export class ProcessLink implements LinkContext, Resumable {
     this.ensemble = dependencies.ensemble;
     this.kinds = dependencies.kinds;
     this.#dependencies = dependencies;
+    this.#postponesUntilMs = this.ensemble.clock.nowMs() + POSTPONED.forMsMax;
     this.#stops = [onClose, this.ensemble.onConnection(this.changed)];
   }
 
@@ -152,10 +159,11 @@ export class ProcessLink implements LinkContext, Resumable {
       follow.close();
       this.#follows.delete(key);
     }
+    const isCrowded = this.#dependencies.queue.isCrowded && this.ensemble.clock.nowMs() < this.#postponesUntilMs;
     for (const wanted of follows) {
       const follow = this.#follows.get(wanted.key) ?? new LinkFollow(this, wanted);
       this.#follows.set(wanted.key, follow);
-      follow.take(wanted);
+      follow.take(wanted, isCrowded && POSTPONED.kinds.includes(wanted.kind));
       follow.reports.take(wanted, call, sequence, sequence > this.#sequence + 1);
     }
   }
@@ -169,7 +177,7 @@ export class ProcessLink implements LinkContext, Resumable {
     if (isConnected && follows.some((each) => each.isWaiting)) this.#dependencies.queue.add(this);
     const hasNews = isConnected !== this.#wasCurrent || leases.gone.length > 0 || follows.some((each) => each.hasNews);
     if (leases.isWorking || follows.some((each) => each.isWorking)) {
-      if (hasNews) this.#answerWithin(GATHER_MS);
+      if (hasNews && !this.#dependencies.queue.isCrowded) this.#answerWithin(GATHER_MS);
     } else if (hasNews || isUrgent || this.#describeState(leases) !== this.#answered) this.#answer();
   };
 

@@ -10,6 +10,8 @@ const STARTS_PER_TURN = 32;
 const TURN_MS_MAX = 5000;
 /** While connections wait to be accepted, processes resume only once in this many turns, because any connection may carry a renewal. */
 const ACCEPTS_PER_START = 256;
+/** So many processes that resume at once are a crowd. It is taken to last, because a fleet returns in several waves. */
+const CROWD = { size: 64, lastsMs: 3000 };
 
 export interface Resumable {
   readonly isHeld: boolean;
@@ -23,11 +25,17 @@ export class ResumeQueue {
   readonly #waiting = new Set<Resumable>();
   #runningCount = 0;
   #isScheduled = false;
+  #crowdedUntilMs = -Infinity;
 
   constructor(
     private readonly ensemble: Ensemble,
     private readonly backlog: ConnectionBacklog,
   ) {}
+
+  /** Whether many processes are connecting or resuming. */
+  get isCrowded(): boolean {
+    return this.backlog.turns >= STARTS_PER_TURN || this.ensemble.clock.nowMs() < this.#crowdedUntilMs;
+  }
 
   add(link: Resumable): void {
     this.#waiting.add(link);
@@ -47,6 +55,8 @@ export class ResumeQueue {
   readonly #startWaiting = (): void => {
     const { turns } = this.backlog;
     this.#isScheduled = false;
+    if (this.#waiting.size + this.#runningCount >= CROWD.size)
+      this.#crowdedUntilMs = this.ensemble.clock.nowMs() + CROWD.lastsMs;
     if (turns > 1 && turns % ACCEPTS_PER_START !== 0) return this.#schedule();
     let isSynced: Promise<boolean> | undefined;
     let startsLeft = STARTS_PER_TURN;
