@@ -170,7 +170,7 @@ export class Transport {
   };
 
   #agent(scheme: Scheme, keepAlive: boolean): http.Agent {
-    const agent = new { http, https }[scheme].Agent({ keepAlive, lookup: this.#lookup });
+    const agent = new { http, https }[scheme].Agent({ keepAlive, keepAliveMsecs: KEEPALIVE_MS, lookup: this.#lookup });
     const { createConnection } = this.#options;
     if (createConnection !== undefined) {
       agent.createConnection = ({ host, port }) => asSocket(createConnection({ host: host!, port: Number(port) }));
