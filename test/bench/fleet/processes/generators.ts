@@ -6,6 +6,13 @@ import { REPLICAS } from './process-fleet.js';
 
 /** A process of a baseline may have ten sockets, so this many stay below 20,000 open files. */
 const PROCESSES_PER_GENERATOR = 1700;
+/** A generator spends memory to save collections, because their CPU time would be taken from the servers. */
+const HEAP_FLAGS = [
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+  '--initial-old-space-size=1500',
+  '--heap-growing-percent=300',
+];
 
 /** The child processes that run a fleet together. */
 export class Generators {
@@ -24,7 +31,7 @@ export class Generators {
         team: `team-${this.#children.length}`,
         processes: Math.min(left, share),
       };
-      const args = ['--max-semi-space-size=32', program, JSON.stringify(part)];
+      const args = [...HEAP_FLAGS, program, JSON.stringify(part)];
       const { child } = new TestProcess(node, args, {
         serialization: 'advanced',
         stdio: ['ignore', 'inherit', 'inherit', 'ipc'],

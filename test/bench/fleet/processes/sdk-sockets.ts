@@ -13,25 +13,22 @@ interface Dialer {
 
 /**
  * Changes how all HTTP agents of this process connect. They share one TLS context, but no TLS session, and use many local addresses, as in
- * `Route.connect`. A port that has refused a connection is not dialed until it is open again.
+ * `Route.connect`. A port that is closed is refused without being dialed.
  */
 export function interceptSockets({ refusals, traffic }: Network, hasTls: boolean): void {
   // The servers' work is the same whether or not a client checks their certificates.
   const tls = hasTls && { secureContext: createSecureContext({ ca: [] }), rejectUnauthorized: false };
-  const closed = new Map<string, Error>();
+  const refusal = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' });
   const agents = (tls ? https : http).Agent.prototype as unknown as Dialer;
   const dial = agents.createConnection;
   let dialCount = 0;
   agents.createConnection = function (options, fail): Socket | undefined {
-    const target = `${options.host}:${options.port}`;
-    if (closed.has(target) && isListening(options.host!, Number(options.port))) closed.delete(target);
-    if (closed.has(target)) return void process.nextTick(fail, closed.get(target));
+    if (!isListening(options.host!, Number(options.port))) return void process.nextTick(fail, refusal);
     const socket = dial.call(this, { ...options, ...tls, localAddress: `127.0.1.${1 + (dialCount++ % 251)}` }, fail)!;
     socket.once('connect', () => (traffic.connections += 1));
     return socket.once('error', (error: NodeJS.ErrnoException) => {
       if (isTimeout(error)) traffic.timeouts += 1;
       if (error.code === 'EMFILE') throw error;
-      if (error.code === 'ECONNREFUSED') closed.set(target, error);
     });
   };
   subscribe('http.client.response.finish', (message) => {
