@@ -180,10 +180,12 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
   });
 
   step('is restored onto new hosts from a scheduled backup, where the same services continue', async () => {
+    // An earlier backup may hold the secret that the services' token had before its rotation.
+    const { length } = site.servers.get('d')!.output;
     await until(
       'a backup is taken',
       async () => site.servers.get('d')!.output,
-      (log) => log.includes('took a backup'),
+      (log) => log.includes('took a backup', length),
       180_000,
     );
     for (const host of ['d', 'e', 'f']) await site.cutPower(host);
