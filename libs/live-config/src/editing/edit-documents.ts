@@ -3,6 +3,7 @@ import type { DocumentFormat, DocumentWrite } from '../documents.js';
 import { inMergeOrder, overridesDocument, overrideWarning } from '../effective.js';
 import { InvalidInputError } from '../errors.js';
 import { parseContent } from '../formats/parse.js';
+import { isWithin } from '../keys/key-names.js';
 import type { KeyEdit } from '../keys/types.js';
 import { documentId } from '../names.js';
 import { beginningsOf } from '../values/dotted-keys.js';
@@ -34,9 +35,11 @@ export interface EditTask {
   readonly lists?: readonly (ListInForce | undefined)[];
 }
 
-/** The edit that copies an inherited list. It has no `json` if the list cannot be copied with its secrets kept. */
+/** The edit that copies an inherited list. */
 export interface ListInForce extends ValueEdit {
-  readonly firstItem: ConfigValue | undefined;
+  readonly firstItem?: ConfigValue | undefined;
+  /** Says why the list cannot be copied. */
+  readonly obstacle?: string | undefined;
 }
 
 export interface EditedDocuments {
@@ -91,6 +94,8 @@ export function editDocuments({ documents, edits, inherited, lists, schemas }: E
       isUntyped: target.format === 'properties',
     });
     const list = lists?.[i];
+    if (list !== undefined && text === REMOVE_MARK)
+      throw new InvalidInputError(name, `is part of a list, where ${REMOVE_MARK} removes nothing; set the whole list`);
     if (list !== undefined && !has(target, list.name) && !target.edits.some((each) => each.name === list.name))
       warnings.push(overrideList(target, list, edits));
     target.edits.push({ name, path, json });
@@ -107,11 +112,21 @@ export function editDocuments({ documents, edits, inherited, lists, schemas }: E
  * Lists replace each other whole, so a document needs a copy of an inherited list before a part of that can change. Edits that give
  * the whole first item spell out a new list instead. Returns the warning for the writer.
  */
-function overrideList(target: Target, { firstItem, ...copy }: ListInForce, edits: readonly KeyEdit[]): string {
+function overrideList(
+  target: Target,
+  { firstItem, obstacle, ...copy }: ListInForce,
+  edits: readonly KeyEdit[],
+): string {
   const first = `${copy.name}[0]`;
   const names = edits.filter(({ profile }) => profile === target.profile).map(({ name }) => name);
-  const isGiven = (key: string): boolean => names.some((name) => name.startsWith(`${first}.${key}`));
-  if (copy.json === undefined || names.includes(first) || (isTree(firstItem) && Object.keys(firstItem).every(isGiven)))
+  const isGiven = (part: string): boolean => names.some((name) => isWithin(name, part) || name.startsWith(`${part}[`));
+  if (obstacle !== undefined && !isGiven(first))
+    throw new InvalidInputError(
+      copy.name,
+      `is an inherited list that cannot be copied, because ${obstacle}; set the whole list, or edit it where it is set`,
+    );
+  const isSpelledOut = isTree(firstItem) && Object.keys(firstItem).every((key) => isGiven(`${first}.${key}`));
+  if (obstacle !== undefined || names.includes(first) || isSpelledOut)
     return `${copy.name} now hides the inherited list with all its items, because lists replace each other whole`;
   target.edits.push(copy);
   return `${copy.name} is now a copy of the inherited list, and no longer follows its changes`;
@@ -132,7 +147,7 @@ function holdersOf(edit: KeyEdit, targets: readonly Target[]): Target[] {
     edit.name,
     elsewhere.length > 0
       ? `is set only in ${elsewhere.join(', ')}; choose that profile and document`
-      : `is not set in this scope; to remove an inherited key, set it to ${REMOVE_MARK}`,
+      : `is not set in this scope; to remove an inherited key, ${edit.name.includes('[') ? 'set its whole list' : `set it to ${REMOVE_MARK}`}`,
   );
 }
 

@@ -24,8 +24,9 @@ export function quotedPathIn(name: string): string[] | undefined {
   return name.includes('"') && steps?.join('.') === name ? steps.map((step) => step.replaceAll('"', '')) : undefined;
 }
 
-/** Returns the part of a name before its first index, as `hosts` for `hosts[1].port` or `hosts.1`. */
-export const listNameIn = (name: string): string | undefined => /^(.+?)(?:\[\d+\]|\.\d+)(?=[.[]|$)/u.exec(name)?.[1];
+/** Returns the parts of a name before each step that may be an index, as `hosts` for `hosts[1].port` or `hosts.1`. */
+export const listNamesIn = (name: string): string[] =>
+  [...name.matchAll(/(?:\[\d+\]|\.\d+)(?=[.[]|$)/gu)].map(({ index }) => name.slice(0, index));
 
 /** Returns the offsets at which a step of the name may end. */
 const stepEndsIn = (name: string): number[] => [...name.matchAll(/[.[]|$/gu)].map(({ index }) => index);

@@ -2,7 +2,14 @@ import type { Znode } from '@corral/client';
 import { checkClient } from '@corral/client/internal';
 import { IntegrityError, NotFoundError } from '../errors.js';
 import { type ContentRef, decodeContent } from '../layout/content.js';
-import { releaseOfName, releasePath, ROOT_DEFAULT, type ScopePaths, scopePaths } from '../layout/paths.js';
+import {
+  isApplicationNode,
+  releaseOfName,
+  releasePath,
+  ROOT_DEFAULT,
+  type ScopePaths,
+  scopePaths,
+} from '../layout/paths.js';
 import { decodeCurrentRelease, NEVER_RELEASED, type CurrentRelease } from '../layout/current-release.js';
 import {
   decodeRecord,
@@ -38,6 +45,10 @@ export class ScopeReader {
 
   paths(scope: Scope): ScopePaths {
     return scopePaths(this.root, scope);
+  }
+
+  async applications(namespace: string, signal?: AbortSignal): Promise<string[]> {
+    return (await childrenOf(this.#client, `${this.root}/${namespace}`, signal)).filter(isApplicationNode);
   }
 
   /** After this call, reads see every write that was acknowledged before it, even on a member that lags behind. */

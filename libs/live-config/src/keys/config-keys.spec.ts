@@ -75,6 +75,34 @@ it.each([
   expect((await stage.run(store.keys.list('a/web'))).keys[0]!.text).toMatch(/^\[\{"n":[^,]+\}\]$/u);
 });
 
+it.each([
+  ['l[0].urlTimeout', 'l: [{ url: a }, { url: b }]', { l: [{ url: 'a', urlTimeout: 5 }, { url: 'b' }] }],
+  ['s.1.l[0].n', 's: { "1": { l: [{ n: 1, m: 2 }] } }', { s: { 1: { l: [{ n: 5, m: 2 }] } } }],
+])('keeps the rest of an inherited list when %s is set', async (name, content, values) => {
+  await write('a', content);
+  await edit('a/web', [{ name, text: '5' }]);
+  expect((await stage.run(store.effective('a/web'))).values).toEqual(values);
+});
+
+it("refuses a copy that would hide a profile's list, and a removal mark in a list", async () => {
+  await write('a', 'l: [a, b]');
+  await expect(edit('a/web', [{ name: 'l[1]', text: '{corral:remove}' }])).rejects.toThrow('removes nothing');
+  await write('a', 'l: [c, d]', { profile: 'prod' });
+  for (const name of ['l[1]', 'l.1'])
+    await expect(edit('a/web', [{ name, text: 'x' }])).rejects.toThrow('profile prod');
+  await edit('a/web', [{ name: 'l[1]', text: 'x', profile: 'prod' }]);
+  expect((await stage.run(store.effective('a/web', { profiles: ['prod'] }))).values).toEqual({ l: ['c', 'x'] });
+});
+
+it('names the application whose copy keeps a secret that the defaults replace', async () => {
+  const defaults = (password: string, n: number) => write('a', `n: ${n}\nl: [{ pw: "{encrypt}${password}", port: 1 }]`);
+  await defaults('leaked', 1);
+  await write('a/other', 'n: 5');
+  await edit('a/web', [{ name: 'l[0].port', text: '2' }]);
+  expect(await defaults('leaked', 2)).not.toHaveProperty('warnings');
+  expect(await defaults('fresh', 3)).toMatchObject({ warnings: [expect.stringContaining('a/web has its own l')] });
+});
+
 it('promotes secrets, marked keys, inherited keys and removals only by their exact names', async () => {
   await stage.run(store.setPolicy('a', { environmentKeys: ['db'] }));
   await stage.run(store.setPolicy('b', { environmentKeys: ['*.url'] }));

@@ -12,7 +12,7 @@ import {
   type EditTask,
   type ListInForce,
 } from '../editing/edit-documents.js';
-import { isList, listNameIn, quotedPathIn } from '../editing/key-path.js';
+import { isList, listNamesIn, quotedPathIn } from '../editing/key-path.js';
 import { isAmbiguous } from '../editing/typed-value.js';
 import { valueCache } from '../ensemble/content-cache.js';
 import { hasCode } from '../ensemble/client-port.js';
@@ -21,7 +21,7 @@ import type { ReleaseRecord } from '../layout/record.js';
 import { limits } from '../limits.js';
 import { checkName, checkText, documentId } from '../names.js';
 import { checkOptionNames } from '../option-names.js';
-import type { SecretsContext } from '../store/publishing/secret-holders.js';
+import { readInherited, type SecretsContext } from '../store/publishing/secret-holders.js';
 import { valueAt } from '../values/look-up.js';
 import type { ConfigValue } from '../values/tree.js';
 import { effectiveKeysOf, type KeyLayer, revealedText } from './key-layers.js';
@@ -163,24 +163,27 @@ async function readTypeHints(
 
 async function readLists(edits: readonly KeyEdit[], context: SecretsContext): Promise<(ListInForce | undefined)[]> {
   const { keys: ring, reader, scope, signal } = context;
+  const ids = edits.map(({ name, profile = '' }) => listNamesIn(name).map((list) => `${profile} ${list}`));
+  const wanted = new Set(ids.flat());
+  if (wanted.size === 0) return [];
   const lists = new Map<string, ListInForce>();
-  const ids = edits.map(({ name, profile = '' }) => `${profile} ${listNameIn(name) ?? ''}`);
-  const wanted = new Set(ids);
-  for (const profile of new Set(edits.filter(({ name }) => listNameIn(name)).map((edit) => edit.profile))) {
+  const inheritedProfiles = new Set((await readInherited(context)).flatMap(({ profile }) => profile ?? []));
+  // An application's document without a profile hides the defaults of every profile, and one copy cannot stand for them all.
+  for (const { document, keys } of await readDefaults([...inheritedProfiles], context))
+    for (const [name, value] of document.profile === undefined ? [] : keys)
+      if (isList(value)) lists.set(` ${name}`, { name, obstacle: `the profile ${document.profile} has its own` });
+  for (const profile of new Set(edits.filter((_edit, i) => ids[i]!.length > 0).map((edit) => edit.profile))) {
     const profiles = profile === undefined ? [] : [profile];
     const { layers } = await readLayers({ reader, ring }, scope, profiles, signal);
     for (const [key, layer] of effectiveKeysOf([...(await readDefaults(profiles, context)), ...layers], scope)) {
       const id = `${profile ?? ''} ${key.name}`;
-      if (!wanted.has(id) || !isList(key.value)) continue;
-      lists.set(id, {
-        name: key.name,
-        path: key.path,
-        firstItem: key.value[0],
-        json: await copyList(key, layer, context),
-      });
+      if (!wanted.has(id) || !isList(key.value) || (lists.has(id) && key.isInherited === true)) continue;
+      const json = await copyList(key, layer, context);
+      const obstacle = json === undefined ? 'it is encrypted' : undefined;
+      lists.set(id, { name: key.name, path: key.path, firstItem: key.value[0], json, obstacle });
     }
   }
-  return ids.map((id) => lists.get(id));
+  return ids.map((each) => each.map((id) => lists.get(id)).find((list) => list !== undefined));
 }
 
 /** Only strings can be encrypted singly, so a copy from a document that is encrypted as a whole would expose its other values. */

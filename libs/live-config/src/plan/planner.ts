@@ -18,10 +18,8 @@ import { budgetOf } from '../background/run-in-background.js';
 import type { LevelDocument } from '../effective.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import { isLarge, parseInBackground } from '../ensemble/content-cache.js';
-import { childrenOf } from '../ensemble/ensure-znodes.js';
 import { InvalidInputError, LiveConfigError } from '../errors.js';
 import type { Ack } from '../layout/ack.js';
-import { isApplicationNode } from '../layout/paths.js';
 import type { ReleaseRecord } from '../layout/record.js';
 import { withHoldMark } from '../legacy/held-plan.js';
 import { checkScope, describeScope, documentId, type Scope } from '../names.js';
@@ -83,10 +81,8 @@ export class Planner {
     if (desired.size < request.scopes.length) throw new InvalidInputError('scopes', 'must name each application once');
     await reader.sync({ namespace }, signal);
     const isWhole = request.partial !== true || desired.has(undefined);
-    const stored = isWhole ? await childrenOf(client, `${reader.root}/${namespace}`, signal) : [];
-    const names = new Set(
-      [...stored.filter(isApplicationNode), ...desired.keys()].filter((name) => name !== undefined),
-    );
+    const stored = isWhole ? await reader.applications(namespace, signal) : [];
+    const names = new Set([...stored, ...desired.keys()].filter((name) => name !== undefined));
     const all: Scope[] = [{ namespace }, ...[...names].sort().map((application) => ({ namespace, application }))];
     const found: StoredScope[] = [];
     for (let i = 0; i < all.length; i += READS_MAX) {

@@ -74,6 +74,29 @@ it('keeps out a key that a rollback has removed, and keeps one that an emergency
   expect(await values()).toEqual({ n: 2, limits: { 'a.example': 5 } });
 });
 
+it('keeps a rolled-back list when the folder only adds an item, and names the keys that return with a correction', async () => {
+  await apply(main('n: 1\nl: [{ id: a, uri: good }]'));
+  await apply(main('n: 2\nl: [{ id: a, uri: bad }]'));
+  await stage.run(store.rollback(scope, 1));
+  expect((await apply(main('n: 2\nl: [{ id: a, uri: bad }, { id: b, uri: x }]'))).sort()).toEqual(['l', 'n']);
+  const scopes = [{ application: 'web', documents: [main('n: 2\nl: [{ id: a, uri: better }]')] }];
+  expect((await stage.run(store.plan({ namespace: 'shop', scopes }))).scopes).toMatchObject([
+    { warnings: [expect.stringMatching(/^n was taken back/u)] },
+  ]);
+});
+
+it('ends the override of an inherited key once the defaults have its value', async () => {
+  const defaults = (pw: string) => stage.run(store.publish({ scope: 'shop', changes: [main(`pw: ${pw}`)] }));
+  await defaults('leaked');
+  await apply(main('n: 1'));
+  await set('pw', 'fresh');
+  const keptIn = async (pw: string) => {
+    const scopes = [{ documents: [main(`pw: ${pw}`)] }, { application: 'web', documents: [main('n: 1')] }];
+    return (await stage.run(store.plan({ namespace: 'shop', scopes }))).scopes.flatMap(({ kept = [] }) => kept);
+  };
+  expect([await keptIn('leaked'), await keptIn('fresh')]).toMatchObject([[{ name: 'pw' }], []]);
+});
+
 it('does not repeat the values of an aborted rollout, nor a plain text that was rolled back', async () => {
   await apply(main('a: 1\nn: 1'));
   await apply(main('a: 2\nn: 1'), { rollout: { stages: [{ select: { percent: 50 }, soakMs: 0, promote: 'manual' }] } });

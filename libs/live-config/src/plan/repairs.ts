@@ -21,7 +21,7 @@ import { releasesBackwards } from '../store/reading/withdrawals.js';
 import type { KeptKey } from '../store/types.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
 import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
-import { undoes } from './undoes.js';
+import { onlyAddsItems, undoes } from './undoes.js';
 
 type Documents = ReadonlyMap<string, EncryptableDocument>;
 
@@ -31,6 +31,7 @@ export interface RepairVerdict {
   readonly kept: readonly KeptKey[];
   /** The folder has changed these keys to the values that they have now. */
   readonly adopted: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 /** The documents that a plan compares. `wanted` are those of the folder, and `inherited` those that the defaults will have. */
@@ -52,13 +53,18 @@ export async function judgeRepairs(compared: Compared, context: SecretsContext):
     const old: (FlatKeys | undefined)[] = [];
     for (const release of outdated) old.push(await history.keysIn(release, document));
     const mayHaveMoved = old.some((keys) => keys?.has(name) === true);
-    const { holder, value } = await findInFolder(key, mayHaveMoved, compared, history);
     const repaired = (await history.keysOf(compared.present.get(document))).get(name);
+    const found = await findInFolder(key, true, compared, history);
+    // A repair may have overridden an inherited key, whose place in the folder is the defaults.
+    const { holder, value } =
+      mayHaveMoved || isDeepStrictEqual(found.value, repaired)
+        ? found
+        : await findInFolder(key, false, compared, history);
     const isOutdated = old.some(
       (keys) =>
         keys !== undefined &&
         (isDeepStrictEqual(keys.get(name), value) ||
-          (cause === 'emergency' && undoes(value, keys.get(name), repaired))),
+          ((cause === 'emergency' || onlyAddsItems(value, keys.get(name))) && undoes(value, keys.get(name), repaired))),
     );
     // A release may have been collected, or its encryption key retired. The folder may then be unchanged, so the repair stays.
     const isUnknown = old.some(
@@ -77,7 +83,12 @@ export async function judgeRepairs(compared: Compared, context: SecretsContext):
   const kept = differing
     .filter(({ isUndone, key }) => (key.cause === 'emergency' ? isUndone : held.has(key.release)))
     .flatMap(({ holder, key }) => (holder === undefined ? [key] : [key, { ...key, document: holder }]));
-  return { kept: joined(kept), adopted };
+  const warnings = differing
+    .filter(({ isUndone, key }) => isUndone && key.cause !== 'emergency' && !held.has(key.release))
+    .map(
+      ({ key }) => `${key.name} was taken back, and is released again because another key of that change is corrected`,
+    );
+  return { kept: joined(kept), adopted, warnings };
 }
 
 /** Finds the folder's value of a key. If that has moved to another document of the scope, `holder` names it. */

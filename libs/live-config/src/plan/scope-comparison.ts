@@ -21,6 +21,7 @@ import { restoreKeys } from './restore-keys.js';
 import type { DesiredScope, OutsideEdit, SchemaChange } from './types.js';
 import { nullWarnings } from '../store/publishing/null-warnings.js';
 import { overrideWarnings } from '../store/publishing/override-warnings.js';
+import { rotationWarnings } from '../store/publishing/rotation-warnings.js';
 
 /** How far back a plan looks for edits outside the folder. */
 const EDITS_MAX = 20;
@@ -38,7 +39,6 @@ export interface Comparison extends Partial<RepairVerdict> {
   readonly schemas: readonly SchemaChange[];
   readonly unmanaged: readonly string[];
   readonly outsideEdits: readonly OutsideEdit[];
-  readonly warnings?: readonly string[];
 }
 
 export interface ComparisonContext {
@@ -108,7 +108,7 @@ export async function compareScope(
     documents,
     schemas,
     unmanaged,
-    warnings,
+    warnings: [...warnings, ...(repairs?.warnings ?? [])],
     outsideEdits: await outsideEdits(record, differing, context),
   };
 }
@@ -148,6 +148,7 @@ async function storedFormsOf(
     forms.set(change.id, change.stored);
     warnings.push(...change.warnings, ...(await nullWarnings(change.stored, record, context.inherited, context)));
     warnings.push(...(await overrideWarnings(change.stored, changed.map(documentId), record, context)));
+    warnings.push(...(await rotationWarnings(change.stored, record, context)));
   }
   return { forms, warnings };
 }

@@ -23,6 +23,15 @@ export function undoes(wanted: Value, old: Value, repaired: Value): boolean {
   );
 }
 
+/** Whether a list has all the old items in their order, and so corrects none of them. */
+export function onlyAddsItems(wanted: Value, old: Value): boolean {
+  if (!isList(old) || !isList(wanted)) return false;
+  return isDeepStrictEqual(
+    old,
+    wanted.filter((item) => old.some((each) => isDeepStrictEqual(each, item))),
+  );
+}
+
 /** Positions change when a list grows, so an item is recognized by the values that only it has, such as its name. */
 function undoesEdit(wanted: Item, old: Item, repaired: Item, list: readonly Item[]): boolean {
   const marks = marksOf(old, list).filter((leaf) => repaired.includes(leaf));

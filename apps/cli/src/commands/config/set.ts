@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { type ConfigApi, unlessMissing } from '@corral/api';
+import { NoAuthError } from '@corral/client';
 import type { KeyEdit } from '@corral/live-config';
 import { checkScope, isWithin, jsonIn, quotedPathIn } from '@corral/live-config/internal';
 import { notes } from '../../command-line/help-text.js';
@@ -63,7 +64,10 @@ async function withDefaults(store: ConfigApi, scope: string, edits: readonly Key
   const { document: named, profile } = edits[0]!;
   if (named !== undefined && !edits.some(mayBeList)) return [...edits];
   const profiles = profile === undefined ? [] : [profile];
-  const table = await store.keys({ ...checkScope(scope), profiles }).catch(unlessMissing);
+  // ACLs may keep a writer from the defaults, which the table includes.
+  const table = await store
+    .keys({ ...checkScope(scope), profiles })
+    .catch((error: unknown) => (error instanceof NoAuthError ? undefined : unlessMissing(error)));
   const own = table?.keys.filter((each) => each.profile === profile && each.isInherited !== true) ?? [];
   const holdersOf = ({ name }: KeyEdit): string[] =>
     own

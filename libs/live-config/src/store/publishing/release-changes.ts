@@ -18,6 +18,7 @@ import { changeSchema, checkSchemaName } from './release-builders.js';
 import { readInherited } from './secret-holders.js';
 import { nullWarnings } from './null-warnings.js';
 import { overrideWarnings } from './override-warnings.js';
+import { rotationWarnings } from './rotation-warnings.js';
 import type { Publisher, ReleaseOptions } from './publisher.js';
 import { checkRequest } from '../store-options.js';
 import type { PublishOptions, ReleaseRequest, ReleaseResult } from '../types.js';
@@ -94,6 +95,7 @@ export async function releaseChanges(
       if (change.entry === undefined) continue;
       warnings.push(...(await nullWarnings(change.stored, base, inherited, secrets)));
       warnings.push(...(await overrideWarnings(change.stored, ids, base, secrets)));
+      warnings.push(...(await rotationWarnings(change.stored, base, secrets)));
     }
     let draft = applyChanges(base, await withKeptKeys(kept, request.source?.kept ?? [], base, secrets));
     for (const change of schemas) {

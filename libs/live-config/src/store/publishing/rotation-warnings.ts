@@ -1,0 +1,68 @@
+import { ErrorCode } from '@corral/model';
+import { isDeepStrictEqual } from 'node:util';
+import { rewriteSecrets } from '../../background/offload.js';
+import { type EncryptableDocument, hasEncryptedValues } from '../../encryption/encrypted-document.js';
+import { hasCode } from '../../ensemble/client-port.js';
+import { LiveConfigError } from '../../errors.js';
+import { type FlatKeys, flatKeysOf } from '../../keys/key-names.js';
+import type { ReleaseRecord } from '../../layout/record.js';
+import { describeScope, documentId, type Scope } from '../../names.js';
+import { treeOf } from './null-warnings.js';
+import { readIntact, type SecretsContext } from './secret-holders.js';
+
+const READS_MAX = 16;
+
+/** A warning must not fail a release, so a scope that the writer cannot read or decrypt is left out. */
+function skipUnreadable(error: unknown): never[] {
+  if (error instanceof LiveConfigError || hasCode(error, ErrorCode.noAuth)) return [];
+  throw error;
+}
+
+/** Names the applications that a new secret in the defaults does not reach, because their own value may be the one that has leaked. */
+export async function rotationWarnings(
+  document: EncryptableDocument,
+  base: ReleaseRecord,
+  context: SecretsContext,
+): Promise<string[]> {
+  const { reader, scope, signal } = context;
+  if (scope.application !== undefined || !hasEncryptedValues(document.content)) return [];
+  const names = await findRotated(document, base, context).catch(skipUnreadable);
+  if (names.length === 0) return [];
+  const warn = async (own: Scope): Promise<string[]> => {
+    const { inline, stable } = (await reader.current(own, signal)).current;
+    const { documents } = await reader.record(own, stable, inline, signal);
+    const within = { ...context, scope: own, inline };
+    const stored = await readIntact(documents, within);
+    const keys = await Promise.all(stored.map((each) => readClearKeys(each, within)));
+    const hidden = names.filter((name) => keys.some((each) => each.has(name))).join(', ');
+    return hidden === '' ? [] : [`${describeScope(own)} has its own ${hidden}, so change that secret there too`];
+  };
+  const warnings: string[] = [];
+  const applications = await reader.applications(scope.namespace, signal).catch(skipUnreadable);
+  while (applications.length > 0) {
+    const reads = applications.splice(0, READS_MAX).map((application) => warn({ ...scope, application }));
+    warnings.push(...(await Promise.all(reads.map((read) => read.catch(skipUnreadable)))).flat());
+  }
+  return warnings;
+}
+
+/** The clear values are compared, because a secret gets a new ciphertext even if it stays the same. */
+async function findRotated(
+  document: EncryptableDocument,
+  base: ReleaseRecord,
+  context: SecretsContext,
+): Promise<string[]> {
+  const replaced = base.documents.filter((each) => documentId(each) === documentId(document));
+  const [old] = await readIntact(replaced, context);
+  if (old === undefined) return [];
+  const stored = flatKeysOf(treeOf(document));
+  const before = await readClearKeys(old, context);
+  return [...(await readClearKeys(document, context))]
+    .filter(([name, value]) => !isDeepStrictEqual(stored.get(name), value))
+    .filter(([name, value]) => before.has(name) && !isDeepStrictEqual(before.get(name), value))
+    .map(([name]) => name);
+}
+
+async function readClearKeys(document: EncryptableDocument, { keys, scope }: SecretsContext): Promise<FlatKeys> {
+  return flatKeysOf(treeOf(await rewriteSecrets('decrypt', document, scope, keys)));
+}
