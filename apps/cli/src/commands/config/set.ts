@@ -1,6 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { type ConfigApi, unlessMissing } from '@corral/api';
-import { NoAuthError } from '@corral/client';
+import { type ConfigApi, isProblem, unlessMissing } from '@corral/api';
 import type { KeyEdit } from '@corral/live-config';
 import { checkScope, isWithin, jsonIn, quotedPathIn } from '@corral/live-config/internal';
 import { notes } from '../../command-line/help-text.js';
@@ -67,7 +66,7 @@ async function withDefaults(store: ConfigApi, scope: string, edits: readonly Key
   // ACLs may keep a writer from the defaults, which the table includes.
   const table = await store
     .keys({ ...checkScope(scope), profiles })
-    .catch((error: unknown) => (error instanceof NoAuthError ? undefined : unlessMissing(error)));
+    .catch((error: unknown) => (isProblem(error, 'ensemble-refused') ? undefined : unlessMissing(error)));
   const own = table?.keys.filter((each) => each.profile === profile && each.isInherited !== true) ?? [];
   const holdersOf = ({ name }: KeyEdit): string[] =>
     own
