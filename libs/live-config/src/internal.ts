@@ -70,7 +70,7 @@ export { withoutEncrypted } from './subscription/reporting/conceal.js';
 export { copyIn } from './subscription/snapshots/copy-directory.js';
 export { effectiveSnapshot, type EffectiveState } from './subscription/snapshots/effective-snapshot.js';
 export { EnsembleSource } from './subscription/following/ensemble-source.js';
-export { errorText, SubscriberCallbacks } from './subscription/applying/subscriber-callbacks.js';
+export { SubscriberCallbacks } from './subscription/applying/subscriber-callbacks.js';
 export type { Choice, ReleaseSource, Subscriber } from './subscription/release-source.js';
 export { type Origin, snapshotOf, type SubscriberState } from './subscription/snapshots/snapshot.js';
 export { SoakTimers } from './subscription/reporting/soak-timers.js';

@@ -3,7 +3,6 @@ import {
   type Choice,
   effectiveSnapshot,
   type EffectiveState,
-  errorText,
   isSame,
   limits,
   type Origin,
@@ -15,6 +14,7 @@ import {
   withoutEncrypted,
 } from '@corral/live-config/internal';
 import type { PlatformClient } from '@corral/platform-client';
+import { messageOf } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
 import type { PreflightQuestion, SoakQuestion } from '../contract/config/responses.js';
 import type { CallOptions } from '../contract/operation.js';
@@ -157,7 +157,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     // A lasting error before the first release, such as a rejected token, is no outage, so it fails the start.
     if (!isTransient(error) && this.wanted === undefined) this.#subscriber.denied(error);
     if (this.outage === undefined) this.#parts.settings.logger('warn', 'failed to watch the configuration', { error });
-    this.outage = errorText(error);
+    this.outage = messageOf(error);
     this.#parts.onStale?.(true);
   }
 

@@ -1,3 +1,4 @@
+import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import type { Failover } from '@corral/failover';
 import type { ServiceInstance } from '@corral/registry';
 import type { Logger } from 'pino';
@@ -62,12 +63,13 @@ export class AllGroups {
   }
 
   async #keepRunning(signal: AbortSignal, onEnd: () => void, watch: () => Promise<void>): Promise<void> {
-    for (let isFirst = true; !signal.aborted; isFirst = false) {
-      await watch().catch((err: unknown) => {
-        if (!signal.aborted) this.log[isFirst ? 'warn' : 'debug']({ err }, 'failed to watch failover groups');
-      });
-      onEnd();
-      await this.ensemble.clock.background.sleep(RETRY_MS, signal).catch(() => undefined);
-    }
+    const retries: RetryPolicy = {
+      timers: this.ensemble.clock.background,
+      signal,
+      pauseMs: RETRY_MS,
+      isEndless: true,
+      log: (err) => this.log.warn({ err }, 'failed to watch failover groups'),
+    };
+    await keepTrying(retries, () => watch().finally(onEnd));
   }
 }

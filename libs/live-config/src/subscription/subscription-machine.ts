@@ -10,14 +10,14 @@
  * handlers, `reporting/` writes the acknowledgements, and `snapshots/` builds what the program reads and its local copy.
  */
 import { pauseUnlessAborted } from '@corral/client/internal';
-import { Backoff } from '@corral/primitives';
+import { Backoff, messageOf } from '@corral/primitives';
 import { LocalCopy } from '@corral/recipes/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { cutError } from '../layout/ack.js';
 import { RequestCounter } from '../rollout/requests/request-counter.js';
 import { Applier } from './applying/applier.js';
 import { effectiveSnapshot } from './snapshots/effective-snapshot.js';
-import { errorText, SubscriberCallbacks } from './applying/subscriber-callbacks.js';
+import { SubscriberCallbacks } from './applying/subscriber-callbacks.js';
 import { decodeCopy, encodeCopy, type LocalCopy as SavedCopy, type SavedState } from './snapshots/local-copy.js';
 import type { Reservations } from './applying/needs-restart.js';
 import { startRejected } from './not-ready.js';
@@ -566,7 +566,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   }
 
   #fail({ release, defaultsRelease }: ReleaseNumbers, cause: unknown): void {
-    this.#failure = { release, defaultsRelease, error: errorText(cause) };
+    this.#failure = { release, defaultsRelease, error: messageOf(cause) };
     this.#logRejected(this.#failure, this.#current);
     this.source.report();
   }
@@ -590,7 +590,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       if (refusal !== undefined) throw new Error(refusal);
       await this.#startOn(snapshot);
     } catch (error) {
-      this.#settings.logger('warn', 'rejected local copy of the configuration', { error: errorText(error) });
+      this.#settings.logger('warn', 'rejected local copy of the configuration', { error: messageOf(error) });
     }
   }
 

@@ -1,7 +1,7 @@
 import { ProblemError } from '@corral/api';
 import type { Grant } from '@corral/api/internal';
 import { BadVersionError, NodeExistsError, type Znode } from '@corral/client';
-import { type HostClock, pauseUnlessAborted, undefinedIfMissing } from '@corral/client/internal';
+import { type HostClock, keepTrying, type RetryPolicy, undefinedIfMissing } from '@corral/client/internal';
 import { type Acl, Perms } from '@corral/model';
 import {
   decodeRecord,
@@ -59,14 +59,17 @@ export class StoredTokens {
   async follow(ensemble: Ensemble): Promise<void> {
     this.#ensemble = ensemble;
     const { signal } = this.#stop;
-    while (!signal.aborted) {
-      try {
-        for await (const znode of ensemble.client.watchData(TOKENS_PATH, { signal })) this.#use(znode);
-      } catch (error) {
-        this.#logger('error', 'failed to read the stored tokens; the known ones stay', { cause: describeError(error) });
-      }
-      await pauseUnlessAborted(ensemble.clock, RETRY_MS, signal);
-    }
+    const retries: RetryPolicy = {
+      timers: ensemble.clock,
+      signal,
+      pauseMs: RETRY_MS,
+      isEndless: true,
+      log: (error) =>
+        this.#logger('error', 'failed to read the stored tokens; the known ones stay', { cause: describeError(error) }),
+    };
+    await keepTrying(retries, async () => {
+      for await (const znode of ensemble.client.watchData(TOKENS_PATH, { signal })) this.#use(znode);
+    });
   }
 
   /**

@@ -1,6 +1,6 @@
 import type { Caller } from '@corral/api/internal';
 import { HostClock } from '@corral/client/internal';
-import type { Logger } from '@corral/primitives';
+import { type Logger, messageOf } from '@corral/primitives';
 import { readFileSync, statSync } from 'node:fs';
 import { Revocations } from './revocations.js';
 import { parseTokenFile, type TokenEntry } from './token-file.js';
@@ -87,7 +87,7 @@ export class TokenFileStore implements TokenStore {
       this.#log('info', 'token file read again', { tokens: read.entries.length });
     } catch (error) {
       this.#log('error', 'the token file changed and cannot be used; the tokens before the change stay', {
-        reason: error instanceof Error ? error.message : String(error),
+        reason: messageOf(error),
       });
     }
   }

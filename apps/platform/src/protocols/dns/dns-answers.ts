@@ -1,4 +1,5 @@
 import { type Endpoint, endpointsOf } from '@corral/api/internal';
+import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import type { Registry } from '@corral/registry';
 import { consulStatusOf } from '@corral/registry/internal';
 import type { Answer, Question } from 'dns-packet';
@@ -266,16 +267,18 @@ export class DnsAnswers {
   async #followServices(): Promise<void> {
     const { signal } = this.#closed;
     const { ensemble, log, registry } = this.#sources;
-    while (!signal.aborted) {
-      try {
-        for await (const { services } of registry.watchServices({ signal })) {
-          this.#serviceNames = new Map(services.map((service) => [service.toLowerCase(), service]));
-        }
-      } catch (err) {
-        if (!signal.aborted) log.warn({ err, retryMs: WATCH_RETRY_MS }, 'failed to watch the services for DNS');
+    const retries: RetryPolicy = {
+      timers: ensemble.clock.background,
+      signal,
+      pauseMs: WATCH_RETRY_MS,
+      isEndless: true,
+      log: (err, retryMs) => log.warn({ err, retryMs }, 'failed to watch the services for DNS'),
+    };
+    await keepTrying(retries, async () => {
+      for await (const { services } of registry.watchServices({ signal })) {
+        this.#serviceNames = new Map(services.map((service) => [service.toLowerCase(), service]));
       }
-      await ensemble.clock.background.sleep(WATCH_RETRY_MS, signal).catch(() => undefined);
-    }
+    });
   }
 }
 

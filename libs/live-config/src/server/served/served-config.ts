@@ -1,7 +1,7 @@
 import { type ConnectionState, isConnected } from '@corral/client';
 import { isCurrent } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
-import { backoffMs, type Logger } from '@corral/primitives';
+import { backoffMs, type Logger, messageOf } from '@corral/primitives';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import { type ConfigClient, hasCode, isConnectionLost } from '../../ensemble/client-port.js';
 import type { CurrentZnode, ScopeReader } from '../../ensemble/scope-reader.js';
@@ -14,7 +14,6 @@ import { numbersOf, ReleaseChooser, type ReleaseChooserInputs } from '../../subs
 import { type Releases, sameReleases } from '../../subscription/choosing/release-loader.js';
 import { ReloadSchedule } from '../../subscription/following/reload-schedule.js';
 import { chooseStale } from '../../subscription/choosing/stale-start.js';
-import { errorText } from '../../subscription/applying/subscriber-callbacks.js';
 import { DEBOUNCE_MS } from '../../subscription/subscription-settings.js';
 import type { ConfigSnapshot } from '../../subscription/types.js';
 
@@ -152,7 +151,7 @@ export class ServedConfig {
 
   #readFailed(level: Level, error: unknown): void {
     if (isConnectionLost(error) || this.#isDenied[level]) return;
-    if (!hasCode(error, ErrorCode.noAuth) || this.#current[level] === undefined) return this.#fail(errorText(error));
+    if (!hasCode(error, ErrorCode.noAuth) || this.#current[level] === undefined) return this.#fail(messageOf(error));
     this.#isDenied[level] = true;
     const message = 'failed to follow configuration, because an ACL denies reading it; kept last release';
     this.#parts.logger('warn', message, { path: this.#parts.reader.paths(this.#scopeOf(level)).current });
@@ -176,7 +175,7 @@ export class ServedConfig {
       this.#failuresInARow = 0;
       if (this.failure !== undefined && keyStamp !== undefined) this.#schedule.retryAfter(KEY_CHECK_MS);
     } catch (error) {
-      this.#fail(errorText(error), wanted);
+      this.#fail(messageOf(error), wanted);
       this.#schedule.retryAfter(backoffMs(this.#failuresInARow++, RETRY));
     }
   }
@@ -212,7 +211,7 @@ export class ServedConfig {
       const snapshot = await chooseStale(client, start);
       if (snapshot !== undefined && !signal.aborted) this.#listener.onSnapshot(snapshot);
     } catch (error) {
-      logger('warn', 'failed to start from a read-only member', { error: errorText(error) });
+      logger('warn', 'failed to start from a read-only member', { error: messageOf(error) });
     }
   }
 

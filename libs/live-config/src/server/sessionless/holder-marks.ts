@@ -4,7 +4,7 @@
  * therefore keeps an ephemeral mark, and hosts leave the records of another holder alone while its mark exists.
  */
 import type { Client } from '@corral/client';
-import { pauseUnlessAborted } from '@corral/client/internal';
+import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import { isOvertaken, whileConnected } from '@corral/recipes/internal';
 import { childrenOf, ensureZnode } from '../../ensemble/ensure-znodes.js';
 import { hostsPath } from '../../layout/paths.js';
@@ -50,18 +50,17 @@ export class HolderMarks {
     const { client, clock } = this.#parts;
     const { signal } = this.#closed;
     let others = new Set<string>();
-    while (!signal.aborted && client.state !== 'closed') {
-      try {
+    const retries: RetryPolicy = { timers: clock, signal, pauseMs: RETRY_MS };
+    await keepTrying(retries, async () => {
+      while (!signal.aborted && client.state !== 'closed') {
         for await (const list of (client as Client).watchChildren(this.#path, { signal })) {
           const [before, names] = [others, list?.children ?? []];
           others = this.#othersIn(names);
           if ([...before].some((holder) => !others.has(holder))) onHolderGone();
           await this.#mark(names, signal);
         }
-      } catch {
-        await pauseUnlessAborted(clock, RETRY_MS, signal);
       }
-    }
+    });
   }
 
   async #mark(names: readonly string[], signal: AbortSignal): Promise<void> {

@@ -1,5 +1,5 @@
 import { type Client, ClientClosedError } from '@corral/client';
-import { pauseUnlessAborted } from '@corral/client/internal';
+import { keepTrying, pauseUnlessAborted, type RetryPolicy } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { type LeaseSearch, type PlatformMembership, Presence } from '@corral/presence/internal';
 import { hash64 } from '@corral/recipes/internal';
@@ -200,24 +200,26 @@ export class SubscriberLeases {
   async #adoptAll(search: LeaseSearch): Promise<void> {
     const { clock, logger } = this.#parts;
     const isWanted = (): boolean => this.#search === search && !this.#closed.signal.aborted;
-    while (isWanted()) {
-      try {
-        const others = await this.#marks.otherLiveHolders();
-        const found = findRecords(this.#parts, (scope) => search.fallsHere(describeScope(scope)));
-        for await (const { known, path, scope } of found) {
-          if (!isWanted()) return;
-          const lease = this.#timedIdOf(path, known);
-          if (others.has(known.hosting?.holder ?? '') || this.isTimed(lease)) continue;
-          this.#timed.set(lease, { scope, path, incarnation: known.incarnation });
-          search.adopt(lease, limits.presenceMs);
-        }
-        return;
-      } catch (error) {
-        if (error instanceof ClientClosedError) return;
-        logger('debug', 'failed to look for subscribers without a platform, will retry', { cause: String(error) });
-        await pauseUnlessAborted(clock, RETRY_MS, this.#closed.signal);
+    const retries: RetryPolicy = {
+      timers: clock,
+      signal: this.#closed.signal,
+      pauseMs: RETRY_MS,
+      isFinal: (error) => error instanceof ClientClosedError,
+      log: (error) =>
+        logger('debug', 'failed to look for subscribers without a platform, will retry', { cause: String(error) }),
+    };
+    await keepTrying(retries, async () => {
+      if (!isWanted()) return;
+      const others = await this.#marks.otherLiveHolders();
+      const found = findRecords(this.#parts, (scope) => search.fallsHere(describeScope(scope)));
+      for await (const { known, path, scope } of found) {
+        if (!isWanted()) return;
+        const lease = this.#timedIdOf(path, known);
+        if (others.has(known.hosting?.holder ?? '') || this.isTimed(lease)) continue;
+        this.#timed.set(lease, { scope, path, incarnation: known.incarnation });
+        search.adopt(lease, limits.presenceMs);
       }
-    }
+    });
   }
 
   async #endLost(lease: string): Promise<void> {

@@ -1,4 +1,4 @@
-import { errorText } from './subscriber-callbacks.js';
+import { messageOf } from '@corral/primitives';
 import type { ConfigSnapshot, ReleaseNumbers, SubscriptionOptions } from '../types.js';
 
 export type Application =
@@ -59,7 +59,7 @@ export class Applier {
     } catch (error) {
       return signal.aborted && error === signal.reason
         ? { kind: 'superseded' }
-        : { kind: 'failed', error: errorText(error) };
+        : { kind: 'failed', error: messageOf(error) };
     }
   }
 }

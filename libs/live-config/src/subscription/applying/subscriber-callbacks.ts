@@ -1,4 +1,5 @@
 import { type HostClock, withDeadline } from '@corral/client/internal';
+import { messageOf } from '@corral/primitives';
 import type { ConfigSnapshot, SnapshotHandler, SnapshotValidator } from '../types.js';
 
 /** How long one validator or handler may take before the release counts as failed. */
@@ -70,9 +71,9 @@ export class SubscriberCallbacks {
   #outcome<T>(callback: () => T | Promise<T>): T | string | Promise<T | string> {
     try {
       const returned = callback();
-      return isThenable(returned) ? this.#inTime(Promise.resolve(returned)).catch(errorText) : returned;
+      return isThenable(returned) ? this.#inTime(Promise.resolve(returned)).catch(messageOf) : returned;
     } catch (error) {
-      return errorText(error);
+      return messageOf(error);
     }
   }
 
@@ -83,9 +84,6 @@ export class SubscriberCallbacks {
     return withDeadline({ timeoutMs, timers: this.#clock, late }, () => returned);
   }
 }
-
-/** What was thrown, as text. */
-export const errorText = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Whether a callback has returned a promise. The check looks for `then`, because not every promise is a native `Promise`. */
 function isThenable<T>(value: T | PromiseLike<T>): value is PromiseLike<T> {

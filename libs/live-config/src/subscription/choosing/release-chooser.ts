@@ -1,3 +1,4 @@
+import { messageOf } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
 import { isConnectionLost } from '../../ensemble/client-port.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
@@ -5,7 +6,6 @@ import type { KeyRing } from '../../encryption/key-ring.js';
 import type { ProfiledScope } from '../../names.js';
 import { type Withdrawal, withdrawalsSince } from '../../store/reading/withdrawals.js';
 import { earlierReleases } from './earlier-releases.js';
-import { errorText } from '../applying/subscriber-callbacks.js';
 import type { Objection, Peers } from './peers.js';
 import { type CurrentReleases, knownState, loadState, type Releases } from './release-loader.js';
 import type { Choice as SourceChoice, Subscriber } from '../release-source.js';
@@ -159,7 +159,7 @@ export class ReleaseChooser {
       return await this.#accepted(current, releases, rejections);
     } catch (error) {
       if (this.#in.signal.aborted || isConnectionLost(error)) throw error;
-      rejections.push({ ...numbersOf(releases), error: errorText(error) });
+      rejections.push({ ...numbersOf(releases), error: messageOf(error) });
       return undefined;
     }
   }
@@ -190,7 +190,7 @@ export class ReleaseChooser {
     try {
       return { releases, state, snapshot: await this.snapshot(state, { source }) };
     } catch (error) {
-      rejections.push({ ...numbersOf(releases), error: errorText(error) });
+      rejections.push({ ...numbersOf(releases), error: messageOf(error) });
       return undefined;
     }
   }

@@ -1,6 +1,7 @@
 import { isConnected } from '@corral/client';
 import { isCurrent, pauseUnlessAborted } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
+import { messageOf } from '@corral/primitives';
 import { maskSecrets } from '../../encryption/mask-secrets.js';
 import { type ConfigClient, hasCode, isConnectionLost } from '../../ensemble/client-port.js';
 import { type CurrentZnode, ScopeReader } from '../../ensemble/scope-reader.js';
@@ -15,7 +16,6 @@ import { CanaryOffer } from '../choosing/canary-offer.js';
 import { CatchUp } from './catch-up.js';
 import { secretsOf } from '../reporting/conceal.js';
 import { DamageTracker } from './damage-tracker.js';
-import { errorText } from '../applying/subscriber-callbacks.js';
 import { needsRestart } from '../applying/needs-restart.js';
 import { OwnEnding } from '../reporting/own-ending.js';
 import { Peers } from '../choosing/peers.js';
@@ -361,7 +361,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
       });
       if (snapshot !== undefined) await this.#subscriber.offerStale(snapshot);
     } catch (error) {
-      logger('warn', 'failed to start from a read-only member', { error: errorText(error) });
+      logger('warn', 'failed to start from a read-only member', { error: messageOf(error) });
     }
   }
 }

@@ -1,5 +1,5 @@
-import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
-import type { Logger } from '@corral/primitives';
+import { type HostClock, keepTrying, type RetryPolicy } from '@corral/client/internal';
+import { type Logger, messageOf } from '@corral/primitives';
 import type { ConfigClient } from '../../ensemble/client-port.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { releaseFor } from '../../layout/current-release.js';
@@ -8,7 +8,6 @@ import { EMPTY_RECORD } from '../../layout/record.js';
 import type { ProfiledScope, Scope } from '../../names.js';
 import type { InstanceIdentity } from '../../rollout/spec.js';
 import { readDocuments } from '../../store/reading/levels.js';
-import { errorText } from '../applying/subscriber-callbacks.js';
 import type { ScopeState, SubscriberState } from '../snapshots/snapshot.js';
 
 const RETRY_MS = 5000;
@@ -29,21 +28,21 @@ export interface PreflightAnswerInputs {
 /** Validates each candidate that a preflight offers, until the signal aborts. Nothing is applied, and no handler is called. */
 export async function answerPreflights(inputs: PreflightAnswerInputs): Promise<void> {
   const { client, clock, logger, reader, scope, signal } = inputs;
-  while (!signal.aborted) {
-    try {
-      for await (const znode of client.watchData(reader.paths(scope).preflight, { signal })) {
-        const request = znode && decodePreflightRequest(znode.data);
-        if (request === undefined) continue;
-        const verdict = inputs.validate(await stateWith(request, inputs));
-        inputs.answer(request.id, await verdict.then(() => undefined, errorText));
-      }
-      return;
-    } catch (error) {
-      if (signal.aborted || client.state === 'closed') return;
-      logger('debug', 'failed to answer preflight', { error: errorText(error) });
-      await pauseUnlessAborted(clock, RETRY_MS, signal);
+  const retries: RetryPolicy = {
+    timers: clock,
+    signal,
+    pauseMs: RETRY_MS,
+    isFinal: () => client.state === 'closed',
+    log: (error) => logger('debug', 'failed to answer preflight', { error: messageOf(error) }),
+  };
+  await keepTrying(retries, async () => {
+    for await (const znode of client.watchData(reader.paths(scope).preflight, { signal })) {
+      const request = znode && decodePreflightRequest(znode.data);
+      if (request === undefined) continue;
+      const verdict = inputs.validate(await stateWith(request, inputs));
+      inputs.answer(request.id, await verdict.then(() => undefined, messageOf));
     }
-  }
+  });
 }
 
 /** Returns the state that this subscriber would have if the candidate were released. */
