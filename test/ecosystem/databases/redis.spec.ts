@@ -338,6 +338,18 @@ describeWith('the Redis driver', [redis.whyMissing], () => {
     expect(await standby.call('SADD writes 3')).toBe(':1');
   });
 
+  it('lets an old primary confirm no write after its standby has left, also if that agent restarts', async () => {
+    const [primary, standby] = await startPair([]);
+    const restarted = standby.driverWith({});
+    await standby.driver.detach?.(signal);
+    const write = primary.call('SADD writes 2').catch(() => 'disconnected');
+    await restarted.check();
+    await restarted.detach?.(signal);
+    await restarted.promote({ timeline: 2, standbys: { synchronousCount: 1, acknowledging: [primary.id] } }, signal);
+    expect(await write).not.toBe(':1');
+    await primary.replies('SADD writes 3', 'READONLY');
+  });
+
   it('trusts the append-only file of a crashed primary only if it has every write', async () => {
     const server = await Server.create();
     const { driver } = server;

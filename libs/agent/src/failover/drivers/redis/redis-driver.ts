@@ -19,7 +19,6 @@ import { memoryInFile } from '../../timeline-memory.js';
 import { waitFor } from '../../tools/processes.js';
 import type { Tool } from '../../tools/run-tool.js';
 import { ConfigFile } from './config-file.js';
-import { demotePredecessor } from './demote-predecessor.js';
 import { examine, EXAMINE_MS_MAX, explain } from './examine.js';
 import { Follower } from './follower.js';
 import { NOWHERE, type RedisInfo } from './info.js';
@@ -27,6 +26,7 @@ import { durabilityOf, holdingsOf } from './lineage.js';
 import { Maintainer } from './maintainer.js';
 import { isInUse, observationOf } from './observation.js';
 import type { RedisOptions } from './options.js';
+import { Predecessors } from './predecessors.js';
 import { addressOfUpstream } from './probe.js';
 import { SETTINGS, syncsEachWrite } from './profile.js';
 import { isDenied, isRefused } from './redis-cli.js';
@@ -49,11 +49,10 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
   readonly #users: StandbyUsers;
   readonly #follower: Follower;
   readonly #maintainer: Maintainer;
+  readonly #predecessors: Predecessors;
   /** This flag is set from the start of a promotion to the end of the demotion. */
   #isPromoted = false;
   #syncsEachWrite = false;
-  /** Ends the attempts to demote the previous primary. */
-  #demoting: AbortController | undefined;
   /** The primary that was last seen in maintenance mode. It is adopted on the timeline that the operator was shown. */
   #watched: { readonly runId: string; readonly timeline: number } | undefined;
 
@@ -62,6 +61,7 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
     this.memory = memoryInFile(`${options.stateFile}.timeline`);
     this.watchdogFile = `${options.stateFile}.watchdog`;
     const server = (this.#server = new RedisServer(options));
+    this.#predecessors = new Predecessors(server.cli, `${options.stateFile}.predecessors`, context.logger);
     const users = (this.#users = new StandbyUsers(server, context.group));
     const follower = (this.#follower = new Follower(server, users, context));
     this.#maintainer = new Maintainer({
@@ -156,19 +156,12 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
     this.#isPromoted = true;
     await server.promote({ runId, timeline, replicationId, streamId: replicationId, durable }, signal);
     this.#watched = undefined;
-    const old = addressOfUpstream(lineage?.next?.upstream);
-    if (old === undefined || before.isPrimary) return;
-    // The promotion does not wait, because the old primary's host is usually dead.
-    this.#demoting = new AbortController();
-    demotePredecessor(server.cli, old, replicationId, this.#demoting.signal).then(
-      (isDemoted) => isDemoted && this.#context.logger('warn', 'demoted the old primary', { ...old }),
-      () => undefined,
-    );
+    this.#predecessors.demoteAll();
   }
 
   async demote({ isGraceful }: { readonly isGraceful: boolean }, signal: AbortSignal): Promise<void> {
     const server = this.#server;
-    this.#demoting?.abort();
+    this.#predecessors.stop();
     this.#users.forget();
     this.#watched = undefined;
     // A stuck primary is killed, because one that is frozen or runs a script would accept writes the moment it continues.
@@ -198,6 +191,10 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
   }
 
   async detach(signal: AbortSignal): Promise<Holdings> {
+    const { replicationId, upstream } = await this.#server.loaded(signal);
+    // A primary that the agent has not chosen is left alone, because it may be about to found the group.
+    const old = upstream === this.#server.file.lineage?.next?.upstream ? addressOfUpstream(upstream) : undefined;
+    if (old !== undefined) await this.#predecessors.leave(old, replicationId, signal);
     const info = await this.#server.detach(signal);
     return holdingsOf(this.#server.file.lineage, info);
   }
@@ -254,7 +251,7 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
   }
 
   async letGo(): Promise<void> {
-    this.#demoting?.abort();
+    this.#predecessors.stop();
     this.#maintainer.stop();
     this.#users.forget();
     this.#isPromoted = false;
@@ -262,7 +259,7 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
 
   /** The server keeps running as a replica, because stopping it could lose its data. */
   async close(): Promise<void> {
-    this.#demoting?.abort();
+    this.#predecessors.stop();
     this.#maintainer.stop();
     this.#server.cli.close();
   }
