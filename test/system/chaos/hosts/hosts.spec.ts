@@ -127,6 +127,8 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
     await site.untilWhole();
     await site.powerOn('c').untilOutput(/no longer a member/);
     await site.run("until corral cluster status shop | grep '^c .*removed'; do sleep 1; done");
+    await site.run('cp shop/operator.token second.token; CORRAL_CA_FILE=first-ca.pem corral cluster rotate-token shop');
+    await expect(site.run(`${through('c', 'second')} corral token list`)).rejects.toThrow('rejected the token');
     await site.cutPower('c');
     expect((await site.untilWhole()).sort()).toEqual(['a', 'b', 'd']);
     await expectNoHarm();

@@ -91,19 +91,20 @@ export class HostKeeper {
     const invitation = cluster.record.invitations.find(isSelf);
     const isMember = cluster.members.some(isSelf);
     this.#cluster = cluster;
-    if (!isMember && invitation === undefined) {
-      this.#report('warn', 'this host is no longer a member of the cluster; stop it, and delete its directory');
-      const path = `${CLUSTER_PATH}/${self.host}`;
-      if ((await client.exists(path)) === undefined)
-        await client.create(path, '', { mode: 'ephemeral', acl: (await client.getAcl(CLUSTER_PATH)).acl });
-      return;
-    }
+    // A removed host follows the token too, because its platform still writes to the cluster.
     const known = directory.readCluster().record.operatorTokens ?? [];
     let problem: string | undefined;
     try {
       followOperatorToken(directory, cluster.record.operatorTokens, known);
     } catch (error) {
       problem = `this host may accept a revoked token of the operator: ${describeError(error)}`;
+    }
+    if (!isMember && invitation === undefined) {
+      this.#report('warn', 'this host is no longer a member of the cluster; stop it, and delete its directory');
+      const path = `${CLUSTER_PATH}/${self.host}`;
+      if ((await client.exists(path)) === undefined)
+        await client.create(path, '', { mode: 'ephemeral', acl: (await client.getAcl(CLUSTER_PATH)).acl });
+      return;
     }
     directory.writeCluster(cluster);
     await certifyHost(directory, cluster, self);

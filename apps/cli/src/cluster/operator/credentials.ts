@@ -7,7 +7,7 @@ import { CommandFailedError } from '../../command.js';
 import { nextAuthority } from '../authority.js';
 import { askState, isServing } from '../change-members.js';
 import { ClusterDirectory } from '../cluster-directory.js';
-import { changeRecord, rolesOf } from '../cluster-store.js';
+import { changeRecord, CLUSTER_PATH, rolesOf } from '../cluster-store.js';
 import { type Cluster, type DirectClient, hostsOf } from '../cluster.js';
 import { directVariables, environmentFile } from '../environment.js';
 import { hexHashOf, listedHashIn } from '../operator-token.js';
@@ -74,7 +74,8 @@ export function replaceOperatorToken(directory: OperatorDirectory): Promise<stri
     if (previous !== undefined) directory.write('previous.token', previous);
     directory.write('operator.token', `${token}\n`);
     await directory.update(cluster);
-    let late = hostsOf(cluster);
+    // The children are the removed hosts that still run.
+    let late = [...new Set([...hostsOf(cluster), ...(await client.children(CLUSTER_PATH))])];
     for (const deadlineMs = clock.nowMs() + TOKEN_MS_MAX; late.length > 0 && clock.nowMs() < deadlineMs;) {
       await clock.sleep(POLL_MS);
       const accepts = await Promise.all(late.map((host) => acceptsToken(directory, host, token)));

@@ -3,7 +3,7 @@ import { readBackupRecord } from '@corral/platform/internal';
 import { existsSync } from 'node:fs';
 import { get, type RequestOptions } from 'node:https';
 import { json } from 'node:stream/consumers';
-import { rootCertificates, type SecureContextOptions } from 'node:tls';
+import { checkServerIdentity, rootCertificates, type SecureContextOptions } from 'node:tls';
 import { readTextFile } from '../../config-import/read-text-file.js';
 import { askState, changeMembers, isServing } from '../change-members.js';
 import { changeRecord, CLUSTER_PATH, loadCluster } from '../cluster-store.js';
@@ -122,7 +122,16 @@ async function askHost(host: string, tls: SecureContextOptions): Promise<string>
 export async function acceptsToken(directory: OperatorDirectory, host: string, token: string): Promise<boolean> {
   const caFile = process.env['CORRAL_CA_FILE'];
   const ca = [directory.tls().ca, ...rootCertificates, ...(caFile && existsSync(caFile) ? [readTextFile(caFile)] : [])];
-  const me = await askPlatform(host, '/v1/me', { ca, headers: { authorization: `Bearer ${token}` } });
+  const { names } = directory.readCluster().record;
+  const me = await askPlatform(host, '/v1/me', {
+    ca,
+    // A company's certificate may have only the cluster's name.
+    checkServerIdentity: (_host, certificate) =>
+      names.some((name) => checkServerIdentity(name, certificate) === undefined)
+        ? undefined
+        : checkServerIdentity(host, certificate),
+    headers: { authorization: `Bearer ${token}` },
+  });
   return (me as { readonly name?: string } | undefined)?.name === 'operator';
 }
 
