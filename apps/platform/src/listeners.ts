@@ -23,9 +23,16 @@ export interface Listeners {
 export const SOCKET_LISTENERS: Listeners = {
   http: async (application, address, port) => {
     const server = application.getHttpServer();
-    if (server instanceof TlsServer)
-      paceHandshakes(server, application.get(HostClock), application.get(ConnectionBacklog).accepted);
-    await application.getHttpAdapter().getInstance().listen({ port, host: address, backlog: BACKLOG });
+    const fastify = application.getHttpAdapter().getInstance();
+    if (server instanceof TlsServer) {
+      const closeSilent = paceHandshakes(
+        server,
+        application.get(HostClock),
+        application.get(ConnectionBacklog).accepted,
+      );
+      fastify.addHook('preClose', async () => closeSilent());
+    }
+    await fastify.listen({ port, host: address, backlog: BACKLOG });
     return (server.address() as AddressInfo).port;
   },
   grpc: GRPC_ON_SOCKETS,

@@ -22,11 +22,11 @@ async function start(count: number) {
     return psk;
   };
   server = createServer({ pskCallback }, (request, response) => void text(request).then((body) => response.end(body)));
-  paceHandshakes(server, SYSTEM_HOST.clock, () => (seen.delayed += 1));
+  const closeSilent = paceHandshakes(server, SYSTEM_HOST.clock, () => (seen.delayed += 1));
   await once(server.on('connection', () => (seen.accepted += 1)).listen(0, '127.0.0.1'), 'listening');
   const sockets = Array.from({ length: count }, () => connect((server.address() as AddressInfo).port, '127.0.0.1'));
   while (seen.accepted < count) await nextTurn();
-  return { seen, sockets };
+  return { closeSilent, seen, sockets };
 }
 
 async function echo(socket: Socket, body: string) {
@@ -45,10 +45,11 @@ it('spreads a wave of handshakes over turns, and keeps the bytes that arrive mea
 });
 
 it('delays nobody for connections that are silent, closed or reset', async () => {
-  const { seen, sockets } = await start(31);
+  const { closeSilent, seen, sockets } = await start(31);
   for (const socket of sockets.splice(0, 10)) socket.end();
   for (const socket of sockets.splice(0, 10)) socket.resetAndDestroy();
   expect(await echo(sockets.pop()!, 'hello')).toBe('hello');
   expect(seen.delayed).toBe(0);
-  for (const socket of sockets) socket.destroy();
+  closeSilent();
+  expect(await Promise.all(sockets.map((socket) => text(socket)))).toEqual(sockets.map(() => ''));
 });

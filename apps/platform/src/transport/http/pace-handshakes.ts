@@ -13,9 +13,10 @@ const ignoreError = (): void => undefined;
 /**
  * Spreads the new connections of an HTTPS server over turns of the event loop. Node.js handles all sockets that have data in one turn,
  * which takes seconds when a fleet returns. A member in the same process would be silent for as long, and lose its leadership.
- * `onDelayed` is called for each connection that has had to wait.
+ * `onDelayed` is called for each connection that has had to wait. The returned function closes the connections that have sent nothing,
+ * which would otherwise hold up a shutdown.
  */
-export function paceHandshakes(server: Server, clock: HostClock, onDelayed: () => void): void {
+export function paceHandshakes(server: Server, clock: HostClock, onDelayed: () => void): () => void {
   /** Removes Node's own listener, which is the first, and returns a function that calls it in turn. */
   const takeOver = (event: 'connection' | 'secureConnection'): ((socket: Socket) => void) => {
     const listener = server.listeners(event)[0] as (socket: Socket) => void;
@@ -30,11 +31,15 @@ export function paceHandshakes(server: Server, clock: HostClock, onDelayed: () =
       hasWaited = true;
     };
   };
+  const silent = new Set<Socket>();
   const shakeHands = takeOver('connection');
   // The work begins with the client's first bytes, which may arrive long after its connection.
   server.on('connection', (socket: Socket) => {
+    silent.add(socket);
+    for (const event of ['readable', 'close']) socket.once(event, () => silent.delete(socket));
     socket.setTimeout(SILENCE_MS_MAX, () => socket.destroy());
     socket.once('readable', () => (socket.readableLength === 0 ? socket.destroy() : shakeHands(socket.setTimeout(0))));
   });
   server.prependListener('secureConnection', takeOver('secureConnection'));
+  return () => silent.forEach((socket) => socket.destroy());
 }
