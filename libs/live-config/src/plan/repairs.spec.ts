@@ -85,7 +85,7 @@ it('keeps a rolled-back list when the folder only adds an item, and names the ke
   ]);
 });
 
-it('ends the override of an inherited key once the defaults have its value', async () => {
+it('keeps the override of an inherited key, because a rollback of the defaults would bring the old value back', async () => {
   const defaults = (pw: string) => stage.run(store.publish({ scope: 'shop', changes: [main(`pw: ${pw}`)] }));
   await defaults('leaked');
   await apply(main('n: 1'));
@@ -94,7 +94,7 @@ it('ends the override of an inherited key once the defaults have its value', asy
     const scopes = [{ documents: [main(`pw: ${pw}`)] }, { application: 'web', documents: [main('n: 1')] }];
     return (await stage.run(store.plan({ namespace: 'shop', scopes }))).scopes.flatMap(({ kept = [] }) => kept);
   };
-  expect([await keptIn('leaked'), await keptIn('fresh')]).toMatchObject([[{ name: 'pw' }], []]);
+  expect([await keptIn('leaked'), await keptIn('fresh')]).toMatchObject([[{ name: 'pw' }], [{ name: 'pw' }]]);
 });
 
 it('does not repeat the values of an aborted rollout, nor a plain text that was rolled back', async () => {

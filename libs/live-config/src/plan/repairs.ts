@@ -54,12 +54,7 @@ export async function judgeRepairs(compared: Compared, context: SecretsContext):
     for (const release of outdated) old.push(await history.keysIn(release, document));
     const mayHaveMoved = old.some((keys) => keys?.has(name) === true);
     const repaired = (await history.keysOf(compared.present.get(document))).get(name);
-    const found = await findInFolder(key, true, compared, history);
-    // A repair may have overridden an inherited key, whose place in the folder is the defaults.
-    const { holder, value } =
-      mayHaveMoved || isDeepStrictEqual(found.value, repaired)
-        ? found
-        : await findInFolder(key, false, compared, history);
+    const { holder, value } = await findInFolder(key, mayHaveMoved, compared, history);
     const isOutdated = old.some(
       (keys) =>
         keys !== undefined &&
