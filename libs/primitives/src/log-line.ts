@@ -1,5 +1,7 @@
 import type { LogFields, LogLevel } from './logger.js';
 
+const CAUSES_MAX = 16;
+
 /** What a log line says. */
 export interface LogEntry {
   /** The time in ISO 8601. */
@@ -28,9 +30,15 @@ export function messageOf(error: unknown): string {
 
 /** An error and its causes in one line. */
 export function describeError(error: unknown): string {
+  return describeChain(error, CAUSES_MAX);
+}
+
+function describeChain(error: unknown, causesLeft: number): string {
   if (!(error instanceof Error)) return String(error);
-  if (error.cause === undefined) return error.message;
-  const cause = describeError(error.cause);
+  // A user's error may have any value as its cause, even itself or an object that cannot be converted to text.
+  const isData = typeof error.cause === 'object' && !('stack' in (error.cause ?? {}));
+  if (error.cause === undefined || isData || causesLeft === 0) return error.message;
+  const cause = describeChain(error.cause, causesLeft - 1);
   return error.message.includes(cause) ? error.message : `${error.message}: ${cause}`;
 }
 

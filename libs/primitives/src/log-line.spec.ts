@@ -1,0 +1,10 @@
+import { expect, it } from '@jest/globals';
+import { describeError } from './log-line.js';
+
+it('describes an error whatever its cause is', () => {
+  const circular = new Error('loop');
+  circular.cause = circular;
+  const causes: unknown[] = [new Error('inner'), 'text', circular, null, {}, Object.create(null)];
+  const texts = causes.map((cause) => describeError(new Error('bad', { cause })));
+  expect(texts).toEqual(['bad: inner', 'bad: text', 'bad: loop', 'bad', 'bad', 'bad']);
+});
