@@ -3,7 +3,7 @@
  * show that the release is good, because a canary may be idle, may have crashed, or may never have taken it. A stage therefore passes on
  * evidence: its canaries have run the release for the soak time, and its gate agrees. It rolls back if the canaries or the gate show a
  * failure (`failureOf`), or if evidence is still missing at its timeout (`missingEvidence`). Only a manual stage without a gate, and the
- * first release of an application that does not run yet, can pass without a canary.
+ * first release of an application that does not run yet, can pass without a canary. Such a manual stage has no timeout either.
  *
  * The judge does no I/O. In each round, `controller.ts` reads the facts, asks the judge for a step, and stores the new state (`state.ts`)
  * in the `current` znode. From that state, each subscriber computes whether the stage includes it (`select.ts`). `seats.ts` chooses the

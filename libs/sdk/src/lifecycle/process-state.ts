@@ -5,7 +5,7 @@
  * Leaders, candidates, shard workers and jobs wait for the start, and leave their role to a ready process while this one is not.
  *
  * `../registration/registrar.ts` supplies the result of the health check. `background-work.ts` runs the roles in `../duties/`, and
- * `../jobs/` has the jobs. The shutdown, with its one time limit, is in `finish-work.ts`.
+ * `../jobs/` has the jobs. The shutdown, in which all handlers share one time limit, is in `finish-work.ts`.
  */
 
 import { onAbort } from '@corral/client/internal';
