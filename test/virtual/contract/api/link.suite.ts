@@ -213,11 +213,12 @@ describe('the link of a process', () => {
     const follows = [
       { key: 'stock', kind: 'service', request: { service: 'shop-stock' } },
       { key: 'work', kind: 'election', request: { name: 'shop-work' } },
-    ];
+    ] as const;
     const client = stage.platformClient({ urls: [stage.platforms[1]!.url], token });
     const opened = async (name: string, sequence = 1) => {
       const body = { process: name.padEnd(16, '-'), sequence, follows };
-      return ((await client.request('post', LINK, { body } as never)) as LinkAnswer).events.map(({ key }) => key);
+      const { events } = await client.request('post', LINK, { body });
+      return events.map(({ key }) => key);
     };
     const crowd = (name: string) => stage.wait(Promise.all(Array.from({ length: 200 }, (_, at) => opened(name + at))));
     expect(await stage.wait(opened('alone'))).toEqual(['stock', 'work']);
