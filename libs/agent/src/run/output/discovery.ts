@@ -1,7 +1,7 @@
 import { isTransient, type WatchOptions } from '@corral/api';
-import { pauseUnlessAborted } from '@corral/client/internal';
+import { keepTrying, pauseUnlessAborted } from '@corral/client/internal';
 import type { GroupStatus } from '@corral/failover';
-import { decodeRecord, encodeRecord, jitteredMs, messageOf } from '@corral/primitives';
+import { decodeRecord, encodeRecord, messageOf } from '@corral/primitives';
 import { isServing } from '@corral/probes';
 import { FileCopy, LocalCopy } from '@corral/recipes/internal';
 import type { ServiceInstance } from '@corral/registry';
@@ -141,24 +141,18 @@ export class Discovery {
     const { signal } = watch.end;
     const name = subject.slice(subject.indexOf('/') + 1);
     const options = { onStale: this.#staleness.listener(signal), signal, isOnLink: true };
-    while (!signal.aborted) {
-      try {
-        await (subject.startsWith('groups/')
-          ? this.#followGroup(name, watch, options)
-          : this.#followService(name, watch, options));
-      } catch (error) {
-        if (signal.aborted) return;
-        const isNews = watch.error === undefined && watch.value !== undefined;
-        if (isNews) this.#options.logger('warn', 'failed to watch; keeping the last state', { of: subject, error });
-        watch.error = messageOf(error);
-        if (!isTransient(error)) watch.answered.abort();
-      }
-      await pauseUnlessAborted(
-        this.#options.host.clock,
-        jitteredMs(RETRY_MS, this.#options.host.random(), 0.5, 1.5),
-        signal,
-      );
-    }
+    const onFailure = (error: unknown): void => {
+      const isNews = watch.error === undefined && watch.value !== undefined;
+      if (isNews) this.#options.logger('warn', 'failed to watch; keeping the last state', { of: subject, error });
+      watch.error = messageOf(error);
+      if (!isTransient(error)) watch.answered.abort();
+    };
+    // An outage does not end a watch on the link, so this repeats only one that was refused or has never been answered.
+    await keepTrying({ timers: this.#options.host.clock, signal, pauseMs: RETRY_MS, isEndless: true, onFailure }, () =>
+      subject.startsWith('groups/')
+        ? this.#followGroup(name, watch, options)
+        : this.#followService(name, watch, options),
+    );
   }
 
   async #followGroup(group: string, watch: Watch, options: WatchOptions): Promise<void> {
