@@ -159,6 +159,7 @@ export class Planner {
     try {
       const context = { scope, reader, keys, signal, inherited };
       const rules = {
+        isFolder: !partial,
         prune: prune && !isIgnored,
         keepsRepairs: !partial && !reapply && (prune || desired !== undefined),
       };

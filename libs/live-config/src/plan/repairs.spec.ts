@@ -30,11 +30,11 @@ const set = (name: string, text: string, more: Partial<ReleaseRequest> = { emerg
 /** Applies a folder as the command does, and returns the names of the kept keys. */
 async function apply(
   documents: DocumentWrite | DocumentWrite[],
-  more: Partial<ReleaseRequest> = {},
+  { prune = true, ...more }: Partial<ReleaseRequest> & { prune?: boolean } = {},
 ): Promise<string[]> {
   const desired = { application: 'web', documents: [documents].flat() };
-  const { scopes } = await stage.run(store.plan({ namespace: 'shop', scopes: [desired], prune: true }));
-  const [plan] = scopes.map(withoutHoldMark);
+  const { scopes } = await stage.run(store.plan({ namespace: 'shop', scopes: [desired], prune }));
+  const plan = scopes.map(withoutHoldMark).find((each) => each.scope.application === 'web');
   if (plan !== undefined && (hasChanges(plan) || plan.adopted))
     await stage.run(
       store.publish({ ...plannedRelease(plan, desired), source: { plan: 'p', kept: plan.kept }, ...more }),
@@ -153,6 +153,77 @@ it.each<[string, string, [string, string], DocumentWrite[], object]>([
   await set(name, text);
   for (let run = 0; run < 2; run += 1)
     expect([(await apply(folder)).length > 0, await values()]).toEqual([true, expected]);
+});
+
+it.each(['an emergency', 'a rollback'])('keeps %s if its file is renamed without --prune', async (how) => {
+  await apply(main('pw: fresh'));
+  await apply(main('pw: leak'));
+  await (how === 'an emergency' ? set('pw', 'fresh') : stage.run(store.rollback(scope, 1)));
+  for (const n of [1, 2]) {
+    await apply(main(`pw: leak\nn: ${n}`, { name: 'web' }), { prune: false });
+    expect(await values()).toEqual({ pw: 'fresh', n });
+  }
+  expect([await apply(main('pw: next', { name: 'web' }), { prune: false }), await values()]).toEqual([
+    [],
+    { pw: 'next' },
+  ]);
+});
+
+it.each(['application', 'secrets'])(
+  'keeps the override of an inherited key until %s.yaml has a new value',
+  async (name) => {
+    await stage.run(store.publish({ scope: 'shop', changes: [main('pw: leak')] }));
+    await apply(main('n: 1', { name }));
+    await set('pw', 'fresh');
+    await apply(main('n: 2\npw: leak', { name }));
+    expect(await values()).toEqual({ pw: 'fresh', n: 2 });
+    expect([await apply(main('n: 2\npw: next', { name })), await values()]).toEqual([[], { pw: 'next', n: 2 }]);
+  },
+);
+
+it.each([undefined, 'prod'])(
+  'warns if an override outside the folder hides a new value (profile %s)',
+  async (profile) => {
+    const folder = (content: string) => [main(content, { name: 'application' })];
+    await apply(folder('pw: "{encrypt}leak"'));
+    await stage.run(store.publish({ scope, changes: [main('pw: "{encrypt}temp"', { profile })], emergency: 'leak' }));
+    const warningsFor = async (content: string) => {
+      const scopes = [{ application: 'web', documents: folder(content) }];
+      return (await stage.run(store.plan({ namespace: 'shop', scopes }))).scopes.flatMap(
+        ({ warnings = [] }) => warnings,
+      );
+    };
+    expect(await warningsFor('pw: "{encrypt}leak"\nn: 1')).toEqual([]);
+    expect(await warningsFor('pw: "{encrypt}final"')).toEqual([expect.stringContaining('main overrides pw')]);
+  },
+);
+
+it('keeps an emergency that overrides a weaker file', async () => {
+  const folder = (n: number) => [main('pw: leak', { name: 'base' }), main(`n: ${n}`)];
+  await apply(folder(1));
+  await stage.run(
+    store.publish({ scope, changes: [], edits: [{ name: 'pw', text: 'fresh', document: 'main' }], emergency: 'leak' }),
+  );
+  for (const n of [2, 3]) {
+    await apply(folder(n));
+    expect(await values()).toEqual({ pw: 'fresh', n });
+  }
+});
+
+it('keeps a rolled-back list until the folder changes an item that was taken back', async () => {
+  await apply(main('l: [a, b]'));
+  await apply(main('l: [bad, b]'));
+  await stage.run(store.rollback(scope, 1));
+  expect([await apply(main('l: [bad, c]')), await values()]).toEqual([['l'], { l: ['a', 'b'] }]);
+  expect([await apply(main('l: [a, bad, b]')), await values()]).toEqual([[], { l: ['a', 'bad', 'b'] }]);
+});
+
+it('keeps an emergency alone after a rollback has set its key again', async () => {
+  await apply(main('pw: leak\nuser: a'));
+  await set('pw', 'fresh');
+  await stage.run(store.publish({ scope, changes: [main('pw: typo\nuser: b')] }));
+  await stage.run(store.rollback(scope, 2));
+  expect([await apply(main('pw: leak\nuser: c')), await values()]).toEqual([['pw'], { pw: 'fresh', user: 'c' }]);
 });
 
 it('releases a list once the folder has the repair too', async () => {

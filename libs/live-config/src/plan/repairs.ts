@@ -10,18 +10,16 @@
  * has kept, so they stay protected however many others follow. `restore-keys.ts` puts their values into the folder's documents.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { rewriteSecrets } from '../background/offload.js';
 import { type EncryptableDocument, hasEncryptedValues } from '../encryption/encrypted-document.js';
-import { IntegrityError, KeyMissingError } from '../errors.js';
-import { type FlatKeys, flatKeysOf } from '../keys/key-names.js';
-import { EMPTY_RECORD, type ReleaseRecord } from '../layout/record.js';
+import type { FlatKeys } from '../keys/key-names.js';
 import { documentId } from '../names.js';
-import { readIntact, type SecretsContext } from '../store/publishing/secret-holders.js';
+import { readInherited, type SecretsContext } from '../store/publishing/secret-holders.js';
 import { releasesBackwards } from '../store/reading/withdrawals.js';
 import type { KeptKey } from '../store/types.js';
-import { type ConfigValue, isTree } from '../values/tree.js';
-import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
-import { onlyAddsItems, undoes } from './undoes.js';
+import type { ConfigValue } from '../values/tree.js';
+import type { KeyReader } from './key-reader.js';
+import { WHOLE_DOCUMENT } from './restore-keys.js';
+import { correctsNoItem, undoes } from './undoes.js';
 
 type Documents = ReadonlyMap<string, EncryptableDocument>;
 
@@ -42,24 +40,25 @@ export interface Compared {
   readonly isManaged: (id: string) => boolean;
 }
 
-export async function judgeRepairs(compared: Compared, context: SecretsContext): Promise<RepairVerdict> {
-  const history = new KeyReader(context);
+export async function judgeRepairs(compared: Compared, history: KeyReader): Promise<RepairVerdict> {
+  const { context } = history;
   const differing: { readonly key: KeptKey; readonly holder: string | undefined; readonly isUndone: boolean }[] = [];
   const adopted: string[] = [];
   const corrected = new Set<string>();
   for (const key of await findRepairs(history, context)) {
     const { cause, document, name, outdated } = key;
-    if (!compared.isManaged(document)) continue;
     const old: (FlatKeys | undefined)[] = [];
     for (const release of outdated) old.push(await history.keysIn(release, document));
-    const mayHaveMoved = old.some((keys) => keys?.has(name) === true);
     const repaired = (await history.keysOf(compared.present.get(document))).get(name);
-    const { holder, value } = await findInFolder(key, mayHaveMoved, compared, history);
+    const { holder, value } = old.some((keys) => keys?.has(name) === true)
+      ? await findInFolder(key, compared, history)
+      : await findAddedInFolder(key, repaired, compared, history);
+    // Without `prune`, a document that the folder lacks stays as it is, but another one can override it.
+    if (!compared.isManaged(document) && holder === undefined) continue;
+    const isUndoing = cause === 'emergency' ? undoes : correctsNoItem;
     const isOutdated = old.some(
       (keys) =>
-        keys !== undefined &&
-        (isDeepStrictEqual(keys.get(name), value) ||
-          ((cause === 'emergency' || onlyAddsItems(value, keys.get(name))) && undoes(value, keys.get(name), repaired))),
+        keys !== undefined && (isDeepStrictEqual(keys.get(name), value) || isUndoing(value, keys.get(name), repaired)),
     );
     // A release may have been collected, or its encryption key retired. The folder may then be unchanged, so the repair stays.
     const isUnknown = old.some(
@@ -86,15 +85,19 @@ export async function judgeRepairs(compared: Compared, context: SecretsContext):
   return { kept: joined(kept), adopted, warnings };
 }
 
-/** Finds the folder's value of a key. If that has moved to another document of the scope, `holder` names it. */
+/** The folder's value of a key. If that is in another document of the scope, `holder` names it. */
+interface Found {
+  readonly value: ConfigValue | undefined;
+  readonly holder?: string | undefined;
+}
+
 async function findInFolder(
   { document, name }: KeptKey,
-  mayHaveMoved: boolean,
-  { inherited, wanted }: Compared,
+  { inherited, wanted }: Pick<Compared, 'inherited' | 'wanted'>,
   history: KeyReader,
-): Promise<{ readonly value: ConfigValue | undefined; readonly holder?: string | undefined }> {
+): Promise<Found> {
   const value = (await history.keysOf(wanted.get(document))).get(name);
-  if (value !== undefined || !mayHaveMoved || name === WHOLE_DOCUMENT) return { value };
+  if (value !== undefined || name === WHOLE_DOCUMENT) return { value };
   for (const other of [...wanted.values(), ...inherited]) {
     const isOwn = !inherited.includes(other);
     const isPeer = documentId({ ...other, name: document.split('/').at(-1)! }) === document;
@@ -102,6 +105,26 @@ async function findInFolder(
     if (moved !== undefined) return { value: moved, holder: isOwn ? documentId(other) : undefined };
   }
   return { value };
+}
+
+/** Does the same for a key that the repair has added to its document. A value that it was meant to hide counts as none. */
+async function findAddedInFolder(
+  key: KeptKey,
+  repaired: ConfigValue | undefined,
+  { wanted }: Compared,
+  history: KeyReader,
+): Promise<Found> {
+  const { holder, value } = await findInFolder(key, { inherited: [], wanted }, history);
+  if (value === undefined) return { value };
+  const hidden: (ConfigValue | undefined)[] = [];
+  if (holder !== undefined)
+    for (const release of key.outdated) hidden.push((await history.keysIn(release, holder))?.get(key.name));
+  if (key.cause === 'emergency' && !isDeepStrictEqual(value, repaired)) {
+    const defaults = { inherited: await readInherited(history.context), wanted: new Map() };
+    hidden.push((await findInFolder(key, defaults, history)).value);
+  }
+  const isHidden = hidden.some((each) => isDeepStrictEqual(each, value) || undoes(value, each, repaired));
+  return { holder, value: isHidden ? undefined : value };
 }
 
 async function findRepairs(history: KeyReader, { reader, scope, signal }: SecretsContext): Promise<KeptKey[]> {
@@ -124,62 +147,14 @@ async function findRepairs(history: KeyReader, { reader, scope, signal }: Secret
   return joined(found);
 }
 
-/** Gives each key one entry, which names its newest repair. */
+/** Gives each key one entry, which names its newest repair. An emergency outranks a later rollback, so that its key still stays alone. */
 function joined(keys: readonly KeptKey[]): KeptKey[] {
   const byKey = new Map<string, KeptKey>();
   for (const key of keys) {
     const id = `${key.document} ${key.name}`;
     const newest = byKey.get(id) ?? key;
-    byKey.set(id, { ...newest, outdated: [...new Set([...newest.outdated, ...key.outdated])] });
+    const named = newest.cause === 'rollback' && key.cause === 'emergency' ? key : newest;
+    byKey.set(id, { ...named, outdated: [...new Set([...newest.outdated, ...key.outdated])] });
   }
   return [...byKey.values()];
-}
-
-/** Reads documents as keys in the clear, and parses each only once. It lives for one plan, because it holds secrets. */
-class KeyReader {
-  readonly #byContent = new Map<string, FlatKeys>();
-  readonly #byRelease = new Map<string, FlatKeys | undefined>();
-
-  constructor(private readonly context: SecretsContext) {}
-
-  /** A secret that cannot be decrypted keeps its ciphertext. */
-  async keysOf(document: EncryptableDocument | undefined, isOwn = true): Promise<FlatKeys> {
-    if (document === undefined) return new Map();
-    const { keys } = this.context;
-    const scope = isOwn ? this.context.scope : { namespace: this.context.scope.namespace };
-    const known = this.#byContent.get(document.content);
-    if (known !== undefined) return known;
-    const clear = await rewriteSecrets('decrypt', document, scope, keys).catch((error: unknown) => {
-      if (error instanceof KeyMissingError || error instanceof IntegrityError) return document;
-      throw error;
-    });
-    const value = clear.encrypted ? clear.content : await valuesOf(clear, scope);
-    const flat = isTree(value) ? flatKeysOf(value) : new Map([[WHOLE_DOCUMENT, value]]);
-    this.#byContent.set(document.content, flat);
-    return flat;
-  }
-
-  /** Returns `undefined` if the release is no longer there, or is damaged. */
-  async keysIn(release: number, id: string): Promise<FlatKeys | undefined> {
-    const { reader, scope, signal } = this.context;
-    const place = `${release} ${id}`;
-    if (!this.#byRelease.has(place)) {
-      const record = release === 0 ? EMPTY_RECORD : await reader.intactRecord(scope, release, signal);
-      const entries = record?.documents.filter((each) => documentId(each) === id);
-      const documents = await readIntact(entries ?? [], this.context);
-      this.#byRelease.set(place, documents.length === entries?.length ? await this.keysOf(documents[0]) : undefined);
-    }
-    return this.#byRelease.get(place);
-  }
-
-  async changedBy({ changes, parent, release }: ReleaseRecord): Promise<Pick<KeptKey, 'document' | 'name'>[]> {
-    const changed: Pick<KeptKey, 'document' | 'name'>[] = [];
-    for (const document of changes.map(documentId)) {
-      const [before, after] = [await this.keysIn(parent, document), await this.keysIn(release, document)];
-      if (before === undefined || after === undefined) continue;
-      for (const name of new Set([...before.keys(), ...after.keys()]))
-        if (!isDeepStrictEqual(before.get(name), after.get(name))) changed.push({ document, name });
-    }
-    return changed;
-  }
 }

@@ -16,6 +16,8 @@ import { keepSecrets } from '../store/publishing/keep-secrets.js';
 import { readDocuments } from '../store/reading/levels.js';
 import { checkSchemaName } from '../store/publishing/release-builders.js';
 import { checkNewSchema } from '../validation/check-schemas.js';
+import { hiddenChanges } from './hidden-changes.js';
+import { KeyReader } from './key-reader.js';
 import { judgeRepairs, type RepairVerdict } from './repairs.js';
 import { restoreKeys } from './restore-keys.js';
 import type { DesiredScope, OutsideEdit, SchemaChange } from './types.js';
@@ -54,7 +56,7 @@ export interface ComparisonContext {
 export async function compareScope(
   record: ReleaseRecord,
   desired: DesiredScope,
-  { keepsRepairs, prune }: { readonly keepsRepairs: boolean; readonly prune: boolean },
+  { isFolder, keepsRepairs, prune }: Readonly<Record<'isFolder' | 'keepsRepairs' | 'prune', boolean>>,
   context: ComparisonContext,
 ): Promise<Comparison> {
   const { keys, scope } = context;
@@ -64,13 +66,15 @@ export async function compareScope(
   const fresh = new Map(prune ? wanted : [...old, ...wanted]);
   const isManaged = (id: string): boolean => prune || wanted.has(id);
   const compared = { present: old, wanted, inherited: context.inherited, isManaged };
-  const repairs = keepsRepairs ? await judgeRepairs(compared, context) : undefined;
+  const keyReader = new KeyReader(context);
+  const repairs = keepsRepairs ? await judgeRepairs(compared, keyReader) : undefined;
   for (const id of new Set(repairs?.kept.map(({ document }) => document))) {
     const kept = repairs!.kept.filter(({ document }) => document === id);
     const restored = await restoreKeys(fresh.get(id), old.get(id), kept, context);
     if (restored === undefined) fresh.delete(id);
     else fresh.set(id, restored);
   }
+  const hidden = isFolder ? await hiddenChanges({ before: old, after: fresh, wanted }, keyReader) : [];
   const pace = new Pace();
   const documents: DocumentDiff[] = [];
   for (const id of [...new Set([...old.keys(), ...fresh.keys()])].sort()) {
@@ -108,7 +112,7 @@ export async function compareScope(
     documents,
     schemas,
     unmanaged,
-    warnings: [...warnings, ...(repairs?.warnings ?? [])],
+    warnings: [...warnings, ...(repairs?.warnings ?? []), ...hidden],
     outsideEdits: await outsideEdits(record, differing, context),
   };
 }

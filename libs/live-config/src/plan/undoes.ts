@@ -1,4 +1,4 @@
-/** Tells whether a folder's value would undo an emergency, although it is not exactly the value that the emergency has replaced. */
+/** Tells whether a folder's value would undo a repair, although it is not exactly the value that the repair has replaced. */
 import { isDeepStrictEqual } from 'node:util';
 import { isList } from '../editing/key-path.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
@@ -15,22 +15,26 @@ export function undoes(wanted: Value, old: Value, repaired: Value): boolean {
     return inOld.some((item, i) => inWanted.some((each) => undoesEdit(each, item, inRepaired[i]!, inOld)));
   const isWanted = (item: Item, list: readonly Item[]): boolean =>
     inWanted.some((each) => marksOf(item, list).every((leaf) => each.includes(leaf)));
-  const without = (list: readonly Item[], others: readonly Item[]): Item[] =>
-    list.filter((item) => !others.some((each) => isDeepStrictEqual(each, item)));
   return (
     without(inOld, inRepaired).some((removed) => isWanted(removed, inOld)) ||
     without(inRepaired, inOld).some((added) => !isWanted(added, inRepaired))
   );
 }
 
-/** Whether a list has all the old items in their order, and so corrects none of them. */
-export function onlyAddsItems(wanted: Value, old: Value): boolean {
+/** Whether a list still has every item that a rollback has removed, and none that it has brought back. */
+export function correctsNoItem(wanted: Value, old: Value, repaired: Value): boolean {
   if (!isList(old) || !isList(wanted)) return false;
-  return isDeepStrictEqual(
-    old,
-    wanted.filter((item) => old.some((each) => isDeepStrictEqual(each, item))),
+  const [inWanted, inOld, inRepaired] = [itemsOf(wanted), itemsOf(old), itemsOf(repaired)];
+  const [removed, restored] = [without(inOld, inRepaired), without(inRepaired, inOld)];
+  return (
+    removed.length + restored.length > 0 &&
+    without(removed, inWanted).length === 0 &&
+    without(restored, inWanted).length === restored.length
   );
 }
+
+const without = (list: readonly Item[], others: readonly Item[]): Item[] =>
+  list.filter((item) => !others.some((each) => isDeepStrictEqual(each, item)));
 
 /** Positions change when a list grows, so an item is recognized by the values that only it has, such as its name. */
 function undoesEdit(wanted: Item, old: Item, repaired: Item, list: readonly Item[]): boolean {

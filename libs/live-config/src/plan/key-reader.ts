@@ -1,0 +1,60 @@
+import { isDeepStrictEqual } from 'node:util';
+import { rewriteSecrets } from '../background/offload.js';
+import type { EncryptableDocument } from '../encryption/encrypted-document.js';
+import { IntegrityError, KeyMissingError } from '../errors.js';
+import { type FlatKeys, flatKeysOf } from '../keys/key-names.js';
+import { EMPTY_RECORD, type ReleaseRecord } from '../layout/record.js';
+import { documentId } from '../names.js';
+import { readIntact, type SecretsContext } from '../store/publishing/secret-holders.js';
+import type { KeptKey } from '../store/types.js';
+import { isTree } from '../values/tree.js';
+import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
+
+/** Reads documents as keys in the clear, and parses each only once. It lives for one plan, because it holds secrets. */
+export class KeyReader {
+  readonly #byContent = new Map<string, FlatKeys>();
+  readonly #byRelease = new Map<string, FlatKeys | undefined>();
+
+  constructor(readonly context: SecretsContext) {}
+
+  /** A secret that cannot be decrypted keeps its ciphertext. */
+  async keysOf(document: EncryptableDocument | undefined, isOwn = true): Promise<FlatKeys> {
+    if (document === undefined) return new Map();
+    const { keys } = this.context;
+    const scope = isOwn ? this.context.scope : { namespace: this.context.scope.namespace };
+    const known = this.#byContent.get(document.content);
+    if (known !== undefined) return known;
+    const clear = await rewriteSecrets('decrypt', document, scope, keys).catch((error: unknown) => {
+      if (error instanceof KeyMissingError || error instanceof IntegrityError) return document;
+      throw error;
+    });
+    const value = clear.encrypted ? clear.content : await valuesOf(clear, scope);
+    const flat = isTree(value) ? flatKeysOf(value) : new Map([[WHOLE_DOCUMENT, value]]);
+    this.#byContent.set(document.content, flat);
+    return flat;
+  }
+
+  /** Returns `undefined` if the release is no longer there, or is damaged. */
+  async keysIn(release: number, id: string): Promise<FlatKeys | undefined> {
+    const { reader, scope, signal } = this.context;
+    const place = `${release} ${id}`;
+    if (!this.#byRelease.has(place)) {
+      const record = release === 0 ? EMPTY_RECORD : await reader.intactRecord(scope, release, signal);
+      const entries = record?.documents.filter((each) => documentId(each) === id);
+      const documents = await readIntact(entries ?? [], this.context);
+      this.#byRelease.set(place, documents.length === entries?.length ? await this.keysOf(documents[0]) : undefined);
+    }
+    return this.#byRelease.get(place);
+  }
+
+  async changedBy({ changes, parent, release }: ReleaseRecord): Promise<Pick<KeptKey, 'document' | 'name'>[]> {
+    const changed: Pick<KeptKey, 'document' | 'name'>[] = [];
+    for (const document of changes.map(documentId)) {
+      const [before, after] = [await this.keysIn(parent, document), await this.keysIn(release, document)];
+      if (before === undefined || after === undefined) continue;
+      for (const name of new Set([...before.keys(), ...after.keys()]))
+        if (!isDeepStrictEqual(before.get(name), after.get(name))) changed.push({ document, name });
+    }
+    return changed;
+  }
+}
