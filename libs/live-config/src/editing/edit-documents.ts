@@ -120,14 +120,16 @@ function overrideList(
   const first = `${copy.name}[0]`;
   const names = edits.filter(({ profile }) => profile === target.profile).map(({ name }) => name);
   const isGiven = (part: string): boolean => names.some((name) => isWithin(name, part) || name.startsWith(`${part}[`));
-  if (obstacle !== undefined && !isGiven(first))
+  const isSpelledOut = isTree(firstItem)
+    ? Object.keys(firstItem).every((key) => isGiven(`${first}.${key}`))
+    : obstacle !== undefined && isGiven(first);
+  if (names.includes(first) || isSpelledOut)
+    return `${copy.name} now hides the inherited list with all its items, because lists replace each other whole; to keep some, set the whole list`;
+  if (obstacle !== undefined)
     throw new InvalidInputError(
       copy.name,
       `is an inherited list that cannot be copied, because ${obstacle}; set the whole list, or edit it where it is set`,
     );
-  const isSpelledOut = isTree(firstItem) && Object.keys(firstItem).every((key) => isGiven(`${first}.${key}`));
-  if (obstacle !== undefined || names.includes(first) || isSpelledOut)
-    return `${copy.name} now hides the inherited list with all its items, because lists replace each other whole`;
   target.edits.push(copy);
   return `${copy.name} is now a copy of the inherited list, and no longer follows its changes`;
 }
@@ -147,7 +149,7 @@ function holdersOf(edit: KeyEdit, targets: readonly Target[]): Target[] {
     edit.name,
     elsewhere.length > 0
       ? `is set only in ${elsewhere.join(', ')}; choose that profile and document`
-      : `is not set in this scope; to remove an inherited key, ${edit.name.includes('[') ? 'set its whole list' : `set it to ${REMOVE_MARK}`}`,
+      : `is not set in this scope; to remove an inherited key, ${edit.name.includes('[') ? 'set its whole list' : `set it to ${REMOVE_MARK}, which also removes the keys below it`}`,
   );
 }
 

@@ -6,7 +6,7 @@ import type { ConfigStore } from '../store/config-store.js';
 import { client, stage } from '../store-stage.fake.js';
 import { restartReason, restartTestOf } from '../subscription/applying/needs-restart.js';
 import { chooseDifferences } from './promotion.js';
-import type { KeyEdit } from './types.js';
+import type { EffectiveKey, KeyEdit } from './types.js';
 
 let store: ConfigStore;
 beforeEach(() => {
@@ -63,16 +63,19 @@ it.each([
 });
 
 it.each([
-  ['a whole first item', 'l: [{ n: 1 }, { n: 2 }]', false],
-  ['a list in an encrypted document', 'l: [{ n: 1, pin: 1234 }, { n: 2 }]', true],
-  ['a list with secrets, without keys', 'l: [{ n: 1, pw: "{encrypt}s" }, { n: 2 }]', false],
-])('begins a new list, with a warning, for %s', async (_what, content, encrypted) => {
+  ['a whole first item', 'l: [{ n: 1 }, { n: 2 }]', false, ['n']],
+  ['a list in an encrypted document', 'l: [{ n: 1, pin: 1234 }, { n: 2 }]', true, ['n', 'pin']],
+  ['a list with secrets, without keys', 'l: [{ n: 1, pw: "{encrypt}s" }, { n: 2 }]', false, ['n', 'pw']],
+])('begins a new list, with a warning, for %s', async (_what, content, encrypted, fields) => {
   await write('a', content, { encrypted });
   if (!encrypted) store = stage.store(client);
-  expect(await edit('a/web', [{ name: 'l[0].n', text: '3' }])).toMatchObject({
+  const edits = fields.map((field) => ({ name: `l[0].${field}`, text: field === 'pw' ? '{unencrypted}3' : '3' }));
+  if (edits.length > 1) await expect(edit('a/web', edits.slice(0, 1))).rejects.toThrow('cannot be copied');
+  expect(await edit('a/web', edits)).toMatchObject({
     warnings: expect.arrayContaining([expect.stringContaining('hides the inherited list')]),
   });
-  expect((await stage.run(store.keys.list('a/web'))).keys[0]!.text).toMatch(/^\[\{"n":[^,]+\}\]$/u);
+  const [{ value }] = (await stage.run(store.keys.list('a/web'))).keys as [EffectiveKey];
+  expect((value as object[]).map(Object.keys)).toEqual([fields]);
 });
 
 it.each([
@@ -92,6 +95,12 @@ it("refuses a copy that would hide a profile's list, and a removal mark in a lis
     await expect(edit('a/web', [{ name, text: 'x' }])).rejects.toThrow('profile prod');
   await edit('a/web', [{ name: 'l[1]', text: 'x', profile: 'prod' }]);
   expect((await stage.run(store.effective('a/web', { profiles: ['prod'] }))).values).toEqual({ l: ['c', 'x'] });
+});
+
+it("refuses one field of the first item if a profile's list prevents the copy", async () => {
+  await write('a', 'l: [{ id: a, uri: x }, { id: b, uri: y }]');
+  await write('a', 'l: [{ id: a, uri: z }]', { profile: 'dev' });
+  await expect(edit('a/web', [{ name: 'l[0].uri', text: 'new' }])).rejects.toThrow('profile dev');
 });
 
 it('names the application whose copy keeps a secret that the defaults replace', async () => {

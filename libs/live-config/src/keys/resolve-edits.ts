@@ -177,9 +177,10 @@ async function readLists(edits: readonly KeyEdit[], context: SecretsContext): Pr
     const { layers } = await readLayers({ reader, ring }, scope, profiles, signal);
     for (const [key, layer] of effectiveKeysOf([...(await readDefaults(profiles, context)), ...layers], scope)) {
       const id = `${profile ?? ''} ${key.name}`;
-      if (!wanted.has(id) || !isList(key.value) || (lists.has(id) && key.isInherited === true)) continue;
+      if (!wanted.has(id) || !isList(key.value)) continue;
       const json = await copyList(key, layer, context);
-      const obstacle = json === undefined ? 'it is encrypted' : undefined;
+      const hiding = key.isInherited === true ? lists.get(id)?.obstacle : undefined;
+      const obstacle = hiding ?? (json === undefined ? 'it is encrypted' : undefined);
       lists.set(id, { name: key.name, path: key.path, firstItem: key.value[0], json, obstacle });
     }
   }

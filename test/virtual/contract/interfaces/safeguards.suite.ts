@@ -186,10 +186,15 @@ export function safeguardsSuite(stage: InterfaceStage): void {
     it('let set store an array as a string in a new key of properties, and replace a list', async () => {
       const changes = [{ name: 'main', format: 'properties', content: 'old[0]=a' }];
       await scene.send('POST', 'applications/worker/releases', { changes });
+      await scene.config(`set ${scene.namespace} shared=["a"]`);
       await stage.sleep(1000);
-      await scene.config(`set ${scene.namespace}/worker old=["b"] new=["c"]`);
+      await scene.config(`set ${scene.namespace}/worker old=["b"] new=["c"] shared=["d"]`);
       await stage.sleep(1000);
-      expect((await scene.send('GET', 'applications/worker/effective')).values).toEqual({ old: ['b'], new: '["c"]' });
+      expect((await scene.send('GET', 'applications/worker/effective')).values).toEqual({
+        old: ['b'],
+        new: '["c"]',
+        shared: ['d'],
+      });
     });
 
     it('change only the named part of an inherited list, and warn when a whole item begins a new one', async () => {

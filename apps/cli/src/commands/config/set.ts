@@ -77,12 +77,15 @@ async function withDefaults(store: ConfigApi, scope: string, edits: readonly Key
       .map((each) => each.document);
   const isNew = (edit: KeyEdit): boolean => holdersOf(edit).length === 0;
   const document = named ?? 'main';
-  const hasNewList = edits.some((edit) => isNew(edit) && mayBeList(edit));
+  const isNewList = (edit: KeyEdit): boolean =>
+    isNew(edit) &&
+    mayBeList(edit) &&
+    table?.keys.some(({ name, value }) => name === edit.name && Array.isArray(value)) !== true;
   const isUntyped =
-    hasNewList && (await documentIfAny(store, scope, { name: document, profile }))?.format === 'properties';
+    edits.some(isNewList) && (await documentIfAny(store, scope, { name: document, profile }))?.format === 'properties';
   return edits.map((edit) => {
     if (isNew(edit))
-      return { ...edit, document, text: isUntyped && mayBeList(edit) ? JSON.stringify(edit.text) : edit.text };
+      return { ...edit, document, text: isUntyped && isNewList(edit) ? JSON.stringify(edit.text) : edit.text };
     // An edit that names its document needs no keys for the encrypted ones beside it.
     const [holder, ...others] = new Set(holdersOf(edit));
     return { ...edit, document: named ?? (others.length === 0 ? holder : undefined) };

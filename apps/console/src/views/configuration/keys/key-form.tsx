@@ -103,7 +103,7 @@ function KeyForm({
     </>
   );
   if (!mayWrite) return <Stack>{fields}</Stack>;
-  const remove = row?.released && <RemoveButton of={row.released} onRemove={finish} />;
+  const remove = row?.released && <RemoveButton of={row.released} table={table} onRemove={finish} />;
   return (
     <Form
       submit="Add to draft"
@@ -233,15 +233,20 @@ function Origin({ of: key }: { readonly of: EffectiveKey }): React.JSX.Element {
 
 function RemoveButton({
   of: { isInherited, name, overrides, profile },
+  table,
   onRemove,
 }: {
   readonly of: EffectiveKey;
+  readonly table: KeyTable;
   readonly onRemove: (draft: KeyDraft) => void;
 }): React.JSX.Element {
   const edit = { name, profile, ...(isInherited ? { text: REMOVE_MARK } : { unset: true }) };
+  // The mark removes a name with all that is inherited below it, and a logger has both a value and such keys.
+  const below = table.keys.filter((key) => isInherited && key.isInherited && key.name.startsWith(`${name}.`)).length;
   return (
     <Button variant="subtle" color="red" px="xs" mr="auto" onClick={() => onRemove({ edit, isSecret: false })}>
       {!isInherited && overrides !== undefined ? 'Remove override' : 'Remove'}
+      {below > 0 && ` with the ${below === 1 ? 'key' : `${below} keys`} below it`}
     </Button>
   );
 }
