@@ -116,6 +116,17 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
     expect(await site.run('corral token list')).toContain('app');
   });
 
+  step('rejects the revoked token from the first request when a host starts with an old file', async () => {
+    expect(await site.run('cmp shop/tokens.yaml shop/hosts/b/tokens.yaml')).toBe('');
+    await site.servers.get('a')!.stop();
+    await site.run('cp leaked.yaml disk-a/tokens.yaml');
+    site.powerOn('a');
+    const ask =
+      'curl -sk -o /dev/null -w "%{http_code}" -H "Authorization: Bearer $(cat leaked.token)" https://a:8181/v1/me';
+    expect(await site.run(`until status=$(${ask}); do sleep 0.05; done; echo $status`)).toBe('401\n');
+    await site.untilWhole();
+  });
+
   step('replaces a dead host, although the join is interrupted, and keeps it out when it returns', async () => {
     await site.cutPower('c');
     await expect(site.run('corral cluster delete shop a')).rejects.toThrow('the quorum would depend on c');

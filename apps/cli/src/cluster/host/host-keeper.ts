@@ -1,5 +1,5 @@
 import { Client } from '@corral/client';
-import { HostClock, pauseUnlessAborted } from '@corral/client/internal';
+import { endsWithin, HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import { MEMBER_CERTIFICATE_NAME } from '@corral/coordinator';
 import { describeError, type Logger } from '@corral/primitives';
 import { changeMembers } from '../change-members.js';
@@ -10,6 +10,8 @@ import { followOperatorToken } from '../operator-token.js';
 
 const ROUND_MS = 2000;
 const CONNECT_MS_MAX = 10_000;
+/** A host that finds no quorum within this time starts with the token that its file has. */
+const TOKEN_MS_MAX = 5000;
 
 export function certifyHost(
   directory: ClusterDirectory,
@@ -38,8 +40,18 @@ export class HostKeeper {
     this.#cluster = directory.readCluster();
   }
 
-  /** Resolves when the tree is secured. Only the first start of a new cluster has to wait for a quorum for that. */
+  /**
+   * Resolves when the platform may start: the tree is secured, and the token file has no revoked token of the operator. Only the first start
+   * of a new cluster waits for a quorum without a limit.
+   */
   async start(): Promise<void> {
+    if (this.#cluster.isFounded) {
+      const following = this.#connect().then(async (client) =>
+        this.#followToken((await loadCluster(client, this.#cluster)).cluster),
+      );
+      // The rounds repeat this, and report a failure.
+      await endsWithin(HostClock.system, TOKEN_MS_MAX, following).catch(() => undefined);
+    }
     while (!this.#cluster.isFounded) {
       await this.#round();
       if (!this.#cluster.isFounded) await HostClock.system.sleep(ROUND_MS / 4);
@@ -59,7 +71,7 @@ export class HostKeeper {
     await this.#client?.close();
   }
 
-  async #round(): Promise<void> {
+  async #connect(): Promise<Client> {
     // The host's own member answers only when it has copied the data, which is the condition for joining.
     if (this.#client === undefined || this.#client.state === 'closed') {
       this.#client = new Client({
@@ -67,9 +79,13 @@ export class HostKeeper {
         followMembers: false,
       });
     }
-    try {
-      await this.#client.connected({ timeoutMs: CONNECT_MS_MAX });
-    } catch {
+    await this.#client.connected({ timeoutMs: CONNECT_MS_MAX });
+    return this.#client;
+  }
+
+  async #round(): Promise<void> {
+    const client = await this.#connect().catch(() => undefined);
+    if (client === undefined) {
       // A certificate from a time when the clock was wrong keeps the host from connecting, so its renewal cannot wait for that.
       await certifyHost(this.directory, this.#cluster, this.self).catch(() => undefined);
       this.#report(
@@ -78,7 +94,7 @@ export class HostKeeper {
       );
       return;
     }
-    await this.#reconcile(this.#client).catch((error: unknown) => {
+    await this.#reconcile(client).catch((error: unknown) => {
       this.#report('warn', `failed to follow the cluster, and will try again: ${describeError(error)}`);
     });
   }
@@ -92,10 +108,9 @@ export class HostKeeper {
     const isMember = cluster.members.some(isSelf);
     this.#cluster = cluster;
     // A removed host follows the token too, because its platform still writes to the cluster.
-    const known = directory.readCluster().record.operatorTokens ?? [];
     let problem: string | undefined;
     try {
-      followOperatorToken(directory, cluster.record.operatorTokens, known);
+      this.#followToken(cluster);
     } catch (error) {
       problem = `this host may accept a revoked token of the operator: ${describeError(error)}`;
     }
@@ -113,6 +128,11 @@ export class HostKeeper {
       await changeRecord(client, cluster, ({ record }) => record);
     }
     this.#report(problem === undefined ? 'info' : 'warn', problem ?? 'this host is a voting member of the cluster');
+  }
+
+  #followToken({ record }: Cluster): void {
+    const known = this.directory.readCluster().record.operatorTokens ?? [];
+    followOperatorToken(this.directory, record.operatorTokens, known);
   }
 
   #report(level: 'info' | 'warn', sentence: string): void {

@@ -28,6 +28,8 @@ export class OperatorDirectory extends ClusterDirectory {
     const hosts = hostsOf(cluster);
     const known = this.read('cluster.json') === undefined ? [] : (this.readCluster().record.operatorTokens ?? []);
     if (this.read('tokens.yaml') !== undefined) followOperatorToken(this, cluster.record.operatorTokens, known);
+    // A host may be installed again from its directory here, and start without a quorum.
+    for (const host of hosts) followOperatorToken(this.hostDirectory(host), cluster.record.operatorTokens);
     this.writeCluster(cluster);
     await this.certify(authority, 'operator');
     const variables = {
