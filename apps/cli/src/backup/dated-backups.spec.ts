@@ -40,10 +40,12 @@ it('keeps a good backup of each day while the clock stays 30 days ahead', () => 
   );
 });
 
-it('restores from the newest backup that is not dated in the future', () => {
+it.each([9, 720])('restores from the newest backup, and names one that is dated %i hours ahead', (aheadHours) => {
   const directory = mkdtempSync(join(tmpdir(), 'corral-backups-'));
-  const paths = [-1, 720].map((hours) => join(directory, datedName(Date.now() + hours * HOUR_MS)));
+  const paths = [-1, aheadHours].map((hours) => join(directory, datedName(Date.now() + hours * HOUR_MS)));
   for (const path of paths) writeFileSync(path, '');
-  expect(resolveBackup(directory)).toBe(paths[0]);
+  const warnings: string[] = [];
+  expect(resolveBackup(directory, (text) => warnings.push(text))).toBe(paths[0]);
+  expect(warnings).toEqual([expect.stringContaining(paths[1]!)]);
   rmSync(directory, { recursive: true });
 });

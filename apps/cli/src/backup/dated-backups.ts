@@ -3,6 +3,8 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 const DAY_MS = 86_400_000;
+/** Clocks that are both right differ by less than this. */
+const SKEW_MS_MAX = 300_000;
 /** So many backups are kept whatever the clock says. */
 const KEPT_MIN = 3;
 const NAME = /^corral-(\d{4}-\d\d-\d\dT\d\d)(\d\d)(\d\d)Z\.backup$/;
@@ -25,8 +27,17 @@ export function listDatedBackups(directory: string): DatedBackup[] {
     .sort((a, b) => isAhead(a) - isAhead(b) || b.timeMs - a.timeMs);
 }
 
-/** Returns the newest dated backup of a directory, and any other path as it is. */
-export const resolveBackup = (path: string): string => listDatedBackups(path)[0]?.path ?? path;
+/** Returns the newest dated backup of a directory, and any other path as it is. It warns of those that it skips, because either clock may be wrong. */
+export function resolveBackup(path: string, warn: (text: string) => void = console.error): string {
+  const backups = listDatedBackups(path);
+  const chosen = backups.find(({ timeMs }) => timeMs <= Date.now() + SKEW_MS_MAX) ?? backups[0];
+  const skipped = backups.find(({ timeMs }) => timeMs > chosen!.timeMs);
+  if (skipped !== undefined)
+    warn(
+      `corral: skipped ${skipped.path}, which is dated in the future; if this machine's clock is behind, name that file`,
+    );
+  return chosen?.path ?? path;
+}
 
 /** Returns the backups beyond the retention, which after a day keeps only the last of each day. `backups` must be sorted newest first. */
 export function expiredBackups(backups: readonly DatedBackup[], nowMs: number, keepMs: number): DatedBackup[] {
