@@ -267,6 +267,17 @@ function driftSuite(section: object): void {
     expect(await waiting()).toBeUndefined();
   });
 
+  it('reports a standby whose snapshot has failed as unable to store, so that no primary steps down for it', async () => {
+    const [, standby] = await startPair(['save 3600 1'], section);
+    const problem = async () => (await standby.driver.inspect!('standby', signal)).storageProblem;
+    expect(await problem()).toBeUndefined();
+    const snapshot = join((await standby.call('CONFIG GET dir')).split(' ').at(-1)!, 'dump.rdb');
+    rmSync(snapshot, { force: true });
+    mkdirSync(snapshot);
+    await standby.replies('BGSAVE', 'Background saving started');
+    expect(await until('the snapshot has failed', problem, Boolean)).toContain('refuse writes');
+  });
+
   it('follows a change of the password, in either order', async () => {
     const [primary, standby] = await startPair([], section);
     await primary.call('CONFIG SET requirepass changed', 'CLIENT KILL TYPE normal');

@@ -54,7 +54,7 @@ export class RedisServer {
 
   /** A replica that has lost its link may need a new copy, which it first writes to its disk. The copy is no larger than the data in memory. */
   async whyCannotStore(info: RedisInfo, signal: AbortSignal): Promise<string | undefined> {
-    if (info.isAofOn && info.hasAofFailed) return 'Redis cannot write its append-only file';
+    if (await this.refusesWrites(info, signal)) return 'Redis has failed to write to its disk, and would refuse writes';
     if (info.isLinkUp || this.#upstream === NOWHERE) return undefined;
     return whyCannotStore([(await this.cli.settings(['dir'], signal)).dir], info.usedBytes);
   }
