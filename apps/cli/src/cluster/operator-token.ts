@@ -26,6 +26,9 @@ export function listedHashIn(directory: ClusterDirectory): string | undefined {
   return typeof hash === 'string' ? hash : undefined;
 }
 
+export const OTHER_TOKEN_WARNING =
+  'tokens.yaml lists another token than operator.token, so a restored or reinstalled host would accept a revoked one; once the hosts serve, run "corral cluster rotate-token"';
+
 /** Whether `operator.token` is another token than the one that the directory gives to new hosts. */
 export function hasOtherToken(directory: ClusterDirectory): boolean {
   const [token, listed] = [directory.read('operator.token'), listedHashIn(directory)];

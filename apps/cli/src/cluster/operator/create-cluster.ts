@@ -13,7 +13,7 @@ import { CLUSTER_PATH, openRecord, sealRecord } from '../cluster-store.js';
 import { type Cluster, type ClusterRecord, hostsOf } from '../cluster.js';
 import { parseOwnSettings } from '../host/host-settings.js';
 import { nextId } from '../invitations.js';
-import { hasOtherToken, hexHashOf } from '../operator-token.js';
+import { hasOtherToken, hexHashOf, OTHER_TOKEN_WARNING } from '../operator-token.js';
 import { askKnownHosts } from './hosts.js';
 import type { OperatorDirectory } from './operator-directory.js';
 
@@ -138,11 +138,9 @@ async function writeRestored(
     for (const host of hosts) cpSync(outDirectory, dataOf(host), { recursive: true });
     const directories = cluster.members.map((member) => directory.writeHost(cluster, member));
     await directory.update(cluster);
-    const remedy =
-      'operator.token is not the token that the hosts accept; once they serve, run "corral cluster rotate-token"';
     return {
       directories,
-      lines: [`${from}: ${lines[0]}`, ...lines.slice(1), ...(hasOtherToken(directory) ? [remedy] : [])],
+      lines: [`${from}: ${lines[0]}`, ...lines.slice(1), ...(hasOtherToken(directory) ? [OTHER_TOKEN_WARNING] : [])],
     };
   } catch (error) {
     throw explainBackupError(error);
