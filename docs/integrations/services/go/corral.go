@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log"
 	"math/rand/v2"
+	"net/http"
 	"os"
 	"sync/atomic"
 	"time"
@@ -37,6 +38,7 @@ func (c *Corral) Run(ctx context.Context) {
 		if err := c.exchange(urls[at], object{"process": process, "sequence": sequence, "follows": []object{c.follow}}); err != nil {
 			log.Printf("failed to call %s: %v", urls[at], err)
 			at = (at + 1) % len(urls)
+			http.DefaultClient.CloseIdleConnections() // Only a new connection leads a load balancer to another platform.
 			time.Sleep(time.Second/2 + rand.N(time.Second))
 		}
 	}
