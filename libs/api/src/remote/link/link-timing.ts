@@ -10,7 +10,11 @@ const INTERVALS_UNTIL_TIMEOUT = 2.6;
 const QUICK = { attempts: 4, waitMs: 500, timeoutMs: 1500 };
 /** So many messages after such a hang wait only briefly, because the balancer may choose that platform again. */
 const WARY_MESSAGES = 30;
-const LATE_MS = 500;
+/**
+ * An answer is late if it is still missing this long after a timer, which is set for this long after the wait. A process whose event loop
+ * is blocked reads the answer right after that timer, so it does not take its own pauses for an overload, and outwait its lease.
+ */
+export const LATE_MS = 250;
 const PAUSE = { minMs: 250, maxMs: 2000 };
 
 interface ExchangeLimits {
@@ -42,7 +46,7 @@ export class LinkTiming {
     return { waitMs: isUrgent || !this.#isCurrent ? shortMs : waitMs, timeoutMs };
   }
 
-  /** `isResuming` says that some watch of the process is not current yet. `lateMs` is the time beyond the message's wait. */
+  /** `isResuming` says that some watch of the process is not current yet. `lateMs` is the time since the timer of `LATE_MS`. */
   noteAnswer(isCurrent: boolean, isResuming: boolean, lateMs: number): void {
     this.#waryCount = this.isFailing && !this.#isPatient ? WARY_MESSAGES : this.#waryCount - 1;
     this.#failureCount = 0;

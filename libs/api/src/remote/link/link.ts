@@ -13,7 +13,7 @@ import { LINK, LINK_WAIT_MS, type LinkAnswer, type LinkMessageDto } from '../../
 import type { Connection } from '../connection.js';
 import { routesOf } from '../routes.js';
 import { type Follower, FollowPart, type LeaseHolder, LeasePart, type LinkPart, type SentPart } from './link-parts.js';
-import { LinkTiming } from './link-timing.js';
+import { LATE_MS, LinkTiming } from './link-timing.js';
 
 /** After a release, the next message waits this long for the acknowledgement, because replacing a message takes a second connection. */
 const APPLY_MS = 50;
@@ -137,18 +137,19 @@ export class Link {
     const sentAtMs = clock.nowMs();
     const message = this.#messageOf(parts, waitMs, isUrgent);
     const isWanted = (): boolean => message.sequence === this.#sequence;
+    let dueAtMs = Infinity;
+    const cancelTimer = clock.after(waitMs + LATE_MS, () => (dueAtMs = clock.nowMs()));
     const answer = await new Promise<LinkAnswer | void>((resolve, reject) => {
       this.#hasNews = false;
       this.#wake = isUrgent ? undefined : resolve;
       routesOf(this.#connection, LINK).exchange(message, { signal, timeoutMs, isWanted }).then(resolve, reject);
-    }).finally(() => flushes.forEach((resolve) => resolve()));
+    }).finally(() => {
+      cancelTimer();
+      flushes.forEach((resolve) => resolve());
+    });
     if (answer === undefined) return sentAtMs + timeoutMs;
     this.#connection.reachability.noteAnswer(!answer.isCurrent);
-    this.#timing.noteAnswer(
-      answer.isCurrent,
-      answer.stale.length > answer.errors.length,
-      clock.nowMs() - sentAtMs - waitMs,
-    );
+    this.#timing.noteAnswer(answer.isCurrent, answer.stale.length > answer.errors.length, clock.nowMs() - dueAtMs);
     for (const [part, each] of sent) if (this.#parts.has(part)) each?.receive(answer);
     if (answer.events.some(({ kind }) => kind === 'config')) await this.#awaitNews(APPLY_MS);
     return undefined;
