@@ -198,6 +198,17 @@ it.each([undefined, 'prod'])(
   },
 );
 
+it('judges the override of an inherited key by the defaults that the emergency has hidden', async () => {
+  const defaults = (pw: string) => stage.run(store.publish({ scope: 'shop', changes: [main(`pw: ${pw}`)] }));
+  await defaults('leak');
+  await apply(main('n: 1'));
+  await set('pw', 'temp');
+  await stage.pass(1000);
+  await defaults('final');
+  expect([await apply(main('n: 1\npw: leak')), await values()]).toEqual([['pw'], { n: 1, pw: 'temp' }]);
+  expect([await apply(main('n: 1\npw: final')), await values()]).toEqual([[], { n: 1, pw: 'final' }]);
+});
+
 it('keeps an emergency that overrides a weaker file', async () => {
   const folder = (n: number) => [main('pw: leak', { name: 'base' }), main(`n: ${n}`)];
   await apply(folder(1));

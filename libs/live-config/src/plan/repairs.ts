@@ -13,7 +13,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type EncryptableDocument, hasEncryptedValues } from '../encryption/encrypted-document.js';
 import type { FlatKeys } from '../keys/key-names.js';
 import { documentId } from '../names.js';
-import { readInherited, type SecretsContext } from '../store/publishing/secret-holders.js';
+import { readIntact, type SecretsContext } from '../store/publishing/secret-holders.js';
 import { releasesBackwards } from '../store/reading/withdrawals.js';
 import type { KeptKey } from '../store/types.js';
 import type { ConfigValue } from '../values/tree.js';
@@ -120,11 +120,24 @@ async function findAddedInFolder(
   if (holder !== undefined)
     for (const release of key.outdated) hidden.push((await history.keysIn(release, holder))?.get(key.name));
   if (key.cause === 'emergency' && !isDeepStrictEqual(value, repaired)) {
-    const defaults = { inherited: await readInherited(history.context), wanted: new Map() };
+    const defaults = { inherited: await defaultsUnder(key.release, history.context), wanted: new Map() };
     hidden.push((await findInFolder(key, defaults, history)).value);
   }
   const isHidden = hidden.some((each) => isDeepStrictEqual(each, value) || undoes(value, each, repaired));
   return { holder, value: isHidden ? undefined : value };
+}
+
+/** Returns the defaults as they were when a release of an application was made, because the folder may have changed them since. */
+async function defaultsUnder(release: number, context: SecretsContext): Promise<EncryptableDocument[]> {
+  const { reader, scope, signal } = context;
+  const made = scope.application === undefined ? undefined : await reader.intactRecord(scope, release, signal);
+  if (made === undefined) return [];
+  const defaults = { namespace: scope.namespace };
+  for await (const { record, withdrawal } of releasesBackwards(reader, defaults, signal)) {
+    if (record.createdAtMs <= made.createdAtMs && withdrawal?.isUndone !== false)
+      return readIntact(record.documents, { ...context, scope: defaults });
+  }
+  return [];
 }
 
 async function findRepairs(history: KeyReader, { reader, scope, signal }: SecretsContext): Promise<KeptKey[]> {
