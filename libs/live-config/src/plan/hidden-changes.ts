@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { overridesDocument } from '../effective.js';
+import { overridesDocument, overrideWarning } from '../effective.js';
 import type { EncryptableDocument } from '../encryption/encrypted-document.js';
 import type { KeyReader } from './key-reader.js';
 import { WHOLE_DOCUMENT } from './restore-keys.js';
@@ -14,15 +14,14 @@ export async function hiddenChanges(
   reader: KeyReader,
 ): Promise<string[]> {
   const warnings = new Set<string>();
-  for (const [otherId, other] of [...after].filter(([id]) => !wanted.has(id))) {
+  for (const [, other] of [...after].filter(([id]) => !wanted.has(id))) {
     for (const [id, document] of after) {
       const old = before.get(id);
       if (document.content === old?.content || !overridesDocument(other, document)) continue;
       const [hiding, oldKeys] = [await reader.keysOf(other), await reader.keysOf(old)];
       for (const [name, value] of await reader.keysOf(document)) {
         const isHidden = name !== WHOLE_DOCUMENT && hiding.has(name) && !isDeepStrictEqual(hiding.get(name), value);
-        if (isHidden && !isDeepStrictEqual(oldKeys.get(name), value))
-          warnings.add(`the document ${otherId} overrides ${name}, and is not in the folder; unset the key there`);
+        if (isHidden && !isDeepStrictEqual(oldKeys.get(name), value)) warnings.add(overrideWarning(other, name));
       }
     }
   }

@@ -209,6 +209,18 @@ it('judges the override of an inherited key by the defaults that the emergency h
   expect([await apply(main('n: 1\npw: final')), await values()]).toEqual([[], { n: 1, pw: 'final' }]);
 });
 
+it.each([false, true])(
+  'keeps nothing once the folder has the values of an emergency in another file (prune: %s)',
+  async (prune) => {
+    const folder = (pw: string) => main(`pw: ${pw}\nn: 1`, { name: 'application' });
+    await apply(folder('leak'));
+    await stage.run(store.publish({ scope, changes: [main('pw: fresh\nn: 1')], emergency: 'leak' }));
+    expect(await apply(folder('leak'), { prune })).toEqual(prune ? ['pw'] : []);
+    expect(await values()).toEqual({ pw: 'fresh', n: 1 });
+    expect([await apply(folder('fresh'), { prune }), await values()]).toEqual([[], { pw: 'fresh', n: 1 }]);
+  },
+);
+
 it('keeps an emergency that overrides a weaker file', async () => {
   const folder = (n: number) => [main('pw: leak', { name: 'base' }), main(`n: ${n}`)];
   await apply(folder(1));

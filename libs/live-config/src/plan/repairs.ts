@@ -115,16 +115,19 @@ async function findAddedInFolder(
   history: KeyReader,
 ): Promise<Found> {
   const { holder, value } = await findInFolder(key, { inherited: [], wanted }, history);
-  if (value === undefined) return { value };
+  // A rollback may have moved the value back, so it needs its key even if the values are equal.
+  if (value === undefined || (key.cause === 'emergency' && isDeepStrictEqual(value, repaired)))
+    return { holder, value };
   const hidden: (ConfigValue | undefined)[] = [];
   if (holder !== undefined)
     for (const release of key.outdated) hidden.push((await history.keysIn(release, holder))?.get(key.name));
-  if (key.cause === 'emergency' && !isDeepStrictEqual(value, repaired)) {
+  if (key.cause === 'emergency') {
     const defaults = { inherited: await defaultsUnder(key.release, history.context), wanted: new Map() };
     hidden.push((await findInFolder(key, defaults, history)).value);
   }
-  const isHidden = hidden.some((each) => isDeepStrictEqual(each, value) || undoes(value, each, repaired));
-  return { holder, value: isHidden ? undefined : value };
+  if (!hidden.some((each) => isDeepStrictEqual(each, value) || undoes(value, each, repaired))) return { holder, value };
+  // Documents merge in the order of their names, and the value is harmless in an earlier one.
+  return { value: undefined, holder: holder !== undefined && holder > key.document ? holder : undefined };
 }
 
 /** Returns the defaults as they were when a release of an application was made, because the folder may have changed them since. */

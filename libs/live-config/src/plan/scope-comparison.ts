@@ -112,7 +112,7 @@ export async function compareScope(
     documents,
     schemas,
     unmanaged,
-    warnings: [...warnings, ...(repairs?.warnings ?? []), ...hidden],
+    warnings: [...new Set([...warnings, ...(repairs?.warnings ?? []), ...hidden])],
     outsideEdits: await outsideEdits(record, differing, context),
   };
 }
