@@ -35,6 +35,12 @@ export function hasOtherToken(directory: ClusterDirectory): boolean {
   return token !== undefined && listed !== undefined && hexHashOf(token) !== listed;
 }
 
+/** Whether `operator.token` was replaced by hand. One that the cluster knows was revoked from another directory instead. */
+export function isReplacedByHand(directory: ClusterDirectory): boolean {
+  const known = directory.readCluster().record.operatorTokens ?? [];
+  return hasOtherToken(directory) && !known.includes(hexHashOf(directory.read('operator.token')!));
+}
+
 /** Gives the file the last of the hashes, if that is newer than those that were `known`, or if the file has a revoked one. */
 export function followOperatorToken(
   directory: ClusterDirectory,

@@ -118,6 +118,8 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
 
   step('rejects the revoked token from the first request when a host starts with an old file', async () => {
     expect(await site.run('corral cluster status shop 2>&1')).not.toContain('rotate-token');
+    const stale = 'cp -r shop stale; cp leaked.token stale/operator.token; corral cluster status stale 2>&1';
+    expect(await site.run(stale)).not.toContain('rotate-token');
     const byHand = 'cp -r shop by-hand; echo other > by-hand/operator.token; corral cluster status by-hand 2>&1';
     expect(await site.run(byHand)).toContain('rotate-token');
     expect(await site.run('cmp shop/tokens.yaml shop/hosts/b/tokens.yaml')).toBe('');

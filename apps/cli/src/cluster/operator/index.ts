@@ -10,5 +10,5 @@ export {
 export { addHost, askKnownHosts, type ClusterStatus, readStatus, removeHost } from './hosts.js';
 export { OperatorDirectory } from './operator-directory.js';
 export { isServing } from '../change-members.js';
-export { hasOtherToken, OTHER_TOKEN_WARNING } from '../operator-token.js';
+export { isReplacedByHand, OTHER_TOKEN_WARNING } from '../operator-token.js';
 export { outdatedClients } from '../invitations.js';

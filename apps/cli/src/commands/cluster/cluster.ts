@@ -78,7 +78,7 @@ function defineHosts(group: Command): void {
       const status = await operator.readStatus(directory);
       await show(options, status, () => statusLines(status));
       warnOfClients(operator, directory);
-      if (operator.hasOtherToken(directory)) warn(operator.OTHER_TOKEN_WARNING);
+      if (operator.isReplacedByHand(directory)) warn(operator.OTHER_TOKEN_WARNING);
       if (!status.isHealthy) throw new Exit();
     });
   subcommand(group, 'add', 'add a host, or replace one', 'd.shop --replace c.shop')
