@@ -8,3 +8,8 @@ it('describes an error whatever its cause is', () => {
   const texts = causes.map((cause) => describeError(new Error('bad', { cause })));
   expect(texts).toEqual(['bad: inner', 'bad: text', 'bad: loop', 'bad', 'bad', 'bad']);
 });
+
+it('describes whatever a handler may throw', () => {
+  const errors = [undefined, { code: 1 }].map((message) => Object.assign(new Error('', { cause: 'x' }), { message }));
+  expect([...errors, Object.create(null) as unknown].map(describeError)).toEqual(Array(3).fill('an unreadable error'));
+});

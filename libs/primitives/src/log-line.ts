@@ -28,9 +28,13 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** An error and its causes in one line. */
+/** An error and its causes in one line. It never throws, because it runs where a user's error is being handled. */
 export function describeError(error: unknown): string {
-  return describeChain(error, CAUSES_MAX);
+  try {
+    return describeChain(error, CAUSES_MAX);
+  } catch {
+    return 'an unreadable error';
+  }
 }
 
 function describeChain(error: unknown, causesLeft: number): string {
