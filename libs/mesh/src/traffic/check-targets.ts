@@ -1,5 +1,4 @@
-import { isSameJson } from '@corral/primitives';
-import { escaped, policiesIn, routeTargets } from './targets.js';
+import { escaped, isSameJson, policiesIn, routeTargets } from './targets.js';
 import type { Route, TrafficConfig } from './traffic.js';
 
 /** A mistake in the documents. */

@@ -1,4 +1,3 @@
-import { isSameJson } from '@corral/primitives';
 import type { Route, RoutePolicy, TrafficConfig } from './traffic.js';
 
 /** The policy of a service, or of one of its routes. */
@@ -54,6 +53,12 @@ export function routeTargets(config: TrafficConfig, before: TrafficConfig = {}):
     }
     return targets;
   });
+}
+
+/** Compares two values, whatever the order of their keys. */
+export function isSameJson(one: unknown, other: unknown): boolean {
+  if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null) return one === other;
+  return Object.keys({ ...one, ...other }).every((key) => isSameJson(Reflect.get(one, key), Reflect.get(other, key)));
 }
 
 /** A key as part of a JSON pointer. */
