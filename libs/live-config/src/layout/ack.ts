@@ -43,7 +43,7 @@ export interface AckDetails {
 
 /** What a platform records about a subscriber that it hosts. */
 export interface Hosting {
-  /** The holder ends the record when the subscriber stays away. `legacy/holder-marks.ts` explains the values. */
+  /** The holder ends the record when the subscriber stays away. `server/sessionless/holder-marks.ts` explains the values. */
   readonly holder: string;
   /** The id under which the platforms time the subscriber. Signs of life that were given under an earlier id no longer count. */
   readonly lease?: string | undefined;
