@@ -94,7 +94,7 @@ const layers = {
     npm: ['@peculiar/x509', 'reflect-metadata'],
     internal: true,
   },
-  mesh: { floor: 'pure', home: 'libs/mesh', mayImport: ['primitives'], npm: [] },
+  mesh: { floor: 'pure', home: 'libs/mesh', mayImport: [], npm: [] },
   'platform-client': { floor: 'client', home: 'libs/platform-client', mayImport: [], npm: ['eventsource-parser'] },
   api: {
     floor: 'app',
