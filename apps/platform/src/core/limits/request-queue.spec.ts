@@ -8,10 +8,10 @@ import { type QueueLimits, RequestQueue } from './request-queue.js';
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
-function stage(limits: Partial<QueueLimits> = {}) {
+function stage(limits: Partial<QueueLimits> = {}, clock = HostClock.system) {
   const all = { queuedMax: 1_000, queuedBytesMax: 1_000, queuedMsMax: 5_000, ...limits };
-  const backlog = new ConnectionBacklog(HostClock.system, { delaysClients: false });
-  const queue = new RequestQueue(all, () => tooManyRequests('overloaded', 1), backlog, HostClock.system);
+  const backlog = new ConnectionBacklog(clock, { delaysClients: false });
+  const queue = new RequestQueue(all, () => tooManyRequests('overloaded', 1), backlog, clock);
   const started: string[] = [];
   const rejected: string[] = [];
   const running: { caller: typeof ANONYMOUS; address: string }[] = [];
@@ -140,4 +140,24 @@ it.each([
   expect(rejected).toEqual([]);
   jest.advanceTimersByTime(400);
   expect(rejected).toEqual(['16']);
+});
+
+it.each([
+  { turnMs: 50, staysBusy: true },
+  { turnMs: 5, staysBusy: false },
+])('stays busy after a long backlog of connections, whose clients may have given up: %j', ({ staysBusy, turnMs }) => {
+  let nowMs = 0;
+  const turns: (() => void)[] = [];
+  const clock = { nowMs: () => nowMs, defer: (turn: () => void) => turns.push(turn) } as unknown as HostClock;
+  const { backlog, queue } = stage({}, clock);
+  for (let count = 0; count < 40; count += 1) {
+    backlog.accepted();
+    nowMs += turnMs;
+    turns.shift()!();
+  }
+  turns.shift()!();
+  nowMs += 9_000;
+  expect(queue.isBusy).toBe(staysBusy);
+  nowMs += 1_000;
+  expect(queue.isBusy).toBe(false);
 });

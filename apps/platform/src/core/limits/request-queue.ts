@@ -71,9 +71,9 @@ export class RequestQueue {
     return this.#lanes.reads.waiting.size + this.#lanes.writes.waiting.size;
   }
 
-  /** Whether many callers are waiting, either for their connection to be accepted, in the queue, or for their writes to complete. */
+  /** Whether many callers are waiting, either to connect, in the queue, or for their writes to complete. */
   get isBusy(): boolean {
-    return this.#backlog.isAccepting || this.size + this.#window.runningCount >= STARTS_PER_TURN;
+    return this.#backlog.hasDelayedRenewals || this.size + this.#window.runningCount >= STARTS_PER_TURN;
   }
 
   /**
