@@ -48,6 +48,8 @@ export interface RequestOptions {
   readonly idempotent?: boolean | undefined;
   /** @internal Once this returns false, the request is not sent again. Unlike an abort, that keeps its connection open. */
   readonly isWanted?: (() => boolean) | undefined;
+  /** @internal With a single URL, this keeps a request open after its timeout, and is called if a platform still answers it. */
+  readonly onLateAnswer?: (() => void) | undefined;
   /**
    * Called before the request resolves, with `true` if the response is only the last known state. Such a response requires `acceptStale`.
    */
@@ -139,6 +141,7 @@ export class PlatformClient {
       body: body === undefined ? undefined : JSON.stringify(body),
       isIdempotent: idempotent,
       isWanted: input.isWanted,
+      onLateAnswer: this.#urls.length === 1 ? input.onLateAnswer : undefined,
       timeoutMs: input.timeoutMs ?? ANSWER_MS + waitMs,
       signal,
     };

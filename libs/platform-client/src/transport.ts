@@ -13,6 +13,8 @@ const CONNECT_MS_MAX = 5000;
  */
 const AFTER_BREAK = { forMs: 20_000, handshakeMs: 15_000 };
 const KEEPALIVE_MS = 5000;
+/** A request with `onLateAnswer` stays open for this long after its timeout. */
+const LATE_ANSWER_MS = 8000;
 /** The addresses behind a name change over time, so only this many failed ones are remembered. */
 const FAILED_MAX = 64;
 
@@ -30,6 +32,7 @@ export interface Exchange {
   readonly headMs?: number | undefined;
   readonly signal: AbortSignal | undefined;
   readonly isWanted?: (() => boolean) | undefined;
+  readonly onLateAnswer?: (() => void) | undefined;
 }
 
 /** The connection failed before a byte of the request was sent. */
@@ -89,7 +92,7 @@ export class Transport {
     exchange: Exchange,
     onAddress: (address: string | undefined) => void,
   ): Promise<IncomingMessage> {
-    const { body, headers, headMs, isIdempotent, method, signal, target, timeoutMs } = exchange;
+    const { body, headers, headMs, isIdempotent, method, onLateAnswer, signal, target, timeoutMs } = exchange;
     const { createConnection, tls: given } = this.#options;
     const tls = typeof given === 'function' ? given() : given;
     const timers = this.#timers;
@@ -118,9 +121,12 @@ export class Transport {
           timers.clearTimeout(connecting);
           // TCP keepalive detects a vanished host during a long wait.
           socket.setKeepAlive(true, KEEPALIVE_MS);
-          this.#onSilence(request, socket, timeoutMs, () =>
-            giveUp(new NoAnswerError(`no answer within ${timeoutMs} ms`)),
-          );
+          this.#onSilence(request, socket, timeoutMs, () => {
+            const error = new NoAnswerError(`no answer within ${timeoutMs} ms`);
+            if (onLateAnswer === undefined || response !== undefined) return giveUp(error);
+            this.#awaitLateAnswer(request, onLateAnswer);
+            reject(error);
+          });
         };
         const accepted = (): void => {
           onAddress(socket.remoteAddress);
@@ -176,6 +182,15 @@ export class Transport {
       agent.createConnection = ({ host, port }) => asSocket(createConnection({ host: host!, port: Number(port) }));
     }
     return agent;
+  }
+
+  /** The answer is read and dropped, so that the next request can use its connection. An error page of a proxy does not count. */
+  #awaitLateAnswer(request: ClientRequest, onLateAnswer: () => void): void {
+    const timer = this.#timers.setTimeout(() => request.destroy(), LATE_ANSWER_MS);
+    request.once('close', () => this.#timers.clearTimeout(timer));
+    request.once('response', (response) => {
+      if (response.resume().statusCode === 200) onLateAnswer();
+    });
   }
 
   /** Calls `giveUp` when nothing has arrived for `timeoutMs`, until the exchange ends. The upload of the body counts as activity. */

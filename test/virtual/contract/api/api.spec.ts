@@ -3,4 +3,5 @@ import './handles.suite.js';
 import './same-everywhere.suite.js';
 import './pipelines.suite.js';
 import './link.suite.js';
+import './slow-link.suite.js';
 import './streams.suite.js';

@@ -95,10 +95,10 @@ export class VirtualStage extends PlatformStage {
   platformClient(options: PlatformClientOptions, caller = this.cluster.caller): PlatformClient {
     const { network } = this.cluster;
     return new PlatformClient({
+      createConnection: ({ host: address, port }) => network.connect(caller, { address, port }),
       ...options,
       timers: caller.clock,
       random: caller.random,
-      createConnection: ({ host: address, port }) => network.connect(caller, { address, port }),
     });
   }
 

@@ -27,6 +27,8 @@ export class LinkTiming {
   #failureCount = 0;
   /** The timeout is doubled after a failure and while answers are late, because a new connection would add to an overload. */
   #isPatient = false;
+  /** Whether a message that had timed out was answered after all, since the last answer in time. */
+  #isSlow = false;
   #isCurrent = true;
   #waryCount = 0;
 
@@ -51,7 +53,15 @@ export class LinkTiming {
     this.#waryCount = this.isFailing && !this.#isPatient ? WARY_MESSAGES : this.#waryCount - 1;
     this.#failureCount = 0;
     this.#isCurrent = isCurrent;
-    this.#isPatient = (this.#isPatient && isResuming) || lateMs > LATE_MS;
+    this.#isPatient = (this.#isPatient && isResuming) || this.#isSlow || lateMs > LATE_MS;
+    this.#isSlow = false;
+  }
+
+  /** A platform that answers after the timeout is slow, and does not hang, so every quick attempt would time out too. */
+  noteLateAnswer(): void {
+    if (!this.isFailing || this.#isPatient) return;
+    this.#isSlow = this.#isPatient = true;
+    this.#failureCount = 0;
   }
 
   /** Returns the pause before the next attempt. */

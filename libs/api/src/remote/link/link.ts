@@ -130,19 +130,24 @@ export class Link {
     const parts = [...sent.values()].filter((part) => part !== undefined);
     const flushes = this.#flushes.splice(0);
     const isAwaited = inheritedMs !== undefined || flushes.length > 0 || this.#timing.isFailing;
-    const isUrgent = isAwaited || parts.some((part) => part.isUrgent === true);
+    const acknowledges = parts.some((part) => part.isUrgent === true);
+    const isUrgent = isAwaited || acknowledges;
     const { timeoutMs: usualMs, waitMs } = this.#timing.limits(intervalMs, isUrgent);
     const leftMs = Math.max(waitMs + ANSWER_MS_MIN, Math.ceil((inheritedMs ?? Infinity) - clock.nowMs()));
     const timeoutMs = Math.min(usualMs, leftMs);
     const sentAtMs = clock.nowMs();
     const message = this.#messageOf(parts, waitMs, isUrgent);
     const isWanted = (): boolean => message.sequence === this.#sequence;
+    // An acknowledgement is hung up on at its timeout, because a platform that wakes up must not store it over a newer one.
+    const onLateAnswer = acknowledges ? undefined : (): void => this.#timing.noteLateAnswer();
     let dueAtMs = Infinity;
     const cancelTimer = clock.after(waitMs + LATE_MS, () => (dueAtMs = clock.nowMs()));
     const answer = await new Promise<LinkAnswer | void>((resolve, reject) => {
       this.#hasNews = false;
       this.#wake = isUrgent ? undefined : resolve;
-      routesOf(this.#connection, LINK).exchange(message, { signal, timeoutMs, isWanted }).then(resolve, reject);
+      routesOf(this.#connection, LINK)
+        .exchange(message, { signal, timeoutMs, isWanted, onLateAnswer })
+        .then(resolve, reject);
     }).finally(() => {
       cancelTimer();
       flushes.forEach((resolve) => resolve());
