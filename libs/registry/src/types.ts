@@ -171,8 +171,8 @@ export interface CallTarget {
  * Options of `InstancePool.call`.
  *
  * By default, a call is retried on another instance only if no connection could be made. With `idempotent: true`, timeouts and 5xx
- * responses are retried too. A call makes at most three attempts (`attemptsMax`) within 30 s (`timeoutMs`), and a pool retries at most 20
- * % of its calls. A 5xx response that is not retried is returned, and an error with a 4xx `response`, as axios throws it, is passed on
+ * responses are retried too, for at most 20 % of a pool's calls. A call makes at most three attempts (`attemptsMax`) within 30 s
+ * (`timeoutMs`). A 5xx response that is not retried is returned, and an error with a 4xx `response`, as axios throws it, is passed on
  * unchanged. Other failures throw `CallFailedError`.
  */
 export interface PoolCallOptions extends CallOptions, PickOptions {

@@ -67,12 +67,15 @@ export class Ejector {
     return record !== undefined && nowMs < record.restsUntilMs;
   }
 
-  /** Forgets instances that are gone, and finds out when the next ejection ends. */
+  /** Forgets instances that are gone, ends the ejections that then exceed `shareMax`, and finds out when the next one ends. */
   retain(ids: ReadonlySet<string>, nowMs: number): void {
     this.#wakesAtMs = Infinity;
-    for (const [id, { restsUntilMs }] of this.#records) {
+    let restingCount = 0;
+    for (const [id, record] of this.#records) {
       if (!ids.has(id)) this.#records.delete(id);
-      else if (nowMs < restsUntilMs) this.#wakesAtMs = Math.min(this.#wakesAtMs, restsUntilMs);
+      else if (nowMs >= record.restsUntilMs) continue;
+      else if ((restingCount += 1) > ids.size * this.#options.shareMax) record.restsUntilMs = nowMs;
+      else this.#wakesAtMs = Math.min(this.#wakesAtMs, record.restsUntilMs);
     }
   }
 

@@ -154,12 +154,35 @@ describe('a call of a pool', () => {
   it('is not retried any more when most calls fail', async () => {
     const call = (): Promise<unknown> => {
       tried = [];
-      return pool.call(script(fail(refused()), fail(refused()), fail(refused()))).catch(() => tried.length);
+      const reset = fail(new Error('read ECONNRESET'));
+      return pool.call(script(reset, reset, reset), { idempotent: true }).catch(() => tried.length);
     };
     let retries = 0;
     for (let i = 0; i < 20; i += 1) retries += Number(await stage.result(call())) - 1;
     // 10 in reserve, and one for every fifth call.
     expect(retries).toBe(13);
+  });
+
+  it('takes a whole burst past an instance that refuses connections', async () => {
+    const send = async ({ instance }: CallTarget) => (instance.id === 'a' ? Promise.reject(refused()) : 'done');
+    const burst = Array.from({ length: 100 }, () => pool.call(send).catch(() => 'failed'));
+    expect(new Set(await stage.result(Promise.all(burst)))).toEqual(new Set(['done']));
+  });
+
+  it.each([
+    [0.5, 'x'],
+    [1, 'NoInstanceError'],
+  ])('keeps to the shareMax %d when the instance that is not ejected leaves', async (shareMax, outcome) => {
+    const { registry } = await stage.actor();
+    const register = (id: string) =>
+      stage.result(registry.register({ service: 'two', id, address: '127.0.0.1', port: 80 }));
+    await register('x');
+    const other = await register('y');
+    const two = registry.pool('two', { ejection: { consecutiveFailures: 1, shareMax } });
+    await stage.result(two.call(() => response(500), { exclude: new Set(['y']) }));
+    await stage.result(other.update({ status: 'DOWN' }));
+    await stage.ensemble.pass(1000);
+    expect(await stage.result(two.call(({ instance }) => instance.id).catch(({ name }: Error) => name))).toBe(outcome);
   });
 
   it('fails at once when the service has no instance', async () => {

@@ -7,7 +7,7 @@ import type { ServiceInstance } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
 import { checkOptionNames, POOL_CALL_OPTIONS } from '../option-names.js';
 import type { CallTarget, InstancePool, PickedInstance, PickOptions, PoolCallOptions } from '../types.js';
-import { CONNECT_MS_MAX, limitConnecting } from './connect-limit.js';
+import { limitConnecting } from './connect-limit.js';
 import { discard, isClientError, isServerError, urlOf, wasNotSent } from './http.js';
 import { watchRedirects } from './redirects.js';
 import type { RetryBudget } from './retry-budget.js';
@@ -59,8 +59,7 @@ export async function callInstance<T>(
       return other !== undefined;
     });
     const redirects = watchRedirects(urlOf(instance, portName));
-    const startedMs = timers.nowMs();
-    const leftMs = Math.max(1, endsAtMs - startedMs);
+    const leftMs = Math.max(1, endsAtMs - timers.nowMs());
     const limitMs = Math.ceil(idempotent ? leftMs / (attemptsMax - failed.length) : leftMs);
     const { answer, error, isFailure } = await withinTimeout(
       { timers },
@@ -76,13 +75,12 @@ export async function callInstance<T>(
     tried.add(instance.id);
     failed.push({ instanceId: instance.id, error });
     const isUnsent = wasNotSent(error) && !redirects.hasRedirected;
-    // All calls to a vanished host fail together, which would exhaust the budget. They have waited, and have added no load.
-    const isFree = isUnsent && timers.nowMs() - startedMs > CONNECT_MS_MAX / 2;
-    const isSafe = idempotent || isUnsent;
-    const mayRetry = isSafe && (isFree || retries.isOpen) && failed.length < attemptsMax && timers.nowMs() < endsAtMs;
+    // All calls to a dead instance fail together, which would exhaust the budget, although they have added no load.
+    const isAllowed = isUnsent || (idempotent && retries.isOpen);
+    const mayRetry = isAllowed && failed.length < attemptsMax && timers.nowMs() < endsAtMs;
     const next = mayRetry ? pickAnother(pool, { key, exclude: tried }) : undefined;
     if (next !== undefined) {
-      if (!isFree) retries.spend();
+      if (!isUnsent) retries.spend();
       discard(answer?.value);
       picked = next;
     } else if (answer !== undefined) return answer.value;
