@@ -215,15 +215,13 @@ function typedConfigProviders(declared: TypedConfig): { token: InjectionToken; p
       provide: token,
       inject: [LiveConfigService],
       useFactory: (config: LiveConfigService) =>
-        typedConfigView(
-          declared.type,
-          () => config.typed(declared),
-          (field) => {
-            if (!config.startReads.isStarting) return;
+        typedConfigView(declared.type, () => config.typed(declared), {
+          isNoting: () => config.startReads.isStarting,
+          note: (field) => {
             const path = declared.path === '' ? field : `${declared.path}.${field}`;
             config.startReads.note(path, (snapshot) => Reflect.get(config.typed(declared, snapshot), field));
           },
-        ),
+        }),
     },
   ];
   return { token, providers };

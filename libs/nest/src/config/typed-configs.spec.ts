@@ -56,6 +56,20 @@ describe('a configuration class', () => {
     expect([database.host, database.port]).toEqual(['db1', 5432]);
   });
 
+  it('notes the fields that a getter reads at the start, and still runs one with a private field', () => {
+    class Auth {
+      secret = 'a';
+      unread = 'b';
+      readonly #suffix = '!';
+      get key() {
+        return this.secret + this.#suffix;
+      }
+    }
+    const fields: string[] = [];
+    const view = typedConfigView(Auth, () => new Auth(), { isNoting: () => true, note: (field) => fields.push(field) });
+    expect([view.key, fields]).toEqual(['a!', ['secret']]);
+  });
+
   it('rejects a path without an object', async () => {
     const { source } = await begin({ database: { host: 'db1' } });
     expect(await source.publish({ database: 'db1' })).toBe('database: must hold the values of DatabaseConfig');
