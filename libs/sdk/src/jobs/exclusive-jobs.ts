@@ -70,9 +70,29 @@ export class ExclusiveJobs {
     return [...this.#active.keys()];
   }
 
-  /** Works like `run`, for a call by a scheduler that does not say when the firing was due. */
+  /**
+   * Works like `run`, for a call by a scheduler that does not say when the firing was due. A plain timer ignores the promise, so only a
+   * failure of the job itself is left unhandled. Otherwise an outage of Corral would end the process.
+   */
   fire(name: string, job: Job, options: Omit<Firing, 'firedAtMs'>): Promise<unknown> {
-    return this.run(name, Date.now(), job, { ...options, sinceLastCallMs: this.#sinceLastCallMs(name) });
+    let hasFailed = false;
+    const watched: Job = async (grant) => {
+      try {
+        return await job(grant);
+      } catch (error) {
+        hasFailed = !grant.signal.aborted;
+        throw error;
+      }
+    };
+    const firing = { ...options, sinceLastCallMs: this.#sinceLastCallMs(name) };
+    const fired: Promise<unknown> = this.run(name, Date.now(), watched, firing).catch((error: unknown) => {
+      if (!hasFailed)
+        fired.catch(() =>
+          this.#parts.log('warn', 'a firing of a job was cut short', { job: name, error: messageOf(error) }),
+        );
+      throw error;
+    });
+    return fired;
   }
 
   #sinceLastCallMs(name: string): number {

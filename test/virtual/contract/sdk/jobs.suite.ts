@@ -51,6 +51,24 @@ describe('jobs', () => {
     expect([await runs(), await events()]).toMatchObject([[{ state: 'finished', process: 'c' }], []]);
   });
 
+  it.each([
+    ['its lost lock', true],
+    ['its own failure', false],
+  ])('leave a timer no unhandled rejection, except for a failed run: %s', async (_title, isCutOff) => {
+    const { corral, host } = await start('urls', 'a');
+    const bill = () =>
+      host.clock.sleep(40_000).then(() => (isCutOff ? undefined : Promise.reject(new Error('no ink'))));
+    const fired = corral.job('shop-bill', bill, { scope: 'cluster' })();
+    const outcome = fired.then(String, () => 'rejected');
+    // Jest hides the event `unhandledRejection`, so the test looks for a handler besides its own.
+    const handle = jest.spyOn(fired, 'then');
+    await two.stage.sleep(2000);
+    if (isCutOff) two.stage.cluster.cutOff(host);
+    await two.stage.sleep(60_000);
+    two.stage.cluster.heal(host);
+    expect([await two.stage.wait(outcome), handle.mock.calls.length > 0]).toEqual(['rejected', isCutOff]);
+  });
+
   it.each([{ attemptsMax: 1 }, { ageMsMax: 5000 }])(
     'are abandoned after a crash with %j, which the timeline says',
     async (limits) => {
