@@ -20,6 +20,8 @@ export interface CandidateCondition {
   readonly notReady?: string | undefined;
   /** Whether the candidate has become active so recently that its process need not be ready yet. */
   readonly isSettling?: boolean;
+  /** Whether the candidate has been active for so long that even a check which passes only on the active would have passed. */
+  readonly isTrialOver?: boolean;
   /** Whether the candidate's action has been told to end, and is still running. */
   readonly isStopping?: boolean;
   readonly fencingError?: string | undefined;
@@ -132,14 +134,15 @@ export class CandidateZnode {
    * lacks one, and candidates of earlier releases, which know only `problem`, come to the same decision.
    */
   get #yielding(): string | undefined {
-    const { isSettling, notReady } = this.#condition;
+    const { isSettling, isTrialOver, notReady } = this.#condition;
     if (notReady === undefined || isSettling === true) return undefined;
     const { state } = this.#view;
     const [active, { id }] = [activeIn(state), this.#settings];
     const { handover, transitions } = state.record === 'damaged' ? NEW_GROUP : state.record;
     const change = active === undefined ? handover : transitions.at(-1);
-    // The choice of an operator or of a priority stands until it has been ready, because its check may pass only once it is active.
-    const isChosen = change?.to === id && ['switchover', 'failover', 'fail-back'].includes(change.cause);
+    // The choice of an operator or of a priority gets a trial, because its check may pass only once it is active. A forced one has no end.
+    const causes = isTrialOver === true ? ['failover'] : ['failover', 'switchover', 'fail-back'];
+    const isChosen = change?.to === id && causes.includes(change.cause);
     if (isChosen && (active === undefined || this.#readyToken !== active.token)) return undefined;
     const hasReadyStandby = state.candidates.some(
       (each) => each.id !== id && each.id !== active?.id && (each.problem ?? each.notReady) === undefined,

@@ -13,6 +13,9 @@ import type { Replica } from '../replication/replica.js';
 import type { CandidateZnode } from './candidate-znode.js';
 import type { GroupAccess } from './group-access.js';
 
+/** A check that passes only on the active has this long after a switchover or a fail-back to pass there, or to fail on the former active. */
+const TRIAL_MS = 60_000;
+
 /** The objects that a candidate uses while it takes part in a group. */
 export interface Candidacy {
   readonly access: GroupAccess;
@@ -129,6 +132,7 @@ export class Term {
     const stops: (() => void)[] = [];
     znode.update({ isSettling: true });
     const settling = settings.condition && timers.setTimeout(() => znode.update({ isSettling: false }), SETTLE_MS);
+    const trial = settings.condition && timers.setTimeout(() => znode.update({ isTrialOver: true }), TRIAL_MS);
     const giveUpIfDue = (): void => {
       if (this.#mayOverrule()) void this.#handOver(handover(), false);
     };
@@ -151,9 +155,8 @@ export class Term {
     const end = await settle(action);
     const wasStopped = signal.aborted;
     for (const each of [stop, ...stops]) each();
-    timers.clearTimeout(timer);
-    timers.clearTimeout(settling);
-    znode.update({ isSettling: false });
+    for (const each of [timer, settling, trial]) timers.clearTimeout(each);
+    znode.update({ isSettling: false, isTrialOver: false });
     if (!wasStopped && end.kind === 'failed') return end;
     const isGraceful = end.kind === 'returned' || isAbort(end.error, signal);
     await this.#handOver(handover(), isGraceful);

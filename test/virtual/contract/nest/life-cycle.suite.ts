@@ -244,6 +244,27 @@ describe('a failover group of a service', () => {
   });
 
   it.each([
+    ['switchover', ['b ended', 'a began']],
+    ['failover', []],
+  ])('takes the role back from a replica that never becomes ready, unless it was forced: %s', async (action, later) => {
+    const service = new Service('active', 'platform');
+    await service.start('a');
+    await service.start('b', { isFailing: true });
+    await two.as('root').send('POST', `${route}/${action}`, { to: 'b' });
+    await sleep(70_000);
+    expect(service.take()).toEqual(['a began', 'a ended', 'b began', ...later]);
+  });
+
+  it('undoes a fail-back to a replica that never becomes ready, and does not repeat it', async () => {
+    const service = new Service('active', 'platform');
+    const options = (priority: number) => ({ priority, failBackAfterMs: 20_000 });
+    await (await service.start('a', { isFailing: true, options: options(1) })).setPassing(true);
+    await service.start('b', { isFailing: true, options: options(2) });
+    await sleep(150_000);
+    expect(service.take()).toEqual(['a began', 'a ended', 'b began', 'b ended', 'a began']);
+  });
+
+  it.each([
     ['fails back to a standby whose check passes only while it is active', true, ['a began', 'a ended', 'b began']],
     ['does not fail back to a standby that fails the check which the active passed as a standby', false, []],
   ])('%s', async (_name, isReadyOnlyIfActive, expected) => {
