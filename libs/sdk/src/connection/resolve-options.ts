@@ -8,10 +8,18 @@ export async function resolveOptions(given: CorralOptions, log: Logger, localUrl
   const { CORRAL_LOCAL: file, CORRAL_LOCAL_SERVICES: services = '' } = process.env;
   const processName = supervisedName(given);
   const options = processName === undefined ? given : { ...given, processName };
-  if (!file || 'client' in given || 'api' in given) return resolveConnection(options, process.env, localUrl);
+  if (!file || 'client' in given || 'api' in given)
+    return resolveConnection(withLocalCopy(options), process.env, localUrl);
   log(
     'warn',
     'running without a Corral server, because CORRAL_LOCAL is set; every job and leader runs in this process',
   );
   return (await import('./local-mode.js')).startLocalMode(options, file, services);
+}
+
+/** A process that starts from its copy during an outage also needs the instances that it calls. */
+function withLocalCopy(options: CorralOptions): CorralOptions {
+  const directory = process.env['CORRAL_LOCAL_COPY'];
+  if (!directory || options.registry?.localCopy !== undefined) return options;
+  return { ...options, registry: { ...options.registry, localCopy: { directory } } };
 }
