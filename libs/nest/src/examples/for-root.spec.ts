@@ -23,6 +23,22 @@ it("forRoot('shop/pricing') follows the configuration, and names the service and
   await app.close();
 });
 
+it('stays open for the shutdown hooks of a global module that is imported before it, as a queue is', async () => {
+  const { observer: client } = await startExample({ values: { discount: 5 } });
+  let outcome: unknown;
+  const useFactory = (http: ServiceHttp) => ({
+    onApplicationShutdown: async () => (outcome = await http.fetch('http://catalog/').catch((error: unknown) => error)),
+  });
+  const queue = {
+    module: class Queue {},
+    global: true,
+    providers: [{ provide: 'worker', inject: [ServiceHttp], useFactory }],
+  };
+  const imports = [queue, CorralModule.forRoot('shop/pricing', { client })];
+  await (await NestFactory.createApplicationContext({ module: class Root {}, imports }, { logger: false })).close();
+  expect(outcome).toBeInstanceOf(NoInstanceError);
+});
+
 it('forRoot rejects a name without a namespace', () => {
   expect(() => CorralModule.forRoot('pricing')).toThrow('namespace/application');
 });

@@ -10,7 +10,7 @@ import { Inject, Injectable, Module, type OnApplicationBootstrap, type OnModuleD
 import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Server as HttpServer } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
-import { OPTIONS_IN_FORCE } from '../corral-options.js';
+import { HAS_SDK_DEFAULTS, OPTIONS_IN_FORCE } from '../corral-options.js';
 import { onTransportServer, protocolOf } from '../microservices/transport-servers.js';
 import type { Server } from '../microservices/types.js';
 import { log } from '../nest-logging.js';
@@ -59,7 +59,11 @@ export class GracefulShutdown {
     @Inject(ServerActivity) private readonly activity: ServerActivity,
   ) {
     // NestJS stops modules by their distance from the root, and global ones last. The order is fixed with the first hook.
-    for (const module of modules.values()) if (module.metatype === FirstToStopModule) module.distance = -1;
+    for (const module of modules.values()) {
+      if (module.metatype === FirstToStopModule) module.distance = -1;
+      // Other global modules, such as a queue that waits for its jobs, still call services in their last hooks.
+      else if (module.hasProvider(HAS_SDK_DEFAULTS)) module.distance = Infinity;
+    }
     onTransportServer(modules, (server) => this.#attach(server));
   }
 
