@@ -17,7 +17,10 @@ const pureHomes = anyOf(homesWhere((layer) => layer.floor === 'pure'));
 const bytesHomes = anyOf(homesWhere((layer) => layer.floor === 'bytes'));
 // Test code is a spec, a fake beside it (x.fake.ts), a testing entry point, or anything under test/.
 const testCode = '(\\.(spec|fake)\\.ts$|^(libs|apps)/[^/]+/testing/|^test/)';
-const ENTRY_POINT = '^(libs|apps)/[^/]+/(src/(index|internal|env|restart)|testing/index)\\.ts$';
+const ENTRY_POINT =
+  '^(libs|apps)/[^/]+/(src/(index|internal|env|restart)|testing/index)\\.ts$|^libs/live-config/src/server\\.ts$';
+// The public entry point is among these files, because its deprecated export `HostedSubscribers` extends a class of server/.
+const LOADS_CONFIG_SERVER = '^libs/live-config/src/(server/|(server|index|deprecated)\\.ts$)';
 const NEST_USERS = [
   '^(apps/|libs/api/src/contract/input/|libs/consul/|libs/nest/|libs/server-kit/|test/system/e2e/nest/|test/virtual/quick/|test/bench/peers/)',
   // These tests run Nest applications that take part in rollouts and evacuations.
@@ -111,6 +114,13 @@ module.exports = {
       to: { path: '^libs/(consul|mesh|xds)/' },
     },
     {
+      name: 'services-load-no-server',
+      comment: 'A service must not load live-config/src/server: import code from @corral/live-config/internal.',
+      severity: 'error',
+      from: { path: '^libs/(nest|sdk|api|live-config)/src/', pathNot: [testCode, LOADS_CONFIG_SERVER] },
+      to: { path: LOADS_CONFIG_SERVER, dependencyTypesNot: ['type-only'] },
+    },
+    {
       name: 'pure-means-pure',
       comment: 'A pure package imports pure packages: nothing of Node, nothing from npm.',
       severity: 'error',
@@ -157,7 +167,7 @@ module.exports = {
       comment: 'The demo is written as users write: @corral/x/internal changes without notice and is not for them.',
       severity: 'error',
       from: { path: '^apps/demo/' },
-      to: { path: '^(libs|apps)/[^/]+/src/internal\\.ts$' },
+      to: { path: '^(libs|apps)/[^/]+/src/(internal|server)\\.ts$' },
     },
     {
       name: 'testing-uses-entry-points',

@@ -16,6 +16,7 @@
  * @property {string[]} [preloads] Further entry points, `src/NAME.ts`, that a program imports for their effect.
  * @property {boolean} [private]  Whether the package stays out of the registry of npm.
  * @property {boolean} [internal] Whether there is an entry point `src/internal.ts` (`@corral/x/internal`) for Corral's own packages.
+ * @property {boolean} [server]   Whether there is an entry point `src/server.ts` (`@corral/x/server`) for code that no service may load.
  */
 
 const vocabulary = ['primitives', 'model'];
@@ -72,6 +73,7 @@ const layers = {
     mayImport: ['primitives', 'model', 'client', 'recipes', 'presence', 'mesh'],
     npm: ['ajv', 'ajv-formats', 'diff', 'dotenv', 're2js', 'smol-toml', 'yaml'],
     internal: true,
+    server: true,
   },
   failover: {
     floor: 'module',
@@ -356,6 +358,7 @@ const entryPoints = Object.fromEntries(
   Object.entries(layers).flatMap(([name, layer]) => [
     [`@corral/${name}`, `${layer.home}/src/index.ts`],
     ...(layer.internal ? [[`@corral/${name}/internal`, `${layer.home}/src/internal.ts`]] : []),
+    ...(layer.server ? [[`@corral/${name}/server`, `${layer.home}/src/server.ts`]] : []),
     ...(layer.preloads ?? []).map((entry) => [`@corral/${name}/${entry}`, `${layer.home}/src/${entry}.ts`]),
     ...(layer.testing ? [[`@corral/${name}/testing`, `${layer.home}/testing/index.ts`]] : []),
   ]),

@@ -7,7 +7,7 @@ import type { ChangeListener } from '@corral/api/internal';
 import type { Client } from '@corral/client';
 import type { HostClock } from '@corral/client/internal';
 import type { KeyRing, Scope } from '@corral/live-config';
-import type { HostedConnection } from '@corral/live-config/internal';
+import type { HostedConnection } from '@corral/live-config/server';
 import type { Logger as LibraryLogger } from '@corral/primitives';
 import type { InstanceSpec, ServiceInstance } from '@corral/registry';
 import type { Probe } from '@corral/registry/internal';

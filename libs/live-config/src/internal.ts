@@ -1,4 +1,7 @@
-/** These exports are for Corral's own packages, and may change in any release. */
+/**
+ * These exports are for Corral's own packages, and may change in any release. They repeat the public names that the SDK uses, because
+ * `index.ts` also loads `server/`, for the deprecated `HostedSubscribers`.
+ */
 export { type Clock, toHostClock } from './legacy/clock-option.js';
 export type { DocumentDiff, ReleaseDiff, ValueChange } from './diff/documents.js';
 export { unifiedDiff } from './diff/lines.js';
@@ -11,6 +14,7 @@ export { decryptText, encryptText, isEncrypted, MASK, maskTokens } from './encry
 export { isKeyMissingText } from './encryption/key-missing.js';
 export { ScopeReader } from './ensemble/scope-reader.js';
 export { SharedWatches } from './ensemble/shared-watches.js';
+export * from './errors.js';
 export { isBlank } from './formats/blank.js';
 export { toStoredFormat } from './formats/convert.js';
 export { parseContent, parseNewContent, parseTexts } from './formats/parse.js';
@@ -52,14 +56,12 @@ export { leaveStage, type RolloutOutcome, type RolloutState } from './rollout/st
 export { reportOf } from './store/subscribers/acknowledgement.js';
 export { checkWait, Subscribers } from './store/subscribers/subscribers.js';
 export type { Soak } from './rollout/trials.js';
-export type { Questions } from './server/sessionless/held-record.js';
-export type { Acknowledgement, Arrival, SessionlessSubscriber } from './server/sessionless/hosted-record.js';
-export { SessionlessSubscribers } from './server/sessionless/sessionless-subscribers.js';
-export type { HostedConnection, SubscriberRegistration } from './server/sessionless/subscriber-records.js';
 export { propertiesOf, propertiesText, propertyName, propertyPath } from './spring/properties-view.js';
 export { SpringImport } from './spring/spring-import.js';
 export { SpringMirror } from './spring/spring-mirror.js';
 export { SpringView, type SpringWriteResult } from './spring/spring-view.js';
+export { ConfigStore } from './store/config-store.js';
+export { publish } from './store/publishing/publish.js';
 export { type JointPart, JointPublisher } from './store/publishing/joint-publisher.js';
 export { isRace } from './store/publishing/release-writer.js';
 export { clearDocument, decryptAhead, levelDocument, levelsOf, readDocuments } from './store/reading/levels.js';
@@ -74,6 +76,7 @@ export { SubscriberCallbacks } from './subscription/applying/subscriber-callback
 export type { Choice, ReleaseSource, Subscriber } from './subscription/release-source.js';
 export { type Origin, snapshotOf, type SubscriberState } from './subscription/snapshots/snapshot.js';
 export { SoakTimers } from './subscription/reporting/soak-timers.js';
+export { subscribe } from './subscription/subscribe.js';
 export { SubscriptionMachine } from './subscription/subscription-machine.js';
 export {
   checkMs,
@@ -111,8 +114,6 @@ export {
   type CurrentReleases,
   type InstanceChoice,
 } from './subscription/choosing/candidates.js';
-export { ConfigTable } from './server/served/config-table.js';
-export type { ConfigListener, ServedConfig } from './server/served/served-config.js';
 export { startTimedOut } from './subscription/not-ready.js';
 export { isLarge, parseInBackground } from './ensemble/content-cache.js';
 export { maskedLevel } from './store/reading/masked-level.js';

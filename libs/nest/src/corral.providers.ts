@@ -1,5 +1,5 @@
 /** The providers of the module, created from its options. */
-import { FileCopy } from '@corral/live-config';
+import { FileCopy } from '@corral/recipes/internal';
 import {
   checkCorralOptions,
   configOfEnvironment,

@@ -1,4 +1,4 @@
-export { ConfigNotReadyError } from '@corral/live-config';
+export { ConfigNotReadyError } from '@corral/live-config/internal';
 export type { ActiveTerm } from '@corral/failover';
 export type { Grant } from '@corral/recipes';
 export type { FiringGrant } from '@corral/sdk';

@@ -1,7 +1,8 @@
 import type { Api, Hold } from '@corral/api';
 import { checkOptionNames } from '@corral/client/internal';
 import type { Active, ActiveTerm } from '@corral/failover';
-import { type ConfigTree, FileCopy } from '@corral/live-config';
+import type { ConfigTree } from '@corral/live-config';
+import { FileCopy } from '@corral/recipes/internal';
 import { checkProfiledScope } from '@corral/live-config/internal';
 import type { Key, Logger } from '@corral/primitives';
 import type { Grant } from '@corral/recipes';

@@ -1,5 +1,5 @@
 export type { ActiveTerm } from '@corral/failover';
-export { ConfigNotReadyError } from '@corral/live-config';
+export { ConfigNotReadyError } from '@corral/live-config/internal';
 export type { Grant } from '@corral/recipes';
 export type { FiringGrant } from './jobs/job-grant.js';
 export { NoInstanceError } from '@corral/registry';

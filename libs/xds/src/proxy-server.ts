@@ -1,6 +1,7 @@
 import { authorize, type Caller, invalidField, ownerOf, type Requester } from '@corral/api/internal';
 import { unlessAborted } from '@corral/client/internal';
-import { type SessionlessSubscribers, TRAFFIC_APPLICATION } from '@corral/live-config/internal';
+import { TRAFFIC_APPLICATION } from '@corral/live-config/internal';
+import type { SessionlessSubscribers } from '@corral/live-config/server';
 import { DENY_ALL } from '@corral/mesh';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { MeshGroups } from './endpoints/mesh-groups.js';

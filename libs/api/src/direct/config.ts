@@ -1,12 +1,12 @@
+import type { ConfigStoreOptions, DocumentChange, ReleaseRequest, RolloutSpec, Scope } from '@corral/live-config';
 import {
+  CALLER,
+  choicesUnder,
   ConfigStore,
-  type ConfigStoreOptions,
-  type DocumentChange,
-  type ReleaseRequest,
-  type RolloutSpec,
-  type Scope,
-} from '@corral/live-config';
-import { CALLER, choicesUnder, documentId, trafficTargetValidators, valueAt } from '@corral/live-config/internal';
+  documentId,
+  trafficTargetValidators,
+  valueAt,
+} from '@corral/live-config/internal';
 import type { Registry } from '@corral/registry';
 import { CONFIG, type ConfigApi, type ConfigOperations } from '../contract/config/config.js';
 import { configProblem } from '../contract/config/config-problem.js';

@@ -1,4 +1,5 @@
-import type { Acknowledgement, ReleaseNumbers } from '@corral/live-config/internal';
+import type { ReleaseNumbers } from '@corral/live-config/internal';
+import type { Acknowledgement } from '@corral/live-config/server';
 
 /** Builds the acknowledgement of a revision, which consists of the release of the application and that of its namespace's defaults. */
 export function acknowledgementOf(revision: string, error: string | undefined): Acknowledgement {

@@ -1,11 +1,7 @@
 import { numbersOf, ownerOf } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
-import {
-  type Acknowledgement,
-  isSame,
-  type ReleaseNumbers,
-  SessionlessSubscribers,
-} from '@corral/live-config/internal';
+import { isSame, type ReleaseNumbers } from '@corral/live-config/internal';
+import { type Acknowledgement, SessionlessSubscribers } from '@corral/live-config/server';
 import type { ServiceInstance } from '@corral/registry';
 import { hasChecks } from '@corral/registry/internal';
 import { Injectable } from '@nestjs/common';

@@ -1,9 +1,5 @@
-import {
-  ConfigNotReadyError,
-  type ConfigSnapshot,
-  type LocalCopyStore,
-  type SnapshotValidator,
-} from '@corral/live-config';
+import type { ConfigSnapshot, LocalCopyStore, SnapshotValidator } from '@corral/live-config';
+import { ConfigNotReadyError } from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
 import { defaultProcessName, type ProcessIdentity } from '@corral/recipes/internal';
 import { type ConfigOptions, isSubscriberName } from '../corral-options.js';

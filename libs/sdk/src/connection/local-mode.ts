@@ -1,6 +1,6 @@
 /** The local mode runs the test kit's member in this process, so that every feature keeps its real rules. */
 import { InvalidOptionError } from '@corral/client';
-import { publish } from '@corral/live-config';
+import { publish } from '@corral/live-config/internal';
 import { messageOf } from '@corral/primitives';
 import type { InstanceSpec } from '@corral/registry';
 import { readFileSync } from 'node:fs';

@@ -1,13 +1,7 @@
 /** The application's side of a supervisor. That is the subscriber, so that a canary keeps its seat while it restarts. */
 import { HostClock } from '@corral/client/internal';
-import {
-  ConfigNotReadyError,
-  type ConfigSnapshot,
-  type SnapshotHandler,
-  type SubscribeOptions,
-  type SubscriptionFailure,
-} from '@corral/live-config';
-import { type Reservations, SubscriberCallbacks, valueAt } from '@corral/live-config/internal';
+import type { ConfigSnapshot, SnapshotHandler, SubscribeOptions, SubscriptionFailure } from '@corral/live-config';
+import { ConfigNotReadyError, type Reservations, SubscriberCallbacks, valueAt } from '@corral/live-config/internal';
 import { ownStatusOf } from '@corral/registry/internal';
 import { isMainThread } from 'node:worker_threads';
 import { ConfigUsageError } from '../config/config-errors.js';

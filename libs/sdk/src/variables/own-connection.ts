@@ -1,5 +1,6 @@
 import { logWarnings } from '@corral/client/internal';
-import { FileCopy, type SubscribeOptions } from '@corral/live-config';
+import type { SubscribeOptions } from '@corral/live-config';
+import { FileCopy } from '@corral/recipes/internal';
 import { openPorts } from '../connection/open-ports.js';
 import { LOCAL_URL } from '../connection/resolve-connection.js';
 import { resolveOptions } from '../connection/resolve-options.js';

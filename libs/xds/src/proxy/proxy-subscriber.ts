@@ -1,11 +1,7 @@
 import { acknowledgementOf } from '@corral/api/internal';
 import { pauseUnlessAborted } from '@corral/client/internal';
 import type { Scope } from '@corral/live-config';
-import type {
-  SessionlessSubscriber,
-  SessionlessSubscribers,
-  SubscriberRegistration,
-} from '@corral/live-config/internal';
+import type { SessionlessSubscriber, SessionlessSubscribers, SubscriberRegistration } from '@corral/live-config/server';
 import type { Reader } from '@corral/mesh';
 import type { ProxySecrets } from './proxy-secrets.js';
 import type { Proxy } from './proxy.js';

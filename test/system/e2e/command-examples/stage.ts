@@ -2,7 +2,7 @@
 import { Client } from '@corral/client';
 import { Failover, FailoverGroup } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
-import { SessionlessSubscribers } from '@corral/live-config/internal';
+import { SessionlessSubscribers } from '@corral/live-config/server';
 import { formatSessionId } from '@corral/primitives';
 import { Registry } from '@corral/registry';
 import { ShardGroup, ShardWorker } from '@corral/sharding';

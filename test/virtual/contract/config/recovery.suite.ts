@@ -1,6 +1,6 @@
 /** These tests count what clients send while platforms fail and return, and show when a starting platform lets them in. */
 import { remoteApi } from '@corral/api';
-import { SessionlessSubscribers } from '@corral/live-config/internal';
+import { SessionlessSubscribers } from '@corral/live-config/server';
 import { PlatformClient } from '@corral/platform-client';
 import { silentLogger } from '@corral/primitives';
 import { LeaseKeeper } from '@corral/registry/internal';

@@ -1,16 +1,15 @@
 /** Each mutant takes one rule out of the product. */
 import {
   type Ack,
-  type Arrival,
   leaveStage,
   limits,
   reportOf,
   ScopeReader,
-  SessionlessSubscribers,
   SoakTimers,
   StageJudge,
   Subscribers,
 } from '@corral/live-config/internal';
+import { type Arrival, SessionlessSubscribers } from '@corral/live-config/server';
 import { type Mutant, type Mutation, replacing, together } from './mutant.js';
 
 type Step = StageJudge['step'];

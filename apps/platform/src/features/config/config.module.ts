@@ -1,6 +1,7 @@
 import { CONFIG, processFinder } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
-import { gateNames, SessionlessSubscribers, trafficTargetValidators } from '@corral/live-config/internal';
+import { gateNames, trafficTargetValidators } from '@corral/live-config/internal';
+import { SessionlessSubscribers } from '@corral/live-config/server';
 import { Registry } from '@corral/registry';
 import { Module, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';

@@ -1,6 +1,7 @@
 import { type Feature, NAME, type NamespaceRef, type Operation, theNamespace } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
-import { type Ack, loadTrafficCheck, SessionlessSubscribers, TRAFFIC_APPLICATION } from '@corral/live-config/internal';
+import { type Ack, loadTrafficCheck, TRAFFIC_APPLICATION } from '@corral/live-config/internal';
+import { SessionlessSubscribers } from '@corral/live-config/server';
 import { inboundPolicy, securityOf } from '@corral/mesh';
 import { type MeshStatus, type ProxyFacts, type ProxyStatus, SecretSources } from '@corral/xds/internal';
 import { Injectable } from '@nestjs/common';

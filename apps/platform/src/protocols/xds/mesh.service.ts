@@ -1,5 +1,5 @@
 import { type Feature, type Operation, theNamespace } from '@corral/api/internal';
-import { SessionlessSubscribers } from '@corral/live-config/internal';
+import { SessionlessSubscribers } from '@corral/live-config/server';
 import {
   MeshGroups,
   MeshReleases,

@@ -1,6 +1,7 @@
 import { FeedPool } from '@corral/api/internal';
 import type { KeyRing, Scope } from '@corral/live-config';
-import { type Candidates, checkLabels, checkName, ConfigTable } from '@corral/live-config/internal';
+import { type Candidates, checkLabels, checkName } from '@corral/live-config/internal';
+import { ConfigTable } from '@corral/live-config/server';
 import type { Logger } from '@corral/primitives';
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { unknownIfUnanswered } from '../../../core/errors/problem-of.js';

@@ -1,5 +1,6 @@
 import type { Scope } from '@corral/live-config';
-import { type Arrival, limits, type SessionlessSubscribers } from '@corral/live-config/internal';
+import { limits } from '@corral/live-config/internal';
+import type { Arrival, SessionlessSubscribers } from '@corral/live-config/server';
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
 
 /** The oldest note is dropped beyond this number, because a process may never return to this platform. */

@@ -1,7 +1,7 @@
 import type { PreflightQuestion, SoakQuestion } from '@corral/api';
 import type { ChangeListener } from '@corral/api/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
-import type { HostedConnection, Questions } from '@corral/live-config/internal';
+import type { HostedConnection, Questions } from '@corral/live-config/server';
 import type { Feed, FeedEvent } from '../../../core/feeds/feed.js';
 import { effectiveDocument } from './effective-document.js';
 

@@ -1,4 +1,4 @@
-import type { ServedConfig } from '@corral/live-config/internal';
+import type { ServedConfig } from '@corral/live-config/server';
 import { describe, expect, it } from '@jest/globals';
 import { SubscribedFeed } from './subscribed-feed.js';
 

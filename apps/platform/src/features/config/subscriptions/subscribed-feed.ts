@@ -3,13 +3,12 @@ import { unlessAborted } from '@corral/client/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
 import {
   choiceFor,
-  type ConfigListener,
   type CurrentReleases,
   type InstanceChoice,
   type InstanceIdentity,
   isKeyMissingText,
-  type ServedConfig,
 } from '@corral/live-config/internal';
+import type { ConfigListener, ServedConfig } from '@corral/live-config/server';
 import { Listeners } from '@corral/primitives';
 import type { FeedEvent } from '../../../core/feeds/feed.js';
 import { ConfigFeed } from './config-feed.js';

@@ -1,13 +1,13 @@
 import { applicationOf, hasRole, invalidField, numbersOf, ownerOf, theNamespace } from '@corral/api/internal';
 import type { ConfigSnapshot, Scope } from '@corral/live-config';
+import { limits } from '@corral/live-config/internal';
 import {
   type Arrival,
   type HostedConnection,
-  limits,
   type SessionlessSubscriber,
   SessionlessSubscribers,
   type SubscriberRegistration,
-} from '@corral/live-config/internal';
+} from '@corral/live-config/server';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import type { Feed } from '../../../core/feeds/feed.js';
