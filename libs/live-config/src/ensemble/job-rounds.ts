@@ -1,5 +1,5 @@
 import type { Client, Fence } from '@corral/client';
-import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
+import { type HostClock, keepTrying } from '@corral/client/internal';
 import { PlatformJob, type Term } from '@corral/presence/internal';
 import { whileConnected } from '@corral/recipes/internal';
 import { InvalidInputError } from '../errors.js';
@@ -72,17 +72,14 @@ export class JobRounds {
     const { claim, clock, id, intervalMs, onFailed, round } = this.#options;
     this.#fence = fence;
     this.#options.onElected?.();
-    while (!signal.aborted) {
-      try {
-        this.#setActive(await claimZnode(this.#client, claim, id, signal));
-        if (this.#isActive) await round(signal);
-      } catch (error) {
-        if (signal.aborted) break;
-        this.#setActive(false);
-        onFailed(error);
-      }
-      await pauseUnlessAborted(clock, intervalMs, signal);
-    }
+    const onFailure = (error: unknown): void => {
+      this.#setActive(false);
+      onFailed(error);
+    };
+    await keepTrying({ timers: clock, signal, pauseMs: intervalMs, isEndless: true, onFailure }, async () => {
+      this.#setActive(await claimZnode(this.#client, claim, id, signal));
+      if (this.#isActive) await round(signal);
+    });
     this.#setActive(false);
     await whileConnected(
       this.#client,

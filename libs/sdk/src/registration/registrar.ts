@@ -1,4 +1,5 @@
 import type { Timers } from '@corral/client';
+import { keepTrying } from '@corral/client/internal';
 import { Listeners, type Logger, messageOf } from '@corral/primitives';
 import { type InstanceSpec, type Registration, servingOf } from '@corral/registry';
 import { allChecks, hasChecks, type Probes, reportActivity } from '@corral/registry/internal';
@@ -128,17 +129,15 @@ export class Registrar {
 
   /** Registers in the background. Failures are logged and retried every 5 s; the service works meanwhile. */
   announce(server?: Server | Listening): void {
+    this.#keepTrying('failed to register service', this.#options?.name, () => this.register(server));
+  }
+
+  /** Logs every failure, because the instance gets no calls until an operator has removed the cause. */
+  #keepTrying(failure: string, service: string | undefined, attempt: () => Promise<unknown>): void {
     const { log, timers } = this.#parts;
-    this.register(server).catch((error: unknown) => {
-      if (this.#stop.signal.aborted) return;
-      log('error', 'failed to register service', {
-        service: this.#options?.name,
-        error: messageOf(error),
-        retryMs: RETRY_AFTER_REFUSAL_MS,
-      });
-      const timer = timers.setTimeout(() => this.announce(server), RETRY_AFTER_REFUSAL_MS);
-      this.#stop.signal.addEventListener('abort', () => timers.clearTimeout(timer), { once: true });
-    });
+    const onFailure = (error: unknown): void =>
+      log('error', failure, { service, error: messageOf(error), retryMs: RETRY_AFTER_REFUSAL_MS });
+    void keepTrying({ timers, signal: this.#stop.signal, pauseMs: RETRY_AFTER_REFUSAL_MS, onFailure }, attempt);
   }
 
   /**
@@ -233,27 +232,14 @@ export class Registrar {
 
   /** Sets the status to `UP` after the checks have passed, unless the application has set a status of its own meanwhile. */
   #markReady(registration: Registration): void {
-    const { log, timers } = this.#parts;
     const { signal } = this.#stop;
     const { service } = registration.instance;
-    const write = (): void => {
-      if (signal.aborted || this.#hasOwnStatus || registration.instance.ownStatus === 'DRAINING')
-        return this.#changes.emit();
-      registration.update({ status: 'UP' }, { signal }).then(
-        () => log('info', 'own health check has passed; this instance is ready', { service }),
-        (error: unknown) => {
-          if (signal.aborted) return;
-          log('error', 'failed to report readiness', {
-            service,
-            error: messageOf(error),
-            retryMs: RETRY_AFTER_REFUSAL_MS,
-          });
-          const timer = timers.setTimeout(write, RETRY_AFTER_REFUSAL_MS);
-          signal.addEventListener('abort', () => timers.clearTimeout(timer), { once: true });
-        },
-      );
-    };
-    write();
+    if (signal.aborted) return this.#changes.emit();
+    this.#keepTrying('failed to report readiness', service, async () => {
+      if (this.#hasOwnStatus || registration.instance.ownStatus === 'DRAINING') return this.#changes.emit();
+      await registration.update({ status: 'UP' }, { signal });
+      this.#parts.log('info', 'own health check has passed; this instance is ready', { service });
+    });
   }
 
   /** @internal */

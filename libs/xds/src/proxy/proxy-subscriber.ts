@@ -1,5 +1,5 @@
 import { acknowledgementOf } from '@corral/api/internal';
-import { pauseUnlessAborted } from '@corral/client/internal';
+import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import type { Scope } from '@corral/live-config';
 import type { SessionlessSubscriber, SessionlessSubscribers, SubscriberRegistration } from '@corral/live-config/server';
 import type { Reader } from '@corral/mesh';
@@ -63,6 +63,7 @@ export class ProxySubscriber {
   readonly #platform: XdsPlatform;
   readonly #subscription: ProxySubscription;
   readonly #end = new AbortController();
+  readonly #retries: RetryPolicy;
   #registration: SubscriberRegistration | undefined;
   #report: ProxyReport | undefined;
   #written: ProxyReport | undefined;
@@ -74,6 +75,7 @@ export class ProxySubscriber {
     this.#subscription = subscription;
     this.#hosted = hosted;
     this.#platform = platform;
+    this.#retries = { timers: platform.ensemble.clock, signal: this.#end.signal, pauseMs: RETRY_MS };
   }
 
   /**
@@ -82,8 +84,12 @@ export class ProxySubscriber {
    */
   async register(): Promise<void> {
     const { scope, ...subscriber } = this.#subscription;
-    while (!this.#end.signal.aborted) {
-      try {
+    const onFailure = (error: unknown): void => {
+      const { kind } = this.#platform.problemOf(error);
+      if (kind !== 'ensemble-away' && kind !== 'outcome-unknown') throw error;
+    };
+    await keepTrying({ ...this.#retries, onFailure }, async () => {
+      while (!this.#end.signal.aborted) {
         const facts = this.#facts;
         // A new stream may be that of a restarted proxy, which must not inherit what its predecessor ran.
         const request = { isStream: true, isResuming: this.#registration !== undefined };
@@ -98,13 +104,8 @@ export class ProxySubscriber {
         this.#writtenFacts = facts;
         void this.#write();
         await aborted(AbortSignal.any([registration.lost, this.#end.signal]));
-      } catch (error) {
-        if (this.#end.signal.aborted) return;
-        const { kind } = this.#platform.problemOf(error);
-        if (kind !== 'ensemble-away' && kind !== 'outcome-unknown') throw error;
-        await this.#pause();
       }
-    }
+    });
   }
 
   /** Stores the proxy's report on a release. If several arrive in quick succession, the last one counts. */
@@ -130,10 +131,11 @@ export class ProxySubscriber {
     if (this.#isWriting || this.#registration === undefined) return;
     this.#isWriting = true;
     const { scope } = this.#subscription;
-    while ((this.#report !== this.#written || this.#facts !== this.#writtenFacts) && !this.#end.signal.aborted) {
-      const [report, facts] = [this.#report, this.#facts];
-      const acknowledgement = report && acknowledgementOf(report.revision, report.error?.slice(0, ERROR_LENGTH_MAX));
-      try {
+    // A write fails while the ensemble is unreachable, or the record is being created again.
+    await keepTrying(this.#retries, async () => {
+      while ((this.#report !== this.#written || this.#facts !== this.#writtenFacts) && !this.#end.signal.aborted) {
+        const [report, facts] = [this.#report, this.#facts];
+        const acknowledgement = report && acknowledgementOf(report.revision, report.error?.slice(0, ERROR_LENGTH_MAX));
         await this.#attempt((checkWanted) => {
           const subscriber = { ...this.#subscription, facts, checkWanted };
           return acknowledgement === undefined
@@ -142,12 +144,9 @@ export class ProxySubscriber {
         });
         this.#written = report;
         this.#writtenFacts = facts;
-      } catch {
-        // The ensemble is unreachable, or the record is being created again.
-        await this.#pause();
       }
-    }
-    this.#isWriting = false;
+      this.#isWriting = false;
+    });
   }
 
   /**
@@ -167,10 +166,6 @@ export class ProxySubscriber {
       writing.then(undo).catch(() => undefined);
       throw error;
     }
-  }
-
-  #pause(): Promise<void> {
-    return pauseUnlessAborted(this.#platform.ensemble.clock, RETRY_MS, this.#end.signal);
   }
 }
 
