@@ -35,7 +35,7 @@ export { parseCredentials } from './session/parse-credentials.js';
 export { endsWithin, withDeadline, withLimit } from './deadline.js';
 export { keepTrying, type RetryPolicy } from './keep-trying.js';
 export { readChildrenStats } from './operations/children-stats.js';
-export { linkSignals, onAbort, pause, pauseUnlessAborted, unlessAborted } from './on-abort.js';
+export { linkSignals, onAbort, pause, pauseUnlessAborted, unlessAborted, untilAborted } from './on-abort.js';
 export { AsyncQueue } from './streams/async-queue.js';
 export { unpooled } from './unpooled.js';
 export { HostClock } from './ports/host-clock.js';

@@ -25,6 +25,10 @@ export function onAbort(signal: AbortSignal | undefined, listener: () => void): 
   };
 }
 
+/** Resolves when the signal aborts, or at once if it has aborted. */
+export const untilAborted = (signal: AbortSignal): Promise<void> =>
+  new Promise((resolve) => onAbort(signal, () => resolve()));
+
 /** Waits for a promise that others may wait for too. @throws the signal's reason when it aborts first */
 export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   return new Promise((resolve, reject) => {

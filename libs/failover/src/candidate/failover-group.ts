@@ -1,5 +1,5 @@
 import { type CallOptions, type Client, ClientClosedError } from '@corral/client';
-import { checkClient, checkOptionNames, onAbort, SIGNAL_OPTION } from '@corral/client/internal';
+import { checkClient, checkOptionNames, onAbort, SIGNAL_OPTION, untilAborted } from '@corral/client/internal';
 import type { GroupView } from '../group/group-view.js';
 import type { Layout } from '../group/layout.js';
 import { type CandidateOptions, type CandidateSettings, layoutOf, resolveCandidate } from '../options.js';
@@ -101,9 +101,8 @@ export class FailoverGroup {
    * demoted.
    */
   async serve(options: Pick<CallOptions, 'signal'> = {}): Promise<void> {
-    const untilAborted = ({ signal }: ActiveTerm): Promise<void> => new Promise((resolve) => onAbort(signal, resolve));
     try {
-      await this.run(untilAborted, options);
+      await this.run(({ signal }) => untilAborted(signal), options);
     } catch (error) {
       if (options.signal?.aborted !== true) throw error;
     }

@@ -13,9 +13,9 @@ import {
   checkFunction,
   checkOptionNames,
   checkPositive,
-  onAbort,
   type OptionNames,
   unlessAborted,
+  untilAborted,
   withinTimeout,
 } from '@corral/client/internal';
 import { childPath } from '@corral/model';
@@ -139,7 +139,8 @@ export class RollingRestart {
         if (isTakeover) return;
         await restart();
         // This process never answers, because the answer must come from its successor.
-        await aborted(signal);
+        await untilAborted(signal);
+        signal.throwIfAborted();
       },
       options,
     );
@@ -209,11 +210,3 @@ export class RollingRestart {
     }
   }
 }
-
-/** Rejects when the signal aborts. */
-const aborted = (signal: AbortSignal): Promise<never> =>
-  new Promise((_, reject) => {
-    onAbort(signal, () => {
-      reject(signal.reason as Error);
-    });
-  });

@@ -1,4 +1,5 @@
 import type { ConfigTree, ConfigValue } from '@corral/live-config';
+import { isTree } from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
 
 /** One value that differs between two trees. A list counts as one value. */
@@ -8,8 +9,6 @@ export interface TreeChange {
   readonly after: ConfigValue | undefined;
 }
 
-const isTree = (value: unknown): value is ConfigTree =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 const own = (tree: ConfigTree, key: string): ConfigValue | undefined =>
   Object.hasOwn(tree, key) ? tree[key] : undefined;
 

@@ -1,4 +1,4 @@
-import { linkSignals, onAbort, pauseUnlessAborted, unlessAborted } from '@corral/client/internal';
+import { linkSignals, pauseUnlessAborted, unlessAborted, untilAborted } from '@corral/client/internal';
 import type { ActiveTerm, CandidateOptions } from '@corral/failover';
 import type { ServiceInstance } from '@corral/registry';
 import type { Duty } from '../lifecycle/background-work.js';
@@ -64,7 +64,7 @@ export function candidacy(
       try {
         await state.handlers.during(() => call(term));
         // Returning now would let another candidate run its method too.
-        await new Promise<void>((resolve) => onAbort(term.signal, resolve));
+        await untilAborted(term.signal);
       } finally {
         hasHandedOver = signal.aborted;
       }

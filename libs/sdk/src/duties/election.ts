@@ -1,4 +1,4 @@
-import { linkSignals, onAbort, pauseUnlessAborted } from '@corral/client/internal';
+import { linkSignals, pauseUnlessAborted, untilAborted } from '@corral/client/internal';
 import { type Grant, GrantLostError } from '@corral/recipes';
 import { OVERDUE_AFTER_MS, SETTLE_MS } from '@corral/recipes/internal';
 import type { Duty } from '../lifecycle/background-work.js';
@@ -94,7 +94,7 @@ async function runTerm(
 ): Promise<void> {
   const { clock, log, state } = context;
   const { signal } = leadership;
-  const aborted = new Promise<void>((resolve) => onAbort(signal, resolve));
+  const aborted = untilAborted(signal);
   const returned = new AbortController();
   const overrule = async (): Promise<void> => {
     const reason: unknown = signal.reason;

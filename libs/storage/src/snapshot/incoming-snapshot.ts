@@ -118,7 +118,8 @@ export function installSnapshot(treeFile: string, logDirectory: string): boolean
   return true;
 }
 
-function removeTree(file: string): void {
+/** Deletes the file of a tree together with LMDB's lock file. */
+export function removeTree(file: string): void {
   rmSync(file, { force: true });
   rmSync(`${file}-lock`, { force: true });
 }

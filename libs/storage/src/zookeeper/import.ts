@@ -6,6 +6,7 @@ import { LmdbTreeStore } from '../lmdb/lmdb-tree-store.js';
 import { TreeBuilder } from '../lmdb/tree-builder.js';
 import { type Logger, silentLogger } from '@corral/primitives';
 import { listSegments, type Segment } from '../log/segments.js';
+import { removeTree } from '../snapshot/incoming-snapshot.js';
 import { addSystemZnodes, forgetMembers, recountQuotas } from './complete-tree.js';
 import { ImportFailedError } from './errors.js';
 import { readSnapshot } from './read-snapshot.js';
@@ -171,9 +172,4 @@ function importedOf(store: LmdbTreeStore, snapshot: SnapshotFile, replayed: Repl
     sessionCount: [...store.sessions()].length,
     lastZxid: store.state.appliedZxid,
   };
-}
-
-function removeTree(file: string): void {
-  rmSync(file, { force: true });
-  rmSync(`${file}-lock`, { force: true });
 }

@@ -1,5 +1,5 @@
 import { acknowledgementOf } from '@corral/api/internal';
-import { keepTrying, type RetryPolicy } from '@corral/client/internal';
+import { keepTrying, type RetryPolicy, untilAborted } from '@corral/client/internal';
 import type { Scope } from '@corral/live-config';
 import type { SessionlessSubscriber, SessionlessSubscribers, SubscriberRegistration } from '@corral/live-config/server';
 import type { Reader } from '@corral/mesh';
@@ -103,7 +103,7 @@ export class ProxySubscriber {
         this.#written = undefined;
         this.#writtenFacts = facts;
         void this.#write();
-        await aborted(AbortSignal.any([registration.lost, this.#end.signal]));
+        await untilAborted(AbortSignal.any([registration.lost, this.#end.signal]));
       }
     });
   }
@@ -167,11 +167,4 @@ export class ProxySubscriber {
       throw error;
     }
   }
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener('abort', () => resolve(), { once: true });
-  });
 }
