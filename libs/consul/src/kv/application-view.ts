@@ -1,4 +1,5 @@
 import { ChangeSignal, numbersOf } from '@corral/api/internal';
+import { keepTrying } from '@corral/client/internal';
 import type { Scope } from '@corral/live-config';
 import { sharedBarrier } from '../queries/barrier.js';
 import type { KeysState } from './indexes/key-history.js';
@@ -12,7 +13,7 @@ export class ApplicationView {
   readonly changes = new ChangeSignal();
   #state: KeysState | undefined;
   #revision: string | undefined;
-  #retry: unknown;
+  #following: AbortController | undefined;
   #hasEnded = false;
 
   constructor(
@@ -60,11 +61,10 @@ export class ApplicationView {
    * Updates the view after a change, and retries on failure for the sake of blocking queries. Other reads report the failure themselves.
    */
   #follow(): void {
-    const { background } = this.ensemble.clock;
-    this.#update().catch(() => {
-      background.clearTimeout(this.#retry);
-      if (!this.#hasEnded) this.#retry = background.setTimeout(() => this.#follow(), RETRY_MS);
-    });
+    this.#following?.abort('replaced');
+    const { signal } = (this.#following = new AbortController());
+    const timers = this.ensemble.clock.background;
+    void keepTrying({ timers, signal, pauseMs: RETRY_MS, isFinal: () => this.#hasEnded }, this.#update);
   }
 
   readonly #update = sharedBarrier(async () => {

@@ -1,5 +1,5 @@
 import { type Client, isConnected, UnimplementedError, type Znode } from '@corral/client';
-import { pauseUnlessAborted } from '@corral/client/internal';
+import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
 import { backoffMs, Listeners } from '@corral/primitives';
 import { type Ack, decodeAck } from '../layout/ack.js';
@@ -158,22 +158,27 @@ export class SharedWatches {
     return this.#followed.get(followed.path) === (followed as Followed<unknown>) && this.#client.state !== 'closed';
   }
 
+  #retryPolicy(signal: AbortSignal): RetryPolicy {
+    return { timers: this.#client.lifetime.host.clock, signal, pauseMs: RETRY.minMs, pauseMsMax: RETRY.maxMs };
+  }
+
   async #watchAll(signal: AbortSignal): Promise<void> {
-    for (let failures = 0; !signal.aborted; failures += 1) {
+    const onFailure = (error: unknown): void => {
+      this.#isWatching = false;
+      for (const { followers } of this.#followed.values()) followers.emit({ error });
+    };
+    await keepTrying({ ...this.#retryPolicy(signal), onFailure }, async () => {
       try {
         for await (const event of this.#client.watchEvents(this.#reader.root, { recursive: true, signal })) {
           if (signal.aborted) return;
           if (event.type === 'resync') this.#onWatchEstablished();
           else this.#outdate(this.#followed.get(event.path));
         }
-        return;
       } catch (error) {
-        if (error instanceof UnimplementedError) return this.#watchEach();
-        this.#isWatching = false;
-        for (const { followers } of this.#followed.values()) followers.emit({ error });
-        await pauseUnlessAborted(this.#client.lifetime.host.clock, backoffMs(failures, RETRY), signal);
+        if (!(error instanceof UnimplementedError)) throw error;
+        this.#watchEach();
       }
-    }
+    });
   }
 
   /** Reads every followed znode again once the watch is established, because changes may have been missed until then. */
@@ -189,15 +194,11 @@ export class SharedWatches {
 
   async #watchOne(followed: Followed<unknown>): Promise<void> {
     const { signal } = (followed.ownWatch = new AbortController());
-    for (let failures = 0; this.#isFollowed(followed); failures += 1) {
-      try {
-        for await (const _ of this.#client.watchData(followed.path, { signal })) this.#outdate(followed);
-        return;
-      } catch (error) {
-        followed.followers.emit({ error });
-        await pauseUnlessAborted(this.#client.lifetime.host.clock, backoffMs(failures, RETRY), signal);
-      }
-    }
+    const onFailure = (error: unknown): void => followed.followers.emit({ error });
+    await keepTrying({ ...this.#retryPolicy(signal), onFailure }, async () => {
+      if (!this.#isFollowed(followed)) return;
+      for await (const _ of this.#client.watchData(followed.path, { signal })) this.#outdate(followed);
+    });
   }
 
   #outdate(followed: Followed<unknown> | undefined): void {

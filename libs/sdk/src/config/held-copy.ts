@@ -1,3 +1,4 @@
+import { HostClock, keepTrying } from '@corral/client/internal';
 import type { LocalCopyStore } from '@corral/live-config';
 import { type Logger, messageOf } from '@corral/primitives';
 
@@ -40,18 +41,18 @@ export class HeldCopy implements LocalCopyStore {
   release(): void {
     if (!this.#isHeld) return;
     this.#isHeld = false;
-    this.#flush(true);
+    const log = (error: unknown, retryMs: number): void => {
+      const fields = { file: this.name, error: messageOf(error), retryMs };
+      this.log('warn', 'failed to save the local copy of the configuration', fields);
+    };
+    void keepTrying({ timers: HostClock.system.background, pauseMs: RETRY_MS, log }, () => this.#flush());
   }
 
-  #flush(isFirst: boolean): void {
+  async #flush(): Promise<void> {
     if (this.#pending === undefined) return;
-    this.#flushed = this.#store.write(this.#pending).then(
-      () => void (this.#pending = undefined),
-      (error: unknown) => {
-        const fields = { file: this.name, error: messageOf(error), retryMs: RETRY_MS };
-        if (isFirst) this.log('warn', 'failed to save the local copy of the configuration', fields);
-        setTimeout(() => this.#flush(false), RETRY_MS).unref();
-      },
-    );
+    const written = this.#store.write(this.#pending);
+    this.#flushed = written.catch(() => undefined);
+    await written;
+    this.#pending = undefined;
   }
 }

@@ -1,5 +1,5 @@
 import { type Client, ClientClosedError, ConnectionLossError, NoNodeError, SessionExpiredError } from '@corral/client';
-import { pause } from '@corral/client/internal';
+import { keepTrying, pause } from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
 
 /** After an error of the server, such as a missing permission. */
@@ -50,6 +50,14 @@ export class ReportWriter {
   async #write(): Promise<void> {
     // What changes in the same turn is one report.
     await Promise.resolve();
+    const log = (error: unknown): void =>
+      this.#logger('warn', 'failed to report shards', { path: this.#path, cause: describeError(error) });
+    const { timers } = this.#client.lifetime;
+    // The end of the session is final, because the next session has a writer of its own.
+    await keepTrying({ timers, pauseMs: RETRY_MS, isFinal: hasEnded, log }, () => this.#writeChanges());
+  }
+
+  async #writeChanges(): Promise<void> {
     while (this.#isChanged) {
       this.#isChanged = false;
       const report = this.#read();
@@ -57,12 +65,8 @@ export class ReportWriter {
         await this.#client.set(this.#path, report);
         this.#written = report;
       } catch (error) {
-        // The next session has a writer of its own.
-        if (hasEnded(error)) return;
         this.#isChanged = true;
-        if (error instanceof ConnectionLossError) continue;
-        this.#logger('warn', 'failed to report shards', { path: this.#path, cause: describeError(error) });
-        await pause(this.#client.lifetime.timers, RETRY_MS, undefined);
+        if (!(error instanceof ConnectionLossError)) throw error;
       }
     }
     this.#writing = undefined;
