@@ -1,4 +1,4 @@
-import { type HostClock, linkSignals, pauseUnlessAborted } from '@corral/client/internal';
+import { type HostClock, linkSignals, pauseUnlessAborted, unlessAborted } from '@corral/client/internal';
 import type { Active } from '@corral/failover';
 import type { Key } from '@corral/primitives';
 import type { InstancePool } from '@corral/registry';
@@ -58,6 +58,7 @@ export class RoleHolders {
   readonly #clock: HostClock;
   readonly #closed = new AbortController();
   readonly #groups = new Map<string, KnownGroup>();
+  readonly #firstReads = new Map<string, Promise<Active | undefined>>();
   readonly #owners = new Map<string, ShardOwners>();
   readonly #pools = new Map<string, InstancePool>();
 
@@ -80,7 +81,7 @@ export class RoleHolders {
     }
     // The first call starts no watch, because that would keep a script from exiting.
     const limit = linkSignals(this.#closed.signal, signal);
-    const active = await this.#coordination.actives.activeOf(group, { signal: limit.signal }).finally(limit.release);
+    const active = await this.#readFirst(group, limit.signal).finally(limit.release);
     if (!this.#groups.has(group) && this.#groups.size < GROUPS_MAX) this.#groups.set(group, { active });
     return active;
   }
@@ -106,6 +107,16 @@ export class RoleHolders {
     this.#closed.abort(new Error('the connection to Corral is closed'));
     for (const each of [...this.#owners.values(), ...this.#pools.values()]) each.close();
     this.#groups.clear();
+  }
+
+  /** Parallel calls share one request. It ends with the signal of the call that sent it, so after a failure the next call sends its own. */
+  async #readFirst(group: string, signal: AbortSignal): Promise<Active | undefined> {
+    signal.throwIfAborted();
+    const shared = this.#firstReads.get(group);
+    if (shared !== undefined) return unlessAborted(shared, signal).catch(() => this.#readFirst(group, signal));
+    const read = this.#coordination.actives.activeOf(group, { signal }).finally(() => this.#firstReads.delete(group));
+    this.#firstReads.set(group, read);
+    return read;
   }
 
   #watch(group: string, known: KnownGroup): Promise<void> {

@@ -58,6 +58,22 @@ describe('a request for the active of a failover group', () => {
     expect(sentAtMs).toEqual([0, 60, 160, 360, 760, 1560, 3160, 4000]);
   });
 
+  it('looks ever more rarely while there is no active, because many calls then wait', async () => {
+    let [nowMs, lookCount] = [0, 0];
+    const clock = {
+      nowMs: () => nowMs,
+      sleep: async (ms: number) => void (nowMs += ms),
+      setTimeout() {},
+      clearTimeout() {},
+    };
+    const activeOf = async () =>
+      ++lookCount && nowMs < 10_000 ? undefined : { id: 'x', sinceMs: 0, address: 'a:1', token: 1 };
+    const limits = { signal: undefined, timeoutMs: 30_000, isRepeatable: true };
+    await callActive({ clock: clock as unknown as HostClock, holders: { activeOf } }, 'orders', async () => 0, limits);
+    expect(lookCount).toBeLessThan(80);
+    expect(nowMs).toBeLessThanOrEqual(10_250);
+  });
+
   it('is not repeated after a broken connection, or with a stream as its body', async () => {
     await expect(call([['a:1', new Error('socket hang up')]]).response).rejects.toThrow('socket hang up');
     expect((await call([['a:1', 421]], new ReadableStream()).response).status).toBe(421);

@@ -5,8 +5,8 @@ import type { RoleHolders } from '../duties/role-holders.js';
 
 /** HTTP allows a client to repeat any request that has this status, because the server has not acted on it. */
 const MISDIRECTED = 421;
-/** The group is followed in memory, so looking for a new active costs no request. */
-const POLL_MS = 20;
+/** The group is followed in memory, so looking for a new active costs no request. Calls pile up while there is none, so each slows down. */
+const POLL = { minMs: 20, maxMs: 250, growth: 1.1 };
 /** An active that has refused a request may be starting or stopping. Each refusal in its term doubles the pause before it is asked again. */
 const RETRY_LIMITS = { minMs: 50, maxMs: 2000 };
 
@@ -35,9 +35,10 @@ export async function callActive<T>(
   const calling = withinTimeout({ timers: clock }, `call to the active of ${group}`, limits, async (limit) => {
     const signal = limit.signal ?? new AbortController().signal;
     let refusal: { readonly token: number | undefined; readonly pauseMs: number; readonly untilMs: number } | undefined;
-    for (; ; await clock.sleep(POLL_MS, signal)) {
+    for (let pollMs = POLL.minMs; ; await clock.sleep(pollMs, signal)) {
       const { address, token } = (await holders.activeOf(group, { signal })) ?? {};
       isVacant = address === undefined;
+      pollMs = isVacant ? Math.min(POLL.maxMs, Math.ceil(pollMs * POLL.growth)) : POLL.minMs;
       const last = refusal?.token === token ? refusal : undefined;
       if (isVacant || clock.nowMs() < (last?.untilMs ?? -Infinity)) continue;
       const redirects = watchRedirects(`http://${address}`);
