@@ -67,15 +67,12 @@ export class Ejector {
     return record !== undefined && nowMs < record.restsUntilMs;
   }
 
-  /** Forgets instances that are gone, ends the ejections that then exceed `shareMax`, and finds out when the next one ends. */
+  /** Forgets instances that are gone, and finds out when the next ejection ends. */
   retain(ids: ReadonlySet<string>, nowMs: number): void {
     this.#wakesAtMs = Infinity;
-    let restingCount = 0;
-    for (const [id, record] of this.#records) {
+    for (const [id, { restsUntilMs }] of this.#records) {
       if (!ids.has(id)) this.#records.delete(id);
-      else if (nowMs >= record.restsUntilMs) continue;
-      else if ((restingCount += 1) > ids.size * this.#options.shareMax) record.restsUntilMs = nowMs;
-      else this.#wakesAtMs = Math.min(this.#wakesAtMs, record.restsUntilMs);
+      else if (nowMs < restsUntilMs) this.#wakesAtMs = Math.min(this.#wakesAtMs, restsUntilMs);
     }
   }
 

@@ -62,6 +62,6 @@ export interface EjectionOptions {
   readonly baseMs?: number;
   /** The longest ejection. Default: 300,000. */
   readonly maxMs?: number;
-  /** At most this share of the instances is ejected at the same time, from 0 to 1. Default: 0.5. */
+  /** At most this share of the instances is ejected at the same time, from 0 to 1. Below 1, they get calls if no other is left. Default: 0.5. */
   readonly shareMax?: number;
 }

@@ -172,7 +172,7 @@ describe('a call of a pool', () => {
   it.each([
     [0.5, 'x'],
     [1, 'NoInstanceError'],
-  ])('keeps to the shareMax %d when the instance that is not ejected leaves', async (shareMax, outcome) => {
+  ])('with shareMax %d, ends with %s when only an ejected instance can be reached', async (shareMax, outcome) => {
     const { registry } = await stage.actor();
     const register = (id: string) =>
       stage.result(registry.register({ service: 'two', id, address: '127.0.0.1', port: 80 }));
@@ -180,9 +180,21 @@ describe('a call of a pool', () => {
     const other = await register('y');
     const two = registry.pool('two', { ejection: { consecutiveFailures: 1, shareMax } });
     await stage.result(two.call(() => response(500), { exclude: new Set(['y']) }));
+    const afterCrash = two.call(({ instance }) => (instance.id === 'y' ? fail(refused())() : instance.id));
+    expect(await stage.result(afterCrash.catch(() => 'refused'))).toBe(shareMax < 1 ? 'x' : 'refused');
     await stage.result(other.update({ status: 'DOWN' }));
     await stage.ensemble.pass(1000);
     expect(await stage.result(two.call(({ instance }) => instance.id).catch(({ name }: Error) => name))).toBe(outcome);
+  });
+
+  it('leaves instances ejected while any other remains', async () => {
+    const { registry } = await stage.actor();
+    const fourth = await stage.result(registry.register({ service: 'web', id: 'd', address: '127.0.0.1', port: 80 }));
+    await stage.ensemble.pass(1000);
+    for (let i = 0; i < 2; i += 1) await stage.result(pool.call(() => response(500), { exclude: new Set('cd') }));
+    await stage.result(fourth.update({ status: 'DOWN' }));
+    await stage.ensemble.pass(1000);
+    expect([1, 2, 3].map(() => pool.pick().instance.id)).toEqual(['c', 'c', 'c']);
   });
 
   it('fails at once when the service has no instance', async () => {

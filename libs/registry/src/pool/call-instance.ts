@@ -17,6 +17,8 @@ export interface CallParts {
   readonly retries: RetryBudget;
   readonly timers: Timers;
   readonly portName?: string | undefined;
+  /** This also offers ejected instances once all others are excluded, because any answer is better than no connection. */
+  readonly lastResort: Pick<InstancePool, 'pick'>;
 }
 
 type Send<T> = (target: CallTarget) => T | Promise<T>;
@@ -33,7 +35,7 @@ export async function callInstance<T>(
   pool: InstancePool,
   send: Send<T>,
   options: PoolCallOptions,
-  { portName, retries, timers }: CallParts,
+  { lastResort, portName, retries, timers }: CallParts,
 ): Promise<T> {
   if (typeof send !== 'function') {
     throw new InvalidInstanceError('send', `must be a function such as ({ url }) => fetch(url), not ${kindOf(send)}`);
@@ -78,7 +80,7 @@ export async function callInstance<T>(
     // All calls to a dead instance fail together, which would exhaust the budget, although they have added no load.
     const isAllowed = isUnsent || (idempotent && retries.isOpen);
     const mayRetry = isAllowed && failed.length < attemptsMax && timers.nowMs() < endsAtMs;
-    const next = mayRetry ? pickAnother(pool, { key, exclude: tried }) : undefined;
+    const next = mayRetry ? pickAnother(isUnsent ? lastResort : pool, { key, exclude: tried }) : undefined;
     if (next !== undefined) {
       if (!isUnsent) retries.spend();
       discard(answer?.value);
@@ -117,7 +119,7 @@ function isNewTimeout(reason: unknown, instanceId: string): boolean {
 }
 
 /** `undefined` when all that take work have been tried. */
-function pickAnother(pool: InstancePool, options: PickOptions): PickedInstance | undefined {
+function pickAnother(pool: Pick<InstancePool, 'pick'>, options: PickOptions): PickedInstance | undefined {
   try {
     return pool.pick(options);
   } catch (error) {

@@ -48,6 +48,9 @@ export class ViewPool implements InstancePool {
   /** The candidates are kept by id, so that an instance's count of outstanding calls survives when another instance comes or goes. */
   readonly #byId = new Map<string, Candidate>();
   #candidates: readonly Candidate[] = [];
+  /** The ejected instances, which are a last resort unless the options allow all instances to be ejected. */
+  #reserve: readonly Candidate[] = [];
+  readonly #mayEjectAll: boolean;
   #isOutdated = true;
   #isReady = false;
   readonly #stopListening: () => void;
@@ -74,6 +77,7 @@ export class ViewPool implements InstancePool {
     this.#balancer =
       region === undefined ? near : new RegionFirst(region, near, makeBalancer(options.strategy, random));
     this.#ejector = options.ejection === false ? undefined : new Ejector(options.ejection);
+    this.#mayEjectAll = options.ejection !== false && options.ejection?.shareMax === 1;
     this.#stopListening = view.onChange(() => {
       this.#isOutdated = true;
     });
@@ -122,16 +126,22 @@ export class ViewPool implements InstancePool {
       retries: this.#retries,
       timers: this.#timers,
       portName: this.#portName,
+      lastResort: { pick: (wanted = {}) => this.#pick(wanted, true) },
     });
   }
 
   pick(options: PickOptions = {}): PickedInstance {
+    return this.#pick(options, false);
+  }
+
+  #pick({ exclude, key }: PickOptions, areExcludedDown: boolean): PickedInstance {
     if (this.#isClosed || this.#registryClosed.aborted) throw new RegistryClosedError(`the pool of ${this.service}`);
     const nowMs = this.#timers.nowMs();
     if (this.#isOutdated || (this.#ejector !== undefined && nowMs >= this.#ejector.wakesAtMs)) this.#refresh(nowMs);
-    const { exclude, key } = options;
     // `null` is how a missing header or column arrives.
-    const candidate = this.#balancer.pick(this.#candidates, { exclude, key: key == null ? undefined : keyText(key) });
+    const request = { exclude, key: key == null ? undefined : keyText(key) };
+    const isNoneLeft = this.#candidates.every(({ instance }) => areExcludedDown && exclude?.has(instance.id) === true);
+    const candidate = this.#balancer.pick(isNoneLeft ? this.#reserve : this.#candidates, request);
     if (candidate === undefined) throw this.#noInstance();
     candidate.outstanding += 1;
     this.#caller.began(candidate.instance.id);
@@ -170,9 +180,10 @@ export class ViewPool implements InstancePool {
     const ids = new Set(able.map(({ id }) => id));
     for (const id of this.#byId.keys()) if (!ids.has(id)) this.#byId.delete(id);
     this.#ejector?.retain(ids, nowMs);
-    this.#candidates = able
-      .map((instance) => this.#candidateOf(instance))
-      .filter(({ instance }) => this.#ejector?.rests(instance.id, nowMs) !== true);
+    const all = able.map((instance) => this.#candidateOf(instance));
+    const rests = ({ instance }: Candidate): boolean => this.#ejector?.rests(instance.id, nowMs) === true;
+    this.#candidates = all.filter((each) => !rests(each));
+    this.#reserve = this.#mayEjectAll ? [] : all.filter(rests);
   }
 
   #candidateOf(instance: ServiceInstance): Candidate {
