@@ -19,9 +19,14 @@ export const datedName = (timeMs: number): string =>
 
 /** Lists the backups of a directory, newest first. Those that a wrong clock has dated in the future come last, because their age is unknown. */
 export function listDatedBackups(directory: string): DatedBackup[] {
-  const isAhead = ({ timeMs }: DatedBackup): number => Number(timeMs > Date.now() + DAY_MS);
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
-  return readdirSync(directory)
+  return datedBackupsAmong(directory, readdirSync(directory));
+}
+
+/** Does the same for the names of a directory that the caller has read. */
+export function datedBackupsAmong(directory: string, names: readonly string[]): DatedBackup[] {
+  const isAhead = ({ timeMs }: DatedBackup): number => Number(timeMs > Date.now() + DAY_MS);
+  return names
     .filter((name) => NAME.test(name))
     .map((name) => ({ path: join(directory, name), timeMs: Date.parse(name.replace(NAME, '$1:$2:$3Z')) }))
     .sort((a, b) => isAhead(a) - isAhead(b) || b.timeMs - a.timeMs);

@@ -1,8 +1,9 @@
 import { HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
 import { execFile } from 'node:child_process';
+import { readdir } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { listDatedBackups } from '../../backup/dated-backups.js';
+import { datedBackupsAmong } from '../../backup/dated-backups.js';
 import type { BackupSchedule } from './host-settings.js';
 
 /** The schedule is looked at this often, which is also the delay after a start. */
@@ -35,7 +36,9 @@ export async function runBackupSchedule(
     if (signal.aborted) return;
     delayMs = CHECK_MS;
     try {
-      if (listDatedBackups(directory).some(({ timeMs }) => Math.abs(Date.now() - timeMs) < everyMs)) continue;
+      // A network volume can hang, and must not stop the member with it. The backup itself creates a missing directory, or says why not.
+      const names = await readdir(directory).catch(() => []);
+      if (datedBackupsAmong(directory, names).some(({ timeMs }) => Math.abs(Date.now() - timeMs) < everyMs)) continue;
       const { stdout } = await promisify(execFile)(process.execPath, command, options);
       logger('info', 'took a backup', { result: stdout.split('\n', 1)[0] });
     } catch (error) {
