@@ -249,6 +249,16 @@ it('keeps an emergency alone after a rollback has set its key again', async () =
   expect([await apply(main('pw: leak\nuser: c')), await values()]).toEqual([['pw'], { pw: 'fresh', user: 'c' }]);
 });
 
+it('keeps an emergency when the folder reverts an aborted change of its key', async () => {
+  await apply(main('pool: 5\nn: 1'));
+  await set('pool', '50');
+  await apply(main('pool: 40\nn: 0'), {
+    rollout: { stages: [{ select: { percent: 50 }, soakMs: 0, promote: 'manual' }] },
+  });
+  await stage.run(store.abort(scope, 'failed'));
+  expect([await apply(main('pool: 5\nn: 1')), await values()]).toEqual([['pool'], { pool: 50, n: 1 }]);
+});
+
 it('releases a list once the folder has the repair too', async () => {
   await apply(main('keys: [leak, b]'));
   await set('keys', '["b"]');

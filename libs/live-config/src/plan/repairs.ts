@@ -163,13 +163,13 @@ async function findRepairs(history: KeyReader, { reader, scope, signal }: Secret
   return joined(found);
 }
 
-/** Gives each key one entry, which names its newest repair. An emergency outranks a later rollback, so that its key still stays alone. */
+/** Gives each key one entry, which names its newest repair. An emergency outranks a later rollback or abort, so that its key still stays alone. */
 function joined(keys: readonly KeptKey[]): KeptKey[] {
   const byKey = new Map<string, KeptKey>();
   for (const key of keys) {
     const id = `${key.document} ${key.name}`;
     const newest = byKey.get(id) ?? key;
-    const named = newest.cause === 'rollback' && key.cause === 'emergency' ? key : newest;
+    const named = newest.cause !== 'emergency' && key.cause === 'emergency' ? key : newest;
     byKey.set(id, { ...named, outdated: [...new Set([...newest.outdated, ...key.outdated])] });
   }
   return [...byKey.values()];

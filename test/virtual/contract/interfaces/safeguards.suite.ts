@@ -144,6 +144,29 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       expect([(await scene.apply(flags)).code, await scene.ports()]).toEqual([0, [port, port]]);
     });
 
+    it.each(['web', '_defaults'])(
+      'release nothing that may depend on a change of %s that was rolled back',
+      async (name) => {
+        const [own, web] = [scene.write(1, name), scene.write(1)];
+        for (const host of ['old', 'new']) {
+          writeFileSync(own, `host: ${host}\npw: old`);
+          await scene.apply();
+        }
+        await scene.config(`rollback ${name === 'web' ? scene.web : scene.namespace}`);
+        writeFileSync(web, name === 'web' ? 'host: new\npw: new' : 'pw: new');
+        const values = async () => {
+          // The platform reads at another member than the command.
+          await stage.sleep(1000);
+          return (await scene.send('GET', 'applications/web/effective')).values as unknown;
+        };
+        expect([await scene.apply(), await values()]).toMatchObject([{ code: 1 }, { host: 'old', pw: 'old' }]);
+        expect([await scene.apply('--emergency down'), await values()]).toMatchObject([
+          { code: 0, stderr: expect.stringContaining('releases again what was taken back: host of') },
+          { host: 'new', pw: 'new' },
+        ]);
+      },
+    );
+
     it('keep an emergency through runs that change other keys, until the folder has taken it over', async () => {
       const apply = async (port: number, title: string): Promise<unknown[]> => {
         writeFileSync(scene.write(port), `server: { port: ${port} }\ntitle: ${title}`);

@@ -33,7 +33,9 @@ export async function applyPlan(
 ): Promise<Applied[]> {
   const { note, say, wait } = options;
   const releaseOf = releasesOf(request);
-  const open = plan.scopes.filter((scope) => hasChanges(scope) || (scope.rollingOut ?? scope.adopted) !== undefined);
+  const open = plan.scopes.filter(
+    (scope) => hasChanges(scope) || (scope.held ?? scope.rollingOut ?? scope.adopted) !== undefined,
+  );
   const rolling = open.find(({ rollingOut }) => rollingOut !== undefined);
   if (note.emergency !== undefined && rolling !== undefined) {
     const name = describeScope(rolling.scope);

@@ -41,12 +41,17 @@ export async function checkedPlan(store: ConfigApi, request: PlanRequest, prefli
   return { ...plan, scopes };
 }
 
-/** A hold is among the errors only for earlier clients, which would not know it otherwise. Kept keys hold back only those clients. */
+/** Other changes may depend on one that was rolled back, so releasing them alone could make a state that nobody has written. */
+const keepsOnlyEmergencies = ({ kept }: ScopePlan): boolean =>
+  kept?.every(({ cause }) => cause === 'emergency') === true;
+
+/** A hold is among the errors only for earlier clients, which would not know it otherwise. The keys of emergencies hold back only those clients. */
 const withoutHolds = (plan: CheckedPlan): CheckedPlan => ({
   ...plan,
   scopes: plan.scopes.map(withoutHoldMark).map((scope) => ({
     ...scope,
-    held: (scope.rollingOut !== undefined && hasChanges(scope)) || scope.kept === undefined ? scope.held : undefined,
+    held:
+      (scope.rollingOut !== undefined && hasChanges(scope)) || !keepsOnlyEmergencies(scope) ? scope.held : undefined,
     errors: scope.errors.filter((error) => error !== scope.held),
   })),
 });

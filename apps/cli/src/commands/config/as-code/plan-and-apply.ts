@@ -66,7 +66,7 @@ export function definePlanAndApply(parent: Command): void {
       'Validate the whole folder, then make one release for each application that differs. After an interruption, run the same command again.',
     )
     .option('--plan <hash>', 'fail if this plan is stale')
-    .addOption(emergencyOption('skip approval and strategy; a running rollout must be aborted first'))
+    .addOption(emergencyOption('skip approval and strategy, and override rollbacks; abort a running rollout first'))
     .option('--commit <id>', "recorded in the history; the folder's git commit by default")
     .addHelpText(
       'after',
@@ -99,15 +99,18 @@ export function definePlanAndApply(parent: Command): void {
 
 /** An emergency has no stages. It insists against rollbacks, but must not undo the repair of another emergency. */
 async function emergencyPlan(store: ConfigApi, request: PlanRequest, preflight: boolean): Promise<CheckedPlan> {
-  const reapply = request.reapply === true || emergencyKeysIn(await store.plan(request)).length === 0;
+  const usual = await store.plan(request);
+  const reapply = keptKeysIn(usual, 'emergency').length === 0;
+  const returning = reapply ? keptKeysIn(usual, 'rollback', 'abort') : [];
+  if (returning.length > 0) printWarnings([`--emergency releases again what was taken back: ${returning.join(', ')}`]);
   const plan = await checkedPlan(store, { ...request, reapply }, preflight);
   return { ...plan, scopes: plan.scopes.map((scope) => ({ ...scope, stages: undefined, groups: undefined })) };
 }
 
-function emergencyKeysIn({ scopes }: NamespacePlan): string[] {
+function keptKeysIn({ scopes }: NamespacePlan, ...causes: readonly string[]): string[] {
   const names = scopes.flatMap(({ kept = [], scope }) =>
     kept.flatMap(({ cause, document, name }) =>
-      cause === 'emergency' ? `${name || document} of ${describeScope(scope)}` : [],
+      causes.includes(cause) ? `${name || document} of ${describeScope(scope)}` : [],
     ),
   );
   return [...new Set(names)];
@@ -115,7 +118,8 @@ function emergencyKeysIn({ scopes }: NamespacePlan): string[] {
 
 /** `--reapply` covers the whole namespace, so a writer who means one application has to learn of the others. */
 async function warnOfEmergencies(store: ConfigApi, request: PlanRequest): Promise<void> {
-  const keys = request.reapply === true ? emergencyKeysIn(await store.plan({ ...request, reapply: false })) : [];
+  const keys =
+    request.reapply === true ? keptKeysIn(await store.plan({ ...request, reapply: false }), 'emergency') : [];
   if (keys.length > 0) printWarnings([`--reapply replaces what an emergency has set: ${keys.join(', ')}`]);
 }
 
@@ -143,7 +147,7 @@ export async function showResults(
   if (having('held').length > 0)
     throw new CommandFailedError(`held back ${having('held').join(', ')}; the plan says why`);
   const kept = plan.scopes.flatMap(({ kept: keys, scope }) => (keys === undefined ? [] : describeScope(scope)));
-  const urgent = emergencyKeysIn(plan).join(', ');
+  const urgent = keptKeysIn(plan, 'emergency').join(', ');
   const remedy = urgent === '' ? ', or pass --reapply' : `; --reapply would undo the emergency's change of ${urgent}`;
   if (kept.length > 0)
     throw new CommandFailedError(
