@@ -11,12 +11,16 @@ const CHECK_MS = 60_000;
 const RETRY_MS = 300_000;
 const BACKUP_MS_MAX = 3_600_000;
 
+interface Volume {
+  readonly readNames?: (directory: string) => Promise<string[]>;
+}
+
 /**
  * Takes a backup whenever the newest one in the directory is older than the interval, so that restarts neither skip nor add one. Each
  * runs in a process of its own, because checking it would keep the member from its heartbeats. It never rejects.
  */
 export async function runBackupSchedule(
-  { directory, everyMs, keepMs }: BackupSchedule,
+  { directory, everyMs, keepMs, readNames = readdir }: BackupSchedule & Volume,
   connection: Readonly<Record<string, string>>,
   logger: Logger,
   signal: AbortSignal,
@@ -37,7 +41,7 @@ export async function runBackupSchedule(
     delayMs = CHECK_MS;
     try {
       // A network volume can hang, and must not stop the member with it. The backup itself creates a missing directory, or says why not.
-      const names = await readdir(directory).catch(() => []);
+      const names = await readNames(directory).catch(() => []);
       if (datedBackupsAmong(directory, names).some(({ timeMs }) => Math.abs(Date.now() - timeMs) < everyMs)) continue;
       const { stdout } = await promisify(execFile)(process.execPath, command, options);
       logger('info', 'took a backup', { result: stdout.split('\n', 1)[0] });
