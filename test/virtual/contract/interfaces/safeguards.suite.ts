@@ -167,6 +167,19 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       },
     );
 
+    it('let the rollback of an application point to defaults that are newer', async () => {
+      const hint = async () => {
+        await stage.sleep(1000);
+        return (await scene.config(`rollback ${scene.web} --dry-run`)).stderr.includes(`rollback ${scene.namespace}"`);
+      };
+      await scene.config(`set ${scene.namespace} a=1`);
+      await stage.sleep(1000);
+      await scene.publish(2);
+      expect(await hint()).toBe(false);
+      await scene.config(`set ${scene.namespace} a=2`);
+      expect(await hint()).toBe(true);
+    });
+
     it('keep an emergency through runs that change other keys, until the folder has taken it over', async () => {
       const apply = async (port: number, title: string): Promise<unknown[]> => {
         writeFileSync(scene.write(port), `server: { port: ${port} }\ntitle: ${title}`);
