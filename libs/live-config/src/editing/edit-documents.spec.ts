@@ -63,6 +63,27 @@ it('writes a key into the document of its section, and warns of a profile that h
   });
 });
 
+it.each(['[\n  "a",\n]', ' [a,b]', '["a"'])(
+  'refuses the mistyped list %j in place of a list, unless it is a string',
+  (text) => {
+    expect(() => edit('yaml', 'l: [a]', { name: 'l', text })).toThrow('is not valid JSON');
+    expect(JSON.parse(edit('json', '{"l": ["a"]}', { name: 'l', text, type: 'string' }))).toEqual({ l: text });
+  },
+);
+
+it.each([
+  ['true', 'False', 1],
+  ['5', '1,5', 1],
+  ['[a]', 'a,b', 1],
+  ['[a]', '{corral:remove}', 0],
+  ['5', '${other}', 0],
+  ['host', '[::1]', 0],
+])('warns if a string takes the place of another type: %s to %s', (old, text, count) => {
+  expect(run([{ name: 'main', format: 'yaml', content: `k: ${old}` }], [{ name: 'k', text }]).warnings).toHaveLength(
+    count,
+  );
+});
+
 const SCHEMA = {
   properties: {
     share: { type: 'number' },

@@ -1,5 +1,6 @@
 /** A person types only text, so `15` may be a number or a version. The writer, a schema or the replaced value decides which it is. */
 import { isEncrypted } from '../encryption/encrypted-value.js';
+import { InvalidInputError } from '../errors.js';
 import { jsonIn } from '../keys/key-names.js';
 import type { KeyEdit } from '../keys/types.js';
 import { REMOVE_MARK } from '../values/removals.js';
@@ -31,9 +32,10 @@ export function typedValueOf(
   { isNumber, name, type }: KeyEdit,
   text: string,
   { isUntyped, replaced, schemas }: TypeHints,
-): { readonly json: string; readonly warning?: string } {
+): { readonly json: string; readonly warning?: string | undefined } {
   const [asString, asJson, value] = [{ json: JSON.stringify(text) }, { json: text.trim() }, jsonIn(text)];
-  if (type === 'string' || value === undefined) return asString;
+  if (type === 'string') return asString;
+  if (value === undefined) return { ...asString, warning: doubtOfText(name, text, replaced) };
   if (type === 'json' || isNumber === true || typeof value === 'string') return asJson;
   if (isUntyped) return isList(value) && typeof replaced !== 'string' ? asJson : asString;
   const types = schemas.flatMap((schema) => typesIn(schemaOf(name, schema as Schema | undefined)));
@@ -56,6 +58,19 @@ export function typedValueOf(
     };
   if (typeof replaced === 'number' || !isRespelled(text.trim(), value)) return asJson;
   return { ...asString, warning: `${name} is set to a string; write a number without trailing zeros or an exponent` };
+}
+
+/** Text that is no JSON becomes a string, which in place of another type is usually a slip. @throws InvalidInputError for a mistyped list */
+function doubtOfText(name: string, text: string, replaced: ConfigValue | undefined): string | undefined {
+  if (Array.isArray(replaced) && text.trimStart().startsWith('['))
+    throw new InvalidInputError(
+      name,
+      'is a list, but the new one is not valid JSON; put its strings in double quotes, and no comma after the last item',
+    );
+  const kind = Array.isArray(replaced) ? 'list' : typeof replaced;
+  const isMarkOrPlaceholder = /^\$?\{/u.test(text);
+  if (isMarkOrPlaceholder || !['boolean', 'list', 'number'].includes(kind)) return undefined;
+  return `${name} was a ${kind} and becomes a string, because the text is not valid JSON`;
 }
 
 /** Whether a program would get this number in another spelling, as with the version 1.10 or the commit 12e3. */
