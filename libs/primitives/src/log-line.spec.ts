@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { describeError } from './log-line.js';
+import { describeError, messageOf } from './log-line.js';
 
 it('describes an error whatever its cause is', () => {
   const circular = new Error('loop');
@@ -12,4 +12,7 @@ it('describes an error whatever its cause is', () => {
 it('describes whatever a handler may throw', () => {
   const errors = [undefined, { code: 1 }].map((message) => Object.assign(new Error('', { cause: 'x' }), { message }));
   expect([...errors, Object.create(null) as unknown].map(describeError)).toEqual(Array(3).fill('an unreadable error'));
+  expect([...errors, Object.create(null) as unknown].map((error) => typeof messageOf(error))).toEqual(
+    Array(3).fill('string'),
+  );
 });

@@ -23,9 +23,9 @@ export function formatLogLine({ time, level, component, message, fields = {} }: 
   return `${time} ${level.toUpperCase().padEnd(5)} ${component.padEnd(9)} ${oneLine(message + shown.join(''))}\n`;
 }
 
-/** Returns the message of whatever was thrown, without its causes. */
+/** Returns the message of whatever was thrown, without its causes. It never throws. */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return describeError(error instanceof Error ? error.message : error);
 }
 
 /** An error and its causes in one line. It never throws, because it runs where a user's error is being handled. */
