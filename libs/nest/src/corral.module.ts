@@ -164,7 +164,11 @@ export class CorralModule extends ConfigurableModuleClass implements OnApplicati
   static override forRoot(given: string | typeof OPTIONS_TYPE, options: ApplicationOptions = {}): DynamicModule {
     if (typeof given !== 'string') return super.forRoot(requireOptions(given));
     const module = super.forRoot(optionsOfApplication(given, options));
-    return { ...module, providers: [...(module.providers ?? []), { provide: HAS_SDK_DEFAULTS, useValue: true }] };
+    return {
+      ...module,
+      providers: [...(module.providers ?? []), { provide: HAS_SDK_DEFAULTS, useValue: true }],
+      exports: [...(module.exports ?? []), HAS_SDK_DEFAULTS],
+    };
   }
 
   /** Makes configuration classes injectable. Each release is validated against them before it is applied. */
@@ -213,9 +217,10 @@ function typedConfigProviders(declared: TypedConfig): { token: InjectionToken; p
     { provide: Symbol(`corral:declared ${declared.path}`), useValue: declared },
     {
       provide: token,
-      inject: [LiveConfigService],
-      useFactory: (config: LiveConfigService) =>
+      inject: [LiveConfigService, { token: HAS_SDK_DEFAULTS, optional: true }],
+      useFactory: (config: LiveConfigService, hasSdkDefaults?: boolean) =>
         typedConfigView(declared.type, () => config.typed(declared), {
+          tracesGetters: hasSdkDefaults === true,
           isNoting: () => config.startReads.isStarting,
           note: (field) => {
             const path = declared.path === '' ? field : `${declared.path}.${field}`;

@@ -66,7 +66,11 @@ describe('a configuration class', () => {
       }
     }
     const fields: string[] = [];
-    const view = typedConfigView(Auth, () => new Auth(), { isNoting: () => true, note: (field) => fields.push(field) });
+    const view = typedConfigView(Auth, () => new Auth(), {
+      tracesGetters: true,
+      isNoting: () => true,
+      note: (field) => fields.push(field),
+    });
     expect([view.key, fields]).toEqual(['a!', ['secret']]);
   });
 

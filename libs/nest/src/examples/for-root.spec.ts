@@ -1,8 +1,10 @@
 import 'reflect-metadata';
 import { NoInstanceError, Registry } from '@corral/registry';
 import { ExclusiveJobs } from '@corral/sdk/internal';
-import { afterEach, expect, it } from '@jest/globals';
+import { afterEach, expect, it, jest } from '@jest/globals';
 import { NestFactory } from '@nestjs/core';
+import { IsInt } from 'class-validator';
+import { ConfigClass } from '../config/typed-config.js';
 import { LiveConfigService } from '../config/live-config.service.js';
 import { CorralModule } from '../corral.module.js';
 import { ServiceHttp } from '../http/service-http.js';
@@ -37,6 +39,32 @@ it('stays open for the shutdown hooks of a global module that is imported before
   const imports = [queue, CorralModule.forRoot('shop/pricing', { client })];
   await (await NestFactory.createApplicationContext({ module: class Root {}, imports }, { logger: false })).close();
   expect(outcome).toBeInstanceOf(NoInstanceError);
+});
+
+it.each([true, false])('counts a getter as a read at the start only in the form with a name: %s', async (hasName) => {
+  @ConfigClass('cart')
+  class Cart {
+    @IsInt() size!: number;
+    get double() {
+      return 2 * this.size;
+    }
+  }
+  const { observer: client } = await startExample({ values: { cart: { size: 5 } } });
+  const root = hasName
+    ? CorralModule.forRoot('shop/pricing', { client })
+    : CorralModule.forRoot({ client, config: { namespace: 'shop', application: 'pricing' } });
+  const useFactory = (cart: Cart, { startReads }: LiveConfigService) => {
+    const note = jest.spyOn(startReads, 'note');
+    return [cart.double, ...note.mock.calls.map(([path]) => path)];
+  };
+  const providers = [{ provide: 'read', inject: [Cart, LiveConfigService], useFactory }];
+  const imports = [root, CorralModule.forFeature([Cart])];
+  const app = await NestFactory.createApplicationContext(
+    { module: class Root {}, imports, providers },
+    { logger: false },
+  );
+  expect(app.get('read')).toEqual(hasName ? [10, 'cart.size'] : [10]);
+  await app.close();
 });
 
 it('forRoot rejects a name without a namespace', () => {
