@@ -84,6 +84,14 @@ it.each([
   );
 });
 
+it.each([
+  ['properties', 1],
+  ['yaml', 0],
+] as const)('warns that a new key with JSON is split only beside properties: %s', (format, count) => {
+  const documents = [{ name: 'application', format, content: 'a: 1' }];
+  expect(run(documents, [{ name: 'rates', text: '{"vip":5}', document: 'main' }]).warnings).toHaveLength(count);
+});
+
 const SCHEMA = {
   properties: {
     share: { type: 'number' },

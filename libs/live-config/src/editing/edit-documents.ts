@@ -91,6 +91,7 @@ export function editDocuments({ documents, edits, inherited, lists, schemas }: E
     const { json, warning } = typedValueOf(edit, text, {
       replaced: holder === undefined ? inherited.get(name) : valueAt(holder.tree, name),
       schemas: [schemas.get(target.name), schemas.get('*')],
+      isBesideProperties: documents.some(({ format }) => format === 'properties'),
       isUntyped: target.format === 'properties',
     });
     const list = lists?.[i];

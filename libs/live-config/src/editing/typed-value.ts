@@ -22,6 +22,8 @@ export interface TypeHints {
   readonly schemas: readonly unknown[];
   /** Properties have no types, but only strings and lists. */
   readonly isUntyped: boolean;
+  /** A program whose other values are properties usually expects JSON as text. */
+  readonly isBesideProperties: boolean;
 }
 
 /** Whether a text could mean something other than a string. */
@@ -31,7 +33,7 @@ export const isAmbiguous = (text: string): boolean => !['string', 'undefined'].i
 export function typedValueOf(
   { isNumber, name, type }: KeyEdit,
   text: string,
-  { isUntyped, replaced, schemas }: TypeHints,
+  { isBesideProperties, isUntyped, replaced, schemas }: TypeHints,
 ): { readonly json: string; readonly warning?: string | undefined } {
   const [asString, asJson, value] = [{ json: JSON.stringify(text) }, { json: text.trim() }, jsonIn(text)];
   if (type === 'string') return asString;
@@ -51,10 +53,11 @@ export function typedValueOf(
       warning: `${name} stays a string; to change its type, give the type json, as with --type json`,
     };
   }
-  if (replaced === undefined && typeof value === 'object' && value !== null && /^[A-Z][A-Z\d_]*$/u.test(name))
+  const part = /^[A-Z][A-Z\d_]*$/u.test(name) ? 'variable' : isBesideProperties ? 'property' : undefined;
+  if (replaced === undefined && typeof value === 'object' && value !== null && part !== undefined)
     return {
       ...asJson,
-      warning: `${name} becomes one variable for each of its parts; for one variable with this text, give the type string, as with --type string`,
+      warning: `${name} becomes one ${part} for each of its parts; for one ${part} with this text, give the type string, as with --type string`,
     };
   if (typeof replaced === 'number' || !isRespelled(text.trim(), value)) return asJson;
   return { ...asString, warning: `${name} is set to a string; write a number without trailing zeros or an exponent` };
