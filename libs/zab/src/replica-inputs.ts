@@ -57,6 +57,8 @@ export interface ReplicaInputs {
   readonly configuration: EnsembleConfiguration;
   /** Whether this member has no data in an ensemble that has some, and so does not count towards a quorum. */
   readonly isWaitingForData?: boolean;
+  /** The newest transaction that a quorum has, even if the disk of this member lacks it. */
+  readonly committedZxid?: Zxid;
   /** Whether this member leads and a quorum of these members is synchronized. Without it a reconfig to them must not be proposed. */
   isSynchronized(quorums: QuorumVerifier): boolean;
   /** Whether this member leads, and can transfer the leadership to that one. True for itself, because a client may repeat its request. */

@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { type Change, ErrorCode, OPEN_ACL, OpCode, type Transaction } from '@corral/model';
 import type { SessionId, Zxid } from '@corral/primitives';
 import { RecordWriter, writeTransaction } from '@corral/wire';
@@ -59,6 +59,27 @@ describe('a follower', () => {
     stage.settle();
     const touches = [{ sessionId: SESSION, timeoutMs }];
     expect(leader.said()).toEqual([expect.objectContaining({ kind: 'ping', touches })]);
+  });
+
+  it.each([
+    ['sends its clients away while the others commit past its hanging disk', true, 11, true],
+    ['keeps its clients through a shorter stall of its disk', true, 9, false],
+    ['keeps its clients if the disks of the others hang too', false, 30, false],
+  ])('%s', (_title, isCommitted, seconds, isAway) => {
+    const { stage, leader, client } = serving();
+    const hang = jest.spyOn(stage.log, 'completeSync').mockReturnValue();
+    const hears = leader.hears.bind(leader);
+    if (!isCommitted) jest.spyOn(leader, 'hears').mockImplementationOnce((proposal) => hears(proposal));
+    commit(leader, { type: OpCode.createSession, timeoutMs: 10_000 });
+    for (let i = 0; i < seconds; i += 1) {
+      leader.hears({ kind: 'ping', zxid: EPOCH, touches: null });
+      stage.pass(1000);
+    }
+    expect([client.closed, stage.greeted().closed, !stage.member.isServing]).toEqual([isAway, isAway, isAway]);
+    hang.mockRestore();
+    stage.log.completeSync();
+    stage.pass(100);
+    expect([stage.greeted().closed, leader.isClosed]).toEqual([false, false]);
   });
 
   it('reports a client without being asked when a busy leader pings too late', () => {

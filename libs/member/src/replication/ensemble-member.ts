@@ -12,6 +12,7 @@ import { SessionKeys } from '../sessions/passwords/session-keys.js';
 import { Applier } from './applier.js';
 import { ensembleReport } from '../status/ensemble-report.js';
 import { DEFAULT_ENSEMBLE_LIMITS } from './limits.js';
+import { HangingDisk } from './hanging-disk.js';
 import { MemberHistory } from './member-history.js';
 import { openTree } from './open-tree.js';
 import { type EnsembleOptions, type EnsemblePorts, NOT_STARTED } from './options.js';
@@ -39,6 +40,7 @@ export class EnsembleMember {
   readonly #keys: SessionKeys;
   readonly #flushes: TreeFlushes;
   readonly #members: EnsembleMembers;
+  readonly #disk: HangingDisk;
   #tree: Tree<Connection>;
   #state = NOT_STARTED;
   readonly #current: CurrentService;
@@ -66,7 +68,7 @@ export class EnsembleMember {
     checkHistory(this.#tree.appliedZxid, storage.log);
     this.#clients = new ClientConnections({
       tree: () => this.#tree,
-      service: () => this.#current.forClients,
+      service: () => (this.isServing ? this.#current.forClients : undefined),
       wallClockMs: () => clock.wallClockMs(),
       flushConnections: ports.flushConnections,
     });
@@ -109,6 +111,7 @@ export class EnsembleMember {
         this.fail(error);
       },
     });
+    this.#disk = new HangingDisk(options.replica.timing.syncTicks, ports.logger, () => this.#clients.closeAll());
     this.#driver = this.#newDriver();
     this.peers = new PeerInputs(this.#driver);
     this.status = this.#newStatus();
@@ -239,6 +242,7 @@ export class EnsembleMember {
     this.#clients.tick(this.#ports.clock.monotonicMs());
     if (this.#failure !== undefined) return;
     this.#driver.tick();
+    this.#disk.tick(this.#driver.replica.committedZxid ?? 0, this.#applier.committedZxid);
   }
 
   /** Expires sessions and flushes the tree. Call it about every 200 ms. */
@@ -282,7 +286,7 @@ export class EnsembleMember {
 
   /** Whether clients are served. */
   get isServing(): boolean {
-    return this.#current.forClients !== undefined;
+    return this.#current.forClients !== undefined && !this.#disk.isHanging;
   }
 
   /** Frames received from clients since the start or the last reset. */

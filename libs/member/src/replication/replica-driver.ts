@@ -16,7 +16,10 @@ import { ReplicaProposer } from '../leader/replica-proposer.js';
  */
 export class ReplicaDriver {
   readonly #ports: ReplicaDriverPorts;
-  readonly replica: Pick<ReplicaInputs, 'canLead' | 'configuration' | 'isSynchronized' | 'isWaitingForData'>;
+  readonly replica: Pick<
+    ReplicaInputs,
+    'canLead' | 'committedZxid' | 'configuration' | 'isSynchronized' | 'isWaitingForData'
+  >;
   readonly links: Links;
   readonly proposer: ReplicaProposer;
   readonly #syncer: LogSyncer;
