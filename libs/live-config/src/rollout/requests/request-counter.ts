@@ -36,7 +36,8 @@ export class RequestCounter {
   }
 
   releaseChanged(): void {
-    if (this.#counts.total > 0) this.#before = this.#counts;
+    // Older counts may be those of a bad release that was rolled back, and would excuse the next one.
+    this.#before = this.#counts.total > 0 ? this.#counts : undefined;
     this.#counts = { total: 0, failed: 0, refused: 0 };
     this.#releaseSinceMs = this.#clock.nowMs();
     this.#answers = [];
