@@ -242,7 +242,9 @@ export class EnsembleMember {
     this.#clients.tick(this.#ports.clock.monotonicMs());
     if (this.#failure !== undefined) return;
     this.#driver.tick();
-    this.#disk.tick(this.#driver.replica.committedZxid ?? 0, this.#applier.committedZxid);
+    // Without a quorum, the member serves only clients that have asked for old state.
+    const committedZxid = this.#state.phase === 'broadcast' ? this.#driver.replica.committedZxid : undefined;
+    this.#disk.tick(committedZxid ?? 0, this.#applier.committedZxid);
   }
 
   /** Expires sessions and flushes the tree. Call it about every 200 ms. */

@@ -21,7 +21,7 @@ export class HangingDisk {
   /** `durableZxid` is the newest committed transaction that this member's disk has. Any progress ends the hang. */
   tick(committedZxid: number, durableZxid: number): void {
     const isWaiting = committedZxid > durableZxid && durableZxid === this.#durableZxid;
-    if (!isWaiting && this.isHanging) this.logger('info', 'serving clients again, because the log has been synced');
+    if (!isWaiting && this.isHanging) this.logger('info', 'no longer refusing clients because of the disk');
     this.#waitedTicks = isWaiting ? this.#waitedTicks + 1 : 0;
     this.#durableZxid = durableZxid;
     if (this.#waitedTicks !== this.ticksMax) return;
