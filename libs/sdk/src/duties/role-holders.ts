@@ -58,7 +58,10 @@ export class RoleHolders {
   readonly #clock: HostClock;
   readonly #closed = new AbortController();
   readonly #groups = new Map<string, KnownGroup>();
-  readonly #firstReads = new Map<string, Promise<Active | undefined>>();
+  readonly #firstReads = new Map<
+    string,
+    { readonly read: Promise<Active | undefined>; readonly signal: AbortSignal }
+  >();
   readonly #owners = new Map<string, ShardOwners>();
   readonly #pools = new Map<string, InstancePool>();
 
@@ -109,13 +112,16 @@ export class RoleHolders {
     this.#groups.clear();
   }
 
-  /** Parallel calls share one request. It ends with the signal of the call that sent it, so after a failure the next call sends its own. */
+  /** Parallel calls share one request and its error. Only if its sender gives up does the next call send another. */
   async #readFirst(group: string, signal: AbortSignal): Promise<Active | undefined> {
     signal.throwIfAborted();
     const shared = this.#firstReads.get(group);
-    if (shared !== undefined) return unlessAborted(shared, signal).catch(() => this.#readFirst(group, signal));
+    if (shared !== undefined)
+      return unlessAborted(shared.read, signal).catch(() =>
+        signal.aborted || shared.signal.aborted ? this.#readFirst(group, signal) : shared.read,
+      );
     const read = this.#coordination.actives.activeOf(group, { signal }).finally(() => this.#firstReads.delete(group));
-    this.#firstReads.set(group, read);
+    this.#firstReads.set(group, { read, signal });
     return read;
   }
 
