@@ -15,6 +15,8 @@ import layersModule from '../tooling/layers.cjs';
 
 const { layers } = layersModule;
 const MAP_REFERENCE = /^\/\/# sourceMappingURL=.*$/m;
+/** Nothing imports these modules, because `dist/test-kit.js` is a bundle of them. */
+const TEST_KIT_MODULE = /^dist.test-kit[/\\].*\.js$/;
 
 /**
  * Packs every published package into the folder `into` and returns the paths of the tarballs in the order of publishing.
@@ -36,7 +38,7 @@ export function stageWithoutSources(name, staging) {
   removeUnusedDeclarations(folder);
   for (const path of readdirSync(folder, { recursive: true })) {
     const file = join(folder, path);
-    if (file.endsWith('.map')) rmSync(file);
+    if (file.endsWith('.map') || TEST_KIT_MODULE.test(path)) rmSync(file);
     // Bundlers warn of a reference to a missing map.
     else if (file.endsWith('.ts'))
       writeFileSync(file, withoutIndentation(readFileSync(file, 'utf8').replace(MAP_REFERENCE, '')));
