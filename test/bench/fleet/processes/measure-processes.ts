@@ -113,9 +113,15 @@ async function measureStorm(cluster: Cluster, generators: Generators, storm: Sto
   if (!sdk.hasGrants) return;
   report({ title: 'locks lost', value: added('lostLocks'), unit: '' });
   report({ title: 'leaderships lost', value: added('lostLeaderships'), unit: '' });
-  const ledAtMs = Math.min(performance.now(), after.allLedAtMs - performance.timeOrigin);
+  // Elections resume last, so they can outlast the wait for the leases.
+  let { allLedAtMs } = after;
+  while (allLedAtMs === Infinity && performance.now() - startMs < RECOVERY_MS_MAX) {
+    await delay(1000);
+    ({ allLedAtMs } = await generators.run('count'));
+  }
+  const ledAtMs = Math.min(performance.now(), allLedAtMs - performance.timeOrigin);
   const value = Math.max(0, ledAtMs - startMs) / 1000;
-  report({ title: 'every election has a leader after', value, unit: 's', isLowerBound: after.allLedAtMs === Infinity });
+  report({ title: 'every election has a leader after', value, unit: 's', isLowerBound: allLedAtMs === Infinity });
 }
 
 async function restart({ servers }: Cluster, generators: Generators, startMs: number, report: Report): Promise<void> {
