@@ -1,6 +1,8 @@
 import { HostClock } from '@corral/client/internal';
 import { NoInstanceError } from '@corral/registry';
-import { describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { channel } from 'node:diagnostics_channel';
+import { EventEmitter } from 'node:events';
 import type { Discovery } from '../ports/discovery.js';
 import { callActive } from './call-active.js';
 import { ServiceRoutes } from './service-routes.js';
@@ -72,6 +74,28 @@ describe('a request for the active of a failover group', () => {
     await callActive({ clock: clock as unknown as HostClock, holders: { activeOf } }, 'orders', async () => 0, limits);
     expect(lookCount).toBeLessThan(80);
     expect(nowMs).toBeLessThanOrEqual(10_250);
+  });
+
+  afterEach(() => void jest.useRealTimers());
+
+  it('reaches the successor of an active whose host has vanished', async () => {
+    jest.useFakeTimers();
+    let address = 'a:1';
+    const activeOf = async () => ({ id: 'x', sinceMs: 0, address, token: Number(address[2]) });
+    const send = (origin: string) =>
+      new Promise((resolve, destroy) => {
+        if (origin === 'http://b:2') return resolve('answer');
+        const socket = Object.assign(new EventEmitter(), { connecting: true, destroy });
+        channel('net.client.socket').publish({ socket });
+        socket.emit('connectionAttempt', 'a', 1);
+      });
+    const answered = jest.fn();
+    const limits = { signal: undefined, timeoutMs: 30_000, isRepeatable: true };
+    void callActive({ clock: HostClock.system, holders: { activeOf } }, 'orders', send, limits).then(answered);
+    await jest.advanceTimersByTimeAsync(10_000);
+    address = 'b:2';
+    await jest.advanceTimersByTimeAsync(2000);
+    expect(answered).toHaveBeenCalledWith('answer');
   });
 
   it('is not repeated after a broken connection, or with a stream as its body', async () => {

@@ -1,6 +1,6 @@
 import { type HostClock, withinTimeout } from '@corral/client/internal';
 import { NoInstanceError } from '@corral/registry';
-import { wasNotSent, watchRedirects } from '@corral/registry/internal';
+import { limitConnecting, wasNotSent, watchRedirects } from '@corral/registry/internal';
 import type { RoleHolders } from '../duties/role-holders.js';
 
 /** HTTP allows a client to repeat any request that has this status, because the server has not acted on it. */
@@ -43,6 +43,7 @@ export async function callActive<T>(
       if (isVacant || clock.nowMs() < (last?.untilMs ?? -Infinity)) continue;
       const redirects = watchRedirects(`http://${address}`);
       const mayRepeat = (): boolean => isRepeatable && !redirects.hasRedirected;
+      const endLimit = limitConnecting(`http://${address}`, mayRepeat);
       try {
         const response = await send(`http://${address}`, signal);
         if (!mayRepeat() || !isMisdirected(response)) return response;
@@ -51,6 +52,7 @@ export async function callActive<T>(
         const { response } = Object(error) as { readonly response?: unknown };
         if (!mayRepeat() || !(wasNotSent(error) || isMisdirected(response))) throw error;
       } finally {
+        endLimit();
         redirects.end();
       }
       const pauseMs = last === undefined ? RETRY_LIMITS.minMs : Math.min(RETRY_LIMITS.maxMs, 2 * last.pauseMs);
