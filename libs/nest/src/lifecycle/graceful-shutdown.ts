@@ -82,6 +82,10 @@ export class GracefulShutdown {
     }
     const server = this.http.httpAdapter?.getHttpServer() as HttpServer | undefined;
     if (typeof server?.prependListener === 'function') this.activity.attachHttp(server);
+    // NestJS awaits this method before any hook, and `return503OnClosing` refuses requests from then on, while callers still send them.
+    const adapter = this.http.httpAdapter as { beforeClose?: () => unknown } | undefined;
+    const beforeClose = adapter?.beforeClose?.bind(adapter);
+    if (adapter && beforeClose) adapter.beforeClose = () => this.drain().then(beforeClose);
   }
 
   /** Runs the graceful shutdown once. Later calls return the same promise. */

@@ -122,6 +122,27 @@ it('is offered only when its own check has passed, also if that check asks the r
   expect((await send('GET', '/ready')).statusCode).toBe(200);
 });
 
+it('serves during its drain although return503OnClosing is set, and refuses afterwards', async () => {
+  const imports = [CorralModule.forRoot({ client })];
+  const options = { logger: false as const, return503OnClosing: true };
+  app = await NestFactory.create(
+    { module: class Root {}, imports, controllers: [Pages] },
+    new FastifyAdapter(),
+    options,
+  );
+  await app.listen(0, '127.0.0.1');
+  const statuses: unknown[] = [];
+  const ask = async () => void statuses.push((await send('GET', '/unknown')).statusCode);
+  const slowCall = send('POST', '/slow');
+  await once(app.getHttpServer() as Server, 'request');
+  const pages = Object.assign(app.get(Pages), { beforeApplicationShutdown: () => ask().catch(() => undefined) });
+  const closing = app.close();
+  await ask();
+  pages.finishSlowCall();
+  await Promise.all([slowCall, closing]);
+  expect(statuses).toEqual([404, 503]);
+});
+
 it('is not ready for Kubernetes while its own check waits for an answer', async () => {
   await start({ registerService: { name: 'pricing', check: { kind: 'http', path: '/slow-check', timeoutMs: 4000 } } });
   await once(app.getHttpServer() as Server, 'request');
