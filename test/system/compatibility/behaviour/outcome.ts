@@ -23,6 +23,8 @@ export async function send(url: string, { body, method, path }: Request): Promis
 
 /** Lists the fields of a release's answer that today's lacks or has changed. A new field is no difference, because no program reads it. */
 export function differencesOf(released: unknown, today: unknown, path = ''): string[] {
+  // A warning is prose too, but a script may search for its words, so it may only gain a remedy at its end.
+  if (/\.warnings\.\d+$/.test(path) && String(today).startsWith(`${String(released)}; `)) return [];
   const isComparedByField =
     isObject(released) &&
     isObject(today) &&
