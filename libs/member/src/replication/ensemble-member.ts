@@ -244,7 +244,7 @@ export class EnsembleMember {
     this.#driver.tick();
     // Without a quorum, the member serves only clients that have asked for old state.
     const committedZxid = this.#state.phase === 'broadcast' ? this.#driver.replica.committedZxid : undefined;
-    this.#disk.tick(committedZxid ?? 0, this.#applier.committedZxid);
+    this.#disk.tick(committedZxid ?? 0, this.#applier.committedZxid, this.#ports.clock.monotonicMs());
   }
 
   /** Expires sessions and flushes the tree. Call it about every 200 ms. */
