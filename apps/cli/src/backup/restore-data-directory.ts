@@ -26,6 +26,8 @@ export interface DataDirectoryRestore {
   readonly afterEpoch: number;
   /** Whether to forget the members in the backup, so that those of the configuration files count. */
   readonly hasNewMembers: boolean;
+  /** The backups and directories that remember the epoch for the next restore. The default is `from`. */
+  readonly recordedWith?: readonly string[];
 }
 
 interface RestoredDirectory {
@@ -47,13 +49,13 @@ export async function restoreDataDirectory(restore: DataDirectoryRestore & Outpu
 
 /** Makes a data directory that continues from a backup in a new epoch, with the further changes that `rewritesOf` returns. */
 export async function writeDataDirectory(
-  { afterEpoch, from, hasNewMembers, outDirectory, until }: DataDirectoryRestore,
+  { afterEpoch, from, hasNewMembers, outDirectory, recordedWith = [from], until }: DataDirectoryRestore,
   rewritesOf: (tree: BackupTree) => ZnodeRewrite[] = () => [],
 ): Promise<RestoredDirectory> {
   checkUnused(outDirectory);
   const backupEpoch = highestEpochOfBackup(from);
-  const record = new RestoredEpoch(from);
-  const epoch = nextEpoch(Math.max(backupEpoch, record.read(), afterEpoch), Date.now());
+  const records = recordedWith.map((path) => new RestoredEpoch(path));
+  const epoch = nextEpoch(Math.max(backupEpoch, ...records.map((record) => record.read()), afterEpoch), Date.now());
   const tree = await BackupTree.open(from, until);
   const { zxid } = tree;
   let newHistory: NewHistory;
@@ -66,10 +68,10 @@ export async function writeDataDirectory(
   } finally {
     await tree.close();
   }
-  const warning = record.write(epoch);
+  const warnings = records.flatMap((record) => record.write(epoch) ?? []);
   // By zxid: the backup may have grown since the tree was read.
   const { lastTimeMs } = await copyBackup({ from, outDirectory, until: { zxid }, newHistory });
-  if (warning !== undefined) console.error(`corral: ${warning}`);
+  for (const warning of warnings) console.error(`corral: ${warning}`);
   const time = lastTimeMs === undefined ? '' : `, ${new Date(lastTimeMs).toISOString()}`;
   return {
     facts: { zxid: formatZxid(zxid), lastTimeMs, epoch },

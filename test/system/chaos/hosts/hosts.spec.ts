@@ -104,7 +104,11 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
     expect(await site.run(`cp -r shop copy; corral cluster restore copy backups --hosts ${SPARE} 2>&1`)).toContain(
       'still serves',
     );
+    // Another host's backups have no record of that restore.
+    const epoch = Number(await site.run('cat backups/*restored-epoch; rm -r backups/*restored-epoch'));
+    await site.run(`rm -r copy/hosts; corral cluster restore copy backups --hosts ${SPARE}`);
     await site.run(`corral cluster restore shop backups --hosts ${SPARE} --rehearse drill`);
+    expect(Number(await site.run('cat backups/*restored-epoch'))).toBe(epoch + 1000);
     const spare = site.start(`exec corral serve drill/hosts/${SPARE}`, SPARE);
     await site.run('until corral cluster status drill; do sleep 1; done');
     expect(await site.run('. drill/env; corral config get shop/pricing')).toContain('currency');

@@ -96,7 +96,7 @@ export async function rehearseRestore(
     trial.write('keys.txt', directory.readRequired('keys.txt'));
     trial.write('operator.token', `${token}\n`);
     trial.write('tokens.yaml', tokensYaml(token));
-    return await writeRestored(trial, known, restore, (saved) => ({
+    return await writeRestored(trial, known, { ...restore, isRehearsal: true }, (saved) => ({
       ...saved,
       authority,
       names: [],
@@ -115,7 +115,7 @@ export async function rehearseRestore(
 async function writeRestored(
   directory: OperatorDirectory,
   known: Cluster,
-  { afterEpoch, backup, hosts }: Restore,
+  { afterEpoch, backup, hosts, isRehearsal }: Restore & { readonly isRehearsal?: boolean },
   recordOf: (saved: ClusterRecord, known: ClusterRecord) => ClusterRecord,
 ): Promise<Restored> {
   const dataOf = (host: string): string => directory.hostDirectory(host).pathOf('data');
@@ -123,10 +123,12 @@ async function writeRestored(
   if (used !== undefined) throw new CommandFailedError(`${used} holds data; move it aside`);
   const outDirectory = mkdtempSync(directory.pathOf('restoring-'));
   const from = resolveBackup(backup);
+  // Each host has its own backups, so only the operator's directory sees all restores. Rehearsals must not use up their epochs.
+  const recordedWith = isRehearsal === true ? [] : [from, directory.path];
   let cluster = known;
   try {
     const { lines } = await writeDataDirectory(
-      { from, outDirectory, until: undefined, afterEpoch, hasNewMembers: true },
+      { from, outDirectory, until: undefined, afterEpoch, hasNewMembers: true, recordedWith },
       (tree) => {
         const znode = tree.get(CLUSTER_PATH);
         if (znode === undefined)
