@@ -33,6 +33,24 @@ it.each([
   expect(cronDueAtMs(jobs, { cronTime, ...options }, NOON_MS + afterNoonMs)).toBe(NOON_MS + dueMs);
 });
 
+it('finds the due time although another job of the same schedule has not fired yet', async () => {
+  const cronTime = '* * * * * *';
+  @Injectable()
+  class Reports {
+    @Cron(cronTime, { disabled: true })
+    collect(): void {}
+    @Cron(cronTime, { disabled: true })
+    send(): void {}
+  }
+  const { app } = await startExample({ imports: [ScheduleModule.forRoot()], providers: [Reports] });
+  const jobs = app.get(SchedulerRegistry).getCronJobs();
+  for (const job of jobs.values()) {
+    noteTimer(app, NOON_MS - 1000);
+    job.lastExecution = new Date(NOON_MS);
+    expect(cronDueAtMs(jobs as unknown as CronJobs, { cronTime }, NOON_MS)).toBe(NOON_MS);
+  }
+});
+
 it('runs each firing of @Cron once however late a timer is, and still runs a direct call', async () => {
   const runs: number[] = [];
   let lateMs = 0;

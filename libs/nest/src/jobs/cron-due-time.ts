@@ -67,9 +67,10 @@ export function cronDueAtMs(jobs: CronJobs, options: CronOptions, nowMs: number)
     (options.timeZone === undefined || timeZone === options.timeZone) &&
     (utcOffset ?? undefined) === options.utcOffset;
   const firedAtMsOf = (job: CronJob | undefined): number => job?.lastDate()?.getTime() ?? -Infinity;
-  const job = (options.name === undefined ? [...jobs.values()].filter(isSame) : [jobs.get(options.name)]).find(
-    (each) => nowMs - firedAtMsOf(each) <= CALL_MS_MAX,
-  );
+  // Their timers fire in any order, so only the latest is sure to know of this firing.
+  const [job] = (options.name === undefined ? [...jobs.values()].filter(isSame) : [jobs.get(options.name)])
+    .filter((each) => nowMs - firedAtMsOf(each) <= CALL_MS_MAX)
+    .sort((one, other) => firedAtMsOf(other) - firedAtMsOf(one));
   if (typeof job?.cronTime.source !== 'string') return undefined;
   const firedAtMs = firedAtMsOf(job);
   const zoned = job.nextDate();
