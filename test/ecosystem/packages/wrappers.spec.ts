@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { takeFreePorts, TestProcess } from '../../harness/index.js';
 import { describeWith } from '../../harness/requirements.js';
 import { until } from '../../harness/until.js';
-import { outcomeOf, RESTART, WrapperStage } from '../../system/e2e/wrappers/stage.js';
+import { cleansUp, outcomeOf, RESTART, WrapperStage } from '../../system/e2e/wrappers/stage.js';
 import { packRepository, Project } from './project.js';
 
 const PORTS = { first: 28_700, last: 28_749 };
@@ -19,6 +19,7 @@ const NPM = {
   bullmq: '^5',
   esbuild: 'latest',
   pm2: 'latest',
+  tsx: '^4',
   webpack: '^5',
 };
 
@@ -128,6 +129,12 @@ describe('with Corral as without', () => {
     }
     const expected = 'hello\n'.repeat(instances) + 'clean\n'.repeat(instances);
     expect([read(`plain-${mode}`), read(`wrapped-${mode}`)]).toEqual([expected, expected]);
+  });
+
+  it('tsx lets the application clean up at SIGTERM', async () => {
+    const tsx = ['node_modules/tsx/dist/cli.mjs', ...RESTART];
+    const outcome = await stage.compare(tsx, cleansUp('SIGTERM'), ({ child }) => child.kill('SIGTERM'));
+    expect(outcome).toMatchObject({ code: 4, stdout: 'ready\nclean\n' });
   });
 
   it("OpenTelemetry's auto-instrumentation exports the metrics of the application", async () => {

@@ -19,8 +19,12 @@ export async function supervise(): Promise<never> {
     process.on('message', pass);
     return child.once('exit', () => process.off('message', pass));
   });
-  // The handlers of a preload belong to the application, which has its own copy of them.
-  for (const signal of SIGNALS) process.removeAllListeners(signal).on(signal, () => supervisor.onSignal(signal));
+  // The handlers of a preload belong to the application, which has its own copy of them. The command tsx hides its handler from
+  // `listeners`, and kills this process if that handler does not report a signal.
+  for (const signal of SIGNALS) {
+    for (const listener of process.listeners(signal)) process.off(signal, listener);
+    process.on(signal, () => supervisor.onSignal(signal));
+  }
   const { code, signal } = await supervisor.run();
   // systemd takes a death by SIGTERM for a clean stop, and the code 143 for a failure. The signal of a crash would overwrite the core dump.
   if (signal === 'SIGKILL' || SIGNALS.some((each) => each === signal))
