@@ -75,8 +75,8 @@ describe.each([
   { title: 'NestJS 12 in ES modules', project: nest12, port: applicationPorts[1]! },
 ])('the application of the README on $title', ({ project, port }) => {
   it('registers itself and follows its configuration', async () => {
-    const main = readmeProgram('libs/nest/README.md', { ...addresses, 'listen(3000)': `listen(${port}, '127.0.0.1')` });
-    await project.compile({ main });
+    const main = readmeProgram('libs/nest/README.md', { 'listen(3000)': `listen(${port}, '127.0.0.1')` });
+    await project.compile({ main: `process.env.CORRAL_URL = 'http://127.0.0.1:${platformPort}';\n${main}` });
     const application = start(project, 'dist/main.js');
     const price = async (): Promise<unknown> => {
       if (application.child.exitCode !== null) return application.output;
