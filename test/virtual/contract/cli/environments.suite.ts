@@ -58,6 +58,17 @@ export function environmentsSuite(stage: CliStage): void {
     );
   });
 
+  it('names the context in the rollbacks that it suggests', async () => {
+    for (const words of [`${name}/web a=1`, `${name}/web a=2`, `${name} b=1`]) {
+      await run(`config set ${words} --context staging`);
+      await stage.pass(1000);
+    }
+    const warn = jest.spyOn(console, 'error').mockImplementation(() => undefined);
+    for (const release of ['', ' 0']) await run(`config rollback ${name}/web${release} --context staging`);
+    for (const hint of [`rollback ${name} --context staging"`, '3 --context staging" restores'])
+      expect(warn).toHaveBeenCalledWith(expect.stringContaining(hint));
+  });
+
   it('warns that a profile hides a value that is set', async () => {
     await run(`config set shop/${name} a=1 --profile eu`);
     const warn = jest.spyOn(console, 'error').mockImplementation(() => undefined);

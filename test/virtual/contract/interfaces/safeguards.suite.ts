@@ -180,6 +180,25 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       expect(await hint()).toBe(true);
     });
 
+    it('release no defaults under an application that is held back', async () => {
+      const [defaults, web] = [scene.write(1, '_defaults'), scene.write(1)];
+      writeFileSync(defaults, 'host: old');
+      for (const pw of ['old', 'new']) {
+        writeFileSync(web, `pw: ${pw}`);
+        await scene.apply();
+      }
+      await scene.config(`rollback ${scene.web}`);
+      writeFileSync(defaults, 'host: new');
+      const apply = async () => {
+        const { code } = await scene.apply();
+        await stage.sleep(1000);
+        return [code, (await scene.send('GET', 'applications/web/effective')).values as unknown];
+      };
+      expect(await apply()).toMatchObject([1, { host: 'old', pw: 'old' }]);
+      writeFileSync(web, 'pw: right');
+      expect(await apply()).toMatchObject([0, { host: 'new', pw: 'right' }]);
+    });
+
     it('keep an emergency through runs that change other keys, until the folder has taken it over', async () => {
       const apply = async (port: number, title: string): Promise<unknown[]> => {
         writeFileSync(scene.write(port), `server: { port: ${port} }\ntitle: ${title}`);

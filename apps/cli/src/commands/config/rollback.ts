@@ -17,7 +17,7 @@ import {
   stagesOf,
 } from './document-options.js';
 import { dryRunOption } from './dry-run.js';
-import { type StoreOptions, withWritableStore } from './with-store.js';
+import { type StoreOptions, targetFlagOf, withWritableStore } from './with-store.js';
 
 interface RollbackFlags extends ReleaseOptions, StoreOptions {
   readonly dryRun?: boolean | undefined;
@@ -44,7 +44,7 @@ export function defineRollback(parent: Command): void {
         const status = release === undefined ? await store.status(checkScope(scope)) : undefined;
         if (status?.rollout !== undefined) return abort(store, scope, status, options);
         // The token may not be allowed to read the defaults.
-        if (status !== undefined) await warnOfNewerDefaults(store, status).catch(() => undefined);
+        if (status !== undefined) await warnOfNewerDefaults(store, status, options).catch(() => undefined);
         const made = await rollBack(store, scope, release, options);
         if (made !== undefined && 'release' in made && made.release.staged !== true)
           await sayInForce(store, scope, made.release.release, options);
@@ -75,7 +75,7 @@ async function rollBack(
   }
   if (plan !== undefined) console.error(`corral: going back to release ${release}`);
   if (emergency !== undefined) return store.emergencyRollback({ ...scope, release, reason: emergency });
-  if (release === 0) await warnOfEmptying(store, name);
+  if (release === 0) await warnOfEmptying(store, name, flags);
   return store.rollback({ ...scope, release, comment, withSchemas, expectedRelease: plan?.base, ...rolloutOf(flags) });
 }
 
@@ -97,17 +97,12 @@ async function awaitInForce(store: ConfigApi, name: string, release: number, fla
 }
 
 /** A rollback may only abort a rollout, or find nothing to do, so an operator must learn what runs now and what lies before it. */
-async function sayInForce(
-  store: ConfigApi,
-  name: string,
-  release: number,
-  { chosenContext, emergency }: RollbackFlags,
-): Promise<void> {
+async function sayInForce(store: ConfigApi, name: string, release: number, options: RollbackFlags): Promise<void> {
   // The rollback has been made, so a history that cannot be read must not fail the command.
   const origin = await originOf(store, name, release).catch(() => undefined);
   const values =
     origin === undefined || origin.release === release ? '' : `, with the values of release ${origin.release}`;
-  const flags = `${emergency === undefined ? '' : ' --emergency REASON'}${chosenContext ? ` --context ${chosenContext.name}` : ''}`;
+  const flags = `${options.emergency === undefined ? '' : ' --emergency REASON'}${targetFlagOf(options)}`;
   const further = origin?.parent
     ? `to go one step further back, run: corral config rollback ${name} ${origin.parent}${flags}`
     : `no release comes before it; see "corral config history ${name}"`;
@@ -122,7 +117,11 @@ async function originOf(store: ConfigApi, name: string, release: number): Promis
 }
 
 /** An application's history does not show the releases of its defaults, so an operator may blame the wrong one. */
-async function warnOfNewerDefaults(store: ConfigApi, { release, scope }: ScopeStatus): Promise<void> {
+async function warnOfNewerDefaults(
+  store: ConfigApi,
+  { release, scope }: ScopeStatus,
+  flags: RollbackFlags,
+): Promise<void> {
   const { application, namespace } = scope;
   if (application === undefined) return;
   const status = await store.status({ namespace });
@@ -131,15 +130,15 @@ async function warnOfNewerDefaults(store: ConfigApi, { release, scope }: ScopeSt
   const defaults = await store.release({ namespace, release: newest });
   if (release > 0 && defaults.createdAtMs <= (await store.release({ ...scope, release })).createdAtMs) return;
   console.error(
-    `corral: the last change for ${application} is release ${newest} of the defaults, which stays; "corral config rollback ${namespace}" takes that back`,
+    `corral: the last change for ${application} is release ${newest} of the defaults, which stays; "corral config rollback ${namespace}${targetFlagOf(flags)}" takes that back`,
   );
 }
 
 /** Warns that release 0 empties the scope, because 0 is easily mistaken for the previous release. */
-async function warnOfEmptying(store: ConfigApi, scope: string): Promise<void> {
+async function warnOfEmptying(store: ConfigApi, scope: string, flags: RollbackFlags): Promise<void> {
   const { release } = await store.status(checkScope(scope));
   if (release === 0) return;
   console.error(
-    `corral: release 0 has no documents, so this empties ${scope}; "corral config rollback ${scope} ${release}" restores them`,
+    `corral: release 0 has no documents, so this empties ${scope}; "corral config rollback ${scope} ${release}${targetFlagOf(flags)}" restores them`,
   );
 }

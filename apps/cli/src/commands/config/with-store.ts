@@ -14,6 +14,10 @@ export interface StoreOptions extends PlatformOptions {
   readonly keyFile?: string | undefined;
 }
 
+/** A suggested command needs this flag, because it would otherwise change the current context when it is pasted. */
+export const targetFlagOf = ({ chosenContext }: Pick<StoreOptions, 'chosenContext'>): string =>
+  chosenContext === undefined ? '' : ` --context ${chosenContext.name}`;
+
 /** Runs with the configuration of the ensemble or of a platform. What is wrong with it is complete for a user. */
 export async function withStore<T>(
   { keyFile, ...given }: StoreOptions,
@@ -32,8 +36,7 @@ export async function withStore<T>(
     if (cause === undefined) throw error;
     const exitCode = cause.kind === 'approval-required' ? ExitCode.awaitsApproval : ExitCode.failure;
     // That message ends with the command that approves, which must go to the same environment.
-    const where =
-      cause.kind === 'approval-required' && options.chosenContext ? ` --context ${options.chosenContext.name}` : '';
+    const where = cause.kind === 'approval-required' ? targetFlagOf(options) : '';
     throw new CommandFailedError((error as Error).message + where, { cause, exitCode });
   }
 }

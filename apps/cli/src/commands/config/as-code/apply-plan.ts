@@ -3,7 +3,7 @@ import type { NamespacePlan, PlanRequest, ReleaseRequest, ScopePlan } from '@cor
 import { checkScope, describeScope, hasChanges, isReached } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../../command.js';
 import { awaitRelease, type Say, type Waiting } from '../await-release.js';
-import { isRejection } from '../with-store.js';
+import { isRejection, type StoreOptions, targetFlagOf } from '../with-store.js';
 import { type Release, releasesOf } from './checked-plan.js';
 import { skippedInWords } from './plan-lines.js';
 
@@ -17,7 +17,7 @@ export interface Applied {
   readonly error?: string;
 }
 
-export interface ApplyOptions extends Waiting {
+export interface ApplyOptions extends Waiting, Pick<StoreOptions, 'chosenContext'> {
   readonly note: Pick<ReleaseRequest, 'allowRefusals' | 'comment' | 'emergency' | 'rollout' | 'source' | 'strategy'>;
 }
 
@@ -40,7 +40,7 @@ export async function applyPlan(
   if (note.emergency !== undefined && rolling !== undefined) {
     const name = describeScope(rolling.scope);
     throw new CommandFailedError(
-      `nothing was released, because release ${rolling.rollingOut!} of ${name} is being rolled out; run "corral config abort ${name} REASON", and then this command again`,
+      `nothing was released, because release ${rolling.rollingOut!} of ${name} is being rolled out; run "corral config abort ${name} REASON${targetFlagOf(options)}", and then this command again`,
     );
   }
   await checkSchemaRights(store, open.map(releaseOf));

@@ -20,7 +20,7 @@ export function releasesOf({ scopes }: PlanRequest): (plan: ScopePlan) => Releas
 
 /** A plan; with `preflight`, an instance that would reject its release is an error of it. */
 export async function checkedPlan(store: ConfigApi, request: PlanRequest, preflight: boolean): Promise<CheckedPlan> {
-  const plan = withDoubts(withoutHolds(await store.plan(request)), request);
+  const plan = withDoubts(withHeldDefaults(withoutHolds(await store.plan(request))), request);
   if (!preflight) return plan;
   const releaseOf = releasesOf(request);
   const ofDefaults = plan.scopes.find(
@@ -55,6 +55,17 @@ const withoutHolds = (plan: CheckedPlan): CheckedPlan => ({
     errors: scope.errors.filter((error) => error !== scope.held),
   })),
 });
+
+/** New defaults would reach an application that is held back, without its own part of the change. */
+function withHeldDefaults(plan: CheckedPlan): CheckedPlan {
+  const waiting = plan.scopes.find(({ held }) => held !== undefined)?.scope.application;
+  if (waiting === undefined) return plan;
+  const held = `${waiting} is held back, and would get these defaults without its own changes`;
+  const scopes = plan.scopes.map((each) =>
+    each.scope.application === undefined && each.documents.length > 0 ? { ...each, held: each.held ?? held } : each,
+  );
+  return { ...plan, scopes };
+}
 
 /** Warns of the YAML documents that change. */
 function withDoubts(plan: CheckedPlan, request: PlanRequest): CheckedPlan {

@@ -16,7 +16,7 @@ import {
   rolloutOf,
   stagesOf,
 } from '../document-options.js';
-import { withStore, withWritableStore } from '../with-store.js';
+import { type StoreOptions, withStore, withWritableStore } from '../with-store.js';
 import { type Applied, applyPlan } from './apply-plan.js';
 import { checkedPlan } from './checked-plan.js';
 import { commitOf } from './commit-of.js';
@@ -89,6 +89,7 @@ export function definePlanAndApply(parent: Command): void {
           const source = { plan: plan.hash, commit: commit ?? commitOf(folder) };
           const results = await applyPlan(store, request, plan, {
             note: { ...note, source },
+            chosenContext: (options as StoreOptions).chosenContext,
             ...waitingOf(options, wait),
           });
           await showResults(options, plan, results);
