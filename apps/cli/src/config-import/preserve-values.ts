@@ -37,6 +37,7 @@ export function preserveValues(source: Source, combinations: readonly (readonly 
   const documents: ParsedDocument[] = [];
   const views: View[] = [];
   const differences: string[] = [];
+  const respelled = new Set<string>();
   let shared: readonly ParsedDocument[] = [];
   for (const application of [undefined, ...applications]) {
     const own = placed.filter((document) => document.application === application);
@@ -47,6 +48,7 @@ export function preserveValues(source: Source, combinations: readonly (readonly 
     const pins = new Map<string | undefined, ParsedDocument>();
     const effective = (view: View): Values => effectiveValues([...shared, ...own, ...pins.values()], view);
     for (const { view, values } of served) {
+      for (const pair of findRespelledNames(values)) respelled.add(pair);
       const profile = view.profiles.at(-1);
       // A pin also applies when the profile is active alone, so it must not change the values of that case.
       const alone = view.profiles.length > 1 ? mergedValues(source.served(application, [profile!])) : values;
@@ -62,7 +64,10 @@ export function preserveValues(source: Source, combinations: readonly (readonly 
   }
   if (differences.length > 0)
     throw notPreserved(differences, differences.every((text) => text.includes('; ')) ? undefined : source.remedy);
-  return { documents, views, notes: [...source.notes, ...notesOn(documents)] };
+  const spellings = noteOn('use one spelling for these keys, because Spring may otherwise take the overridden value', [
+    ...respelled,
+  ]);
+  return { documents, views, notes: [...source.notes, ...notesOn(documents), ...spellings] };
 }
 
 function documentsOf({ parts }: Source): ParsedDocument[] {
@@ -123,6 +128,17 @@ function findAmbiguousNames(values: Values): string[] {
       Array.isArray(values.get(name.slice(0, name.indexOf('[')))) ||
       spellings.some((other) => other !== name && values.has(other))
     );
+  });
+}
+
+/** Spring binds `read-timeout` and `readTimeout` to one field. They may also be two keys of a map, so neither can be dropped. */
+function findRespelledNames(values: Values): string[] {
+  const spellings = new Map<string, string>();
+  return [...values].flatMap(([name, value]) => {
+    const relaxed = name.toLowerCase().replaceAll(/[-_]/gu, '');
+    const other = spellings.get(relaxed) ?? name;
+    spellings.set(relaxed, other);
+    return isDeepStrictEqual(values.get(other), value) ? [] : `${other} and ${name}`;
   });
 }
 

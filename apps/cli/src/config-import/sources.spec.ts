@@ -56,6 +56,14 @@ describe('the directory of a Spring Cloud Config server', () => {
     expect(source.notes).toContain('skipped files that are neither YAML nor properties: web.json');
   });
 
+  it.each([
+    ['readTimeout', [expect.stringContaining('t.read-timeout and t.readTimeout')]],
+    ['read-timeout', []],
+  ])('warns if %s overrides a default only in Spring', (name, notes) => {
+    const texts = { 'application.yml': 't.read-timeout: 1', 'web.yml': `t: { ${name}: 2 }` };
+    expect(preserveValues(fromSpring(files(texts))).notes.filter((note) => note.includes('spelling'))).toEqual(notes);
+  });
+
   it('has several documents in one file, each for its profile, with its comments', () => {
     const text =
       'port: 80\n---\nspring:\n  config:\n    activate:\n      on-profile: eu\n  x: 2\n# euro\nport: 81\n---\nspring.x: 1\n';

@@ -18,6 +18,7 @@ import { checkExisting } from './import-conflicts.js';
 import { defineConsulImport } from './import-consul.js';
 import { printNotes, showImport } from './import-output.js';
 import { withWritableStore } from './with-store.js';
+import { warnOfDoubts } from './yaml-doubts.js';
 
 type SourceOptions = ApolloOptions &
   NacosOptions &
@@ -95,6 +96,8 @@ export function defineImport(parent: Command): void {
           ? { documents: fromCorral(files), schemas: schemasFromCorral(files) }
           : { documents: preserved.documents, schemas: [] };
       printNotes(preserved?.notes);
+      for (const { application = '_defaults', content, format, name: document, profile } of preserved?.documents ?? [])
+        warnOfDoubts(format, content, [application, profile, document].filter(Boolean).join('/'));
       if (imported.documents.length + imported.schemas.length === 0)
         throw new CommandFailedError(
           `${path} has no configuration to import; check the options, and that it is ${what}`,
