@@ -387,6 +387,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     if (isStillRejected) void this.#defer(releases, isStillRejected);
     if (accepted !== undefined) {
       if (rejected !== undefined) this.#logRejected(rejected, accepted.snapshot);
+      this.requests.releaseChosen(accepted.snapshot);
       if (this.#applier !== undefined && !(await this.#apply(this.#applier, accepted.snapshot, rejections))) return;
       const isTaken = await this.#take(accepted.snapshot, rejected);
       if (this.#current === accepted.snapshot) this.#served = accepted.releases;

@@ -15,3 +15,26 @@ it.each([
   for (const round of [1, 2]) counter.ask([{ key: 'second', round }]);
   expect(counter.answers!.map((answer) => answer.before)).toEqual([before]);
 });
+
+it.each([true, false])(
+  'compares with the release before a withdrawn one (the process has returned to it: %s)',
+  (hasReturned) => {
+    let nowMs = 0;
+    const counter = new RequestCounter({ nowMs: () => (nowMs += 60_000) } as HostClock);
+    const choose = (release: number) => counter.releaseChosen({ release, defaultsRelease: 0 });
+    choose(1);
+    counter.releaseChanged();
+    counter.count('served', 100);
+    for (const bad of [2, 3]) {
+      choose(bad);
+      counter.releaseChanged();
+      counter.count('failed', 24);
+      choose(1);
+      if (hasReturned) counter.releaseChanged();
+    }
+    choose(4);
+    counter.releaseChanged();
+    for (const round of [1, 2]) counter.ask([{ key: 'third', round }]);
+    expect(counter.answers).toMatchObject([{ total: 0, before: { total: 100, failed: 0 } }]);
+  },
+);

@@ -14,6 +14,9 @@ export class RequestCounter {
   readonly #clock: HostClock;
   #counts = { total: 0, failed: 0, refused: 0 };
   #before: RequestCounts | undefined;
+  #chosen = { defaultsRelease: 0, release: 0 };
+  #running = this.#chosen;
+  #isWithdrawn = false;
   #releaseSinceMs = Infinity;
   #marks = new Map<string, Mark>();
   #answers: readonly CountAnswer[] = [];
@@ -35,10 +38,23 @@ export class RequestCounter {
     if (outcome !== 'served') this.#counts[outcome] += count;
   }
 
+  /** A lower number shows that the running release was withdrawn, even if a later choice overtakes the restart for this one. */
+  releaseChosen({ defaultsRelease, release }: Readonly<Record<'defaultsRelease' | 'release', number>>): void {
+    this.#chosen = { defaultsRelease, release };
+    this.#isWithdrawn ||= this.#isReturning;
+  }
+
+  get #isReturning(): boolean {
+    return this.#chosen.release < this.#running.release || this.#chosen.defaultsRelease < this.#running.defaultsRelease;
+  }
+
   releaseChanged(): void {
-    // Older counts may be those of a bad release that was rolled back, and would excuse the next one.
-    this.#before = this.#counts.total > 0 ? this.#counts : undefined;
-    this.#counts = { total: 0, failed: 0, refused: 0 };
+    // The counts of a bad release would excuse the next one. A process that returns to a release goes on with the counts of that.
+    if (!this.#isWithdrawn) this.#before = this.#counts.total > 0 ? this.#counts : undefined;
+    const { failed = 0, refused = 0, total = 0 } = (this.#isReturning ? this.#before : undefined) ?? {};
+    this.#counts = { total, failed, refused };
+    this.#running = this.#chosen;
+    this.#isWithdrawn = false;
     this.#releaseSinceMs = this.#clock.nowMs();
     this.#answers = [];
   }
