@@ -18,7 +18,8 @@ export {
   type ProcessIdentity,
   type ProcessPlace,
 } from './process/process-identity.js';
-export { OVERDUE_AFTER_MS, type ProcessCondition, SETTLE_MS } from './process/process-condition.js';
+export { OVERDUE_AFTER_MS, type ProcessCondition } from './process/process-condition.js';
+export { Settling } from './process/settling.js';
 export {
   checkProcessReference,
   INCARNATION_RULE,

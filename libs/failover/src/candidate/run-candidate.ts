@@ -11,6 +11,7 @@
 import { type Fence, FencedError, SessionExpiredError } from '@corral/client';
 import { onAbort } from '@corral/client/internal';
 import { type Grant, GrantLostError } from '@corral/recipes';
+import { Settling } from '@corral/recipes/internal';
 import type { Step } from '../decision/decide.js';
 import { Decisions } from '../decision/decisions.js';
 import { activeIn, type Handover, type TransitionCause } from '../decision/group-state.js';
@@ -86,7 +87,11 @@ export async function runCandidate<T>(
       }),
     );
     replica = startReplica?.(view, own);
-    const candidacy: Candidacy = { ...parts, replica };
+    const candidacy: Candidacy = {
+      ...parts,
+      replica,
+      settling: new Settling(parts.access.timers, parts.settings.condition),
+    };
     for (;;) {
       await decisions.until((step) => isChosen(candidacy, step), stopping.signal);
       const end = await takeTurn(candidacy, action, stopping.signal);
@@ -111,7 +116,13 @@ function isChosen({ settings, znode }: Candidacy, step: Step): boolean {
 }
 
 /** Tells the log and the group why no candidate takes over, whenever the reason changes. */
-function reportObstacles({ access, decisions, group, settings, znode }: Omit<Candidacy, 'replica'>): () => void {
+function reportObstacles({
+  access,
+  decisions,
+  group,
+  settings,
+  znode,
+}: Omit<Candidacy, 'replica' | 'settling'>): () => void {
   const { timers } = access;
   let known: string | undefined;
   let timer: unknown;

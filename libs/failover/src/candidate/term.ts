@@ -2,7 +2,7 @@ import { ConnectionLossError } from '@corral/client';
 import { onAbort, withDeadline } from '@corral/client/internal';
 import { describeError } from '@corral/primitives';
 import { type Grant, GrantLostError } from '@corral/recipes';
-import { SETTLE_MS } from '@corral/recipes/internal';
+import type { Settling } from '@corral/recipes/internal';
 import type { Step } from '../decision/decide.js';
 import type { Decisions } from '../decision/decisions.js';
 import type { Handover, LastActive, TransitionCause } from '../decision/group-state.js';
@@ -25,6 +25,7 @@ export interface Candidacy {
   readonly decisions: Decisions;
   readonly znode: CandidateZnode;
   readonly replica: Replica | undefined;
+  readonly settling: Settling;
 }
 
 /** How the action ended. `stopped` means that its signal had aborted before it ended. */
@@ -131,7 +132,10 @@ export class Term {
     let timer: unknown;
     const stops: (() => void)[] = [];
     znode.update({ isSettling: true });
-    const settling = settings.condition && timers.setTimeout(() => znode.update({ isSettling: false }), SETTLE_MS);
+    // Only a role that unready replicas pass around needs more time. A broken one that is chosen again must not get it.
+    if (this.#cause !== 'unhealthy') this.#candidacy.settling.reset();
+    const settleMs = this.#candidacy.settling.begin(signal);
+    const settling = settings.condition && timers.setTimeout(() => znode.update({ isSettling: false }), settleMs);
     const trial = settings.condition && timers.setTimeout(() => znode.update({ isTrialOver: true }), TRIAL_MS);
     const giveUpIfDue = (): void => {
       if (this.#mayOverrule()) void this.#handOver(handover(), false);

@@ -4,9 +4,6 @@
  */
 export const OVERDUE_AFTER_MS = 10_000;
 
-/** A new leader or active keeps its role for this long although it is not ready, because its check may pass only while it has the role. */
-export const SETTLE_MS = 10_000;
-
 /** What a role needs to know about the process that holds it. */
 export interface ProcessCondition {
   /** Why roles should rather go to other processes. It is `undefined` while this process is ready. */

@@ -1,6 +1,6 @@
 import { linkSignals, pauseUnlessAborted, untilAborted } from '@corral/client/internal';
 import { type Grant, GrantLostError } from '@corral/recipes';
-import { OVERDUE_AFTER_MS, SETTLE_MS } from '@corral/recipes/internal';
+import { OVERDUE_AFTER_MS, Settling } from '@corral/recipes/internal';
 import type { Duty } from '../lifecycle/background-work.js';
 import type { DutyContext } from './duty-context.js';
 
@@ -13,19 +13,20 @@ const CAMPAIGN_MS = 2000;
  */
 export function election(context: DutyContext, name: string, action: (leadership: Grant) => unknown): Duty {
   const { coordination, processName, state } = context;
+  const settling = new Settling(context.clock, state);
   const campaign = async (stopping: AbortSignal): Promise<void> => {
     if (state.notReadyReason !== undefined) await whileNotReady(context, name, (count) => count === 0, stopping);
     stopping.throwIfAborted();
     const turn = new AbortController();
     const { signal } = linkSignals(stopping, turn.signal);
-    let leadsSinceMs: number | undefined;
+    let settledAtMs: number | undefined;
     const lead = (leadership: Grant): Promise<void> => {
-      leadsSinceMs = context.clock.nowMs();
-      return runTerm(context, name, leadership, action).finally(() => (leadsSinceMs = undefined));
+      settledAtMs = context.clock.nowMs() + settling.begin(leadership.signal);
+      return runTerm(context, name, leadership, action).finally(() => (settledAtMs = undefined));
     };
     // A failed watch also ends the turn, and the next campaign reports its error.
     const endTurn = (): void => turn.abort();
-    untilUnwanted(context, name, () => leadsSinceMs, signal).then(endTurn, endTurn);
+    untilUnwanted(context, name, () => settledAtMs, signal).then(endTurn, endTurn);
     try {
       await coordination.lead(name, processName, lead, { signal });
     } catch (error) {
@@ -47,20 +48,20 @@ export function election(context: DutyContext, name: string, action: (leadership
 async function untilUnwanted(
   context: DutyContext,
   name: string,
-  leadsSinceMs: () => number | undefined,
+  settledAtMs: () => number | undefined,
   signal: AbortSignal,
 ): Promise<void> {
   const { clock, state } = context;
   while (!signal.aborted) {
     await state.until(() => state.notReadyReason !== undefined, signal);
-    await pauseUnlessAborted(clock, leadsSinceMs() === undefined ? CAMPAIGN_MS : 0, signal);
-    const sinceMs = leadsSinceMs();
-    if (sinceMs === undefined) {
+    await pauseUnlessAborted(clock, settledAtMs() === undefined ? CAMPAIGN_MS : 0, signal);
+    const atMs = settledAtMs();
+    if (atMs === undefined) {
       if (state.notReadyReason !== undefined) return;
       continue;
     }
-    await pauseUnlessAborted(clock, Math.max(0, sinceMs + SETTLE_MS - clock.nowMs()), signal);
-    const isDone = (count: number): boolean => count > 1 || leadsSinceMs() !== sinceMs;
+    await pauseUnlessAborted(clock, Math.max(0, atMs - clock.nowMs()), signal);
+    const isDone = (count: number): boolean => count > 1 || settledAtMs() !== atMs;
     if (await whileNotReady(context, name, isDone, signal)) return;
   }
 }

@@ -119,6 +119,18 @@ describe.each<[Role, Way]>([
     expect(service.msBetween('c ended', 'b began')).toBeLessThan(1000);
   });
 
+  it('comes to rest although each new holder fails its check for 20 s while it loads', async () => {
+    const replicas = await service.pair();
+    let [holder, loadedS] = ['a', 0];
+    for (let second = 0; second < 180 && loadedS < 20; second += 1) {
+      for (const [id, replica] of Object.entries(replicas)) await replica.setPassing(id !== holder);
+      await sleep(1000);
+      const next = service.take().findLast((line) => line.endsWith('began'))?.[0];
+      [holder, loadedS] = next === undefined ? [holder, loadedS + 1] : [next, 0];
+    }
+    expect(loadedS).toBe(20);
+  });
+
   it('is taken from a handler that hangs while its process fails the check', async () => {
     const { a, b } = await service.pair({ stopMs: 60 * MINUTE_MS });
     await a.setPassing(false);
