@@ -267,6 +267,16 @@ describe('a failover group of a service', () => {
     expect(service.take()).toEqual(['a began', 'a ended', 'b began', ...later]);
   });
 
+  it('leaves the role with a forced replica that fails its check only once it loads', async () => {
+    const service = new Service('active', 'platform');
+    const { b } = await service.pair();
+    await two.as('root').send('POST', `${route}/failover`, { to: 'b' });
+    await sleep(3000);
+    await b.setPassing(false);
+    await sleep(70_000);
+    expect(service.take()).toEqual(['a ended', 'b began']);
+  });
+
   it('undoes a fail-back to a replica that never becomes ready, and does not repeat it', async () => {
     const service = new Service('active', 'platform');
     const options = (priority: number) => ({ priority, failBackAfterMs: 20_000 });
