@@ -187,6 +187,7 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
   });
 
   step('survives a power cut of each host while it leads, and the loss of a disk', async () => {
+    await site.run('corral cluster name shop corral,office,renamed');
     for (const [at, host] of ['d', 'e', 'f'].entries()) {
       await site.run(`corral members lead ${4 + at}`);
       expect((await site.untilWhole())[0]).toBe(host);
@@ -198,6 +199,8 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
         site.install('f');
       } else site.powerOn(host);
       await site.untilWhole();
+      const ask = `curl -sf --noproxy '*' --cacert shop/ca.pem --connect-to ::${host}: https://renamed:8181/health/live`;
+      await until(`${host} answers under the new name`, () => site.run(ask), Boolean);
     }
   });
 

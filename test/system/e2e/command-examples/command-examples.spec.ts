@@ -16,6 +16,8 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   'corral cluster add shop d.shop --replace c.shop': 'test/system/chaos/hosts',
   'corral cluster delete shop e.shop': 'test/system/chaos/hosts',
   'corral cluster client shop orders --failover orders-db': 'test/system/chaos/hosts',
+  'corral cluster name shop corral.shop': 'test/system/chaos/hosts',
+  'corral cluster rotate-token shop': 'test/system/chaos/hosts',
   'corral cluster rotate-ca shop': 'test/system/chaos/hosts',
   'corral token issue web writer:services=web reader:namespace=shop/web': 'test/system/chaos/hosts',
   'corral token rotate web --grace 1h': 'test/system/chaos/hosts',
