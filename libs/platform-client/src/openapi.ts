@@ -1520,6 +1520,7 @@ export interface components {
       }[];
       readonly base: number;
       readonly rollbackOf?: number;
+      readonly newerDefaults?: number;
       readonly documents: readonly components['schemas']['DocumentDiff'][];
       readonly instances: readonly string[];
       readonly requiresApproval: boolean;

@@ -1,3 +1,4 @@
+import { NoAuthError } from '@corral/client';
 import { maskedDiffInBackground } from '../background/offload.js';
 import { Pace } from '../background/pace.js';
 import type { DocumentDiff } from '../diff/documents.js';
@@ -31,12 +32,14 @@ export async function planRelease(
     : rollBackTo(scope, rollback.release, { rollout, strategy, signal, withSchemas: rollback.withSchemas }, maker));
   const { state: _state, ...staging } = planned.staging;
   const { current } = await maker.reader.current(scope, signal);
+  const context = { ...maker, scope, signal };
   const isAffected = (profiles: readonly string[]): boolean =>
     release.changes.some(({ profile }) => profile === undefined || profiles.includes(profile));
   return {
     base: release.parent,
     rollbackOf: release.rollbackOf,
-    documents: await diffOf(planned, release, { ...maker, scope, signal }),
+    newerDefaults: rollback && rollback.release === undefined ? await findNewerDefaults(planned, context) : undefined,
+    documents: await diffOf(planned, release, context),
     instances: (await maker.subscribers.list(scope, signal)).flatMap((one) =>
       isAffected(one.profiles) ? one.instanceId : [],
     ),
@@ -45,6 +48,25 @@ export async function planRelease(
     rollingOut: current.rollout?.state.release,
     warnings,
   };
+}
+
+/** An application's history does not show the releases of its defaults, so an operator may blame the wrong one. */
+async function findNewerDefaults(
+  { base }: PlannedRelease,
+  { reader, scope, signal }: SecretsContext,
+): Promise<number | undefined> {
+  if (scope.application === undefined) return undefined;
+  const defaults = { namespace: scope.namespace };
+  try {
+    const { current } = await reader.current(defaults, signal);
+    const newest = current.rollout?.candidate ?? current.stable;
+    const record = newest && (await reader.intactRecord(defaults, newest.release, signal));
+    return record !== undefined && record.createdAtMs > base.createdAtMs ? record.release : undefined;
+  } catch (error) {
+    // ACLs may keep an application's writer from the defaults.
+    if (error instanceof NoAuthError) return undefined;
+    throw error;
+  }
 }
 
 async function diffOf(

@@ -43,8 +43,6 @@ export function defineRollback(parent: Command): void {
       const result = await withWritableStore(options, scope, async (store) => {
         const status = release === undefined ? await store.status(checkScope(scope)) : undefined;
         if (status?.rollout !== undefined) return abort(store, scope, status, options);
-        // The token may not be allowed to read the defaults.
-        if (status !== undefined) await warnOfNewerDefaults(store, status, options).catch(() => undefined);
         const made = await rollBack(store, scope, release, options);
         if (made !== undefined && 'release' in made && made.release.staged !== true)
           await sayInForce(store, scope, made.release.release, options);
@@ -65,6 +63,10 @@ async function rollBack(
   const rollback = { release: given, withSchemas };
   const plan =
     dryRun || given === undefined ? await store.planRelease({ ...scope, rollback, ...stagesOf(flags) }) : undefined;
+  if (plan?.newerDefaults !== undefined)
+    console.error(
+      `corral: the last change for ${name} is release ${plan.newerDefaults} of the defaults, which stays; "corral config rollback ${scope.namespace}${targetFlagOf(flags)}" takes that back`,
+    );
   if (dryRun) return plan;
   const release = given ?? plan!.rollbackOf!;
   if (plan?.documents.length === 0) {
@@ -114,24 +116,6 @@ async function originOf(store: ConfigApi, name: string, release: number): Promis
   const info = await store.release({ ...checkScope(name), release });
   const earlier = info.rollbackOf ?? (info.changes.length === 0 ? info.parent : 0);
   return earlier === 0 ? info : originOf(store, name, earlier);
-}
-
-/** An application's history does not show the releases of its defaults, so an operator may blame the wrong one. */
-async function warnOfNewerDefaults(
-  store: ConfigApi,
-  { release, scope }: ScopeStatus,
-  flags: RollbackFlags,
-): Promise<void> {
-  const { application, namespace } = scope;
-  if (application === undefined) return;
-  const status = await store.status({ namespace });
-  const newest = (status.rollout ?? status).release;
-  if (newest === 0) return;
-  const defaults = await store.release({ namespace, release: newest });
-  if (release > 0 && defaults.createdAtMs <= (await store.release({ ...scope, release })).createdAtMs) return;
-  console.error(
-    `corral: the last change for ${application} is release ${newest} of the defaults, which stays; "corral config rollback ${namespace}${targetFlagOf(flags)}" takes that back`,
-  );
 }
 
 /** Warns that release 0 empties the scope, because 0 is easily mistaken for the previous release. */

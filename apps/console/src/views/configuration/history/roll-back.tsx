@@ -1,5 +1,5 @@
 import type { ReleasePlan } from '@corral/live-config';
-import { Checkbox, Skeleton, Text, TextInput } from '@mantine/core';
+import { Alert, Checkbox, Skeleton, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useAction } from '../../../common/api/use-action.js';
 import { Form, openForm } from '../../../common/ui/form.js';
@@ -27,14 +27,24 @@ export function askToGoBack(scope: Scope): void {
 function GoBack({ scope, onDone }: { readonly scope: Scope; readonly onDone: () => void }): React.JSX.Element {
   const { data, problem } = usePosted<ReleasePlan>(`${apiOf(scope)}/release-plan`, { rollback: {} });
   if (data === undefined) return problem === undefined ? <Skeleton h={200} /> : <ProblemNotice problem={problem} />;
-  if (data.documents.length === 0)
-    return (
-      <Text size="sm">
-        Release {data.base} is in force, and there is no change to take back. To go further back, choose a release under
-        History.
-      </Text>
-    );
-  return <RollBackForm scope={scope} release={data.rollbackOf ?? 0} current={data.base} onDone={onDone} />;
+  return (
+    <>
+      {data.newerDefaults !== undefined && (
+        <Alert color="yellow" p="xs" mb="sm">
+          The last change is release {data.newerDefaults} of the defaults, which stays. To take that back, roll back the
+          defaults of {scope.namespace} instead.
+        </Alert>
+      )}
+      {data.documents.length === 0 ? (
+        <Text size="sm">
+          Release {data.base} is in force, and there is no change to take back. To go further back, choose a release
+          under History.
+        </Text>
+      ) : (
+        <RollBackForm scope={scope} release={data.rollbackOf ?? 0} current={data.base} onDone={onDone} />
+      )}
+    </>
+  );
 }
 
 function RollBackForm({

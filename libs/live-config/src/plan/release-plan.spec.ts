@@ -1,0 +1,24 @@
+import { Perms } from '@corral/model';
+import { expect, it } from '@jest/globals';
+import { ScopeReader } from '../ensemble/scope-reader.js';
+import { client, stage } from '../store-stage.fake.js';
+
+it('points the rollback of an application to newer defaults, if its writer may read them', async () => {
+  const admin = await stage.client({ auth: [{ scheme: 'digest', data: 'admin:x' }] });
+  const store = stage.store(client);
+  const set = async (scope: string, text: string): Promise<void> => {
+    await stage.run(store.publish({ scope, changes: [], edits: [{ name: 'a', text }] }));
+    await stage.ensemble.pass(1000);
+  };
+  const newerDefaults = async (): Promise<number | undefined> =>
+    (await stage.run(stage.store(client).planRelease({ scope: 'shop/web', rollback: {} }))).newerDefaults;
+  await set('shop', '1');
+  await set('shop/web', '2');
+  await set('shop/web', '3');
+  expect(await newerDefaults()).toBeUndefined();
+  await set('shop', '4');
+  expect(await newerDefaults()).toBe(2);
+  const { current } = new ScopeReader(admin).paths({ namespace: 'shop' });
+  await stage.run(admin.setAcl(current, [{ scheme: 'auth', id: '', perms: Perms.all }]));
+  expect(await newerDefaults()).toBeUndefined();
+});
