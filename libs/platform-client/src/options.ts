@@ -8,7 +8,7 @@ type TlsFiles = Pick<SecureContextOptions, 'ca' | 'cert' | 'key'>;
 export interface PlatformClientOptions {
   /** Platforms of one ensemble, such as `https://corral-1:8181`. They are tried in order. */
   readonly urls: readonly string[];
-  /** Begin at a random one of the `urls`, so that a fleet spreads over the platforms. Default: false. */
+  /** Try the `urls` in a random order, so that a fleet spreads over the platforms, also when one fails. Default: false. */
   readonly startsAtRandom?: boolean | undefined;
   /**
    * The bearer token, or a function that returns it. A function is called for every request and every reconnection of a stream; see

@@ -86,6 +86,8 @@ export interface WatchOptions {
  * ```
  */
 export class PlatformClient {
+  readonly #givenUrls: readonly string[];
+  /** The URLs in the order in which this client tries them. */
   readonly #urls: readonly string[];
   readonly #options: PlatformClientOptions;
   readonly #transport: Transport;
@@ -103,19 +105,22 @@ export class PlatformClient {
 
   /** @throws InvalidPlatformOptionError */
   constructor(options: PlatformClientOptions) {
-    this.#urls = checkOptions(options);
+    this.#givenUrls = checkOptions(options);
     this.#options = options;
     this.#timers = options.timers ?? SYSTEM_TIMERS;
     this.#search = new CurrentSearch(this.#timers);
     this.#random = options.random ?? Math.random;
-    if (options.startsAtRandom === true) this.#preferred = Math.floor(this.#random() * this.#urls.length);
+    // With only a random start, all clients of a lost platform would turn to the same next one.
+    const left = [...this.#givenUrls];
+    const pick = (): number => (options.startsAtRandom === true ? Math.floor(this.#random() * left.length) : 0);
+    this.#urls = this.#givenUrls.map(() => left.splice(left.length > 1 ? pick() : 0, 1)[0]!);
     this.#transport = new Transport(options, this.#timers);
     this.#versions = new VersionCheck(this.#transport);
   }
 
   /** The URLs of the platforms, without a trailing slash. */
   get urls(): readonly string[] {
-    return this.#urls;
+    return this.#givenUrls;
   }
 
   get acceptsStale(): boolean {

@@ -64,6 +64,19 @@ describe('the platform client', () => {
     ]);
   });
 
+  it('spreads the clients of a failed platform evenly over the others, if they start at random', async () => {
+    const failing = await urlOf(problem(503, 'stopping'));
+    const urls = [failing, await urlOf(json(200, { names: ['next'] })), await urlOf(json(200, { names: ['last'] }))];
+    let nextCount = 0;
+    for (let count = 0; count < 400; count += 1) {
+      const client = stage.platformClient({ urls, startsAtRandom: true });
+      if ((await stage.wait(client.request('get', '/v1/locks', {}))).names[0] === 'next') nextCount += 1;
+      expect(client.urls).toEqual(urls);
+      client.close();
+    }
+    expect(Math.abs(nextCount - 200)).toBeLessThan(35);
+  });
+
   it('does not return to an overloaded platform before its Retry-After', async () => {
     let count = 0;
     const overloaded = json(
