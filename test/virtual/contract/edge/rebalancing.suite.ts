@@ -32,7 +32,7 @@ describe('rebalancing', () => {
     );
   };
 
-  it('watchers spread out and miss nothing, and a waiter for a lock keeps its place', async () => {
+  it('watchers spread out once no crowd resumes, and miss nothing, and a waiter for a lock keeps its place', async () => {
     const urls = platforms.map(({ url }) => url);
     const second = stage.http(urls[1]!);
     const lock = (await second.send('POST', '/v1/locks/a/leases', { ttlMs: 600_000 })).body;
@@ -62,6 +62,16 @@ describe('rebalancing', () => {
     );
 
     await platforms[1]!.start();
+    const crowd = stage.platformClient({ urls: [urls[0]!] });
+    const follows = [{ key: 'pricing', kind: 'service', request: { service: 'pricing' } }] as const;
+    for (let wave = 0; wave < 5; wave += 1) {
+      const resume = (at: number) =>
+        crowd.request('post', '/v1/link', { body: { process: `${wave}-${at}`.padEnd(16, '-'), sequence: 1, follows } });
+      await stage.wait(Promise.all(Array.from({ length: 200 }, (_, at) => resume(at))));
+      await stage.sleep(1000);
+      expect((await streams())[1]).toBe(0);
+    }
+    crowd.close();
     const register = (id: string) => second.send('POST', INSTANCES, { id, address: '127.0.0.7', ttlMs: 600_000 });
     await stage.until('the first moves', streams, (counts) => counts[1]! > 10, 120_000);
     await register('while-moving');

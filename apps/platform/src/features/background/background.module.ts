@@ -15,6 +15,8 @@ import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { SECRETS, type Secrets } from '../../core/security/secrets.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { ConfigModule } from '../config/config.module.js';
+import { LinkModule } from '../link/link.module.js';
+import { ResumeQueue } from '../link/resume-queue.js';
 import { RegistryModule } from '../registry/registry.module.js';
 import { KeptZnodes } from './kept-znodes.js';
 import { ProbeGuard } from './probe-guard.js';
@@ -26,7 +28,7 @@ const PROBES = Symbol('Probes');
 
 /** Runs the background work of a platform, such as rollouts and health checks. Platforms share this work through the ensemble. */
 @Module({
-  imports: [RegistryModule, ConfigModule],
+  imports: [RegistryModule, ConfigModule, LinkModule],
   providers: [
     {
       provide: RolloutController,
@@ -109,16 +111,24 @@ const PROBES = Symbol('Probes');
     },
     {
       provide: Rebalancer,
-      inject: [Registry, OpenConnections, PLATFORM_CONFIG, LOG, Host],
+      inject: [Registry, OpenConnections, ResumeQueue, PLATFORM_CONFIG, LOG, Host],
       useFactory: (
         { membership }: Registry,
         connections: OpenConnections,
+        queue: ResumeQueue,
         config: PlatformConfig,
         log: Logger,
         { clock }: Host,
       ) =>
         config.rebalanceEnabled
-          ? new Rebalancer(membership, connections, config.rebalanceGroup ?? config.region ?? 'default', log, clock)
+          ? new Rebalancer(
+              membership,
+              connections,
+              queue,
+              config.rebalanceGroup ?? config.region ?? 'default',
+              log,
+              clock,
+            )
           : undefined,
     },
     {
