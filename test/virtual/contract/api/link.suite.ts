@@ -233,6 +233,24 @@ describe('the link of a process', () => {
     client.close();
   });
 
+  it('answers idle processes together, and never later than they have asked', async () => {
+    const client = stage.platformClient({ urls: [stage.platforms[1]!.url], token });
+    const { clock } = stage.cluster.caller;
+    const idle = async (at: number) => {
+      const body = { process: String(at).padEnd(16, '-'), sequence: 1 };
+      await client.request('post', LINK, { body });
+      await clock.sleep(at * 25);
+      const sentAtMs = clock.nowMs();
+      await client.request('post', LINK, { body: { ...body, sequence: 2 } });
+      return { atMs: clock.nowMs(), waitedMs: clock.nowMs() - sentAtMs };
+    };
+    const answers = await stage.wait(Promise.all(Array.from({ length: 40 }, (_, at) => idle(at))));
+    const times = answers.map(({ atMs }) => atMs).sort((a, b) => a - b);
+    expect(times.filter((atMs, at) => atMs - times[at - 1]! > 10).length).toBeLessThanOrEqual(5);
+    expect(answers.filter(({ waitedMs }) => waitedMs < 4800 || waitedMs > 5020)).toEqual([]);
+    client.close();
+  });
+
   it('brings back each role that was removed', async () => {
     const { close } = await startProcess();
     await other().send('DELETE', '/v1/registry/services/shop-cart/instances/instance');

@@ -23,6 +23,8 @@ const LINGER_MS = 20_000;
 const SILENCE_MS = 5000;
 /** News waits at most this long for the other parts of its message, so that one answer usually has everything. In a crowd, it waits for them all. */
 const GATHER_MS = 500;
+/** Long waits end together on these ticks, because a process that wakes up for each single message spends much more CPU time on it. */
+const TICK = { everyMs: 200, waitMsMin: 2000 };
 /**
  * While a fleet returns, these watches of a new link wait for a later message. A leader that is elected during
  * the overload would soon lose its lease, and its requests would delay everyone's instances and configuration.
@@ -102,7 +104,8 @@ export class ProcessLink implements LinkContext, Resumable {
         for (const { reports } of this.#follows.values()) reports.noteAbsence(sequence, 'ended');
         this.close();
       });
-      this.#answerWithin(waitMs);
+      const pastTickMs = (this.ensemble.clock.nowMs() + waitMs) % TICK.everyMs;
+      this.#answerWithin(waitMs < TICK.waitMsMin ? waitMs : Math.ceil(waitMs - pastTickMs));
       try {
         this.#take(message, call);
         this.lastMessage = message;
