@@ -87,6 +87,14 @@ it.each([
   expect((await stage.run(store.effective('a/web'))).values).toEqual(values);
 });
 
+it('notices a mistyped list or number in place of an inherited one', async () => {
+  await write('a', 'l: [a]\npool: 5');
+  await expect(edit('a/web', [{ name: 'l', text: '["a",]' }])).rejects.toThrow('is not valid JSON');
+  expect(await edit('a/web', [{ name: 'pool', text: '1O' }])).toMatchObject({
+    warnings: [expect.stringContaining('was a number')],
+  });
+});
+
 it("refuses a copy that would hide a profile's list, and a removal mark in a list", async () => {
   await write('a', 'l: [a, b]');
   await expect(edit('a/web', [{ name: 'l[1]', text: '{corral:remove}' }])).rejects.toThrow('removes nothing');

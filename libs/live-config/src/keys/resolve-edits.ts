@@ -141,20 +141,18 @@ async function readEditable(
   return documents;
 }
 
-/** Reads what decides the type of a text that could be JSON. */
+/** Reads what decides the type of a text that could be JSON, and what shows that another text is mistyped. */
 async function readTypeHints(
   base: ReleaseRecord,
   edits: readonly KeyEdit[],
   context: SecretsContext,
 ): Promise<Pick<EditTask, 'inherited' | 'schemas'>> {
   const { reader, scope, signal } = context;
-  const ambiguous = edits.filter(({ text = '' }) => isAmbiguous(text));
   const hints = { schemas: new Map<string, unknown>(), inherited: new Map<string, ConfigValue>() };
-  if (ambiguous.length === 0) return hints;
-  for (const [name, ref] of Object.entries(base.schemas))
+  for (const [name, ref] of edits.some(({ text = '' }) => isAmbiguous(text)) ? Object.entries(base.schemas) : [])
     hints.schemas.set(name, JSON.parse(await reader.content(scope, ref, {}, signal)));
-  for (const { tree } of await readDefaults([...new Set(ambiguous.flatMap(({ profile }) => profile ?? []))], context))
-    for (const { name } of ambiguous) {
+  for (const { tree } of await readDefaults([...new Set(edits.flatMap(({ profile }) => profile ?? []))], context))
+    for (const { name } of edits) {
       const value = valueAt(tree, name);
       if (value !== undefined) hints.inherited.set(name, value);
     }
