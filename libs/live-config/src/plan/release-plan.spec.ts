@@ -18,6 +18,9 @@ it('points the rollback of an application to newer defaults, if its writer may r
   expect(await newerDefaults()).toBeUndefined();
   await set('shop', '4');
   expect(await newerDefaults()).toBe(2);
+  await stage.run(store.rollback('shop', 1));
+  expect(await newerDefaults()).toBeUndefined();
+  await set('shop', '5');
   const { current } = new ScopeReader(admin).paths({ namespace: 'shop' });
   await stage.run(admin.setAcl(current, [{ scheme: 'auth', id: '', perms: Perms.all }]));
   expect(await newerDefaults()).toBeUndefined();

@@ -61,7 +61,12 @@ async function findNewerDefaults(
     const { current } = await reader.current(defaults, signal);
     const newest = current.rollout?.candidate ?? current.stable;
     const record = newest && (await reader.intactRecord(defaults, newest.release, signal));
-    return record !== undefined && record.createdAtMs > base.createdAtMs ? record.release : undefined;
+    if (record === undefined || record.rollbackOf !== undefined) return undefined;
+    // A folder's defaults are released first, and in an earlier run if they need an approval.
+    const isSameChange = (['plan', 'commit'] as const).some(
+      (field) => base.source?.[field] !== undefined && base.source[field] === record.source?.[field],
+    );
+    return isSameChange || record.createdAtMs > base.createdAtMs ? record.release : undefined;
   } catch (error) {
     // ACLs may keep an application's writer from the defaults.
     if (error instanceof NoAuthError) return undefined;

@@ -180,6 +180,28 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       expect(await hint()).toBe(true);
     });
 
+    it('let the rollback of an application point to the defaults of the same folder', async () => {
+      const hint = async () =>
+        (await scene.config(`rollback ${scene.web} --dry-run`)).stderr.includes(`rollback ${scene.namespace}"`);
+      writeFileSync(scene.write(1, '_defaults'), 'host: new');
+      scene.write(2);
+      await scene.apply();
+      expect(await hint()).toBe(true);
+      await stage.sleep(1000);
+      scene.write(3);
+      await scene.apply();
+      expect(await hint()).toBe(false);
+    });
+
+    it('let apply name the pending proposals that its folder does not make', async () => {
+      await scene.send('PUT', 'policy', { requireApproval: true });
+      await stage.sleep(1000);
+      const apply = async (port: number) => (scene.write(port), (await scene.apply()).stderr);
+      expect([await apply(2), await apply(2)].join()).not.toContain('config reject');
+      const [{ id }] = (await scene.send('GET', 'approvals')).approvals;
+      for (const port of [1, 3]) expect(await apply(port)).toContain(`config reject ${scene.namespace} ${id} REASON`);
+    });
+
     it('release no defaults under an application that is held back', async () => {
       const [defaults, web] = [scene.write(1, '_defaults'), scene.write(1)];
       writeFileSync(defaults, 'host: old');

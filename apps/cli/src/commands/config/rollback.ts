@@ -65,7 +65,7 @@ async function rollBack(
     dryRun || given === undefined ? await store.planRelease({ ...scope, rollback, ...stagesOf(flags) }) : undefined;
   if (plan?.newerDefaults !== undefined)
     console.error(
-      `corral: the last change for ${name} is release ${plan.newerDefaults} of the defaults, which stays; "corral config rollback ${scope.namespace}${targetFlagOf(flags)}" takes that back`,
+      `corral: release ${plan.newerDefaults} of the defaults came with or after the last change of ${name}, and stays; "corral config rollback ${scope.namespace}${targetFlagOf(flags)}" takes that back`,
     );
   if (dryRun) return plan;
   const release = given ?? plan!.rollbackOf!;

@@ -16,7 +16,7 @@ import {
   rolloutOf,
   stagesOf,
 } from '../document-options.js';
-import { type StoreOptions, withStore, withWritableStore } from '../with-store.js';
+import { type StoreOptions, targetFlagOf, withStore, withWritableStore } from '../with-store.js';
 import { type Applied, applyPlan } from './apply-plan.js';
 import { checkedPlan } from './checked-plan.js';
 import { commitOf } from './commit-of.js';
@@ -92,6 +92,7 @@ export function definePlanAndApply(parent: Command): void {
             chosenContext: (options as StoreOptions).chosenContext,
             ...waitingOf(options, wait),
           });
+          await warnOfProposals(store, request, results, options);
           await showResults(options, plan, results);
         });
       },
@@ -122,6 +123,26 @@ async function warnOfEmergencies(store: ConfigApi, request: PlanRequest): Promis
   const keys =
     request.reapply === true ? keptKeysIn(await store.plan({ ...request, reapply: false }), 'emergency') : [];
   if (keys.length > 0) printWarnings([`--reapply replaces what an emergency has set: ${keys.join(', ')}`]);
+}
+
+/** A proposal outlives the commit that has made it, so its approval can release what the folder has since reverted. */
+async function warnOfProposals(
+  store: ConfigApi,
+  { namespace, scopes }: PlanRequest,
+  results: readonly Applied[],
+  options: StoreOptions,
+): Promise<void> {
+  // The releases have been made, so a list that cannot be read must not fail the command.
+  const { approvals } = await store.approvals({ namespace }).catch(() => ({ approvals: [] }));
+  for (const { id, scope, status } of approvals) {
+    const name = describeScope(scope);
+    const result = results.find((each) => each.scope === name);
+    const isWanted = result?.approval === id || result?.outcome === 'skipped';
+    if (status === 'pending' && !isWanted && scopes.some(({ application }) => application === scope.application))
+      printWarnings([
+        `proposal ${id} for ${name} is pending, but is not this folder's; if it is obsolete, run "corral config reject ${namespace} ${id} REASON${targetFlagOf(options)}"`,
+      ]);
+  }
 }
 
 const hasErrors = ({ scopes }: CheckedPlan): boolean => scopes.some(({ errors }) => errors.length > 0);

@@ -31,8 +31,8 @@ function GoBack({ scope, onDone }: { readonly scope: Scope; readonly onDone: () 
     <>
       {data.newerDefaults !== undefined && (
         <Alert color="yellow" p="xs" mb="sm">
-          The last change is release {data.newerDefaults} of the defaults, which stays. To take that back, roll back the
-          defaults of {scope.namespace} instead.
+          Release {data.newerDefaults} of the defaults came with or after this change, and stays. To take that back,
+          roll back the defaults of {scope.namespace}.
         </Alert>
       )}
       {data.documents.length === 0 ? (
