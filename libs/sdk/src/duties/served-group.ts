@@ -1,5 +1,4 @@
 import { onAbort } from '@corral/client/internal';
-import { Settling } from '@corral/recipes/internal';
 import type { GroupOptions, ShardHandler, ShardWorker } from '@corral/sharding';
 import type { Duty } from '../lifecycle/background-work.js';
 import { chosenName } from '../lifecycle/corral-process.js';
@@ -23,28 +22,19 @@ export function servedGroup(
   call: ShardHandler,
   options: GroupOptions | undefined,
 ): ServedGroup {
-  const { clock, coordination, log, role, state, uses } = context;
+  const { coordination, log, role, state, uses } = context;
   const { weight, zone } = uses.registerService ?? {};
   const worker = coordination.shardWorker(group, { ...role, weight, zone, logger: log });
-  const settling = new Settling(clock, state, 0);
-  let settledAtMs = -Infinity;
-  const handler: ShardHandler = (owned) => {
-    settledAtMs = clock.nowMs() + settling.begin(owned.signal);
-    return state.handlers.during(() => call(owned));
-  };
+  const handler: ShardHandler = (owned) => state.handlers.during(() => call(owned));
   const serve = (signal: AbortSignal): void => {
     let wasReady = true;
-    let cancelWait: (() => void) | undefined;
     const report = (): void => {
-      const [isReady, leftMs] = [state.notReadyReason === undefined, settledAtMs - clock.nowMs()];
-      cancelWait?.();
-      if (!isReady && leftMs > 0) return void (cancelWait = clock.after(leftMs, report));
+      const isReady = state.notReadyReason === undefined;
       if (isReady !== wasReady) worker.update({ readiness: isReady ? undefined : 'not-ready' });
       wasReady = isReady;
     };
     report();
     onAbort(signal, state.onChange(report));
-    onAbort(signal, () => cancelWait?.());
     void worker.serve(handler, { condition: state });
   };
   let isServing = false;

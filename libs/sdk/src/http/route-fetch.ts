@@ -9,19 +9,23 @@ const FIELDS =
     ' ',
   );
 
+/** Servers such as Hono's replace the global class, which then does not recognize the requests of the original. */
+const isRequest = (value: unknown): value is Request =>
+  value instanceof Request || Object.prototype.toString.call(value) === '[object Request]';
+
 /** Works like the global `fetch`, and sends a request for a service to one of its instances. @throws NoInstanceError */
 export async function routeFetch(
   routes: ServiceRoutes | undefined,
   input: string | URL | Request,
   init: RequestInit | null,
 ): Promise<Response> {
-  const url = input instanceof Request ? input.url : String(input);
+  const url = isRequest(input) ? input.url : String(input);
   if (routes?.has(url) !== true) return fetch(input, init ?? undefined);
-  const [inherited, given] = [input instanceof Request ? optionsOf(input) : {}, optionsOf(init ?? {})];
+  const [inherited, given] = [isRequest(input) ? optionsOf(input) : {}, optionsOf(init ?? {})];
   const request = { ...(isProxyExcluded(url) && directFetchOptions()), ...inherited, ...given };
   // Nothing tells whether the body of a Request is a stream. Once it is read, it has a length and can be sent to another instance.
   // The body is read as a Blob, because Node.js 20 cannot send an ArrayBuffer again after a redirect.
-  if (input instanceof Request && input.body !== null && given.body == null)
+  if (isRequest(input) && input.body !== null && given.body == null)
     request.body = (await unlessAborted(input.blob(), request.signal ?? undefined)).slice();
   return routes.call(url, {
     signal: request.signal ?? undefined,
@@ -33,9 +37,8 @@ export async function routeFetch(
 }
 
 function optionsOf(source: RequestInit | Request): RequestInit {
-  const isRequest = source instanceof Request;
-  const names = isRequest ? FIELDS : [...FIELDS, ...Object.keys(source)];
+  const names = isRequest(source) ? FIELDS : [...FIELDS, ...Object.keys(source)];
   const entries = names.map((name): [string, unknown] => [name, Reflect.get(source, name)]);
   const options = Object.fromEntries(entries.filter(([, value]) => value !== undefined));
-  return isRequest ? { ...options, signal: signalOfRequest(source) } : options;
+  return isRequest(source) ? { ...options, signal: signalOfRequest(source) } : options;
 }

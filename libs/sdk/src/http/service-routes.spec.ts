@@ -47,3 +47,13 @@ it('takes only a plain host for a service', () => {
 it('limits a Request too, although each has a signal', async () => {
   expect(await routeFetch(routesWith(), new Request('http://pricing/'), {})).toBe(30_000);
 });
+
+it('routes a Request although a server has replaced the global class since', async () => {
+  const [Original, request] = [Request, new Request('http://pricing/')];
+  globalThis.Request = class extends Original {};
+  try {
+    expect(await routeFetch(routesWith(), request, {})).toBe(30_000);
+  } finally {
+    globalThis.Request = Original;
+  }
+});
