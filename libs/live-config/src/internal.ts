@@ -49,7 +49,12 @@ export { checkPolicy, checkStrategy, choicesUnder } from './policy/policy.js';
 export { followRollout, type RolloutProgress } from './rollout/progress.js';
 export { RolloutController } from './rollout/controller.js';
 export { createGates, gateNames, type GateSpec } from './rollout/gates.js';
-export { outcomeOfStatus, statusOfError, statusOfGrpcCode } from './subscription/reporting/request-outcome.js';
+export {
+  isProbePath,
+  outcomeOfStatus,
+  statusOfError,
+  statusOfGrpcCode,
+} from './subscription/reporting/request-outcome.js';
 export { StageJudge } from './rollout/stage-judge.js';
 export type { InstanceIdentity, StageSpec } from './rollout/spec.js';
 export { leaveStage, type RolloutOutcome, type RolloutState } from './rollout/state.js';

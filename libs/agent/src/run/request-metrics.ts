@@ -1,6 +1,6 @@
 /** Reads the request counts of a program from a page in Prometheus's text format. */
 import type { RequestOutcome } from '@corral/live-config';
-import { outcomeOfStatus, statusOfGrpcCode } from '@corral/live-config/internal';
+import { isProbePath, outcomeOfStatus, statusOfGrpcCode } from '@corral/live-config/internal';
 import type { MetricsSpec } from './options.js';
 
 export interface PageCounts extends Record<RequestOutcome, number> {
@@ -50,8 +50,6 @@ const STATUS_LABELS = [
   'grpc_status',
   'rpc_grpc_status_code',
 ];
-/** Health checks and scrapes are left out, because they would give a canary without users the traffic that it needs to pass. */
-const PROBES = /^(?:\/actuator(?:\/.*)?|\/(?:healthz?|livez|readyz|metrics)\/?|grpc\.health\.v1\.Health.*)$/u;
 const PROBE_VIEWS = /^prometheus-django-metrics$|health[_-]?(?:check\w*|view)?$/iu;
 const SAMPLE = /^([\w:]+)\s*(?:\{((?:[^"}]|"(?:[^"\\]|\\.)*")*)\}\s*|\s)([\d.][\d.eE+-]*)(?:\s|$)/u;
 const LABEL = /(\w+)\s*=\s*"((?:[^"\\]|\\.)*)"/gu;
@@ -81,7 +79,7 @@ export function countsIn(
 
 function isProbe(labels: ReadonlyMap<string, string>, ignoredPaths: readonly string[]): boolean {
   // The root is also a path of users.
-  const isProbed = (path: string): boolean => PROBES.test(path) || (path !== '/' && ignoredPaths.includes(path));
+  const isProbed = (path: string): boolean => isProbePath(path) || (path !== '/' && ignoredPaths.includes(path));
   // Django has the name of a view instead of its path, and that is mostly the path's last part.
   const view = labels.get('view')?.split(/[.:]/u).at(-1);
   const isProbedView = view !== undefined && (PROBE_VIEWS.test(view) || isProbed(`/${view}`) || isProbed(`/${view}/`));

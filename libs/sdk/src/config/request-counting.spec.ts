@@ -37,6 +37,16 @@ it.each([
   expect(state.outcomes).toEqual([outcome]);
 });
 
+it.each([
+  ['/ready', 0],
+  ['/health/ready', 0],
+  ['/health/records', 1],
+])('counts a request for %s without a user agent %i times', (url, count) => {
+  const { request, state } = start();
+  request({ headersSent: true, writableEnded: true, req: { headers: {}, url } }).emit('close');
+  expect(state.outcomes).toHaveLength(count);
+});
+
 it('counts a request that hangs as failed while it is still open, only once, and without another request', () => {
   const { request, state } = start();
   const [hanging, download] = [request({ headersSent: false }), request({ headersSent: true })];

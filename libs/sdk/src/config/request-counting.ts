@@ -1,13 +1,11 @@
 import type { Server, ServerResponse } from 'node:http';
 import type { Timers } from '@corral/client';
 import type { ConfigSubscription } from '@corral/live-config';
-import { outcomeOfStatus, statusOfError } from '@corral/live-config/internal';
+import { isProbePath, outcomeOfStatus, statusOfError } from '@corral/live-config/internal';
 import { CHECK_USER_AGENT } from '@corral/registry/internal';
 import { OpenRequests } from '../lifecycle/open-requests.js';
 
-/**
- * Requests from these health checkers are not counted, because they would give a canary without users the traffic that it needs to pass.
- */
+/** These health checkers are recognized on any path. Others, such as HAProxy, do not name themselves. */
 const CHECKERS = /^(?:kube-probe\/|ELB-HealthChecker\/|GoogleHC\/|Envoy\/HC|Consul Health Check|Prometheus\/)/u;
 /**
  * A request that has no answer after one to two such periods counts as failed. Its caller may wait for minutes, and the stage of the
@@ -64,7 +62,7 @@ export function countRequests(
   requests.observe({
     began: (open) => {
       const agent = open.request.headers['user-agent'] ?? '';
-      if (agent === CHECK_USER_AGENT || CHECKERS.test(agent)) return;
+      if (agent === CHECK_USER_AGENT || CHECKERS.test(agent) || isProbePath(open.request.url ?? '')) return;
       open.period = period;
       if (!isTiming) timePeriod();
     },

@@ -49,3 +49,9 @@ export function statusOfError(error: unknown): number {
   if (typeof graphqlCode === 'string' && GRAPHQL_REFUSALS.test(graphqlCode)) return 400;
   return (typeof code === 'number' && code > 0 ? statusOfGrpcCode(code) : undefined) ?? 500;
 }
+
+const PROBES =
+  /^(?:\/actuator(?:\/.*)?|\/(?:healthz?(?:\/(?:live|ready))?|livez|readyz?|metrics)\/?|grpc\.health\.v1\.Health.*)$/u;
+
+/** Health checks and scrapes are not counted, because they would give a canary without users the traffic that it needs to pass. */
+export const isProbePath = (path: string): boolean => PROBES.test(path);
