@@ -70,8 +70,9 @@ interface Verdict {
 /** `config set` and Consul's keys may have put the mark before a mask. */
 const isMask = (text: string): boolean => text === MASK || text === ENCRYPT_MARK + MASK;
 
-/** Whether the rule can change a document that neither replaces nor overrides a secret. */
-export const hasRuleMarks = (content: string): boolean => content.includes(MASK) || content.includes(UNENCRYPTED_MARK);
+/** Whether the rule concerns a document that neither replaces nor overrides a secret. */
+export const hasRuleMarks = (content: string): boolean =>
+  [MASK, ENCRYPT_MARK, UNENCRYPTED_MARK].some((mark) => content.includes(mark));
 
 /**
  * Returns the content with `ENCRYPT_MARK` before each value that must be encrypted, and with the secrets in place of their masks. The
@@ -162,6 +163,9 @@ function judge(value: NamedValue, input: Context): Verdict {
     const literal = literalOf(document.format, text.slice(UNENCRYPTED_MARK.length));
     return { literal, ...(wasSecret && { warning: 'is no longer encrypted, so viewers can read it' }) };
   }
+  const old = input.plainBefore.get(names[0]!) ?? '';
+  if (old !== '' && text === ENCRYPT_MARK + old)
+    return { warning: 'is encrypted now, but viewers can still read it in the history; change the secret itself' };
   // An encrypted value is always a string, so encrypting null or a boolean would change its meaning.
   if (document.encrypted || kind === 'other' || text.startsWith(ENCRYPT_MARK) || isEncrypted(text)) return {};
   if (text === REMOVE_MARK) return {};

@@ -87,6 +87,14 @@ it.each([
   expect((await stage.run(store.effective('a/web'))).values).toEqual(values);
 });
 
+it('warns that the history still shows a value which is encrypted only now', async () => {
+  await write('a/web', 'pw: plain\ntoken: plain');
+  expect(await edit('a/web', [{ name: 'pw', text: '{encrypt}plain' }])).toMatchObject({
+    warnings: [expect.stringContaining('in the history')],
+  });
+  expect(await edit('a/web', [{ name: 'token', text: '{encrypt}fresh' }])).not.toHaveProperty('warnings');
+});
+
 it('notices a mistyped list or number in place of an inherited one', async () => {
   await write('a', 'l: [a]\npool: 5');
   await expect(edit('a/web', [{ name: 'l', text: '["a",]' }])).rejects.toThrow('is not valid JSON');
