@@ -106,8 +106,8 @@ export class CandidateZnode {
     this.#condition = { ...this.#condition, ...change };
     if (change.isSettling === true) this.#hasBegunUnready = false;
     this.#hasBegunUnready ||= this.#condition.isSettling === true && this.#condition.notReady !== undefined;
-    // A pass at the start of a term may still be that of the standby.
-    if (notReady === undefined && this.#condition.notReady !== undefined && this.#condition.isSettling !== true)
+    // During the trial, a pass may still be that of the standby, because a check is slow to notice a failure.
+    if (notReady === undefined && this.#condition.notReady !== undefined && this.#condition.isTrialOver === true)
       this.#readyToken = activeIn(this.#view.state)?.token;
     if (this.#problem !== before || this.#condition.notReady !== notReady)
       this.#changedAtMs = this.#settings.clock.hostMs();

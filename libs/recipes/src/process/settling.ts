@@ -12,13 +12,12 @@ export class Settling {
   constructor(
     private readonly clock: { nowMs(): number },
     private readonly process: { readonly notReadyReason: string | undefined } | undefined,
-    private readonly firstMs: number = SETTLE.firstMs,
   ) {}
 
-  /** Returns how long the term that begins now is safe. `signal` aborts when it must end. Terms that run together count once. */
+  /** Returns how long the term that begins now is safe. `signal` aborts when it must end. */
   begin(signal: AbortSignal): number {
     const count = this.#shortTermCount;
-    const durationMs = count === 0 ? this.firstMs : Math.min(SETTLE.maxMs, SETTLE.firstMs * SETTLE.growth ** count);
+    const durationMs = Math.min(SETTLE.maxMs, SETTLE.firstMs * SETTLE.growth ** count);
     const earlyUntilMs = this.clock.nowMs() + durationMs + NOTICE_MS;
     signal.addEventListener('abort', () => {
       const isCutShort = this.process?.notReadyReason !== undefined && this.clock.nowMs() < earlyUntilMs;

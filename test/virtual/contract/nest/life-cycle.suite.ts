@@ -119,18 +119,6 @@ describe.each<[Role, Way]>([
     expect(service.msBetween('c ended', 'b began')).toBeLessThan(1000);
   });
 
-  it('comes to rest although each new holder fails its check for 20 s while it loads', async () => {
-    const replicas = await service.pair();
-    let [holder, loadedS] = ['a', 0];
-    for (let second = 0; second < 180 && loadedS < 20; second += 1) {
-      for (const [id, replica] of Object.entries(replicas)) await replica.setPassing(id !== holder);
-      await sleep(1000);
-      const next = service.take().findLast((line) => line.endsWith('began'))?.[0];
-      [holder, loadedS] = next === undefined ? [holder, loadedS + 1] : [next, 0];
-    }
-    expect(loadedS).toBe(20);
-  });
-
   it('is taken from a handler that hangs while its process fails the check', async () => {
     const { a, b } = await service.pair({ stopMs: 60 * MINUTE_MS });
     await a.setPassing(false);
@@ -152,6 +140,27 @@ describe.each<[Role, Way]>([
 });
 
 // These rules do not depend on the connection.
+it.each<[Role, Way]>([
+  ['leader', 'platform'],
+  ['active', 'platform'],
+  ['leader', 'session'],
+  ['active', 'session'],
+])(
+  'the role %s, with a %s, comes to rest although each new holder fails its check for 20 s while it loads',
+  async (role, way) => {
+    const service = new Service(role, way);
+    const replicas = await service.pair();
+    let [holder, loadedS] = ['a', 0];
+    for (let second = 0; second < 180 && loadedS < 20; second += 1) {
+      for (const [id, replica] of Object.entries(replicas)) await replica.setPassing(id !== holder);
+      await sleep(1000);
+      const next = service.take().findLast((line) => line.endsWith('began'))?.[0];
+      [holder, loadedS] = next === undefined ? [holder, loadedS + 1] : [next, 0];
+    }
+    expect(loadedS).toBe(20);
+  },
+);
+
 describe.each<Role>(['leader', 'active', 'shard'])('the role %s', (role) => {
   let service: Service;
   beforeEach(() => void (service = new Service(role, 'platform')));
@@ -271,7 +280,8 @@ describe('a failover group of a service', () => {
     const service = new Service('active', 'platform');
     const { b } = await service.pair();
     await two.as('root').send('POST', `${route}/failover`, { to: 'b' });
-    await sleep(3000);
+    // The default check takes this long to notice a failure.
+    await sleep(30_000);
     await b.setPassing(false);
     await sleep(70_000);
     expect(service.take()).toEqual(['a ended', 'b began']);
