@@ -162,7 +162,11 @@ export function notPreserved(differences: readonly string[], remedy: string | un
 }
 
 function notesOn(documents: readonly ParsedDocument[]): string[] {
-  const placeholders = [...mergedValues(documents)].filter(([, value]) => JSON.stringify(value).includes('${'));
+  const values = [...mergedValues(documents)];
+  const placeholders = values.filter(([, value]) => JSON.stringify(value).includes('${'));
+  const passwords = values.filter(
+    ([name, value]) => /(?:password|secret)$/iu.test(name) && /^(?:\d|"[^{$"])/u.test(JSON.stringify(value)),
+  );
   return [
     ...documents
       .filter(({ name }) => name === PRECEDENCE)
@@ -176,6 +180,10 @@ function notesOn(documents: readonly ParsedDocument[]): string[] {
     ...noteOn(
       'Corral does not resolve ${…} placeholders; they stay text in',
       placeholders.map(([name]) => name),
+    ),
+    ...noteOn(
+      'viewers can read these for as long as the history has this import, unless the source has {encrypt} before them',
+      passwords.map(([name]) => name),
     ),
   ];
 }

@@ -56,6 +56,13 @@ describe('the directory of a Spring Cloud Config server', () => {
     expect(source.notes).toContain('skipped files that are neither YAML nor properties: web.json');
   });
 
+  it('names the passwords that would be stored as plain text', () => {
+    const text = 'db.password: pig\nsecret: 1234\na.password: "{encrypt}x"\nb.password: ${PW}\nc.password: ""';
+    expect(preserveValues(fromSpring(files({ 'web.yml': text }))).notes).toContainEqual(
+      expect.stringMatching(/before them: db.password, secret$/),
+    );
+  });
+
   it.each([
     ['readTimeout', [expect.stringContaining('t.read-timeout and t.readTimeout')]],
     ['read-timeout', []],
