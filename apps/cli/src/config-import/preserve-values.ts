@@ -161,12 +161,19 @@ export function notPreserved(differences: readonly string[], remedy: string | un
   return new NotPreservedError(remedy === undefined ? text : `${text}\n${remedy}`, lines);
 }
 
-function notesOn(documents: readonly ParsedDocument[]): string[] {
-  const values = [...mergedValues(documents)];
-  const placeholders = values.filter(([, value]) => JSON.stringify(value).includes('${'));
-  const passwords = values.filter(
-    ([name, value]) => /(?:password|secret)$/iu.test(name) && /^(?:\d|"[^{$"])/u.test(JSON.stringify(value)),
+/** Encrypting a password after its import comes too late, because the history keeps the imported release. */
+export function noteOnPasswords(documents: readonly ParsedDocument[]): string[] {
+  const names = [...mergedValues(documents)].flatMap(([name, value]) =>
+    /(?:password|secret)$/iu.test(name) && /^(?:\d|"[^{$"])/u.test(JSON.stringify(value)) ? name : [],
   );
+  return noteOn(
+    'the history will show these to viewers, unless they replace a secret or have {encrypt} before them',
+    names,
+  );
+}
+
+function notesOn(documents: readonly ParsedDocument[]): string[] {
+  const placeholders = [...mergedValues(documents)].filter(([, value]) => JSON.stringify(value).includes('${'));
   return [
     ...documents
       .filter(({ name }) => name === PRECEDENCE)
@@ -180,10 +187,6 @@ function notesOn(documents: readonly ParsedDocument[]): string[] {
     ...noteOn(
       'Corral does not resolve ${…} placeholders; they stay text in',
       placeholders.map(([name]) => name),
-    ),
-    ...noteOn(
-      'viewers can read these for as long as the history has this import, unless the source has {encrypt} before them',
-      passwords.map(([name]) => name),
     ),
   ];
 }

@@ -6,7 +6,7 @@ import { fromConsul } from './consul/from-consul.js';
 import { fromNacos } from './from-nacos.js';
 import { fromSpring } from './from-spring.js';
 import type { SourceFile } from './imported-document.js';
-import { preserveValues } from './preserve-values.js';
+import { noteOnPasswords, preserveValues } from './preserve-values.js';
 import type { Source } from './source.js';
 
 type Texts = Readonly<Record<string, string>>;
@@ -58,7 +58,7 @@ describe('the directory of a Spring Cloud Config server', () => {
 
   it('names the passwords that would be stored as plain text', () => {
     const text = 'db.password: pig\nsecret: 1234\na.password: "{encrypt}x"\nb.password: ${PW}\nc.password: ""';
-    expect(preserveValues(fromSpring(files({ 'web.yml': text }))).notes).toContainEqual(
+    expect(noteOnPasswords(preserveValues(fromSpring(files({ 'web.yml': text }))).documents)).toContainEqual(
       expect.stringMatching(/before them: db.password, secret$/),
     );
   });
