@@ -7,6 +7,8 @@ const BACKLOG_TURNS_MIN = 16;
 const BACKLOG_MS_MIN = 1_000;
 /** A client whose connection was not accepted may try again this much later. */
 const BACKLOG_AFTERMATH_MS = 10_000;
+/** A crowd is taken to last this long, because a fleet returns in several waves. */
+const CROWD_MS = 3000;
 
 /**
  * Whether connections wait to be accepted. Node accepts one per turn of the event loop, and does not tell how many are left: only a turn
@@ -22,6 +24,7 @@ export class ConnectionBacklog {
   #sinceMs = 0;
   #backlogAtMs = -Infinity;
   #longBacklogAtMs = -Infinity;
+  #crowdAtMs = -Infinity;
 
   constructor(clock: HostClock, load: Pick<InitialLoad, 'delaysClients'>) {
     this.#clock = clock;
@@ -46,6 +49,15 @@ export class ConnectionBacklog {
   /** Whether a renewal may still be on its way because connections had to wait. */
   get hasDelayedRenewals(): boolean {
     return this.isAccepting || this.#clock.nowMs() - this.#longBacklogAtMs < BACKLOG_AFTERMATH_MS;
+  }
+
+  /** Whether many processes have just waited to resume their links. */
+  get isCrowded(): boolean {
+    return this.#clock.nowMs() - this.#crowdAtMs < CROWD_MS;
+  }
+
+  noteCrowd(): void {
+    this.#crowdAtMs = this.#clock.nowMs();
   }
 
   readonly accepted = (): void => {

@@ -9,7 +9,7 @@ export class OpenConnections {
 
   constructor(
     streams: OpenStreams,
-    private readonly backlog?: Pick<ConnectionBacklog, 'isAccepting'>,
+    private readonly backlog?: Pick<ConnectionBacklog, 'isAccepting' | 'isCrowded'>,
   ) {
     this.#streams = streams;
   }
@@ -17,6 +17,10 @@ export class OpenConnections {
   /** Whether the platform is starting, or clients are arriving in a wave. `count` then says nothing about its share. */
   get isSettling(): boolean {
     return this.backlog?.isAccepting === true;
+  }
+
+  get isCrowded(): boolean {
+    return this.backlog?.isCrowded === true;
   }
 
   get count(): number {

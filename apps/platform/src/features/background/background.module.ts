@@ -15,8 +15,6 @@ import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { SECRETS, type Secrets } from '../../core/security/secrets.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { ConfigModule } from '../config/config.module.js';
-import { LinkModule } from '../link/link.module.js';
-import { ResumeQueue } from '../link/resume-queue.js';
 import { RegistryModule } from '../registry/registry.module.js';
 import { KeptZnodes } from './kept-znodes.js';
 import { ProbeGuard } from './probe-guard.js';
@@ -28,7 +26,7 @@ const PROBES = Symbol('Probes');
 
 /** Runs the background work of a platform, such as rollouts and health checks. Platforms share this work through the ensemble. */
 @Module({
-  imports: [RegistryModule, ConfigModule, LinkModule],
+  imports: [RegistryModule, ConfigModule],
   providers: [
     {
       provide: RolloutController,
@@ -111,24 +109,16 @@ const PROBES = Symbol('Probes');
     },
     {
       provide: Rebalancer,
-      inject: [Registry, OpenConnections, ResumeQueue, PLATFORM_CONFIG, LOG, Host],
+      inject: [Registry, OpenConnections, PLATFORM_CONFIG, LOG, Host],
       useFactory: (
         { membership }: Registry,
         connections: OpenConnections,
-        queue: ResumeQueue,
         config: PlatformConfig,
         log: Logger,
         { clock }: Host,
       ) =>
         config.rebalanceEnabled
-          ? new Rebalancer(
-              membership,
-              connections,
-              queue,
-              config.rebalanceGroup ?? config.region ?? 'default',
-              log,
-              clock,
-            )
+          ? new Rebalancer(membership, connections, config.rebalanceGroup ?? config.region ?? 'default', log, clock)
           : undefined,
     },
     {

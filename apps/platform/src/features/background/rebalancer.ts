@@ -2,7 +2,6 @@ import type { HostClock } from '@corral/client/internal';
 import type { Registry } from '@corral/registry';
 import type { Logger } from 'pino';
 import type { OpenConnections } from '../../core/limits/open-connections.js';
-import type { ResumeQueue } from '../link/resume-queue.js';
 import { CONNECTIONS_MIN, RebalanceRound } from './rebalance-round.js';
 
 /** Long enough for a moved caller to reconnect, and for its new platform to report it. */
@@ -33,7 +32,6 @@ export class Rebalancer {
   constructor(
     membership: Registry['membership'],
     connections: OpenConnections,
-    private readonly queue: Pick<ResumeQueue, 'isCrowded'>,
     group: string,
     log: Logger,
     clock: HostClock,
@@ -83,7 +81,7 @@ export class Rebalancer {
       this.#membership.report(report).catch((err: unknown) => this.#log.debug({ err }, 'failed to report connections'));
     }
     // A process that is moved while a fleet returns has to resume twice, which delays all others.
-    const count = this.queue.isCrowded ? 0 : (round?.step(own, peers) ?? 0);
+    const count = this.#connections.isCrowded ? 0 : (round?.step(own, peers) ?? 0);
     if (count === 0) return;
     const moved = this.#connections.move(count);
     this.movedCount += moved;

@@ -15,6 +15,5 @@ import { ResumeQueue } from './resume-queue.js';
   imports: [ConfigModule, CoordinationModule, FailoverModule, NamesModule, RegistryModule, ShardingModule],
   controllers: apiControllers(LINK, LinkService),
   providers: [FollowKinds, LinkService, ResumeQueue],
-  exports: [ResumeQueue],
 })
 export class LinkModule {}

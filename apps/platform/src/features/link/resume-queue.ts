@@ -10,8 +10,8 @@ const STARTS_PER_TURN = 32;
 const TURN_MS_MAX = 5000;
 /** While connections wait to be accepted, processes resume only once in this many turns, because any connection may carry a renewal. */
 const ACCEPTS_PER_START = 256;
-/** So many processes that resume at once are a crowd. It is taken to last, because a fleet returns in several waves. */
-const CROWD = { size: 64, lastsMs: 3000 };
+/** So many processes that resume at once are a crowd. */
+const CROWD_SIZE = 64;
 
 export interface Resumable {
   readonly isHeld: boolean;
@@ -25,7 +25,6 @@ export class ResumeQueue {
   readonly #waiting = new Set<Resumable>();
   #runningCount = 0;
   #isScheduled = false;
-  #crowdedUntilMs = -Infinity;
 
   constructor(
     private readonly ensemble: Ensemble,
@@ -34,7 +33,7 @@ export class ResumeQueue {
 
   /** Whether many processes are connecting or resuming. */
   get isCrowded(): boolean {
-    return this.backlog.turns >= STARTS_PER_TURN || this.ensemble.clock.nowMs() < this.#crowdedUntilMs;
+    return this.backlog.turns >= STARTS_PER_TURN || this.backlog.isCrowded;
   }
 
   add(link: Resumable): void {
@@ -55,8 +54,7 @@ export class ResumeQueue {
   readonly #startWaiting = (): void => {
     const { turns } = this.backlog;
     this.#isScheduled = false;
-    if (this.#waiting.size + this.#runningCount >= CROWD.size)
-      this.#crowdedUntilMs = this.ensemble.clock.nowMs() + CROWD.lastsMs;
+    if (this.#waiting.size + this.#runningCount >= CROWD_SIZE) this.backlog.noteCrowd();
     if (turns > 1 && turns % ACCEPTS_PER_START !== 0) return this.#schedule();
     let isSynced: Promise<boolean> | undefined;
     let startsLeft = STARTS_PER_TURN;
