@@ -35,6 +35,8 @@ export function packClient(into) {
 export function stageWithoutSources(name, staging) {
   const folder = stage(name, staging);
   rmSync(join(folder, 'src'), { recursive: true });
+  // The notes of the inner libraries are for contributors, and link to the sources.
+  if (!['nest', 'sdk'].includes(name)) rmSync(join(folder, 'README.md'), { force: true });
   removeUnusedDeclarations(folder);
   for (const path of readdirSync(folder, { recursive: true })) {
     const file = join(folder, path);
