@@ -1,5 +1,5 @@
 import { HostClock } from '@corral/client/internal';
-import type { PlatformClient } from '@corral/platform-client';
+import { type PlatformClient, PlatformUnreachableError } from '@corral/platform-client';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { Connection } from '../connection.js';
 import { inTurn } from './grants.js';
@@ -37,4 +37,35 @@ it('releases a lease whose answer was on its way when the process stopped, and d
 
 it('waits only a second for the answer of a platform that hangs', async () => {
   expect(await stopWhileAsking(60_000)).toEqual(['post', 'stopped']);
+});
+
+/** Runs a job for `runMs`, while the platforms are unreachable from 1 s until `outageEndMs`. Returns the number of releases. */
+async function releasesAfterOutage(runMs: number, outageEndMs: number) {
+  const startMs = Date.now();
+  const methods: string[] = [];
+  const request = (method: string) => {
+    methods.push(method);
+    const isDown = Date.now() - startMs > 1000 && Date.now() - startMs < outageEndMs;
+    const failures = [{ url: 'http://127.0.0.1:8181', cause: new Error('ECONNREFUSED') }];
+    return isDown ? Promise.reject(new PlatformUnreachableError(failures)) : Promise.resolve(LEASE);
+  };
+  const connection = new Connection({ request } as unknown as PlatformClient, HostClock.system, () => 0.5, 'ada');
+  const context = { connection, logger: () => undefined, closed: new AbortController().signal };
+  setTimeout(() => connection.reachability.noteAnswer(), outageEndMs);
+  const job = () => new Promise((resolve) => setTimeout(resolve, runMs));
+  inTurn(context, { id: 'web-1', name: 'report' }, job, new AbortController().signal).catch(() => undefined);
+  await jest.advanceTimersByTimeAsync(30_000);
+  return methods.filter((method) => method === 'delete').length;
+}
+
+it('does not release a lease that has run out while the outage lasts', async () => {
+  expect(await releasesAfterOutage(11_000, 12_000)).toBe(0);
+});
+
+it('releases a lease that has run out once the platforms are back, because they may have extended it', async () => {
+  expect(await releasesAfterOutage(13_000, 12_000)).toBe(1);
+});
+
+it('keeps trying to release a lease that it still holds', async () => {
+  expect(await releasesAfterOutage(4000, 4500)).toBeGreaterThan(1);
 });

@@ -97,9 +97,11 @@ function grantOf(context: RoleContext, hold: LeasedHold): Grant {
   const ended = new AbortController();
   let reason: GrantEnd = 'session-ended';
   onAbort(hold.signal, () => ended.abort(new GrantLostError(fence.path, reason)));
-  const release = (): Promise<void> => {
+  const release = async (): Promise<void> => {
     reason = 'released';
-    return endLease(context, { path: fence.path }, () => hold.release());
+    // An outage makes all leases run out at once. They end by themselves, and each request would cost a starting platform a connection.
+    if (hold.signal.aborted && context.connection.reachability.state === 'suspended') return;
+    await endLease(context, { path: fence.path }, () => hold.release());
   };
   // Reading the signal of the hold makes the hold check by the clock whether its lease has expired.
   return new DerivedGrant(
