@@ -6,6 +6,9 @@ import type { Subscription } from '../ports/configuration.js';
 /** The supervisor describes itself to its application in this variable, as JSON. */
 export const SUPERVISOR = 'CORRAL_SUPERVISOR';
 
+/** This option of Node.js has no effect. A fork inherits it together with the `--import`, even if it gets an environment of its own. */
+export const SUPERVISED = '--conditions=corral-supervised';
+
 /** The signals that a supervisor passes on. */
 export const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;
 /** An application says this often that its event loop runs. */

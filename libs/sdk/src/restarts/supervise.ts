@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { Server } from 'node:net';
 import { openOwnConnection } from '../variables/own-connection.js';
-import { SIGNALS } from './messages.js';
+import { SIGNALS, SUPERVISED } from './messages.js';
 import { Supervisor } from './supervisor.js';
 
 export async function supervise(): Promise<never> {
@@ -10,7 +10,7 @@ export async function supervise(): Promise<never> {
   // A Node.js without the inspector can still supervise an application that has no such preload.
   await releasePorts().catch(() => undefined);
   const supervisor = new Supervisor(own, (variables) => {
-    const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
+    const child = spawn(process.execPath, [SUPERVISED, ...process.execArgv, ...process.argv.slice(1)], {
       env: { ...process.env, ...variables },
       stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
       serialization: 'advanced',

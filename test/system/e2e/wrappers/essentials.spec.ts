@@ -73,6 +73,18 @@ describe('a program', () => {
     });
   });
 
+  it('runs a fork and a thread with environments of their own under /restart', async () => {
+    const code = `const { Worker } = require('node:worker_threads');
+      const options = (ROLE) => ({ env: { ROLE } });
+      console.log(process.env.ROLE ?? 'ready', process.env.GREETING);
+      if (!process.env.ROLE)
+        require('node:child_process').fork(__filename, options('child')).on('exit', () => new Worker(__filename, options('thread')));`;
+    expect(await stage.compare(RESTART, code, () => undefined)).toMatchObject({
+      code: 0,
+      stdout: 'ready hello\nchild undefined\nthread undefined\n',
+    });
+  });
+
   it('cleans up under /restart when its whole group is signalled', async () => {
     const outcome = await stage.compare(RESTART, cleansUp('SIGTERM'), ({ pid }) => process.kill(-pid, 'SIGTERM'));
     expect(outcome).toMatchObject({ code: 4 });
