@@ -25,3 +25,20 @@ it('points the rollback of an application to newer defaults, if its writer may r
   await stage.run(admin.setAcl(current, [{ scheme: 'auth', id: '', perms: Perms.all }]));
   expect(await newerDefaults()).toBeUndefined();
 });
+
+it('names the applications whose half of a commit a rollback of the defaults leaves', async () => {
+  const store = stage.store(client);
+  const apply = (scope: string, content: string, commit: string) =>
+    stage.run(
+      store.publish({ scope, changes: [{ name: 'main', format: 'json', content }], source: { plan: scope, commit } }),
+    );
+  await apply('shop', '{}', 'c1');
+  await apply('shop/web', '{"host":"db"}', 'c1');
+  await apply('shop/cart', '{"size":1}', 'c1');
+  await apply('shop', '{"host":"db"}', 'c2');
+  await apply('shop/web', '{}', 'c2');
+  const expected = [expect.stringMatching(/^release 2 of .*shop\/web came with these defaults/)];
+  expect((await stage.run(store.planRelease({ scope: 'shop', rollback: {} }))).warnings).toEqual(expected);
+  expect((await stage.run(store.rollback('shop', 1))).warnings).toEqual(expected);
+  expect((await stage.run(store.rollback('shop/web', 1))).warnings).toBeUndefined();
+});

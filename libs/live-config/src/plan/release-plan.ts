@@ -4,6 +4,7 @@ import { Pace } from '../background/pace.js';
 import type { DocumentDiff } from '../diff/documents.js';
 import { InvalidInputError } from '../errors.js';
 import { checkScope, documentId } from '../names.js';
+import { isSameChange } from '../store/publishing/application-warnings.js';
 import type { PlannedRelease } from '../store/publishing/publisher.js';
 import { releaseChanges } from '../store/publishing/release-changes.js';
 import { inlineOf } from '../store/publishing/release-check.js';
@@ -62,11 +63,7 @@ async function findNewerDefaults(
     const newest = current.rollout?.candidate ?? current.stable;
     const record = newest && (await reader.intactRecord(defaults, newest.release, signal));
     if (record === undefined || record.rollbackOf !== undefined) return undefined;
-    // A folder's defaults are released first, and in an earlier run if they need an approval.
-    const isSameChange = (['plan', 'commit'] as const).some(
-      (field) => base.source?.[field] !== undefined && base.source[field] === record.source?.[field],
-    );
-    return isSameChange || record.createdAtMs > base.createdAtMs ? record.release : undefined;
+    return isSameChange(base, record) || record.createdAtMs > base.createdAtMs ? record.release : undefined;
   } catch (error) {
     // ACLs may keep an application's writer from the defaults.
     if (error instanceof NoAuthError) return undefined;

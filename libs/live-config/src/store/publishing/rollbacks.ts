@@ -6,6 +6,7 @@ import { previousRelease, withdrawalsSince } from '../reading/withdrawals.js';
 import { checkRollbackOptions } from '../store-options.js';
 import type { Subscribers } from '../subscribers/subscribers.js';
 import type { ReleaseResult, RollbackOptions } from '../types.js';
+import { warnOfOtherHalves } from './application-warnings.js';
 import type { DraftBuilder } from './draft.js';
 import { keepRestoredSecrets } from './keep-secrets.js';
 import type { ReleaseOptions } from './publisher.js';
@@ -79,7 +80,7 @@ async function restore(
   let warnings: string[] = [];
   const make: DraftBuilder = async (base) => {
     const kept = await keepRestoredSecrets(await repeat(base), base, { scope, keys, reader, signal });
-    ({ warnings } = kept);
+    warnings = [...kept.warnings, ...(await warnOfOtherHalves(base, { scope, reader, signal }))];
     return kept.draft;
   };
   const result = await publisher.make(scope, make, repeats.documents.map(documentId), {

@@ -1,22 +1,12 @@
-import { ErrorCode } from '@corral/model';
 import { isDeepStrictEqual } from 'node:util';
 import { rewriteSecrets } from '../../background/offload.js';
 import { type EncryptableDocument, hasEncryptedValues } from '../../encryption/encrypted-document.js';
-import { hasCode } from '../../ensemble/client-port.js';
-import { LiveConfigError } from '../../errors.js';
 import { type FlatKeys, flatKeysOf } from '../../keys/key-names.js';
 import type { ReleaseRecord } from '../../layout/record.js';
-import { describeScope, documentId, type Scope } from '../../names.js';
+import { describeScope, documentId } from '../../names.js';
+import { skipUnreadable, warnOfEach } from './application-warnings.js';
 import { treeOf } from './null-warnings.js';
 import { readIntact, type SecretsContext } from './secret-holders.js';
-
-const READS_MAX = 16;
-
-/** A warning must not fail a release, so a scope that the writer cannot read or decrypt is left out. */
-function skipUnreadable(error: unknown): never[] {
-  if (error instanceof LiveConfigError || hasCode(error, ErrorCode.noAuth)) return [];
-  throw error;
-}
 
 /** Names the applications that a new secret in the defaults does not reach, because their own value may be the one that has leaked. */
 export async function rotationWarnings(
@@ -28,7 +18,7 @@ export async function rotationWarnings(
   if (scope.application !== undefined || !hasEncryptedValues(document.content)) return [];
   const names = await findRotated(document, base, context).catch(skipUnreadable);
   if (names.length === 0) return [];
-  const warn = async (own: Scope): Promise<string[]> => {
+  return warnOfEach(context, async (own) => {
     const { inline, stable } = (await reader.current(own, signal)).current;
     const { documents } = await reader.record(own, stable, inline, signal);
     const within = { ...context, scope: own, inline };
@@ -36,14 +26,7 @@ export async function rotationWarnings(
     const keys = await Promise.all(stored.map((each) => readClearKeys(each, within)));
     const hidden = names.filter((name) => keys.some((each) => each.has(name))).join(', ');
     return hidden === '' ? [] : [`${describeScope(own)} has its own ${hidden}, so change that secret there too`];
-  };
-  const warnings: string[] = [];
-  const applications = await reader.applications(scope.namespace, signal).catch(skipUnreadable);
-  while (applications.length > 0) {
-    const reads = applications.splice(0, READS_MAX).map((application) => warn({ ...scope, application }));
-    warnings.push(...(await Promise.all(reads.map((read) => read.catch(skipUnreadable)))).flat());
-  }
-  return warnings;
+  });
 }
 
 /** The clear values are compared, because a secret gets a new ciphertext even if it stays the same. */
