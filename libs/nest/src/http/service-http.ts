@@ -11,6 +11,7 @@ import {
 import { Inject, Injectable, type OnApplicationShutdown, type OnModuleInit, Optional } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';
 import { HAS_SDK_DEFAULTS, OPTIONS_IN_FORCE } from '../corral-options.js';
+import { isForeignClass } from '../foreign-classes.js';
 
 /**
  * Sends HTTP requests by service name, and for `http://GROUP.active/…` to the active of a failover group. With `forRoot('shop/web')`,
@@ -66,7 +67,7 @@ export class ServiceHttp implements OnModuleInit, OnApplicationShutdown {
 
   onModuleInit(): void {
     for (const wrapper of this.discovery.getProviders()) {
-      if (wrapper.name !== 'HttpService') continue;
+      if (!isForeignClass(wrapper.token, 'HttpService')) continue;
       const { axiosRef } = Object(wrapper.instance) as { readonly axiosRef?: Partial<AxiosLike> };
       // A test may have replaced the axios instance with a mock.
       if (typeof axiosRef?.defaults === 'object' && 'create' in axiosRef) this.attach(axiosRef as AxiosLike);

@@ -1,6 +1,7 @@
 /** Finds when a firing of `@Cron` was due. The file asks the schedule's own job, so that Corral needs no parser of cron expressions. */
 import type { ModulesContainer } from '@nestjs/core';
 import { executionAsyncResource } from 'node:async_hooks';
+import { isForeignClass } from '../foreign-classes.js';
 
 /** No firing is this late, so the search ends here. */
 const LATE_MS_MAX = 86_400_000;
@@ -45,7 +46,8 @@ interface SchedulerRegistry {
 
 function schedulerIn(modules: ModulesContainer): Partial<SchedulerRegistry> | undefined {
   const wrappers = [...modules.values()].flatMap(({ providers }) => [...providers.values()]);
-  return wrappers.find(({ name }) => name === 'SchedulerRegistry')?.instance as Partial<SchedulerRegistry> | undefined;
+  return wrappers.find(({ token }) => isForeignClass(token, 'SchedulerRegistry'))?.instance as
+    Partial<SchedulerRegistry> | undefined;
 }
 
 /** Returns the jobs of `ScheduleModule` by their names. */

@@ -3,6 +3,7 @@
  * `forFeature`, hands out that instance as soon as it exists, so only the host can make all of them wait for the first release.
  */
 import type { ClassProvider, FactoryProvider, Provider } from '@nestjs/common';
+import { isForeignClass } from '../foreign-classes.js';
 import type { Readable } from './live-values.js';
 
 /** Injects the function that puts live values in front of a `ConfigService`. It exists only in an application with `withLiveValues`. */
@@ -13,7 +14,7 @@ export type Overlay = (service: Readable) => Readable;
 const metadataOf = <T>(key: string, target: object): T[] => (Reflect.getMetadata(key, target) as T[] | undefined) ?? [];
 
 const isConfigService = (provider: Provider): provider is ClassProvider<Readable> =>
-  'useClass' in provider && provider.useClass.name === 'ConfigService';
+  'useClass' in provider && isForeignClass(provider.useClass, 'ConfigService');
 
 /**
  * Makes the host's `ConfigService` wait for live values. The function is idempotent, and does not affect other applications in this

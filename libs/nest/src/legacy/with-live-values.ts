@@ -2,6 +2,7 @@ import { ConfigUsageError } from '@corral/sdk/internal';
 import type { DynamicModule, FactoryProvider, Provider } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { MODULE_OPTIONS_TOKEN } from '../corral-options.js';
+import { isForeignClass } from '../foreign-classes.js';
 import { type Overlay, OVERLAY, overlayInHost } from './config-host.js';
 import { type ConfigModuleClass, environmentOf, type EnvValidationOptions, validatedValues } from './env-validation.js';
 import { LiveConfigService } from '../config/live-config.service.js';
@@ -108,7 +109,9 @@ class LiveValuesModule {}
 
 function isConfigService(provider: Provider): provider is FactoryProvider {
   return (
-    'useFactory' in provider && typeof provider.provide === 'function' && provider.provide.name === 'ConfigService'
+    'useFactory' in provider &&
+    typeof provider.provide === 'function' &&
+    isForeignClass(provider.provide, 'ConfigService')
   );
 }
 
