@@ -200,6 +200,14 @@ it('returns to the previous variables if a ready application is no longer ready,
   expect(children[2]!.signals).toEqual([]);
 });
 
+it('returns to the previous variables if a service starts, but never registers again', async () => {
+  const { release, starts } = supervise(SERVING, { ...SERVING, service: undefined }, SERVING);
+  await pass(5000);
+  const outcome = release({ PASS: 'new' });
+  await pass(3 * MINUTE_MS);
+  expect([await outcome, starts()]).toEqual([expect.stringContaining('not ready within'), ['old', 'new', 'old']]);
+});
+
 it('restarts a drained replica only when it is enabled', async () => {
   const { own, release, starts, state } = supervise(SERVING);
   await pass(5000);

@@ -160,15 +160,15 @@ export class Supervisor {
   async #replace(release: ConfigSnapshot, superseded?: AbortSignal): Promise<void> {
     const good = this.#good;
     // Some applications never get calls, such as a worker that shares the code of a service. No release is to blame for that.
-    const mustBeReady = good !== undefined && this.#status?.isReady === true;
+    const before = good !== undefined && this.#status?.isReady === true ? this.#status : undefined;
     this.#isChanging = true;
     this.#subscription?.setHealthy(false);
     try {
       if (good !== undefined) log('warn', 'restarting the application', { release: release.release });
-      await this.#start(release, mustBeReady, superseded);
+      await this.#start(release, before, superseded);
     } catch (error) {
       if (good === undefined && this.#application?.exitCode === 0) this.#stopping.abort();
-      if (good !== undefined) await this.#start(good, mustBeReady).catch((cause: unknown) => this.#notRestored(cause));
+      if (good !== undefined) await this.#start(good, before).catch((cause: unknown) => this.#notRestored(cause));
       throw error;
     } finally {
       this.#isChanging = false;
@@ -202,7 +202,12 @@ export class Supervisor {
     await exited.finally(() => cancels.forEach((cancel) => cancel()));
   }
 
-  async #start(release: ConfigSnapshot, mustBeReady: boolean, superseded?: AbortSignal): Promise<void> {
+  /** `before` is the status of a predecessor that was ready. If that was a service, the application is not ready before it has registered. */
+  async #start(
+    release: ConfigSnapshot,
+    before: ApplicationStatus | undefined,
+    superseded?: AbortSignal,
+  ): Promise<void> {
     const { clock } = this.#own.connection;
     const { signal } = this.#stopping;
     if (this.#application !== undefined) await this.#stopForRestart(this.#application);
@@ -221,8 +226,8 @@ export class Supervisor {
     this.#status = undefined;
     void this.#watch(application);
     const isReady = (): boolean =>
-      mustBeReady
-        ? this.#status?.isReady === true
+      before !== undefined
+        ? this.#status?.isReady === true && (before.service === undefined || this.#status.service !== undefined)
         : (this.#status?.hasStarted ?? (application.runsUnsubscribed && !application.isBlocked));
     const endsAtMs = this.#good === undefined ? Infinity : clock.nowMs() + TIMING.startTimeoutMs;
     for (let readyMs = 0; readyMs < TIMING.minHealthyMs; readyMs = isReady() ? readyMs + STATUS_MS : 0) {
