@@ -6,6 +6,7 @@ import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { isMainThread } from 'node:worker_threads';
+import { isSupervised } from './restarts/messages.js';
 import { loadedVariables, READER, setLoadedVariables } from './variables/loaded-variables.js';
 import type { ReadResult } from './variables/read-variables.js';
 
@@ -46,9 +47,10 @@ function load(): void {
   if ('error' in result) throw new Error(`failed to load the variables from Corral: ${result.error}`);
   // A release must win, or it would be reported as applied without being used. A local file yields to the environment, as in dotenv.
   const isLocal = Boolean(process.env['CORRAL_LOCAL']);
+  const replaced = Object.fromEntries(Object.keys(result.values).map((name) => [name, process.env[name]]));
   for (const [name, value] of Object.entries(result.values))
     if (!isLocal || process.env[name] === undefined) process.env[name] = value;
-  setLoadedVariables(isLocal ? {} : result);
+  setLoadedVariables(isLocal ? {} : { ...result, replaced });
 }
 
 async function answer(): Promise<void> {
@@ -63,5 +65,5 @@ if (process.env[READER] !== undefined) {
   process.removeAllListeners('uncaughtException').once('uncaughtException', () => undefined);
   throw new Error('this process only reads the variables');
 }
-// A worker thread has inherited the variables of its process, and must not get newer ones.
-if (loadedVariables() === undefined && (isMainThread || process.env['CORRAL_LOCAL'])) load();
+// A worker thread and a supervised application have inherited their variables, and must not get others. A preload can run before `/restart`.
+if (loadedVariables() === undefined && !isSupervised() && (isMainThread || process.env['CORRAL_LOCAL'])) load();

@@ -1,11 +1,13 @@
 /** Turns this process into a supervisor, which its own parent must be able to take for the application. */
 import { spawn } from 'node:child_process';
 import { Server } from 'node:net';
+import { loadedVariables } from '../variables/loaded-variables.js';
 import { openOwnConnection } from '../variables/own-connection.js';
 import { SIGNALS, SUPERVISED } from './messages.js';
 import { Supervisor } from './supervisor.js';
 
 export async function supervise(): Promise<never> {
+  unloadVariables();
   const own = await openOwnConnection();
   // A Node.js without the inspector can still supervise an application that has no such preload.
   await releasePorts().catch(() => undefined);
@@ -30,6 +32,14 @@ export async function supervise(): Promise<never> {
   if (signal === 'SIGKILL' || SIGNALS.some((each) => each === signal))
     process.removeAllListeners(signal).kill(process.pid, signal);
   process.exit(code);
+}
+
+/** A preload may have imported `/env` in this process too. Every later application would inherit those variables, even removed ones. */
+function unloadVariables(): void {
+  for (const [name, value] of Object.entries(loadedVariables()?.replaced ?? {})) {
+    if (value === undefined) delete process.env[name];
+    else process.env[name] = value;
+  }
 }
 
 /**

@@ -10,6 +10,8 @@ export const READER = 'CORRAL_READS_VARIABLES';
 export interface LoadedVariables {
   /** The values are absent in the local mode, in which they never change. */
   readonly values?: Variables | undefined;
+  /** What the environment had in their place before `@corral/sdk/env` ran. */
+  readonly replaced?: Readonly<Record<string, string | undefined>>;
 }
 
 export const loadedVariables = (): LoadedVariables | undefined =>

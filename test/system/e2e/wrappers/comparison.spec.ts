@@ -61,6 +61,28 @@ describe('a program', () => {
     expect(plain).toMatchObject({ stdout: 'true true hello\n' });
   });
 
+  it("gets exactly a canary's variables under /restart, although a preload imports /env", async () => {
+    const publish = async (text: string, ...flags: string[]) => {
+      stage.write('preloaded.env', text);
+      const command = stage.wrapped([RUN[0]!, 'config', 'publish', 'shop/preloaded', 'preloaded.env', ...flags]);
+      expect(await command.ended()).toMatchObject({ code: 0 });
+    };
+    await publish('TITLE=stable\nOLD=kept\n');
+    stage.write(
+      'preloaded.mjs',
+      `import { connect } from '@corral/sdk';
+      await (await connect()).config('shop/preloaded');
+      console.log('title', process.env.TITLE, process.env.OLD); ${WAITS}`,
+    );
+    const environment = { CORRAL_CONFIG: 'shop/preloaded' };
+    const program = stage.wrapped(['--require', '@corral/sdk/env', ...RESTART, 'preloaded.mjs'], { environment });
+    await program.untilOutput(/title stable kept/);
+    await publish('TITLE=canary\n', '--canary');
+    const [, second] = await program.untilOutput(/title stable kept[^]*title (.*)\n/, 50_000);
+    await program.stop();
+    expect(second).toBe('canary undefined');
+  }, 90_000);
+
   it('runs in a cluster worker itself under /restart, and logs that it needs a manual restart', async () => {
     stage.write(
       'cluster.cjs',
