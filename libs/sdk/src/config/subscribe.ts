@@ -10,6 +10,7 @@ import { holdsVariables } from '../variables/config-of-environment.js';
 import { loadedVariables } from '../variables/loaded-variables.js';
 import { ConfigInvalidError, type ConfigIssue } from './config-errors.js';
 import { PendingRestart, type PendingRestartParts } from './pending-restart.js';
+import { warnIfStale } from './warn-if-stale.js';
 
 export interface SubscribeDependencies {
   readonly configuration: Configuration;
@@ -82,13 +83,6 @@ export async function subscribe(
       if (!(error instanceof ConfigNotReadyError) || firstIssues === undefined) throw error;
       throw new ConfigInvalidError(firstIssues, error.message);
     });
-  const { release, source } = subscription.current;
-  if (source === 'local-copy')
-    log('warn', 'starting with the local copy of the configuration', { release, connection: connection.state });
-  if (source === 'read-only-member')
-    log('warn', 'starting with a stale configuration from a read-only member', {
-      release,
-      connection: connection.state,
-    });
+  warnIfStale(subscription.current, connection, log);
   return pending.follow(subscription);
 }

@@ -1,6 +1,7 @@
 import { logWarnings } from '@corral/client/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
 import { messageOf } from '@corral/primitives';
+import { warnIfStale } from '../config/warn-if-stale.js';
 import type { ConfigOptions } from '../corral-options.js';
 import { openOwnConnection } from './own-connection.js';
 import { type Variables, variablesOf, warnOfOverrides } from './variables.js';
@@ -15,6 +16,7 @@ export async function readVariables(): Promise<ReadResult> {
       acknowledge: false,
       validators: [({ values }) => void variablesOf(values)],
     });
+    warnIfStale(current, own.connection, logWarnings);
     await own.connection.close();
     checkIsReleased(current, own.config);
     const values = variablesOf(current.values);

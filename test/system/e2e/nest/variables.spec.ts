@@ -100,7 +100,9 @@ it('variables are there before the application, wait for a restart, and outlast 
   expect(await outcomeOf(node([CORRAL, 'config', 'subscribers', 'shop/pricing']))).toMatch(/needs a restart/);
   const print = ['--require', '@corral/nest/env', '--print', 'process.env.DB_PASS'];
   expect(await outcomeOf(node(['--no-experimental-require-module', ...print]))).toBe('0 new\n');
-  expect(await outcomeOf(node(print, { ...copy, CORRAL_URL: 'http://127.0.0.1:1' }))).toMatch(/^0 [^]*old\n/);
+  const duringOutage = await outcomeOf(node(print, { ...copy, CORRAL_URL: 'http://127.0.0.1:1' }));
+  expect(duringOutage).toMatch(/^0 [^]*old\n/);
+  expect(duringOutage).toContain('starting with the local copy');
   expect(await outcomeOf(node(print, { CORRAL_CONFIG: 'shop/typo' }))).toMatch(/^1 [^]*shop\/typo has no release/);
 });
 
