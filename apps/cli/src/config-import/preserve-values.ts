@@ -8,6 +8,7 @@ import {
   mergedValues,
   type ParsedDocument,
   type Values,
+  valuesOf,
   type View,
 } from './effective-values.js';
 import { contentOf, noteOn, some, type Source } from './source.js';
@@ -16,6 +17,9 @@ import { contentOf, noteOn, some, type Source } from './source.js';
 export const PRECEDENCE = 'zz-precedence';
 const HEADING = '# Written by the import: in the source system these values override those of other documents.\n';
 const DIFFERENCES_MAX = 10;
+// Both match JSON text, so that they also find the entries of a list. They skip marked values and placeholders.
+const PASSWORD_BY_NAME = /(?:passw(?:or)?d|secret|(?:secret|private|api).?key|token)":(?:\d|"[^{$"])/iu;
+const PASSWORD_IN_URL = /"[a-z][\w:+]*:\/\/(?:[^"/:@]*:[^"/@$][^"/@]*@|[^"]*[?&;]password=[^"&$])/iu;
 
 export interface Preserved {
   readonly documents: readonly ParsedDocument[];
@@ -161,19 +165,31 @@ export function notPreserved(differences: readonly string[], remedy: string | un
   return new NotPreservedError(remedy === undefined ? text : `${text}\n${remedy}`, lines);
 }
 
-/** Encrypting a password after its import comes too late, because the history keeps the imported release. */
+/**
+ * Guesses which values are plain passwords. Encrypting one after its import comes too late, because the history keeps the imported
+ * release. Each document is read alone, because a value that another document overrides is stored all the same.
+ */
 export function noteOnPasswords(documents: readonly ParsedDocument[]): string[] {
-  const names = [...mergedValues(documents)].flatMap(([name, value]) =>
-    /(?:password|secret)$/iu.test(name) && /^(?:\d|"[^{$"])/u.test(JSON.stringify(value)) ? name : [],
-  );
-  return noteOn(
-    'the history will show these to viewers, unless they replace a secret or have {encrypt} before them',
-    names,
-  );
+  const places = documents.flatMap(({ application, profile, name: document, value }) => {
+    const names = [...valuesOf(value)].flatMap(([name, each]) => {
+      const text = JSON.stringify({ [name]: each });
+      return PASSWORD_BY_NAME.test(text) || PASSWORD_IN_URL.test(text) ? name : [];
+    });
+    const view = describeView({ application, profiles: profile === undefined ? [] : [profile] });
+    return names.length === 0 ? [] : `  ${view}, document ${document}: ${names.join(', ')}`;
+  });
+  if (places.length === 0) return [];
+  return [
+    'these values look like passwords, and there may be others. The history will show them to viewers, ' +
+      'unless they replace a secret or have {encrypt} before them:',
+    ...places,
+  ];
 }
 
 function notesOn(documents: readonly ParsedDocument[]): string[] {
-  const placeholders = [...mergedValues(documents)].filter(([, value]) => JSON.stringify(value).includes('${'));
+  const placeholders = documents
+    .flatMap(({ value }) => [...valuesOf(value)])
+    .flatMap(([name, value]) => (JSON.stringify(value).includes('${') ? name : []));
   return [
     ...documents
       .filter(({ name }) => name === PRECEDENCE)
@@ -184,9 +200,6 @@ function notesOn(documents: readonly ParsedDocument[]): string[] {
         });
         return `${view}: the document ${PRECEDENCE} keeps the precedence of the source for ${some([...mergedValues([document]).keys()])}`;
       }),
-    ...noteOn(
-      'Corral does not resolve ${…} placeholders; they stay text in',
-      placeholders.map(([name]) => name),
-    ),
+    ...noteOn('Corral does not resolve ${…} placeholders; they stay text in', [...new Set(placeholders)]),
   ];
 }

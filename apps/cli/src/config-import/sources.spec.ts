@@ -56,11 +56,34 @@ describe('the directory of a Spring Cloud Config server', () => {
     expect(source.notes).toContain('skipped files that are neither YAML nor properties: web.json');
   });
 
+  const passwordsIn = (texts: Texts) =>
+    noteOnPasswords(preserveValues(fromSpring(files(texts))).documents)
+      .slice(1)
+      .map((line) => line.trim());
+
   it('names the passwords that would be stored as plain text', () => {
     const text = 'db.password: pig\nsecret: 1234\na.password: "{encrypt}x"\nb.password: ${PW}\nc.password: ""';
-    expect(noteOnPasswords(preserveValues(fromSpring(files({ 'web.yml': text }))).documents)).toContainEqual(
-      expect.stringMatching(/before them: db.password, secret$/),
-    );
+    expect(passwordsIn({ 'web.yml': text })).toEqual(['web, document main: db.password, secret']);
+  });
+
+  it('names a plain password although another application has encrypted its own', () => {
+    expect(passwordsIn({ 'mail.yml': 'db.password: pig', 'web.yml': 'db.password: "{encrypt}pig"' })).toEqual([
+      'mail, document main: db.password',
+    ]);
+  });
+
+  it.each([
+    ['oss.secretKey: abc', true],
+    ['pay.appPrivateKey: abc', true],
+    ['sources: [{ name: a, password: abc }]', true],
+    ['url: "redis://:abc@cache:6379"', true],
+    ['url: "jdbc:mysql://db/shop?user=a&password=abc"', true],
+    ['url: "{encrypt}redis://:abc@cache:6379"', false],
+    ['url: "redis://a:${PW}@cache:6379"', false],
+    ['url: "http://billing:8080/users/@me"', false],
+    ['token.ttl: 30', false],
+  ])('takes %s for a password: %s', (text, isNamed) => {
+    expect(passwordsIn({ 'web.yml': text })).toHaveLength(isNamed ? 1 : 0);
   });
 
   it.each([
