@@ -9,8 +9,12 @@ it.each([
   ['http_requests_total{handler="/a \\"b\\"",status="STATUS"}', '2xx 4xx 5xx'],
   ['grpc_server_handled_total{grpc_code="STATUS"}', 'OK PermissionDenied Unavailable'],
   ['rpc_server_duration_milliseconds_count{rpc_grpc_status_code="STATUS"}', '0 16 13'],
+  ['http_requests_total{status="STATUS"}', 'Created Not_Found Internal_Server_Error'],
+  ['http_requests_total{status="STATUS"}', 'ok 404 error'],
 ])('reads %s', (series, statuses) => {
-  const page = statuses.split(' ').map((status, i) => `${series.replace('STATUS', status)} ${i + 1}.0e1`);
+  const page = statuses
+    .split(' ')
+    .map((status, i) => `${series.replace('STATUS', status.replaceAll('_', ' '))} ${i + 1}.0e1`);
   expect(countsIn(page.join('\n'), spec)).toMatchObject({ served: 10, refused: 20, failed: 30 });
 });
 

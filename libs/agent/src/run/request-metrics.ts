@@ -66,7 +66,7 @@ export function countsIn(
   let isFound = false;
   for (const names of families) {
     const samples = names
-      .map((name) => samplesOf(lines, name).flatMap((sample) => withStatus(sample, statusLabels)))
+      .map((name) => withStatuses(samplesOf(lines, name), statusLabels))
       .find(({ length }) => length > 0);
     isFound ||= samples !== undefined || names.some((name) => isUnused(lines, name));
     for (const { count, labels, status } of samples ?? []) {
@@ -121,13 +121,23 @@ function samplesOf(lines: readonly string[], name: string): Sample[] {
     });
 }
 
-function withStatus(sample: Sample, statusLabels: readonly string[]): (Sample & { readonly status: number })[] {
-  const status = statusLabels.map((key) => statusOf(sample.labels.get(key) ?? '')).find((each) => each !== undefined);
-  return status === undefined ? [] : [{ ...sample, status }];
+/** Returns no samples if none has a status. Beside known statuses, another word such as `error` is a failure, because it may hide one. */
+function withStatuses(samples: readonly Sample[], statusLabels: readonly string[]): (Sample & { status: number })[] {
+  const read = samples.flatMap((sample) => {
+    const texts = statusLabels.flatMap((key) => sample.labels.get(key) || []);
+    return texts.length === 0 ? [] : { ...sample, status: texts.map(statusOf).find((each) => each !== undefined) };
+  });
+  if (read.every(({ status }) => status === undefined)) return [];
+  return read.map(({ status = 500, ...sample }) => ({ ...sample, status }));
 }
 
-/** Reads `503`, `5xx`, or a code of gRPC such as `14` or `Unavailable`. */
+/** Reads `503`, `5xx`, `Service Unavailable`, or a code of gRPC such as `14` or `Unavailable`. */
 function statusOf(text: string): number | undefined {
   if (/^[1-5](?:\d\d|xx)$/iu.test(text)) return Number(text.replace(/xx/iu, '00'));
-  return statusOfGrpcCode(/^\d+$/u.test(text) ? Number(text) : text);
+  const status = statusOfGrpcCode(/^\d+$/u.test(text) ? Number(text) : text);
+  if (status !== undefined) return status;
+  // An import would load the module into every `corral run`.
+  const phrases = Object.entries(process.getBuiltinModule('node:http').STATUS_CODES);
+  const code = phrases.find(([, phrase]) => phrase?.toLowerCase() === text.toLowerCase())?.[0];
+  return code === undefined ? undefined : Number(code);
 }
