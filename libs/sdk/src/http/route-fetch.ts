@@ -40,5 +40,19 @@ function optionsOf(source: RequestInit | Request): RequestInit {
   const names = isRequest(source) ? FIELDS : [...FIELDS, ...Object.keys(source)];
   const entries = names.map((name): [string, unknown] => [name, Reflect.get(source, name)]);
   const options = Object.fromEntries(entries.filter(([, value]) => value !== undefined));
-  return isRequest(source) ? { ...options, signal: signalOfRequest(source) } : options;
+  if (isRequest(source)) return { ...options, signal: signalOfRequest(source) };
+  // `fetch` reads these before it returns, so its caller may reuse them for the next request.
+  const { body, headers } = source;
+  return { ...options, ...(headers && { headers: new Headers(headers) }), ...(body && { body: copyOf(body) }) };
+}
+
+type Body = NonNullable<RequestInit['body']>;
+
+function copyOf(body: Body): Body {
+  if (body instanceof URLSearchParams) return new URLSearchParams(body);
+  if (body instanceof Uint8Array) return new Uint8Array(body);
+  if (!(body instanceof FormData)) return body;
+  const form = new FormData();
+  for (const [name, value] of body) form.append(name, value);
+  return form;
 }

@@ -1,5 +1,5 @@
 import type { PoolCallOptions } from '@corral/registry';
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import type { Discovery } from '../ports/discovery.js';
 import { routeFetch } from './route-fetch.js';
 import { ServiceRoutes } from './service-routes.js';
@@ -56,4 +56,23 @@ it('routes a Request although a server has replaced the global class since', asy
   } finally {
     globalThis.Request = Original;
   }
+});
+
+it.each([
+  [new URLSearchParams('a=1'), (body: URLSearchParams) => body.set('a', '2')],
+  [Buffer.from('a=1'), (body: Buffer) => body.fill(0)],
+])('sends the headers and the body that it was called with, although the caller reuses them', async (body, change) => {
+  const send = jest.spyOn(globalThis, 'fetch').mockImplementation(async (url, init) => {
+    const request = new Request(url, init);
+    return Response.json([request.headers.get('x-tenant'), await request.text()]);
+  });
+  const routes = {
+    has: () => true,
+    call: async (url: string, call: { send: (url: string) => unknown }) => call.send(await Promise.resolve(url)),
+  } as unknown as ServiceRoutes;
+  const headers = { 'x-tenant': 'one' };
+  const response = routeFetch(routes, 'http://pricing/', { method: 'POST', headers, body });
+  headers['x-tenant'] = 'two';
+  change(body as never);
+  expect(await (await response.finally(() => send.mockRestore())).json()).toEqual(['one', 'a=1']);
 });
