@@ -57,6 +57,8 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
   return (prototype, property, descriptor: PropertyDescriptor) => {
     const method = descriptor.value as (this: unknown, ...args: unknown[]) => unknown;
     let hasWarned = false;
+    /** A resumed run has its grant before it enters the decorators above this one, which need not pass an argument on. */
+    const resumed = new WeakMap<ExclusiveJobs, Grant>();
     const exclusive = async function (
       this: Readonly<Record<string | symbol, unknown>>,
       ...args: unknown[]
@@ -66,6 +68,8 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
       if (jobs instanceof ExclusiveJobs) {
         const { cron, intervalMs = job.intervalMs, isScheduled } = scheduleOf(this[property] ?? exclusive);
         const [fullName, hasArguments] = [jobs.nameOf(job), args.some((each) => each !== undefined)];
+        const grant = hasArguments ? undefined : resumed.get(jobs);
+        if (grant !== undefined && resumed.delete(jobs)) return run(grant);
         const firing = { ...job, intervalMs, hasArguments };
         const modules = this[MODULES] as ModulesContainer;
         if (cron === undefined && !hasArguments)
@@ -86,8 +90,16 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
       Reflect.defineMetadata(key, Reflect.getMetadata(key, method), exclusive);
     }
     const resume: ExclusiveMark['resume'] = (jobs, instance) => {
-      const { intervalMs = job.intervalMs, isScheduled } = scheduleOf(Reflect.get(instance, property) as object);
-      const run = (grant: Grant): unknown => method.apply(instance, jobArguments(prototype, property, [], grant));
+      const decorated = Reflect.get(instance, property) as typeof method;
+      const { intervalMs = job.intervalMs, isScheduled } = scheduleOf(decorated);
+      const run = async (grant: Grant): Promise<unknown> => {
+        resumed.set(jobs, grant);
+        try {
+          return await decorated.call(instance);
+        } finally {
+          resumed.delete(jobs);
+        }
+      };
       if (isScheduled) void jobs.resume(jobs.nameOf(job), run, { ...job, intervalMs });
     };
     // A static method has no instance that NestJS could give a lock to.

@@ -3,7 +3,7 @@ import type { Grant } from '@corral/recipes';
 import { ExclusiveJobs } from '@corral/sdk/internal';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { Injectable, SetMetadata } from '@nestjs/common';
-import { Interval, ScheduleModule } from '@nestjs/schedule';
+import { Cron, Interval, ScheduleModule } from '@nestjs/schedule';
 import { setTimeout as delay } from 'node:timers/promises';
 import { startExample, stopExamples } from '../examples/example.fake.js';
 import { Exclusive } from './exclusive.decorator.js';
@@ -187,6 +187,35 @@ describe('@Exclusive', () => {
     finish.resolve();
     await Promise.all([running, waiting, closed]);
     expect(events).toEqual(['billed', 'destroyed']);
+  });
+
+  it('finishes an interrupted run inside the decorators above it', async () => {
+    const log: string[] = [];
+    const Transactional: MethodDecorator = (_prototype, _property, descriptor: PropertyDescriptor) => {
+      const method = descriptor.value as () => Promise<void>;
+      descriptor.value = async function () {
+        log.push('begin');
+        await method.call(this);
+        log.push('commit');
+      };
+    };
+
+    @Injectable()
+    class Bills {
+      @Cron('0 3 1 1 *')
+      @Transactional
+      @Exclusive('bill')
+      async send(grant?: Grant): Promise<void> {
+        log.push(`bill ${grant?.isHeld}`);
+      }
+    }
+
+    const resume = jest.spyOn(ExclusiveJobs.prototype, 'resume').mockResolvedValue();
+    const { app } = await startExample({ imports: [ScheduleModule.forRoot()], providers: [Bills] });
+    const [name, job] = resume.mock.calls[0]!;
+    resume.mockRestore();
+    await app.get(ExclusiveJobs).run(name, Date.now(), job);
+    expect(log).toEqual(['begin', 'bill true', 'commit']);
   });
 
   it('passes on what the method throws', async () => {
