@@ -1,5 +1,6 @@
-import { EventEmitter } from 'node:events';
-import type { Server } from 'node:http';
+import { EventEmitter, once } from 'node:events';
+import { createServer, get, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { expect, it } from '@jest/globals';
 import { countRequests, noteThrownError } from './request-counting.js';
 
@@ -12,7 +13,7 @@ function start() {
     { timers: { setTimeout: (run) => state.timers.push(run) } },
   );
   const request = (fields: object, headers = {}) => {
-    const response = Object.assign(new EventEmitter(), { statusCode: 200, req: { headers } }, fields);
+    const response = Object.assign(new EventEmitter(), { statusCode: 200, req: { headers, socket: {} } }, fields);
     server.emit('request', response.req, response);
     return response;
   };
@@ -72,4 +73,24 @@ it.each([
   noteThrownError(response.req, error);
   response.emit('close');
   expect(state.outcomes).toEqual([outcome]);
+});
+
+it.each([
+  ['leaves once it has all bytes, as nginx does', { 'content-length': 2 }, false, 'served'],
+  ['gives up on a body of unknown length', {}, false, 'failed'],
+  ['is cut off by the server', { 'content-length': 3 }, true, 'failed'],
+])('counts the streamed answer to a caller that %s', async (_name, headers, isCut, outcome) => {
+  const server = createServer((_request, response) => {
+    response.writeHead(200, headers).write('ok', () => isCut && response.destroy());
+  });
+  const counted = new Promise((resolve) => {
+    const countRequest = (each: unknown, count?: number) => count ?? resolve(each);
+    countRequests(server, { countRequest }, { timers: { setTimeout: () => 0 } });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  get({ host: '127.0.0.1', port, agent: false }, (response) => {
+    response.on('error', () => undefined).on('data', () => isCut || response.socket.end());
+  });
+  expect(await counted.finally(() => server.close())).toBe(outcome);
 });

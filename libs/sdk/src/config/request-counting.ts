@@ -3,7 +3,7 @@ import type { Timers } from '@corral/client';
 import type { ConfigSubscription } from '@corral/live-config';
 import { isProbePath, outcomeOfStatus, statusOfError } from '@corral/live-config/internal';
 import { CHECK_USER_AGENT } from '@corral/registry/internal';
-import { OpenRequests } from '../lifecycle/open-requests.js';
+import { headerOf, OpenRequests } from '../lifecycle/open-requests.js';
 
 /** These health checkers are recognized on any path. Others, such as HAProxy, do not name themselves. */
 const CHECKERS = /^(?:kube-probe\/|ELB-HealthChecker\/|GoogleHC\/|Envoy\/HC|Consul Health Check|Prometheus\/)/u;
@@ -27,9 +27,15 @@ export function noteThrownError(request: object, error: unknown): void {
   thrownStatuses.set(request, Math.max(thrownStatuses.get(request) ?? 0, statusOfError(error)));
 }
 
-/** A client ends an event stream by leaving, so only other responses must be complete. */
-const isCutShort = (response: ServerResponse): boolean =>
-  !response.writableEnded && response.req.headers.accept?.includes('text/event-stream') !== true;
+/**
+ * A client ends an event stream by leaving, so only other responses must be complete. A proxy that knows the length of a body leaves as
+ * soon as it has those bytes, which can be before a piped file has ended the response.
+ */
+function isCutShort(response: ServerResponse): boolean {
+  const { req: request, writableEnded } = response;
+  if (writableEnded || request.headers.accept?.includes('text/event-stream') === true) return false;
+  return !request.socket.readableEnded || headerOf(response, 'content-length') === undefined;
+}
 
 /**
  * Counts the HTTP requests of the application for the gate `requests`. A request also fails if its response breaks off, or does not begin in time.

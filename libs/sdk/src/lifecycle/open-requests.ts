@@ -74,3 +74,9 @@ export class OpenRequests {
     this.#observers.push(observer);
   }
 }
+
+/** `getHeader` does not show what was passed to `writeHead`, which is how NestJS starts an event stream. */
+export function headerOf(response: ServerResponse, name: 'content-length' | 'content-type'): string | undefined {
+  const sent = (response as { _header?: string | null })._header;
+  return sent ? new RegExp(`^${name}: *(.*)`, 'imu').exec(sent)?.[1] : response.getHeader(name)?.toString();
+}

@@ -4,7 +4,7 @@ import { CHECK_USER_AGENT } from '@corral/registry/internal';
 import type { IncomingMessage, Server as HttpServer, ServerResponse } from 'node:http';
 import { HttpConnections } from './http-connections.js';
 import { InProgress } from './in-progress.js';
-import { type OpenRequest, OpenRequests } from './open-requests.js';
+import { headerOf, type OpenRequest, OpenRequests } from './open-requests.js';
 
 /** Anyone can send the user agent of a check, and must not be able to fill our memory with paths. */
 const CHECKED_PATHS_MAX = 16;
@@ -87,13 +87,13 @@ export class ServerActivity {
   }
 
   /** A foreign probe is the readiness probe of another program, such as a kubelet or a load balancer. */
-  #kindOf({ headers, url }: IncomingMessage): OpenRequest['kind'] {
+  #kindOf({ headers, method, url }: IncomingMessage): OpenRequest['kind'] {
     const agent = headers['user-agent'];
     if (agent === CHECK_USER_AGENT) {
       if (this.#checkedPaths.size < CHECKED_PATHS_MAX) this.#checkedPaths.add(url);
       return 'check';
     }
-    if (headers.accept === 'text/event-stream') return 'event-source';
+    if (method === 'GET' && headers.accept === 'text/event-stream') return 'event-source';
     return this.#checkedPaths.has(url) || agent?.startsWith('kube-probe/') === true ? 'foreign-probe' : 'call';
   }
 }
@@ -111,10 +111,6 @@ function isCallOnUncountedConnection({ kind, request }: OpenRequest): boolean {
   return request.httpVersionMajor > 1 && kind === 'call' && !request.headers['user-agent']?.startsWith('Prometheus/');
 }
 
-/** `getHeader` does not show what was passed to `writeHead`, which is how NestJS starts an event stream. */
 function isEventStream(response: ServerResponse): boolean {
-  const sent = (response as { _header?: string | null })._header;
-  return /^content-type: *text\/event-stream/im.test(
-    sent ?? `content-type: ${String(response.getHeader('content-type'))}`,
-  );
+  return /^text\/event-stream/iu.test(headerOf(response, 'content-type') ?? '');
 }

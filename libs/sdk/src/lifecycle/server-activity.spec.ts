@@ -1,0 +1,16 @@
+import { HostClock } from '@corral/client/internal';
+import { expect, it } from '@jest/globals';
+import { EventEmitter } from 'node:events';
+import type { Server } from 'node:http';
+import { ServerActivity } from './server-activity.js';
+
+it.each([
+  ['POST', 1],
+  ['GET', 0],
+])('lets a shutdown wait for a %s that accepts events only if it is no EventSource', (method, size) => {
+  const [server, activity] = [new EventEmitter(), new ServerActivity(HostClock.system)];
+  activity.attachHttp(server as Server);
+  const request = { method, headers: { accept: 'text/event-stream' }, socket: new EventEmitter() };
+  server.emit('request', request, new EventEmitter());
+  expect(activity.beginShutdown().size).toBe(size);
+});
