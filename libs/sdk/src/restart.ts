@@ -4,7 +4,7 @@
  */
 import cluster from 'node:cluster';
 import { isMainThread } from 'node:worker_threads';
-import { SUPERVISED, SUPERVISOR, type SupervisorInfo } from './restarts/messages.js';
+import { isSupervised, SUPERVISOR, type SupervisorInfo } from './restarts/messages.js';
 import { reportToSupervisor } from './restarts/report-to-supervisor.js';
 import { loadedVariables, READER, setLoadedVariables } from './variables/loaded-variables.js';
 
@@ -21,13 +21,12 @@ async function loadIntoWorker(): Promise<void> {
 }
 
 const described = process.env[SUPERVISOR];
-const isHelper = process.execArgv.includes(SUPERVISED) && process.env['CORRAL_CONFIG'] === undefined;
 
 if (described !== undefined) {
   const { pid, variables } = JSON.parse(described) as SupervisorInfo;
   setLoadedVariables({ values: Object.fromEntries(variables.map((name) => [name, process.env[name] ?? ''])) });
   if (pid === process.ppid && isMainThread) reportToSupervisor();
-} else if (process.env[READER] === undefined && !isHelper) {
+} else if (process.env[READER] === undefined && !isSupervised()) {
   if (process.env['CORRAL_LOCAL'] || !isMainThread) await import('./env.js');
   else if (cluster.isWorker) await loadIntoWorker();
   else await (await import('./restarts/supervise.js')).supervise();

@@ -9,8 +9,11 @@ export const SUPERVISOR = 'CORRAL_SUPERVISOR';
 /** This option of Node.js has no effect. A fork inherits it together with the `--import`, even if it gets an environment of its own. */
 export const SUPERVISED = '--conditions=corral-supervised';
 
-/** Whether this process is a supervisor's application or a fork of it, and has its variables. */
-export const isSupervised = (): boolean => process.execArgv.includes(SUPERVISED) && SUPERVISOR in process.env;
+/** Whether this process is a supervisor's application or a fork of it. A fork loads variables only if its own environment asks for some. */
+export function isSupervised(): boolean {
+  const { env, execArgv } = process;
+  return execArgv.includes(SUPERVISED) && (SUPERVISOR in env || !(env['CORRAL_CONFIG'] || env['CORRAL_LOCAL']));
+}
 
 /** The signals that a supervisor passes on. */
 export const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;

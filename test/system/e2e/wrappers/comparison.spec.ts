@@ -83,6 +83,16 @@ describe('a program', () => {
     expect(second).toBe('canary undefined');
   }, 90_000);
 
+  it('runs a fork with its own environment under /restart, although a preload imports /env', async () => {
+    stage.write(
+      'forks.cjs',
+      `if (process.env.ROLE) console.log(process.env.ROLE);
+      else require('node:child_process').fork(__filename, { env: { ROLE: 'child' } });`,
+    );
+    const program = stage.wrapped(['--require', '@corral/sdk/env', ...RESTART, 'forks.cjs']);
+    expect(await outcomeOf(program)).toMatchObject({ code: 0, stdout: 'child\n' });
+  });
+
   it('runs in a cluster worker itself under /restart, and logs that it needs a manual restart', async () => {
     stage.write(
       'cluster.cjs',
