@@ -32,7 +32,7 @@ it("leaves out Django's views for checks and metrics", () => {
   const page = views.map(
     (view) => `django_http_responses_total_by_status_view_method_total{status="200",view="${view}"} 1`,
   );
-  expect(countsIn(page.join('\n'), spec)).toEqual({ served: 2, refused: 0, failed: 0, hasPaths: false });
+  expect(countsIn(page.join('\n'), spec)).toEqual({ served: 2, refused: 0, failed: 0 });
 });
 
 it('tells an idle program from one that does not count by status', () => {

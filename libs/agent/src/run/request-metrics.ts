@@ -3,10 +3,7 @@ import type { RequestOutcome } from '@corral/live-config';
 import { isProbePath, outcomeOfStatus, statusOfGrpcCode } from '@corral/live-config/internal';
 import type { MetricsSpec } from './options.js';
 
-export interface PageCounts extends Record<RequestOutcome, number> {
-  /** Whether the counter has paths, so that the counts leave out health checks and scrapes. */
-  hasPaths: boolean;
-}
+export type PageCounts = Record<RequestOutcome, number>;
 
 /** The usual counters, for HTTP and for gRPC. A program may export several for the same requests, so the first of each list counts. */
 const USUAL_METRICS = [
@@ -62,7 +59,7 @@ export function countsIn(
   const lines = page.split('\n');
   const statusLabels = statusLabel === undefined ? STATUS_LABELS : [statusLabel];
   const families = metric === undefined ? USUAL_METRICS : [[metric, `${metric}_total`, `${metric}_count`]];
-  const counts = { served: 0, refused: 0, failed: 0, hasPaths: false };
+  const counts = { served: 0, refused: 0, failed: 0 };
   let isFound = false;
   for (const names of families) {
     const samples = names
@@ -70,7 +67,6 @@ export function countsIn(
       .find(({ length }) => length > 0);
     isFound ||= samples !== undefined || names.some((name) => isUnused(lines, name));
     for (const { count, labels, status } of samples ?? []) {
-      counts.hasPaths ||= [...labels.values()].some((value) => value.startsWith('/'));
       if (!isProbe(labels, ignoredPaths)) counts[outcomeOfStatus(status)] += count;
     }
   }

@@ -16,7 +16,7 @@ const TOLERATED_MS = 10_000;
 const FAILURES_TOLERATED = 10;
 /** Prometheus follows as many. */
 const REDIRECTS_MAX = 10;
-const NO_COUNTS: PageCounts = { served: 0, refused: 0, failed: 0, hasPaths: false };
+const NO_COUNTS: PageCounts = { served: 0, refused: 0, failed: 0 };
 const NO_COUNTER = 'the page has no known counter of requests by status; name one with --request-metric';
 const FALLING =
   'its counters keep falling, so only some requests count; let the page show the sum of all worker processes';
@@ -104,8 +104,7 @@ export class RequestScraper {
     const counts = newest && this.#highest.next(newest);
     const grown = counts && this.#requests?.since(counts, { checks, scrapes: pages.length });
     // A counter that appears later has started at zero, so its first requests count too.
-    if (grown === undefined)
-      this.#requests = new UserRequests(counts ?? NO_COUNTS, this.#spec.ignoredPaths.includes('/'));
+    if (grown === undefined) this.#requests = new UserRequests(counts ?? NO_COUNTS);
     if (counts === undefined) return NO_COUNTER;
     this.#hasCounted = true;
     for (const [outcome, count] of Object.entries(grown ?? {}))

@@ -1,14 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import { HangingRequests, UserRequests } from './user-requests.js';
 
-const NONE = { served: 0, refused: 0, failed: 0, hasPaths: false };
+const NONE = { served: 0, refused: 0, failed: 0 };
 
 describe('a counter', () => {
   /** Reads once a second for two minutes, with a check every two seconds, and `perSecond` users in between. */
-  function usersFound(perScrape: number, perCheck: number, hasPaths: boolean, perSecond: number): number {
-    const requests = new UserRequests({ ...NONE, hasPaths }, perCheck > 0);
+  function usersFound(perScrape: number, perCheck: number, perSecond: number): number {
+    const requests = new UserRequests(NONE);
     let [served, found] = [0, 0];
-    const read = (more = 0) => ({ ...NONE, hasPaths, served: (served += more + perScrape) });
+    const read = (more = 0) => ({ ...NONE, served: (served += more + perScrape) });
     for (let second = 1; second <= 120; second += 1) {
       const checks = second % 2;
       const first = read(checks * perCheck + perSecond);
@@ -23,24 +23,22 @@ describe('a counter', () => {
   }
 
   it.each([
-    ['has no paths', 1, 1, false],
-    ['has no paths, and leaves out scrapes', 0, 1, false],
-    ['has no paths, and leaves out checks', 1, 0, false],
-    ['leaves out both', 0, 0, false],
-    ['has paths', 0, 0, true],
-    ['has paths, with a check of the root', 0, 1, true],
-  ])('that %s gives the requests of users, and no others', (_name, perScrape, perCheck, hasPaths) => {
-    expect([0, 1, 3].map((perSecond) => usersFound(perScrape, perCheck, hasPaths, perSecond))).toEqual([0, 120, 360]);
+    ['counts scrapes and checks', 1, 1],
+    ['leaves out scrapes', 0, 1],
+    ['leaves out checks', 1, 0],
+    ['leaves out both', 0, 0],
+  ])('that %s gives the requests of users, and no others', (_name, perScrape, perCheck) => {
+    expect([0, 1, 3].map((perSecond) => usersFound(perScrape, perCheck, perSecond))).toEqual([0, 120, 360]);
   });
 
   it('that shows a check one reading late gives no request', () => {
-    const requests = new UserRequests(NONE, false);
+    const requests = new UserRequests(NONE);
     const served = [1, 3].map((count, i) => requests.since({ ...NONE, served: count }, { scrapes: 1, checks: 1 - i }));
     expect(served).toMatchObject([{ served: 0 }, { served: 0 }]);
   });
 
   it('that counts only checks is not misjudged because a stray request falls into a measurement', () => {
-    const requests = new UserRequests(NONE, false);
+    const requests = new UserRequests(NONE);
     const at = (served: number) => ({ ...NONE, served });
     requests.measure(at(0), at(1), at(2));
     requests.measure(at(2), at(2), at(3));
@@ -48,7 +46,7 @@ describe('a counter', () => {
   });
 
   it('that has fallen gives nothing', () => {
-    const requests = new UserRequests({ ...NONE, failed: 2 }, false);
+    const requests = new UserRequests({ ...NONE, failed: 2 });
     expect(requests.since({ ...NONE, served: 9 }, { scrapes: 1, checks: 0 })).toBeUndefined();
   });
 });

@@ -22,28 +22,24 @@ export interface OwnRequests {
 }
 
 /**
- * Takes the run's own scrapes and checks out of the counter of one process, because they would pass for users if it has no paths. Programs
- * differ in which of the two they count, so the run measures that by making them in quick succession.
+ * Takes the run's own scrapes and checks out of the counter of one process, because they pass for users unless a label has their exact path.
+ * Programs differ in which of the two they count, so the run measures that by making them in quick succession.
  */
 export class UserRequests {
   #last: PageCounts;
   /** The least that a scrape alone, and a check with a scrape, have added to the counter. Only other requests can make them add more. */
-  #perScrape: number;
+  #perScrape = 1;
   #perBoth = Infinity;
-  readonly #perCheckMax: number;
   #measurementCount = 0;
   /** A program may count a check one reading later than the run does. */
   #lateChecks = 0;
 
-  /** A check of the root shares its path with users, so even a counter with paths does not tell it apart. */
-  constructor(first: PageCounts, checksRoot: boolean) {
+  constructor(first: PageCounts) {
     this.#last = first;
-    this.#perScrape = Number(!first.hasPaths);
-    this.#perCheckMax = Number(!first.hasPaths || checksRoot);
   }
 
   get #perCheck(): number {
-    return Math.min(this.#perCheckMax, Math.max(0, this.#perBoth - this.#perScrape));
+    return Math.min(1, Math.max(0, this.#perBoth - this.#perScrape));
   }
 
   get needsMeasurement(): boolean {
@@ -126,6 +122,6 @@ export class HighestCounts {
     this.#falls = [...this.#falls, OUTCOMES.some((each) => counts[each] < last[each])].slice(-FALLS_READINGS);
     this.#last = counts;
     const [served = 0, refused = 0, failed = 0] = OUTCOMES.map((each) => Math.max(counts[each], highest[each]));
-    return (this.#highest = this.areFalling ? { ...counts, served, refused, failed } : counts);
+    return (this.#highest = this.areFalling ? { served, refused, failed } : counts);
   }
 }
