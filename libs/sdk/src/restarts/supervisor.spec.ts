@@ -94,7 +94,10 @@ function supervise(...statuses: (ApplicationStatus | undefined)[]) {
     identity: { name: 'a' },
     subscribe: async (given: SubscribeOptions) => {
       options = given;
-      await apply();
+      await apply().catch(async (error: unknown) => {
+        if (!superseded.signal.aborted || error !== superseded.signal.reason) throw error;
+        await given.apply!(releaseOf(2, { PASS: 'next' }), new AbortController().signal);
+      });
       return subscription;
     },
   };
@@ -279,4 +282,15 @@ it('leaves a drained replica alone that has registered, but never subscribes', a
   own.status = 'UP';
   await pass(10_000);
   expect(starts()).toEqual(['old', 'new']);
+});
+
+it.each([
+  ['withdrawn', new ReleaseWithdrawnError('withdrawn'), 1000],
+  ['replaced', new Error('replaced'), MINUTE_MS],
+])('ends a first start that hangs once its release is %s', async (_name, reason, withinMs) => {
+  const { children, starts, superseded } = supervise({ ...SERVING, hasStarted: false }, SERVING);
+  await pass(1.1 * MINUTE_MS);
+  superseded.abort(reason);
+  await pass(withinMs + 1000);
+  expect([children[0]!.signals, starts()]).toEqual([['SIGTERM'], ['old', 'next']]);
 });

@@ -102,6 +102,7 @@ export class Supervisor {
 
   readonly #apply = async (release: ConfigSnapshot, superseded: AbortSignal): Promise<void> => {
     this.#cancelRetry?.();
+    if (this.#good === undefined) return this.#replace(release, superseded);
     const verdict = await this.#application?.apply(release);
     if (verdict === undefined) return this.#replace(release);
     if (verdict.error !== undefined) throw new Error(verdict.error);
@@ -229,7 +230,7 @@ export class Supervisor {
       before !== undefined
         ? this.#status?.isReady === true && (before.service === undefined || this.#status.service !== undefined)
         : (this.#status?.hasStarted ?? (application.runsUnsubscribed && !application.isBlocked));
-    const endsAtMs = this.#good === undefined ? Infinity : clock.nowMs() + TIMING.startTimeoutMs;
+    const endsAtMs = clock.nowMs() + TIMING.startTimeoutMs;
     for (let readyMs = 0; readyMs < TIMING.minHealthyMs; readyMs = isReady() ? readyMs + STATUS_MS : 0) {
       await clock.sleep(STATUS_MS, signal);
       withdrawal.throwIfAborted();
@@ -237,8 +238,10 @@ export class Supervisor {
         throw new Error(
           application.refusal ?? `the application exited with ${application.exitCode} during its start; see its log`,
         );
-      if (clock.nowMs() > endsAtMs)
-        throw new Error(`the application was not ready within ${TIMING.startTimeoutMs / 1000} s of its start`);
+      if (clock.nowMs() <= endsAtMs) continue;
+      // A first start has no limit of its own, but it must not keep a repair from the application.
+      if (this.#good === undefined) superseded?.throwIfAborted();
+      else throw new Error(`the application was not ready within ${TIMING.startTimeoutMs / 1000} s of its start`);
     }
     this.#good = release;
   }
