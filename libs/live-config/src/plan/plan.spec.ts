@@ -127,3 +127,14 @@ it('compares secrets in the clear, and never shows them', async () => {
   expect(changed.scopes[0]!.documents[0]!.values.map(({ path }) => path)).toEqual(['/n', '/p', '/r']);
   expect(JSON.stringify(changed)).not.toMatch(/hunter|same/);
 });
+
+it.each([
+  ['moves into the application', ['host: a', '{}'], ['{}', 'host: a'], ['cart', undefined]],
+  ['moves into the defaults', ['{}', 'host: a'], ['host: a', '{}'], [undefined, 'cart']],
+  ['stays while the default changes', ['host: a', '{}'], ['host: b', 'host: a'], ['cart', undefined]],
+  ['changes in one place', ['host: a', '{}'], ['host: b', 'size: 1'], [undefined, 'cart']],
+])('orders the releases so that a value that %s is never a third one', async (_name, before, after, order) => {
+  const folder = ([defaults, own]: string[]) => [app(undefined, defaults!), app('cart', own!)];
+  await apply(folder(before));
+  expect((await plan(folder(after))).scopes.map(({ scope }) => scope.application)).toEqual(order);
+});

@@ -36,11 +36,13 @@ import type { Subscribers } from '../store/subscribers/subscribers.js';
 import { knownProfileSets, validateProposal } from '../validation/validate.js';
 import { planStaging } from './staging.js';
 import { compareScope, type Comparison, type ScopeContent } from './scope-comparison.js';
+import { findStrayKeys, type Levels, type StrayKeys } from './stray-values.js';
 import type { DesiredScope, NamespacePlan, PlanOptions, PlanRequest, ScopePlan } from './types.js';
 
 /** At most this many scopes are read at the same time. */
 const READS_MAX = 32;
 const HASH_LENGTH = 16;
+const NAMES_MAX = 10;
 
 /** Each release is validated against the current state of the other level, so an application may have to go before the defaults. */
 const STEP = { beforeDefaults: 1, defaults: 2, afterDefaults: 3 };
@@ -181,10 +183,37 @@ export class Planner {
     const isValid = async (...levels: ScopeContent[]): Promise<boolean> =>
       (await this.#errorsOf(application, levels)).length === 0;
     const hasOrder = errors.length === 0 && hasChanges(application) && hasChanges(defaults);
-    if (!hasOrder || (await isValid(defaults.after, before))) return plan(STEP.afterDefaults, errors);
-    if (await isValid(defaults.before, after)) return plan(STEP.beforeDefaults, []);
+    if (!hasOrder) return plan(STEP.afterDefaults, errors);
+    const { ifApplicationFirst, ifDefaultsFirst } = await this.#strayKeysOf(application, defaults);
+    const orders = [
+      { step: STEP.afterDefaults, stray: ifDefaultsFirst, levels: [defaults.after, before] },
+      { step: STEP.beforeDefaults, stray: ifApplicationFirst, levels: [defaults.before, after] },
+    ];
+    for (const { levels, step, stray } of orders.sort((a, b) => a.stray.length - b.stray.length)) {
+      if (!(await isValid(...levels))) continue;
+      if (stray.length > 0)
+        warnings.push(
+          `${stray.slice(0, NAMES_MAX).join(', ')} will have neither the old nor the new value until the defaults and the application are both released; move such keys in a change of their own`,
+        );
+      return plan(step, []);
+    }
     const advice = 'is valid only if the defaults change at the same moment; relax its schema in an earlier change';
     return plan(STEP.afterDefaults, [advice]);
+  }
+
+  async #strayKeysOf(application: ComparedScope, defaults: ComparedScope): Promise<StrayKeys> {
+    const levelsOf = async ({ after, before, scope }: ComparedScope): Promise<Levels> => [
+      await this.#levelsOf(before, scope),
+      await this.#levelsOf(after, scope),
+    ];
+    const profiles = application.subscribers.map((subscriber) => subscriber.profiles);
+    try {
+      return findStrayKeys(await levelsOf(defaults), await levelsOf(application), profiles);
+    } catch (error) {
+      // A plan without schemas needs no key ring.
+      if (!(error instanceof LiveConfigError)) throw error;
+      return { ifApplicationFirst: [], ifDefaultsFirst: [] };
+    }
   }
 
   /**
