@@ -42,3 +42,28 @@ it('names the applications whose half of a commit a rollback of the defaults lea
   expect((await stage.run(store.rollback('shop', 1))).warnings).toEqual(expected);
   expect((await stage.run(store.rollback('shop/web', 1))).warnings).toBeUndefined();
 });
+
+it.each([
+  ['is being rolled out', 1],
+  ['has a later edit', 1],
+  ['changes nothing', 0],
+  ['was rolled back', 0],
+])("when the defaults are rolled back, and an application's half %s, gives %i warnings", async (state, count) => {
+  const store = stage.store(client);
+  const apply = async (scope: string, content: string | undefined, commit: string, more = {}) => {
+    const changes = content === undefined ? [] : [{ name: 'main', format: 'json', content } as const];
+    await stage.run(store.publish({ scope, changes, source: { plan: scope + commit, commit }, ...more }));
+    await stage.ensemble.pass(1000);
+  };
+  await apply('shop', '{}', 'c1');
+  await apply('shop/cart', '{"host":"db"}', 'c1');
+  stage.subscribe(client, { instanceId: 'one' });
+  await apply('shop', '{"host":"db"}', 'c2');
+  const rollout =
+    state === 'is being rolled out' ? { stages: [{ select: { percent: 50 }, soakMs: 600_000 }] } : undefined;
+  await apply('shop/cart', state === 'changes nothing' ? undefined : '{}', 'c2', { rollout });
+  expect((await stage.run(store.status('shop/cart'))).rollout === undefined).toBe(rollout === undefined);
+  if (state === 'has a later edit') await apply('shop/cart', '{"size":1}', 'c3');
+  if (state === 'was rolled back') await stage.run(store.rollback('shop/cart', 1));
+  expect((await stage.run(store.planRelease({ scope: 'shop', rollback: {} }))).warnings).toHaveLength(count);
+});

@@ -4,6 +4,7 @@ import { hasCode } from '../../ensemble/client-port.js';
 import { LiveConfigError } from '../../errors.js';
 import type { ReleaseRecord } from '../../layout/record.js';
 import { describeScope, type Scope } from '../../names.js';
+import { releasesBackwards } from '../reading/withdrawals.js';
 import type { SecretsContext } from './secret-holders.js';
 
 const READS_MAX = 16;
@@ -42,10 +43,26 @@ export async function warnOfOtherHalves(takenBack: ReleaseRecord, context: Conte
   const { reader, scope, signal } = context;
   if (scope.application !== undefined || takenBack.source === undefined) return [];
   return warnOfEach(context, async (own) => {
-    const { inline, stable } = (await reader.current(own, signal)).current;
-    const record = await reader.record(own, stable, inline, signal);
-    return isSameChange(takenBack, record)
-      ? [`release ${record.release} of ${describeScope(own)} came with these defaults, and stays; roll it back too`]
+    const half = await findHalf(takenBack, { reader, scope: own, signal });
+    const remedy = 'roll it back too if it needs them';
+    return half
+      ? [`release ${half.release} of ${describeScope(own)} came with these defaults, and stays; ${remedy}`]
       : [];
   });
+}
+
+/** The half may still be rolled out, or lie behind later releases. One without changes only records a repair. */
+async function findHalf(
+  defaults: ReleaseRecord,
+  { reader, scope, signal }: Context,
+): Promise<ReleaseRecord | undefined> {
+  const isHalf = (record: ReleaseRecord): boolean => record.changes.length > 0 && isSameChange(defaults, record);
+  const { inline, rollout } = (await reader.current(scope, signal)).current;
+  const candidate = rollout && (await reader.record(scope, rollout.candidate, inline, signal));
+  if (candidate && isHalf(candidate)) return candidate;
+  for await (const { record, withdrawal } of releasesBackwards(reader, scope, signal)) {
+    if (withdrawal === undefined && isHalf(record)) return record;
+    if (record.createdAtMs < defaults.createdAtMs) break;
+  }
+  return undefined;
 }
