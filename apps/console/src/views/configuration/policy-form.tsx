@@ -26,7 +26,7 @@ export function openPolicy(namespace: string): void {
 
 function Policy(props: PolicyProps): React.JSX.Element {
   const url = urlOf(props.namespace);
-  // Saving replaces the whole policy, so the form must not begin with a cached one.
+  // A cached policy could show rules that no longer hold.
   const { data, error } = useQuery({ queryKey: [url], queryFn: () => request<NamespacePolicy>(url), gcTime: 0 });
   if (data !== undefined) return <PolicyForm {...props} stored={data} />;
   return error === null ? <Skeleton h={300} /> : <ProblemNotice problem={asProblem(error)} />;
@@ -46,13 +46,19 @@ function PolicyForm({
   onDone,
 }: PolicyProps & { readonly stored: NamespacePolicy }): React.JSX.Element {
   const mayChange = useMay()('admin', { namespace });
-  const [policy, setPolicy] = useState(stored);
-  const [text, setText] = useState(
-    Object.keys(stored.strategies).length === 0 ? '' : JSON.stringify(stored.strategies, undefined, 2),
-  );
+  const [changes, setChanges] = useState<Partial<NamespacePolicy>>({});
+  const policy = { ...stored, ...changes };
+  const [edited, setText] = useState<string>();
+  const text =
+    edited ?? (Object.keys(stored.strategies).length === 0 ? '' : JSON.stringify(stored.strategies, undefined, 2));
   const strategies = strategiesIn(text);
   const { isRunning, problem, run } = useAction(
-    () => request(urlOf(namespace), { method: 'PUT', body: { ...policy, strategies } }),
+    async () => {
+      // Saving replaces the whole policy, and another admin may have changed a rule since the form was opened.
+      const newest = await request<NamespacePolicy>(urlOf(namespace));
+      const body = { ...newest, ...changes, ...(edited !== undefined && { strategies }) };
+      return request(urlOf(namespace), { method: 'PUT', body });
+    },
     { done: () => `Saved the policy of ${namespace}`, onDone, showsProblem: true },
   );
   const fields = (
@@ -61,7 +67,7 @@ function PolicyForm({
         <Rules
           policy={policy}
           strategies={Object.keys({ canary: true, ...(strategies ?? stored.strategies) })}
-          onChange={(change) => setPolicy({ ...policy, ...change })}
+          onChange={(change) => setChanges({ ...changes, ...change })}
         />
         <JsonInput
           label="Further strategies"

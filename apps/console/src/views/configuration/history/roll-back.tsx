@@ -1,6 +1,8 @@
-import type { ReleasePlan } from '@corral/live-config';
+import type { ReleasePlan, ScopeStatus } from '@corral/live-config';
 import { Alert, Checkbox, Skeleton, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
+import { Problem } from '../../../common/api/problem.js';
+import { request } from '../../../common/api/request.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { Form, openForm } from '../../../common/ui/form.js';
 import { usePosted } from '../../../common/api/use-posted.js';
@@ -47,6 +49,15 @@ function GoBack({ scope, onDone }: { readonly scope: Scope; readonly onDone: () 
   );
 }
 
+/** An emergency rollback expects no release, so it would undo a repair that the form does not show. */
+async function checkIsShown(scope: Scope, shown: number): Promise<void> {
+  // An emergency must not depend on this read.
+  const status = await request<ScopeStatus>(`${apiOf(scope)}/status`).catch(() => undefined);
+  if (status === undefined || status.release <= shown) return;
+  const detail = `release ${status.release} was made meanwhile; close this form, and look at it under History`;
+  throw new Problem(409, 'conflict', detail);
+}
+
 function RollBackForm({
   scope,
   release,
@@ -65,11 +76,16 @@ function RollBackForm({
     isEmergency ? undefined : { rollback: { release } },
   );
   const { isRunning, problem, run } = useAction(
-    () =>
-      releaseOrPropose(`${apiOf(scope)}/releases/${release}/${isEmergency ? 'emergency-rollback' : 'rollback'}`, {
-        method: 'POST',
-        body: isEmergency ? { reason: comment } : { comment, ...(current > 0 && { expectedRelease: current }) },
-      }),
+    async () => {
+      if (isEmergency) await checkIsShown(scope, current);
+      return releaseOrPropose(
+        `${apiOf(scope)}/releases/${release}/${isEmergency ? 'emergency-rollback' : 'rollback'}`,
+        {
+          method: 'POST',
+          body: isEmergency ? { reason: comment } : { comment, ...(current > 0 && { expectedRelease: current }) },
+        },
+      );
+    },
     {
       done: (outcome) =>
         outcome === 'proposed' || outcome.release?.staged === true
