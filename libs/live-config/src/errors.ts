@@ -112,9 +112,11 @@ export class ApprovalRequiredError extends LiveConfigError {
     /** The id of the proposal. */
     readonly approval: string,
     scope: string,
+    warnings: readonly string[] = [],
   ) {
+    // The id stays at the end, where scripts take it from.
     super(
-      `the change of ${scope} awaits approval by a second identity: corral config approve ${scope.split('/')[0]} ${approval}`,
+      `${warnings.map((each) => `warning: ${each}; `).join('')}the change of ${scope} awaits approval by a second identity: corral config approve ${scope.split('/')[0]} ${approval}`,
     );
   }
 }

@@ -805,6 +805,7 @@ export interface components {
       readonly changes: readonly components['schemas']['DocumentChange'][];
       readonly schemas: readonly string[];
       readonly promotedFrom?: string;
+      readonly warnings?: readonly string[];
       readonly decision?: {
         readonly by: string;
         readonly atMs: number;
@@ -835,6 +836,7 @@ export interface components {
       readonly changes: readonly components['schemas']['DocumentChange'][];
       readonly schemas: readonly string[];
       readonly promotedFrom?: string;
+      readonly warnings?: readonly string[];
       readonly decision?: {
         readonly by: string;
         readonly atMs: number;

@@ -166,6 +166,9 @@ function judge(value: NamedValue, input: Context): Verdict {
   const old = input.plainBefore.get(names[0]!) ?? '';
   if (old !== '' && text === ENCRYPT_MARK + old)
     return { warning: 'is encrypted now, but viewers can still read it in the history; change the secret itself' };
+  const replaced = previous && text.startsWith(ENCRYPT_MARK) ? findSecret([previous], value) : undefined;
+  if (replaced && !document.encrypted && isSame({ ...value, text: text.slice(ENCRYPT_MARK.length) }, replaced, input))
+    return { literal: literalOf(document.format, replaced.value.text) };
   // An encrypted value is always a string, so encrypting null or a boolean would change its meaning.
   if (document.encrypted || kind === 'other' || text.startsWith(ENCRYPT_MARK) || isEncrypted(text)) return {};
   if (text === REMOVE_MARK) return {};
@@ -216,12 +219,20 @@ function repeatsSecret(value: NamedValue, holder: SecretHolder, keys: KeyRing | 
   );
 }
 
+/** The same value keeps its ciphertext, so that a file that is published again changes nothing. */
+function isSame(value: NamedValue, secret: Secret, input: SecretRuleInput): boolean {
+  const { keys } = input;
+  return (
+    isInPlace(value, secret, input) && keyIdOf(secret.value.text) === keys?.primaryId && reveals(secret, keys, value)
+  );
+}
+
 function encrypt(value: NamedValue, secret: Secret, input: SecretRuleInput): Verdict {
-  const { document, keys, previous } = input;
-  // The same value keeps its ciphertext, so that a file that is published again changes nothing.
-  const isSame =
-    isInPlace(value, secret, input) && keyIdOf(secret.value.text) === keys?.primaryId && reveals(secret, keys, value);
-  const literal = literalOf(document.format, isSame ? secret.value.text : ENCRYPT_MARK + value.text);
+  const { document, previous } = input;
+  const literal = literalOf(
+    document.format,
+    isSame(value, secret, input) ? secret.value.text : ENCRYPT_MARK + value.text,
+  );
   if (secret.holder === previous) return { literal };
   return { literal, warning: `is stored encrypted, as it is in ${describe(secret)}` };
 }

@@ -50,6 +50,8 @@ export interface Approval {
   readonly schemas: readonly string[];
   /** Where promoted values came from, as the proposer has stated it. */
   readonly promotedFrom?: string | undefined;
+  /** What the release would warn of. The field is absent if there is nothing. */
+  readonly warnings?: readonly string[];
   readonly decision?: Decision;
 }
 
@@ -90,7 +92,7 @@ export class ProposalStore {
     change: ProposedChange,
     options: OnBehalfOf & { readonly fence?: Fence | undefined },
   ): Promise<never> {
-    const { base, scope } = summary;
+    const { base, scope, warnings } = summary;
     const { fence, signal } = options;
     const identities = await identitiesOf(this.#client, options);
     if (identities.length === 0) {
@@ -103,7 +105,7 @@ export class ProposalStore {
       throw new TooLargeError('size of a change that requires approval', data.length, limits.znodeBytesMax);
     }
     const pending = await this.#findPending(summary, change, identities, signal);
-    if (pending !== undefined) throw new ApprovalRequiredError(pending, describeScope(scope));
+    if (pending !== undefined) throw new ApprovalRequiredError(pending, describeScope(scope), warnings);
     await this.#makeRoom(scope.namespace, signal);
     let digest = sha256(Buffer.concat([Buffer.from(JSON.stringify([scope, base, identities])), data]));
     // The same change may be proposed again after a decision, under the next id.
@@ -120,7 +122,7 @@ export class ProposalStore {
         if (!hasCode(error, ErrorCode.nodeExists)) throw error;
         if ((await this.#read(path, signal))?.approval.status !== 'pending') continue;
       }
-      throw new ApprovalRequiredError(id, describeScope(scope));
+      throw new ApprovalRequiredError(id, describeScope(scope), warnings);
     }
   }
 

@@ -3,6 +3,7 @@ import { checkScope, describeScope, documentId } from '@corral/live-config/inter
 import { isDeepStrictEqual } from 'node:util';
 import type { ImportedDocument, ImportedSchema } from '../../config-import/imported-document.js';
 import { Progress } from '../../output/progress.js';
+import { printWarnings } from './document-options.js';
 import { documentIfAny, isRejection } from './with-store.js';
 
 /** The documents and schemas to import, for any number of applications. */
@@ -94,6 +95,9 @@ async function planAll(
           throw error;
         },
       );
+      // The check has decided, so the plan is asked only for its warnings.
+      const plan = await store.planRelease({ ...checkScope(scope), ...requestOf(changed) }).catch(() => undefined);
+      printWarnings(plan?.warnings.map((warning) => `${scope}: ${warning}`));
       const isWaiting = (await store.status(checkScope(scope))).rollout !== undefined;
       const result = isWaiting
         ? 'has to wait for the end of a gradual release'

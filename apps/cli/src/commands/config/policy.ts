@@ -54,6 +54,7 @@ export function definePolicy(parent: Command): void {
         ...diffLines([...one.documents, ...schemas]).map(printable),
         ...(one.promotedFrom === undefined ? [] : [printable(`promoted from ${one.promotedFrom}`)]),
         ...stageLines(one).map(printable),
+        ...(one.warnings ?? []).map((warning) => printable(`warning: ${warning}`)),
       ]);
     });
   ofNamespace(parent, 'approve', "approve and release another identity's change")
@@ -66,6 +67,7 @@ export function definePolicy(parent: Command): void {
       withStore(options, async (store) => {
         const approval = await store.approve({ namespace, id });
         const [scope, release] = [describeScope(approval.scope), approval.decision?.release];
+        printWarnings(approval.warnings);
         await show(options, approval, () => [
           `approved ${id}: ${release === undefined ? `removed ${scope}` : `${scope} ${release}`}`,
         ]);

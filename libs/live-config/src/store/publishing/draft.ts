@@ -169,7 +169,7 @@ function misplacedMarks(id: string, value: ConfigValue): string[] {
     .slice(0, WARNINGS_MAX)
     .map(
       ([pointer]) =>
-        `${id}${pointer} is stored as plain text: ${ENCRYPT_MARK} works only at the start of a value; move it there`,
+        `${id}${pointer} is stored as plain text: ${ENCRYPT_MARK} works only at the start of a value; move it there${pointer === '' ? ', or encrypt a plain text as a whole' : ''}`,
     );
 }
 

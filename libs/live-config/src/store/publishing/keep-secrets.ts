@@ -8,15 +8,15 @@ import {
 import { Pace } from '../../background/pace.js';
 import { budgetOf } from '../../background/run-in-background.js';
 import type { EncryptableDocument } from '../../encryption/encrypted-document.js';
-import { isEncrypted } from '../../encryption/encrypted-value.js';
+import { isEncrypted, keyIdOf } from '../../encryption/encrypted-value.js';
 import { KEYS_REMEDY } from '../../encryption/key-ring.js';
 import { applySecretRule, hasRuleMarks, type SecretHolder } from '../../encryption/secret-rule.js';
 import { InvalidInputError } from '../../errors.js';
 import { encodeLargeContent } from '../../layout/content.js';
-import type { ReleaseRecord } from '../../layout/record.js';
+import type { DocumentEntry, ReleaseRecord } from '../../layout/record.js';
 import { documentId } from '../../names.js';
 import { type Draft, isDocumentMask, type PreparedChange, type PreparedWrite, prepareWrite } from './draft.js';
-import { holdersAmong, readInherited, readIntact, type SecretsContext } from './secret-holders.js';
+import { holdersAmong, readInherited, readIntact, type SecretsContext, unlessUnreadable } from './secret-holders.js';
 
 /** What the rule needs to know about the release before, and about the rest of the new one. */
 interface Surroundings extends SecretsContext {
@@ -52,10 +52,7 @@ export async function keepRestoredSecrets(
   base: ReleaseRecord,
   context: SecretsContext,
 ): Promise<{ draft: Draft; warnings: string[] }> {
-  const current = new Set(base.documents.map((entry) => `${documentId(entry)} ${entry.content.hash}`));
-  const changed = draft.documents.filter(
-    (entry) => !entry.encrypted && !current.has(`${documentId(entry)} ${entry.content.hash}`),
-  );
+  const changed = restoredIn(draft, base).filter(({ encrypted }) => !encrypted);
   const around = await surroundingsOf(base, [], await readInherited(context), context);
   let { contents, documents } = draft;
   const warnings: string[] = [];
@@ -77,6 +74,22 @@ export async function keepRestoredSecrets(
   }
   const used = new Set(documents.map(({ content }) => content.hash));
   return { draft: { ...draft, documents, contents: contents.filter(({ ref }) => used.has(ref.hash)) }, warnings };
+}
+
+/** No subscriber could read a release whose key is retired. Without any key ring, the publisher cannot tell. @throws KeyMissingError */
+export async function checkRestoredKeys(draft: Draft, base: ReleaseRecord, context: SecretsContext): Promise<void> {
+  const { keys, scope } = context;
+  if (keys === undefined) return;
+  const pace = new Pace();
+  for (const document of await readIntact(restoredIn(draft, base), context)) {
+    await pace.before(rewriteWorkOf(document));
+    await rewriteSecrets('decrypt', document, scope, keys);
+  }
+}
+
+function restoredIn({ documents }: Draft, base: ReleaseRecord): DocumentEntry[] {
+  const current = new Set(base.documents.map((entry) => `${documentId(entry)} ${entry.content.hash}`));
+  return documents.filter((entry) => !current.has(`${documentId(entry)} ${entry.content.hash}`));
 }
 
 async function surroundingsOf(
@@ -101,14 +114,16 @@ async function keep(change: PreparedWrite, base: ReleaseRecord, around: Surround
   const { given, id, inheritsEncryption } = change;
   const entry = base.documents.find((each) => documentId(each) === id);
   const before = around.before.get(id);
-  if (isDocumentMask(given) && before !== undefined && isEncrypted(before.content)) {
+  const encrypted = given.encrypted || (inheritsEncryption && entry?.encrypted === true);
+  const repeats = async (old: EncryptableDocument): Promise<boolean> =>
+    isDocumentMask(given) || (encrypted && (await haveSameSecret(old, { ...given, encrypted }, around)));
+  if (before !== undefined && isEncrypted(before.content) && (await repeats(before))) {
     const content = await encodeLargeContent(before.content);
     return { ...change, entry: { ...entry!, content: content.ref }, content, stored: before, warnings: [] };
   }
   if (isDocumentMask(given) && given.format !== 'text')
     throw new InvalidInputError(id, 'is only a mask, and replaces no encrypted document; give its values');
   if (given.encrypted && isEncrypted(given.content)) return change;
-  const encrypted = given.encrypted || (inheritsEncryption && entry?.encrypted === true);
   if (encrypted && keys === undefined)
     throw new InvalidInputError(id, `is encrypted as a whole, and there is no key ring: ${KEYS_REMEDY}`);
   const { content, warnings } = await ruleOn({ ...given, encrypted }, around, false);
@@ -116,6 +131,17 @@ async function keep(change: PreparedWrite, base: ReleaseRecord, around: Surround
   const kept = isAsGiven ? change : await prepareWrite({ ...given, content, encrypted }, scope, keys, budgetOf(scope));
   if (keys === undefined) await checkCarriedAlong(kept.stored, around);
   return { ...kept, warnings: [...kept.warnings, ...warnings] };
+}
+
+/** A file that is published again keeps its ciphertext, or a rollback would take the second release for the last change. */
+async function haveSameSecret(
+  old: EncryptableDocument,
+  given: EncryptableDocument,
+  { keys, scope }: Surroundings,
+): Promise<boolean> {
+  if (keys === undefined || old.format !== given.format || keyIdOf(old.content) !== keys.primaryId) return false;
+  const clear = await rewriteSecrets('decrypt', old, scope, keys).catch(unlessUnreadable);
+  return clear?.content === given.content;
 }
 
 async function ruleOn(

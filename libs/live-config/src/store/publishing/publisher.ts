@@ -32,6 +32,8 @@ import { previousRelease } from '../reading/withdrawals.js';
 
 /** The publisher runs the collector once in this many releases, so that a scope stays bounded even where no controller runs. */
 const COLLECT_EVERY = 20;
+/** A list of proposals reads the warnings of each. */
+const PROPOSAL_WARNINGS_MAX = 20;
 
 export interface PublisherInputs extends AudienceSources {
   readonly policies: PolicyStore;
@@ -72,6 +74,8 @@ export interface ReleaseOptions extends RollbackOptions {
   readonly skipsValidation?: boolean | undefined;
   /** A rehearsal passes its plan to this function. */
   readonly onPlanned?: ((planned: PlannedRelease) => void) | undefined;
+  /** Returns the warnings of the draft that was built last. */
+  readonly draftWarnings?: () => readonly string[];
   readonly source?: ReleaseSource | undefined;
   readonly promotedFrom?: string | undefined;
   /** Exempts the release from the policy of the namespace. */
@@ -105,10 +109,11 @@ export class Publisher {
     const checkedWait = wait === undefined ? undefined : checkWait(wait);
     const call: CheckCall = { signal, budget, warnings: new Set() };
     const commit = this.#commitOf(scope, make, touches, options, call);
-    const { record, staging } = await this.#release(commit, options);
+    const warningsSoFar = (): string[] => [...new Set([...(options.draftWarnings?.() ?? []), ...call.warnings])];
+    const { record, staging } = await this.#release(commit, options, warningsSoFar);
     const { groups, strategySkipped } = staging;
     const notes = { ...(strategySkipped && { strategySkipped }), ...(groups && { groups }) };
-    const warnings = [...call.warnings, ...staging.warnings];
+    const warnings = [...warningsSoFar(), ...staging.warnings];
     const result = { release: describeRecord(record), ...notes, ...(warnings.length > 0 && { warnings }) };
     if (options.isRehearsal === true) return result;
     if (record.release % COLLECT_EVERY === 0) await this.#collect(scope, signal);
@@ -154,7 +159,7 @@ export class Publisher {
     };
   }
 
-  async #release(unstaged: Commit, options: ReleaseOptions): Promise<Made> {
+  async #release(unstaged: Commit, options: ReleaseOptions, warnings: () => string[]): Promise<Made> {
     const { scope, signal } = unstaged;
     const policy = options.isEmergency === true ? NO_POLICY : await this.#in.policies.read(scope.namespace, signal);
     const rollout = rolloutUnder(policy, options);
@@ -167,7 +172,8 @@ export class Publisher {
     };
     const commit = { ...unstaged, stage };
     const needsApproval = policy.requireApproval && options.approval === undefined && commit.isRehearsal !== true;
-    if (needsApproval && options.isRecordOnly !== true) return this.#propose(commit, options);
+    if (needsApproval && options.isRecordOnly !== true)
+      return this.#propose(commit, options, () => [...warnings(), ...staging.warnings]);
     const record = await this.#in.publisher.commit(commit);
     return { record, staging };
   }
@@ -203,7 +209,7 @@ export class Publisher {
    * Stores the change as a proposal. It is rehearsed first, so that only what could be released now is proposed. @throws
    * ApprovalRequiredError
    */
-  async #propose(commit: Commit, options: ReleaseOptions): Promise<never> {
+  async #propose(commit: Commit, options: ReleaseOptions, findWarnings: () => string[]): Promise<never> {
     let built!: { readonly base: ReleaseRecord; readonly draft: Draft };
     const make: DraftBuilder = async (base) => (built = { base, draft: await commit.make(base) }).draft;
     const { author, changes, comment, createdAtMs } = await this.#in.publisher.commit({
@@ -215,6 +221,7 @@ export class Publisher {
     const schemas = Object.keys({ ...base.schemas, ...draft.schemas }).filter(
       (name) => base.schemas[name]?.hash !== draft.schemas[name]?.hash,
     );
+    const warnings = findWarnings().slice(0, PROPOSAL_WARNINGS_MAX);
     const summary = {
       scope: commit.scope,
       kind: 'release',
@@ -225,6 +232,7 @@ export class Publisher {
       changes,
       schemas,
       ...(options.promotedFrom && { promotedFrom: options.promotedFrom }),
+      ...(warnings.length > 0 && { warnings }),
     } as const;
     const { documents, contents, rollbackOf, sources } = draft;
     const proposed = {

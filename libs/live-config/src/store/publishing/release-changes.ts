@@ -104,8 +104,7 @@ export async function releaseChanges(
     }
     return draft;
   };
-  const result = await publisher.make(scope, build, touches, note);
-  return warnings.length === 0 ? result : { ...result, warnings: [...new Set(warnings), ...(result.warnings ?? [])] };
+  return publisher.make(scope, build, touches, { ...note, draftWarnings: () => warnings });
 }
 
 /** Names the keys, for a release that has no comment. */

@@ -2,7 +2,8 @@
 import { client, stage, store } from '../../store-stage.fake.js';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { SCOPE } from '../../config-stage.fake.js';
-import { ValidationError } from '../../errors.js';
+import { KeyRing } from '../../encryption/key-ring.js';
+import { KeyMissingError, ValidationError } from '../../errors.js';
 
 const POSITIVE = { properties: { a: { type: 'integer', minimum: 1 } } };
 
@@ -52,5 +53,30 @@ describe('a rollback from a release whose record is lost', () => {
     await expect(stage.publish(store, 'a: 7\n')).rejects.toThrow(path);
     expect((await stage.run(store.rollback(SCOPE, 3))).release).toMatchObject({ release: 5, rollbackOf: 3 });
     expect((await stage.run(store.effective(SCOPE))).values).toEqual({ a: 3 });
+  });
+});
+
+describe('a rollback of documents with secrets', () => {
+  const scope = 'shop/web';
+  const storeWith = (...ids: string[]) =>
+    stage.store(client, { keys: new KeyRing(ids.map((id) => ({ id, key: Buffer.alloc(32, id) }))) });
+  const publish = (on: typeof store, content: string, encrypted = false) =>
+    stage.run(on.publish({ scope, changes: [{ name: 'main', format: 'yaml', content, encrypted }] }));
+
+  it.each([
+    ['a marked value', 'password: "{encrypt}x"', false],
+    ['a document that is encrypted whole', 'password: x', true],
+  ])('goes back past a second publication of the same file with %s', async (_name, secret, encrypted) => {
+    const keyed = storeWith('a');
+    for (const mode of ['good', 'bad', 'bad']) await publish(keyed, `${secret}\nmode: ${mode}\n`, encrypted);
+    expect((await stage.run(keyed.planRelease({ scope, rollback: {} }))).rollbackOf).toBe(1);
+  });
+
+  it('is refused if their key is retired, because no subscriber could read them', async () => {
+    await publish(storeWith('a'), 'password: "{encrypt}x"');
+    await publish(storeWith('b', 'a'), 'password: "{encrypt}x"');
+    await expect(stage.run(storeWith('b').rollback(scope, 1))).rejects.toThrow(KeyMissingError);
+    await expect(stage.run(storeWith('b').emergencyRollback(scope, 1, 'outage'))).rejects.toThrow(KeyMissingError);
+    await expect(stage.run(storeWith('b', 'a').rollback(scope, 1))).resolves.toMatchObject({ release: { release: 3 } });
   });
 });

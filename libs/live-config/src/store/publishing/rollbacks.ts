@@ -8,7 +8,7 @@ import type { Subscribers } from '../subscribers/subscribers.js';
 import type { ReleaseResult, RollbackOptions } from '../types.js';
 import { warnOfOtherHalves } from './application-warnings.js';
 import type { DraftBuilder } from './draft.js';
-import { keepRestoredSecrets } from './keep-secrets.js';
+import { checkRestoredKeys, keepRestoredSecrets } from './keep-secrets.js';
 import type { ReleaseOptions } from './publisher.js';
 import { repeatRelease } from './release-builders.js';
 import type { ReleaseMaker } from './release-changes.js';
@@ -79,14 +79,16 @@ async function restore(
   const repeat = repeatRelease(reader, scope, repeats, options);
   let warnings: string[] = [];
   const make: DraftBuilder = async (base) => {
-    const kept = await keepRestoredSecrets(await repeat(base), base, { scope, keys, reader, signal });
+    const draft = await repeat(base);
+    await checkRestoredKeys(draft, base, { scope, keys: maker.keys, reader, signal });
+    const kept = await keepRestoredSecrets(draft, base, { scope, keys, reader, signal });
     warnings = [...kept.warnings, ...(await warnOfOtherHalves(base, { scope, reader, signal }))];
     return kept.draft;
   };
-  const result = await publisher.make(scope, make, repeats.documents.map(documentId), {
+  return publisher.make(scope, make, repeats.documents.map(documentId), {
     ...options,
     isRehearsal,
     onPlanned,
+    draftWarnings: () => warnings,
   });
-  return warnings.length === 0 ? result : { ...result, warnings: [...warnings, ...(result.warnings ?? [])] };
 }

@@ -29,7 +29,7 @@ export interface SecretsContext {
 const knownHolders = new WeakMap<EncryptableDocument, SecretHolder>();
 
 /** A release may be the repair of a damaged one, so what cannot be read counts as having no secrets. */
-function unlessUnreadable(error: unknown): undefined {
+export function unlessUnreadable(error: unknown): undefined {
   if (error instanceof IntegrityError || error instanceof KeyMissingError) return undefined;
   throw error;
 }

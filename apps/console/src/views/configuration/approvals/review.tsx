@@ -50,7 +50,9 @@ function Review({ approval, onDone }: { readonly approval: Approval; readonly on
           ]}
         />
       )}
-      {read.data && (read.data.stages ?? read.data.strategySkipped) && <PlanSummary plan={read.data} />}
+      {read.data && (read.data.stages ?? read.data.strategySkipped ?? read.data.warnings) && (
+        <PlanSummary plan={read.data} />
+      )}
       <ProblemNotice problem={problem ?? read.problem} />
       {read.data?.isOwn && <Alert p="xs">This is your own proposal, so another person must approve it.</Alert>}
       {mayDecide && (
