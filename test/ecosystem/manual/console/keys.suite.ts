@@ -40,6 +40,30 @@ export function keysSuite(stage: () => ConsoleStage): void {
     await stage().browser.look('/configuration/keys/web', 'keys', (page) => page.getByText('db-18').waitFor());
   });
 
+  it('undoes neither a repair nor a rule that was made while its form was open', async () => {
+    const policy = '/v1/config/namespaces/stale/policy';
+    for (const mode of ['good', 'bad']) await publish('stale/web', `mode: ${mode}\n`);
+    await stage().browser.on('/configuration/stale/web', async (page) => {
+      await click(page, /^Roll back/);
+      await page.getByRole('checkbox', { name: /Emergency/ }).check();
+      await publish('stale/web', 'mode: repaired\n');
+      await click(page, 'Roll back');
+      await page.getByText('release 3 was made meanwhile').waitFor();
+      await page.reload();
+      await click(page, 'Policy');
+      await page.getByLabel('Keys that belong').first().fill('host');
+      await page.keyboard.press('Enter');
+      await stage().api.send('PUT', policy, { requiredStrategy: 'canary' });
+      await click(page, 'Save');
+      await page.getByText('Saved the policy').waitFor();
+    });
+    expect(await contentOf('stale/web')).toBe('mode: repaired\n');
+    expect(await (await fetch(stage().platform.url + policy)).json()).toMatchObject({
+      environmentKeys: ['host'],
+      requiredStrategy: 'canary',
+    });
+  });
+
   it('promotes from a namespace and from a link, without the keys that the policy marks', async () => {
     await publish('keys-a/_defaults', 'flag: 1\nhost: a\n');
     await publish('keys-b/_defaults', 'flag: 0\nhost: b\n');
