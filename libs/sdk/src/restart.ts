@@ -8,6 +8,13 @@ import { isSupervised, SUPERVISOR, type SupervisorInfo } from './restarts/messag
 import { reportToSupervisor } from './restarts/report-to-supervisor.js';
 import { loadedVariables, READER, setLoadedVariables } from './variables/loaded-variables.js';
 
+const CLUSTER_BELOW_SUPERVISOR =
+  '/restart cannot see the workers of node:cluster, so a bad variable reaches every replica; use /env instead';
+
+async function warn(message: string): Promise<void> {
+  (await import('@corral/client/internal')).logWarnings('warn', message, {});
+}
+
 /** Only its primary can give a cluster worker the shared port, so the application must run in this very process. */
 async function loadIntoWorker(): Promise<void> {
   // pm2 passes a worker's environment in this variable, and copies it over `process.env` after the preloads.
@@ -16,8 +23,7 @@ async function loadIntoWorker(): Promise<void> {
   await import('./env.js');
   const overrides = Object.entries(loadedVariables()?.values ?? {}).filter(([name]) => name in (pm2.env ?? {}));
   if (overrides.length > 0) process.env['pm2_env'] = JSON.stringify({ ...pm2, ...Object.fromEntries(overrides) });
-  const { logWarnings } = await import('@corral/client/internal');
-  logWarnings('warn', 'a cluster worker cannot restart itself; restart it by hand when a variable changes', {});
+  await warn('a cluster worker cannot restart itself; restart it by hand when a variable changes');
 }
 
 const described = process.env[SUPERVISOR];
@@ -26,6 +32,7 @@ if (described !== undefined) {
   const { pid, variables } = JSON.parse(described) as SupervisorInfo;
   setLoadedVariables({ values: Object.fromEntries(variables.map((name) => [name, process.env[name] ?? ''])) });
   if (pid === process.ppid && isMainThread) reportToSupervisor();
+  if (cluster.worker?.id === 1 && isMainThread) await warn(CLUSTER_BELOW_SUPERVISOR);
 } else if (process.env[READER] === undefined && !isSupervised()) {
   if (process.env['CORRAL_LOCAL'] || !isMainThread) await import('./env.js');
   else if (cluster.isWorker) await loadIntoWorker();

@@ -93,6 +93,18 @@ describe('a program', () => {
     expect(await outcomeOf(program)).toMatchObject({ code: 0, stdout: 'child\n' });
   });
 
+  it('warns once that /restart cannot see the workers of a cluster', async () => {
+    stage.write(
+      'workers.cjs',
+      `const cluster = require('node:cluster');
+      if (cluster.isPrimary) cluster.fork(), cluster.fork();
+      else console.log(process.env.GREETING), process.disconnect();`,
+    );
+    const wrapped = stage.wrapped([...RESTART, 'workers.cjs']);
+    expect(await outcomeOf(wrapped)).toMatchObject({ code: 0, stdout: 'hello\nhello\n' });
+    expect(wrapped.stderr).toMatch(/^.*cannot see the workers.*\n$/);
+  });
+
   it('runs in a cluster worker itself under /restart, and logs that it needs a manual restart', async () => {
     stage.write(
       'cluster.cjs',
