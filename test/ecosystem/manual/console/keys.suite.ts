@@ -53,7 +53,7 @@ export function keysSuite(stage: () => ConsoleStage): void {
       await click(page, 'Policy');
       await page.getByLabel('Keys that belong').first().fill('host');
       await page.keyboard.press('Enter');
-      await stage().api.send('PUT', policy, { requiredStrategy: 'canary' });
+      await stage().api.send('PUT', policy, { requiredStrategy: 'canary', requireApproval: false });
       await click(page, 'Save');
       await page.getByText('Saved the policy').waitFor();
     });

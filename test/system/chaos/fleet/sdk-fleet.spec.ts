@@ -15,6 +15,8 @@ it(
       '--only=cluster',
       '--processes=50',
       '--storm=platform',
+      // The benchmark refuses the suite's temporary directory, which is in memory.
+      '--dir=/var/tmp',
       '--json',
     ]);
     expect(await bench.ended(TIMEOUT_MS)).toMatchObject({ code: 0 });
