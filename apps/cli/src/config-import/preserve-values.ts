@@ -18,7 +18,8 @@ export const PRECEDENCE = 'zz-precedence';
 const HEADING = '# Written by the import: in the source system these values override those of other documents.\n';
 const DIFFERENCES_MAX = 10;
 // Both match JSON text, so that they also find the entries of a list. They skip marked values and placeholders.
-const PASSWORD_BY_NAME = /(?:passw(?:or)?d|secret|(?:secret|private|api).?key|token)":(?:\d|"[^{$"])/iu;
+const PASSWORD_BY_NAME =
+  /(?:passw(?:or)?d|pwd|secret|(?:secret|private|api).?key|token)":(?:\d|"(?!\{[\w-]+[}:]|\$\{|ENC\(|"))/iu;
 const PASSWORD_IN_URL = /"[a-z][\w:+]*:\/\/(?:[^"/:@]*:[^"/@$][^"/@]*@|[^"]*[?&;]password=[^"&$])/iu;
 
 export interface Preserved {

@@ -81,6 +81,8 @@ describe('the directory of a Spring Cloud Config server', () => {
     ['url: "{encrypt}redis://:abc@cache:6379"', false],
     ['url: "redis://a:${PW}@cache:6379"', false],
     ['url: "http://billing:8080/users/@me"', false],
+    ['db.pwd: $ecret', true],
+    ['db.password: ENC(abc)', false],
     ['token.ttl: 30', false],
   ])('takes %s for a password: %s', (text, isNamed) => {
     expect(passwordsIn({ 'web.yml': text })).toHaveLength(isNamed ? 1 : 0);

@@ -53,6 +53,18 @@ export function encryptionSuite(stage: InterfaceStage): void {
       expect((await config(`set marks-${way}/web url={encrypt}pg://cart:hunter2@db`)).stderr).toBe('');
     });
 
+    it('do not let a rollback report success after a move to a new key', async () => {
+      const scope = `masked-${way}/web`;
+      await config(`set ${scope} password={encrypt}hunter2 mode=good`);
+      await config(`set ${scope} mode=bad`);
+      setPlatformKeys((keys = rotated));
+      await config(`reencrypt ${scope}`);
+      const remedy = `corral config rollback ${scope} 1`;
+      expect(await config(`rollback ${scope}`)).toMatchObject({ code: 1, stderr: expect.stringContaining(remedy) });
+      await config(`rollback ${scope} 1`);
+      expect(await served(`masked-${way}`, 'web')).toEqual({ password: 'hunter2', mode: 'good' });
+    });
+
     it('move to a new key, which a running subscriber gets only afterwards', async () => {
       const [namespace, keyFile] = [`rotated-${way}`, join(stage.home, `${way}.keys`)];
       await config(`set ${namespace} token={encrypt}shared`);

@@ -45,7 +45,10 @@ export async function importAll(store: ConfigApi, imported: Imported, target: Im
       const publishing = store.publish({ ...checkScope(row.scope), ...requestOf(changed), ...note });
       results.push(
         await publishing.then(
-          ({ release }) => ({ ...row, result: `release ${release.release}` }),
+          ({ release }) => ({
+            ...row,
+            result: `release ${release.release}${release.staged === true ? ', rolling out' : ''}`,
+          }),
           (error: unknown) => failed(row, error),
         ),
       );

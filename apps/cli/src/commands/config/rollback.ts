@@ -2,7 +2,7 @@ import type { Command } from '@commander-js/extra-typings';
 import type { ConfigApi } from '@corral/api';
 import type { ReleaseInfo, ReleasePlan, ReleaseResult, ScopeStatus } from '@corral/live-config';
 import { checkScope } from '@corral/live-config/internal';
-import { Exit, UsageError } from '../../command.js';
+import { CommandFailedError, Exit, UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { wholeNumber } from '../../command-line/parsers.js';
 import { show } from '../../output/output-option.js';
@@ -70,6 +70,7 @@ async function rollBack(
   if (dryRun) return plan;
   const release = given ?? plan!.rollbackOf!;
   if (plan?.documents.length === 0) {
+    await checkIsTakenBack(store, name, plan, flags);
     await show(flags, plan, () => [
       `the last change of ${name} has been taken back already; to go further back, name a release`,
     ]);
@@ -79,6 +80,25 @@ async function rollBack(
   if (emergency !== undefined) return store.emergencyRollback({ ...scope, release, reason: emergency });
   if (release === 0) await warnOfEmptying(store, name, flags);
   return store.rollback({ ...scope, release, comment, withSchemas, expectedRelease: plan?.base, ...rolloutOf(flags) });
+}
+
+/** A release that only encrypts anew hides the change before it, which is then still in force. @throws CommandFailedError */
+async function checkIsTakenBack(
+  store: ConfigApi,
+  name: string,
+  plan: ReleasePlan,
+  flags: RollbackFlags,
+): Promise<void> {
+  const newest = await originOf(store, name, plan.base).catch(() => undefined);
+  if (newest?.release !== plan.base || newest.parent !== plan.rollbackOf) return;
+  const before = (await originOf(store, name, newest.parent)).parent;
+  const remedy =
+    before === 0
+      ? ''
+      : `; to take back the change before it, run: corral config rollback ${name} ${before}${targetFlagOf(flags)}`;
+  throw new CommandFailedError(
+    `nothing was rolled back, because release ${plan.base} of ${name} changed no value${remedy}`,
+  );
 }
 
 async function abort(store: ConfigApi, name: string, status: ScopeStatus, flags: RollbackFlags): Promise<undefined> {
