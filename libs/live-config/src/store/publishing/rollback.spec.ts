@@ -80,3 +80,15 @@ describe('a rollback of documents with secrets', () => {
     await expect(stage.run(storeWith('b', 'a').rollback(scope, 1))).resolves.toMatchObject({ release: { release: 3 } });
   });
 });
+
+it('does not go back to a release that an online restore has undone', async () => {
+  const path = '/corral/config/shop/web/current';
+  const publish = (content: string) =>
+    stage.run(stage.store(client).publish({ scope: 'shop/web', changes: [{ name: 'main', format: 'yaml', content }] }));
+  await publish('db: good');
+  const backup = await stage.run(client.get(path));
+  for (const db of ['mistake', 'worse']) await publish(`db: ${db}`);
+  await stage.run(client.set(path, backup.data));
+  await publish('db: good\ntimeout: 5');
+  expect((await stage.run(stage.store(client).planRelease({ scope: 'shop/web', rollback: {} }))).rollbackOf).toBe(1);
+});

@@ -92,9 +92,12 @@ export async function previousRelease(
 ): Promise<number | undefined> {
   const { stable } = (await reader.current(scope, signal)).current;
   let present = stable?.release;
+  // An online restore keeps the records of the releases that it has undone, and only the next release's parent shows that.
+  let parent = Infinity;
   for await (const { record, withdrawal } of releasesBackwards(reader, scope, signal)) {
-    if (withdrawal !== undefined) continue;
+    if (withdrawal !== undefined || record.release > parent) continue;
     if (record.release !== present) return record.release;
+    parent = record.parent || Infinity;
     if (record.changes.length === 0 && record.rollbackOf === undefined) present = record.parent;
   }
   return undefined;
