@@ -17,6 +17,8 @@ interface ExclusiveMark extends JobName {
   readonly resume: (jobs: ExclusiveJobs, instance: object) => void;
 }
 
+type Run = (grant: Grant) => unknown;
+
 interface Schedule {
   readonly isScheduled: boolean;
   readonly cron: CronOptions | undefined;
@@ -27,8 +29,8 @@ interface Schedule {
 export const exclusiveMethods = new MethodMarks<ExclusiveMark>('@Exclusive');
 
 /**
- * All instances call this method, and one of them runs it: once for each firing of `@Cron`, or once in each period of `@Interval`, in any order
- * of the decorators.
+ * All instances call this method, and one of them runs it: once for each firing of `@Cron`, or once in each period of `@Interval`, which may
+ * stand above or below it. Put all other decorators below it, such as that of a transaction, because a run ends when they have returned.
  *
  * A firing of `@Cron` is identified by the time at which it was due, however late a replica's timer is. The clocks of the instances may differ by up to a minute. If the instance dies or loses its session while it runs the method, another
  * instance runs it, even one that starts later. A run that throws has failed, and is not repeated.
@@ -58,7 +60,7 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
     const method = descriptor.value as (this: unknown, ...args: unknown[]) => unknown;
     let hasWarned = false;
     /** A resumed run has its grant before it enters the decorators above this one, which need not pass an argument on. */
-    const resumed = new WeakMap<ExclusiveJobs, Grant>();
+    const resumed = new WeakMap<ExclusiveJobs, (run: Run) => Promise<unknown>>();
     const exclusive = async function (
       this: Readonly<Record<string | symbol, unknown>>,
       ...args: unknown[]
@@ -68,8 +70,8 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
       if (jobs instanceof ExclusiveJobs) {
         const { cron, intervalMs = job.intervalMs, isScheduled } = scheduleOf(this[property] ?? exclusive);
         const [fullName, hasArguments] = [jobs.nameOf(job), args.some((each) => each !== undefined)];
-        const grant = hasArguments ? undefined : resumed.get(jobs);
-        if (grant !== undefined && resumed.delete(jobs)) return run(grant);
+        const enter = hasArguments ? undefined : resumed.get(jobs);
+        if (enter !== undefined && resumed.delete(jobs)) return enter(run);
         const firing = { ...job, intervalMs, hasArguments };
         const modules = this[MODULES] as ModulesContainer;
         if (cron === undefined && !hasArguments)
@@ -93,9 +95,12 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
       const decorated = Reflect.get(instance, property) as typeof method;
       const { intervalMs = job.intervalMs, isScheduled } = scheduleOf(decorated);
       const run = async (grant: Grant): Promise<unknown> => {
-        resumed.set(jobs, grant);
+        let outcome: Promise<unknown> | undefined;
+        resumed.set(jobs, (inner) => (outcome = Promise.resolve(grant).then(inner)));
         try {
-          return await decorated.call(instance);
+          await decorated.call(instance);
+          // The run has failed even if a decorator has caught its error.
+          return await outcome;
         } finally {
           resumed.delete(jobs);
         }

@@ -218,6 +218,31 @@ describe('@Exclusive', () => {
     expect(log).toEqual(['begin', 'bill true', 'commit']);
   });
 
+  it('fails a resumed run although a decorator above it catches the error', async () => {
+    const Catch: MethodDecorator = (_prototype, _property, descriptor: PropertyDescriptor) => {
+      const method = descriptor.value as () => Promise<void>;
+      descriptor.value = function () {
+        return method.call(this).catch(() => undefined);
+      };
+    };
+
+    @Injectable()
+    class Mails {
+      @Cron('0 3 1 1 *')
+      @Catch
+      @Exclusive('mail')
+      async send(): Promise<void> {
+        throw new Error('no mail server');
+      }
+    }
+
+    const resume = jest.spyOn(ExclusiveJobs.prototype, 'resume').mockResolvedValue();
+    const { app } = await startExample({ imports: [ScheduleModule.forRoot()], providers: [Mails] });
+    const [name, job] = resume.mock.calls[0]!;
+    resume.mockRestore();
+    await expect(app.get(ExclusiveJobs).run(name, Date.now(), job)).rejects.toThrow('no mail server');
+  });
+
   it('passes on what the method throws', async () => {
     @Injectable()
     class Reports {
