@@ -64,6 +64,7 @@ function supervise(...statuses: (ApplicationStatus | undefined)[]) {
   let options: SubscribeOptions;
   let reservationsOf: (release: ConfigSnapshot) => Reservations = () => ({});
   let wanted = releaseOf(1, { PASS: 'old' });
+  const inForce = { PASS: 'next' };
   const superseded = new AbortController();
   const apply = async (): Promise<void> => {
     await options.apply!(wanted, superseded.signal);
@@ -87,6 +88,7 @@ function supervise(...statuses: (ApplicationStatus | undefined)[]) {
     api: {
       coordination: { acquire: async () => ({ release: async () => undefined }) },
       registry: { instances: async () => [own, { ...own, id: 'b', status: 'UP' }] },
+      config: { effective: async () => ({ values: inForce }) },
       hosts: { evacuations: async () => state },
     },
     config: { namespace: 'shop', application: 'api' },
@@ -110,7 +112,7 @@ function supervise(...statuses: (ApplicationStatus | undefined)[]) {
     return apply().then(() => 'accepted', String);
   };
   const starts = (): unknown[] => children.map(({ variables }) => variables['PASS']);
-  return { children, exited: supervisor.run(), own, release, starts, state, superseded, supervisor };
+  return { children, exited: supervisor.run(), inForce, own, release, starts, state, superseded, supervisor };
 }
 
 beforeEach(() => {
@@ -293,4 +295,13 @@ it.each([
   superseded.abort(reason);
   await pass(withinMs + 1000);
   expect([children[0]!.signals, starts()]).toEqual([['SIGTERM'], ['old', 'next']]);
+});
+
+it('lets a long first start go on after a release that changes no variable', async () => {
+  const { children, inForce, superseded } = supervise({ ...SERVING, hasStarted: false });
+  Object.assign(inForce, { PASS: 'old', cart: { limit: 2 } });
+  await pass(1000);
+  superseded.abort();
+  await pass(5 * MINUTE_MS);
+  expect(children.map(({ signals }) => signals)).toEqual([[]]);
 });

@@ -4,6 +4,7 @@ import { type Reservations, withdrawalOf } from '@corral/live-config/internal';
 import { messageOf } from '@corral/primitives';
 import { servingOf } from '@corral/registry';
 import type { ChildProcess } from 'node:child_process';
+import { isDeepStrictEqual } from 'node:util';
 import type { ConfigIssue } from '../config/config-errors.js';
 import type { FullSubscription } from '../ports/configuration.js';
 import type { OwnConnection } from '../variables/own-connection.js';
@@ -165,7 +166,7 @@ export class Supervisor {
     this.#isChanging = true;
     this.#subscription?.setHealthy(false);
     try {
-      if (good !== undefined) log('warn', 'restarting the application', { release: release.release });
+      if (this.#application !== undefined) log('warn', 'restarting the application', { release: release.release });
       await this.#start(release, before, superseded);
     } catch (error) {
       if (good === undefined && this.#application?.exitCode === 0) this.#stopping.abort();
@@ -230,7 +231,7 @@ export class Supervisor {
       before !== undefined
         ? this.#status?.isReady === true && (before.service === undefined || this.#status.service !== undefined)
         : (this.#status?.hasStarted ?? (application.runsUnsubscribed && !application.isBlocked));
-    const endsAtMs = clock.nowMs() + TIMING.startTimeoutMs;
+    let endsAtMs = clock.nowMs() + TIMING.startTimeoutMs;
     for (let readyMs = 0; readyMs < TIMING.minHealthyMs; readyMs = isReady() ? readyMs + STATUS_MS : 0) {
       await clock.sleep(STATUS_MS, signal);
       withdrawal.throwIfAborted();
@@ -239,11 +240,22 @@ export class Supervisor {
           application.refusal ?? `the application exited with ${application.exitCode} during its start; see its log`,
         );
       if (clock.nowMs() <= endsAtMs) continue;
-      // A first start has no limit of its own, but it must not keep a repair from the application.
-      if (this.#good === undefined) superseded?.throwIfAborted();
-      else throw new Error(`the application was not ready within ${TIMING.startTimeoutMs / 1000} s of its start`);
+      if (this.#good !== undefined)
+        throw new Error(`the application was not ready within ${TIMING.startTimeoutMs / 1000} s of its start`);
+      // A first start has no limit, because it may run a migration. It must not keep a repair from the application, though.
+      if (superseded?.aborted !== true) continue;
+      if (await this.#areOutdated(variables)) superseded.throwIfAborted();
+      endsAtMs = clock.nowMs() + TIMING.startTimeoutMs;
     }
     this.#good = release;
+  }
+
+  async #areOutdated(variables: Variables): Promise<boolean> {
+    const { application, namespace, profiles } = this.#own.config;
+    return this.#own.api.config
+      .effective({ namespace, application, profiles })
+      .then(({ values }) => !isDeepStrictEqual(variablesOf(values), variables))
+      .catch(() => false);
   }
 
   /** Passes the application's health and requests on. A crash on a canary's release takes that back, and any other exit is final. */
