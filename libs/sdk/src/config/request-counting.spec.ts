@@ -13,7 +13,7 @@ function start() {
     { timers: { setTimeout: (run) => state.timers.push(run) } },
   );
   const request = (fields: object, headers = {}) => {
-    const response = Object.assign(new EventEmitter(), { statusCode: 200, req: { headers, socket: {} } }, fields);
+    const response = Object.assign(new EventEmitter(), { statusCode: 200, req: { headers } }, fields);
     server.emit('request', response.req, response);
     return response;
   };
@@ -77,6 +77,7 @@ it.each([
 
 it.each([
   ['leaves once it has all bytes, as nginx does', { 'content-length': 2 }, false, 'served'],
+  ['gives up on a body that stalls', { 'content-length': 3 }, false, 'failed'],
   ['gives up on a body of unknown length', {}, false, 'failed'],
   ['is cut off by the server', { 'content-length': 3 }, true, 'failed'],
 ])('counts the streamed answer to a caller that %s', async (_name, headers, isCut, outcome) => {

@@ -1,9 +1,10 @@
 import type { Server, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import type { Timers } from '@corral/client';
 import type { ConfigSubscription } from '@corral/live-config';
 import { isProbePath, outcomeOfStatus, statusOfError } from '@corral/live-config/internal';
 import { CHECK_USER_AGENT } from '@corral/registry/internal';
-import { headerOf, OpenRequests } from '../lifecycle/open-requests.js';
+import { headerOf, headOf, OpenRequests } from '../lifecycle/open-requests.js';
 
 /** These health checkers are recognized on any path. Others, such as HAProxy, do not name themselves. */
 const CHECKERS = /^(?:kube-probe\/|ELB-HealthChecker\/|GoogleHC\/|Envoy\/HC|Consul Health Check|Prometheus\/)/u;
@@ -27,14 +28,20 @@ export function noteThrownError(request: object, error: unknown): void {
   thrownStatuses.set(request, Math.max(thrownStatuses.get(request) ?? 0, statusOfError(error)));
 }
 
+/** A request that an adapter or a test has injected may have no socket. */
+const socketOf = ({ socket }: { readonly socket?: Partial<Socket> }): Partial<Socket> => socket ?? {};
+
 /**
  * A client ends an event stream by leaving, so only other responses must be complete. A proxy that knows the length of a body leaves as
  * soon as it has those bytes, which can be before a piped file has ended the response.
  */
-function isCutShort(response: ServerResponse): boolean {
+function isCutShort(response: ServerResponse, sentBefore: number): boolean {
   const { req: request, writableEnded } = response;
   if (writableEnded || request.headers.accept?.includes('text/event-stream') === true) return false;
-  return !request.socket.readableEnded || headerOf(response, 'content-length') === undefined;
+  const { bytesWritten = 0, readableEnded = false } = socketOf(request);
+  if (!readableEnded) return true;
+  const length = headOf(response).length + Number(headerOf(response, 'content-length') ?? Infinity);
+  return bytesWritten - sentBefore < length;
 }
 
 /**
@@ -70,14 +77,15 @@ export function countRequests(
       const agent = open.request.headers['user-agent'] ?? '';
       if (agent === CHECK_USER_AGENT || CHECKERS.test(agent) || isProbePath(open.request.url ?? '')) return;
       open.period = period;
+      open.sentBefore = socketOf(open.request).bytesWritten ?? 0;
       if (!isTiming) timePeriod();
     },
-    ended: ({ period: begunIn, request, response }) => {
+    ended: ({ period: begunIn, request, response, sentBefore }) => {
       if (begunIn === undefined) return;
       const status =
         response.statusCode >= 400 ? response.statusCode : (thrownStatuses.get(request) ?? response.statusCode);
       subscription.countRequest(
-        !response.headersSent || isCutShort(response) ? 'failed' : outcomeOfStatus(status, isFailedStatus),
+        !response.headersSent || isCutShort(response, sentBefore) ? 'failed' : outcomeOfStatus(status, isFailedStatus),
       );
     },
   });

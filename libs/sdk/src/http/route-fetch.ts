@@ -50,7 +50,8 @@ type Body = NonNullable<RequestInit['body']>;
 
 function copyOf(body: Body): Body {
   if (body instanceof URLSearchParams) return new URLSearchParams(body);
-  if (body instanceof Uint8Array) return new Uint8Array(body);
+  if (body instanceof ArrayBuffer) return body.slice(0);
+  if (ArrayBuffer.isView(body)) return new Uint8Array(body.buffer, body.byteOffset, body.byteLength).slice();
   if (!(body instanceof FormData)) return body;
   const form = new FormData();
   for (const [name, value] of body) form.append(name, value);

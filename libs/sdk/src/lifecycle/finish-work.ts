@@ -46,7 +46,7 @@ export async function finishWork(
   const streamTimer = setInterval(() => {
     const streams = performance.now() < streamsEndAtMs ? 0 : requests.releaseStreams();
     if (streams > 0)
-      log('info', 'shutting down with open streams; raise shutdownStreamTimeoutMs to wait longer', { streams });
+      log('warn', 'shutting down with open streams; raise shutdownStreamTimeoutMs to wait longer', { streams });
   }, STREAM_POLL_MS);
   if (
     !(await endsWithin(clock, shutdownTimeoutMs, allEnded().then(allEnded)).finally(() => clearInterval(streamTimer)))

@@ -11,6 +11,8 @@ export interface OpenRequest {
   kind: 'call' | 'check' | 'event-source' | 'foreign-probe';
   /** The period of the gate `requests` in which the request began. It is absent if the gate has counted the request, or ignores it. */
   period: number | undefined;
+  /** How many bytes the connection had sent before this request. Only the gate `requests` notes that. */
+  sentBefore: number;
   /** A shutdown that waits for the request sets this callback, to learn of its end. */
   onEnd: (() => void) | undefined;
 }
@@ -57,7 +59,15 @@ export class OpenRequests {
     }
     server.prependListener('request', (request: IncomingMessage, response: ServerResponse) => {
       const index = all.length;
-      const open: OpenRequest = { request, response, index, kind: 'call', period: undefined, onEnd: undefined };
+      const open: OpenRequest = {
+        request,
+        response,
+        index,
+        kind: 'call',
+        period: undefined,
+        sentBefore: 0,
+        onEnd: undefined,
+      };
       all.push(open);
       response.on('close', onClose.bind(open));
       if (response.socket === null) closeQueuedWith(request.socket);
@@ -75,8 +85,11 @@ export class OpenRequests {
   }
 }
 
+/** Returns the status line and the headers, once HTTP/1 has them ready. */
+export const headOf = (response: ServerResponse): string => (response as { _header?: string | null })._header ?? '';
+
 /** `getHeader` does not show what was passed to `writeHead`, which is how NestJS starts an event stream. */
 export function headerOf(response: ServerResponse, name: 'content-length' | 'content-type'): string | undefined {
-  const sent = (response as { _header?: string | null })._header;
+  const sent = headOf(response);
   return sent ? new RegExp(`^${name}: *(.*)`, 'imu').exec(sent)?.[1] : response.getHeader(name)?.toString();
 }
