@@ -305,3 +305,16 @@ it('lets a long first start go on after a release that changes no variable', asy
   await pass(5 * MINUTE_MS);
   expect(children.map(({ signals }) => signals)).toEqual([[]]);
 });
+
+it('does not wait ten minutes for an application that hangs in its start and in its shutdown', async () => {
+  const { children, release, starts } = supervise(SERVING, { ...SERVING, service: undefined, isReady: false }, SERVING);
+  await pass(5000);
+  void release({ PASS: 'bad' });
+  await pass(MINUTE_MS);
+  children[1]!.exitsAfterMs = 20 * MINUTE_MS;
+  await pass(2 * MINUTE_MS);
+  expect([children[1]!.signals, starts()]).toEqual([
+    ['SIGTERM', 'SIGKILL'],
+    ['old', 'bad', 'old'],
+  ]);
+});

@@ -33,6 +33,7 @@ export class Supervisor {
   readonly #spawn: (variables: Variables) => ChildProcess;
   readonly #stopping = new AbortController();
   readonly #reservations = new WeakMap<ConfigSnapshot, Reservations>();
+  readonly #started = new WeakSet<ApplicationProcess>();
   #subscription: FullSubscription | undefined;
   #application: ApplicationProcess | undefined;
   #status: ApplicationStatus | undefined;
@@ -186,7 +187,9 @@ export class Supervisor {
 
   async #stopForRestart(application: ApplicationProcess): Promise<void> {
     const { clock } = this.#own.connection;
-    const usualMs = this.#status?.service === undefined ? WORKER_STOP_TIMEOUT_MS : TIMING.stopTimeoutMs;
+    // An application that has not completed its start has no job to finish, and its shutdown may hang for the same cause.
+    const isWorker = this.#status?.service === undefined && this.#started.has(application);
+    const usualMs = isWorker ? WORKER_STOP_TIMEOUT_MS : TIMING.stopTimeoutMs;
     const timeoutMs = Math.min(Number(process.env['CORRAL_STOP_TIMEOUT_MS']) || usualMs, TIMER_MS_MAX);
     const exited = application.stop();
     await application.drained;
@@ -248,6 +251,7 @@ export class Supervisor {
       endsAtMs = clock.nowMs() + TIMING.startTimeoutMs;
     }
     this.#good = release;
+    this.#started.add(application);
   }
 
   async #areOutdated(variables: Variables): Promise<boolean> {
