@@ -160,7 +160,14 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
       ['b', 'f'],
     ] as const) {
       await site.run(`corral cluster add shop ${fresh} --replace ${old}`);
-      site.install(fresh);
+      // The new host first has a firewall that lets nobody reach its port for followers.
+      const firewall = (verb: string) =>
+        site.network.host(fresh).execute(`ip rule ${verb} ipproto tcp sport 2888 blackhole`.split(' '));
+      firewall('add');
+      await site.install(fresh).untilOutput(/is a voting member/);
+      await site.run(`until corral cluster status shop | grep '^${fresh} .*cannot reach'; do sleep 1; done`);
+      await expect(site.run('corral cluster status shop')).rejects.toThrow('cannot reach its ports');
+      firewall('delete');
       await site.untilWhole();
       await site.servers.get(old)!.stop();
       await site.cutPower(old);

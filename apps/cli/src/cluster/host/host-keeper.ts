@@ -7,6 +7,7 @@ import type { ClusterDirectory } from '../cluster-directory.js';
 import { changeRecord, CLUSTER_PATH, loadCluster } from '../cluster-store.js';
 import type { Cluster, ClusterHost } from '../cluster.js';
 import { followOperatorToken } from '../operator-token.js';
+import { PeerPorts } from '../peer-ports.js';
 
 const ROUND_MS = 2000;
 const CONNECT_MS_MAX = 10_000;
@@ -28,6 +29,7 @@ export function certifyHost(
  */
 export class HostKeeper {
   readonly #stop = new AbortController();
+  readonly #peers: PeerPorts;
   #client: Client | undefined;
   #cluster: Cluster;
   #lastReport = '';
@@ -38,6 +40,7 @@ export class HostKeeper {
     private readonly logger: Logger,
   ) {
     this.#cluster = directory.readCluster();
+    this.#peers = new PeerPorts(self);
   }
 
   /**
@@ -62,6 +65,9 @@ export class HostKeeper {
   async run(): Promise<void> {
     while (!this.#stop.signal.aborted) {
       await this.#round();
+      // The round has reported why the cluster does not answer.
+      if (this.#client?.state === 'connected')
+        await this.#peers.check(this.#client, this.#cluster, this.directory.tls()).catch(() => undefined);
       await pauseUnlessAborted(HostClock.system, ROUND_MS, this.#stop.signal);
     }
   }

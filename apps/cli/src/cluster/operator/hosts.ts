@@ -10,6 +10,7 @@ import { changeRecord, CLUSTER_PATH, loadCluster } from '../cluster-store.js';
 import { hostsOf, PORTS } from '../cluster.js';
 import { findHost, invite } from '../invitations.js';
 import { followOperatorToken, hasOtherToken, hexHashOf } from '../operator-token.js';
+import { readUnreached } from '../peer-ports.js';
 import type { OperatorDirectory } from './operator-directory.js';
 
 const ANSWER_MS_MAX = 5000;
@@ -87,8 +88,14 @@ export async function askKnownHosts(directory: OperatorDirectory): Promise<{ hos
 
 export function readStatus(directory: OperatorDirectory): Promise<ClusterStatus> {
   return directory.connected(async (client, { members, record }) => {
+    const unreached = await Promise.all(members.map((member) => readUnreached(client, member)));
     const voters = await Promise.all(
-      members.map(async (member) => ({ ...member, state: await askHost(member.host, directory.tls()) })),
+      members.map(async (member) => {
+        const state = await askHost(member.host, directory.tls());
+        const callers = members.filter((_, at) => unreached[at]!.includes(member.host)).map(({ host }) => host);
+        const problem = `, but ${callers.join(', ')} cannot reach its ports ${PORTS.quorum} and ${PORTS.election}`;
+        return { ...member, state: isServing(state) && callers.length > 0 ? state + problem : state };
+      }),
     );
     const joining = record.invitations.map(({ host, id, replaces }) => ({
       id,

@@ -73,7 +73,9 @@ function defineHosts(group: Command): void {
         await show(options, { isHealthy: false, hosts: known }, () =>
           tableOf([['host', 'state'], ...known.map(({ host, state }) => [host, state])]),
         );
-        throw new CommandFailedError('the cluster has no quorum; start a majority of its hosts');
+        throw new CommandFailedError(
+          'the cluster has no quorum; start a majority of its hosts, and let them reach each other on ports 2888 and 3888',
+        );
       }
       const status = await operator.readStatus(directory);
       await show(options, status, () => statusLines(status));
