@@ -279,6 +279,7 @@ export class Supervisor {
     if (this.#isChanging || this.#application !== application || this.#stopping.signal.aborted) return;
     if (application.exitCode !== 0)
       await this.#subscription?.rejectCandidate(`the application exited with ${application.exitCode}`);
-    if (this.#application === application) this.#stopping.abort();
+    if (this.#application === application)
+      this.#stopping.abort(new Error(`the application exited with ${application.exitCode}; see its log`));
   }
 }
