@@ -160,6 +160,8 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
       ['b', 'f'],
     ] as const) {
       await site.run(`corral cluster add shop ${fresh} --replace ${old}`);
+      // Every host has listed the new one as unreached by then, and must go on trying after the election that its join causes.
+      await site.run(`corral members lead ${SERVERS.indexOf(old) + 1}; sleep 5`);
       // The new host first has a firewall that lets nobody reach its port for followers.
       const firewall = (verb: string) =>
         site.network.host(fresh).execute(`ip rule ${verb} ipproto tcp sport 2888 blackhole`.split(' '));

@@ -1,5 +1,5 @@
 import { Client } from '@corral/client';
-import { endsWithin, HostClock, pauseUnlessAborted } from '@corral/client/internal';
+import { endsWithin, HostClock, isCurrent, pauseUnlessAborted } from '@corral/client/internal';
 import { MEMBER_CERTIFICATE_NAME } from '@corral/coordinator';
 import { describeError, type Logger } from '@corral/primitives';
 import { changeMembers } from '../change-members.js';
@@ -66,7 +66,7 @@ export class HostKeeper {
     while (!this.#stop.signal.aborted) {
       await this.#round();
       // The round has reported why the cluster does not answer.
-      if (this.#client?.state === 'connected')
+      if (this.#client !== undefined && isCurrent(this.#client.state))
         await this.#peers.check(this.#client, this.#cluster, this.directory.tls()).catch(() => undefined);
       await pauseUnlessAborted(HostClock.system, ROUND_MS, this.#stop.signal);
     }
