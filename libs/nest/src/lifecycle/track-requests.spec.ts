@@ -1,7 +1,7 @@
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import type { MessageHandler, Server } from '@nestjs/microservices';
 import { PassThrough } from 'node:stream';
-import { concat, NEVER, type Observable, of, throwError } from 'rxjs';
+import { concat, NEVER, type Observable, of, throwError, Subject } from 'rxjs';
 import { InProgress } from '@corral/sdk/internal';
 import { trackMessages } from './track-requests.js';
 
@@ -34,4 +34,25 @@ it.each<[string[], unknown, Observable<unknown>]>([
   server.addHandler(pattern, async () => result);
   ((await tracked({})) as Observable<unknown>).subscribe({ error: () => undefined });
   expect(outcomes).toEqual(expected);
+});
+
+it('counts a message that hangs as failed, once, and a stream that has answered as served', async () => {
+  jest.useFakeTimers();
+  const [outcomes, handlers] = [[] as unknown[], [] as (() => Promise<unknown>)[]];
+  const server = { addHandler: (_pattern: unknown, handler: never) => handlers.push(handler) };
+  trackMessages(server as never, new InProgress(), { countRequest: (each, count) => count ?? outcomes.push(each) });
+  const prices = new Subject<number>();
+  let answer = (): void => undefined;
+  server.addHandler('hangs', (() => new Promise<void>((resolve) => (answer = resolve))) as never);
+  server.addHandler('streams', (() => prices) as never);
+  const hanging = handlers[0]!();
+  ((await handlers[1]!()) as Subject<number>).subscribe();
+  prices.next(1);
+  jest.advanceTimersByTime(10_000);
+  jest.useRealTimers();
+  expect(outcomes).toEqual(['failed']);
+  answer();
+  await hanging;
+  prices.complete();
+  expect(outcomes).toEqual(['failed', 'served']);
 });

@@ -1,3 +1,4 @@
+import type { RequestOutcome } from '@corral/live-config';
 import { outcomeOfStatus, statusOfError } from '@corral/live-config/internal';
 import type { InProgress, ProcessState } from '@corral/sdk/internal';
 import { defer, finalize, isObservable, tap } from 'rxjs';
@@ -11,6 +12,8 @@ interface Observer {
   readonly end: () => void;
 }
 
+/** A message without an answer after this time counts as failed, as an HTTP request does, because its handler may never end. */
+const ANSWER_MS_MAX = 10_000;
 /** Health checks would give a canary without users the traffic that it needs to pass. */
 const HEALTH_CHECK = /"service":"(?:grpc\.health\.v1\.)?Health"/u;
 
@@ -27,14 +30,22 @@ export function trackMessages(server: Server, messages: InProgress, outcomes?: C
     const tracked = new Proxy<MessageHandler>(handler, {
       apply: (target, self, args: unknown[]) => {
         let hasEmitted = false;
-        const end = messages.begin(() => hasEmitted || args.some(isGrpcStream));
+        const isStream = (): boolean => hasEmitted || args.some(isGrpcStream);
+        const end = messages.begin(isStream);
         let status = 200;
+        let isCounted = false;
+        const count = (outcome: RequestOutcome): void => {
+          if (!isCounted) counter?.countRequest(outcome);
+          isCounted = true;
+        };
+        const late = counter && setTimeout(() => isStream() || count('failed'), ANSWER_MS_MAX).unref();
         return untilAnswered(() => Reflect.apply(target, self, args), {
           next: () => void (hasEmitted = true),
           error: (error) => void (status = statusOfError(error)),
           end: () => {
             end();
-            counter?.countRequest(outcomeOfStatus(status));
+            clearTimeout(late);
+            count(outcomeOfStatus(status));
           },
         });
       },
