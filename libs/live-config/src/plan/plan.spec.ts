@@ -132,9 +132,28 @@ it.each([
   ['moves into the application', ['host: a', '{}'], ['{}', 'host: a'], ['cart', undefined]],
   ['moves into the defaults', ['{}', 'host: a'], ['host: a', '{}'], [undefined, 'cart']],
   ['stays while the default changes', ['host: a', '{}'], ['host: b', 'host: a'], ['cart', undefined]],
+  ['is new, and overridden', ['{}', '{}'], ['host: a\ndb: 0', 'db: 3'], [undefined, 'cart']],
   ['changes in one place', ['host: a', '{}'], ['host: b', 'size: 1'], [undefined, 'cart']],
 ])('orders the releases so that a value that %s is never a third one', async (_name, before, after, order) => {
   const folder = ([defaults, own]: string[]) => [app(undefined, defaults!), app('cart', own!)];
   await apply(folder(before));
   expect((await plan(folder(after))).scopes.map(({ scope }) => scope.application)).toEqual(order);
+});
+
+it('warns of a key that moves beside a new default, because neither order is safe', async () => {
+  await apply([app(undefined, 'host: a'), app('cart', '{}')]);
+  const { scopes } = await plan([app(undefined, 'cache: r'), app('cart', 'host: a')]);
+  expect(scopes).toMatchObject([{}, { warnings: [expect.stringMatching(/^host will have neither/)] }]);
+});
+
+it('lets the defaults wait in a second run, while the half that went first is being rolled out', async () => {
+  await apply([app(undefined, 'host: a'), app('cart', '{}')]);
+  stage.subscribe(client, { instanceId: 'one' });
+  await stage.pass(1000);
+  const rollout = { stages: [{ select: { percent: 50 }, soakMs: 600_000 }] };
+  await stage.run(store.publish({ scope: 'shop/cart', changes: app('cart', 'host: a').documents, rollout }));
+  expect((await plan([app(undefined, '{}'), app('cart', 'host: a')])).scopes).toMatchObject([
+    { scope: { application: 'cart' }, rollingOut: 2 },
+    { scope: { namespace } },
+  ]);
 });

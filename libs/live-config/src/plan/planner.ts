@@ -183,20 +183,19 @@ export class Planner {
     const isValid = async (...levels: ScopeContent[]): Promise<boolean> =>
       (await this.#errorsOf(application, levels)).length === 0;
     const hasOrder = errors.length === 0 && hasChanges(application) && hasChanges(defaults);
-    if (!hasOrder) return plan(STEP.afterDefaults, errors);
-    const { ifApplicationFirst, ifDefaultsFirst } = await this.#strayKeysOf(application, defaults);
-    const orders = [
-      { step: STEP.afterDefaults, stray: ifDefaultsFirst, levels: [defaults.after, before] },
-      { step: STEP.beforeDefaults, stray: ifApplicationFirst, levels: [defaults.before, after] },
-    ];
-    for (const { levels, step, stray } of orders.sort((a, b) => a.stray.length - b.stray.length)) {
-      if (!(await isValid(...levels))) continue;
-      if (stray.length > 0)
+    // A plan counts on a release that is being rolled out, so the defaults must wait for its outcome.
+    const isOnTrial = application.desired !== undefined && application.record.release !== application.release;
+    if (!hasOrder) return plan(isOnTrial && hasChanges(defaults) ? STEP.beforeDefaults : STEP.afterDefaults, errors);
+    const { canGoFirst, keys } = await this.#strayKeysOf(application, defaults);
+    if (keys.length > 0 && canGoFirst && (await isValid(defaults.before, after))) return plan(STEP.beforeDefaults, []);
+    if (await isValid(defaults.after, before)) {
+      if (keys.length > 0)
         warnings.push(
-          `${stray.slice(0, NAMES_MAX).join(', ')} will have neither the old nor the new value until the defaults and the application are both released; move such keys in a change of their own`,
+          `${keys.slice(0, NAMES_MAX).join(', ')} will have neither the old nor the new value until the defaults and the application are both released; move such keys in a change of their own`,
         );
-      return plan(step, []);
+      return plan(STEP.afterDefaults, []);
     }
+    if (await isValid(defaults.before, after)) return plan(STEP.beforeDefaults, []);
     const advice = 'is valid only if the defaults change at the same moment; relax its schema in an earlier change';
     return plan(STEP.afterDefaults, [advice]);
   }
@@ -212,7 +211,7 @@ export class Planner {
     } catch (error) {
       // A plan without schemas needs no key ring.
       if (!(error instanceof LiveConfigError)) throw error;
-      return { ifApplicationFirst: [], ifDefaultsFirst: [] };
+      return { keys: [], canGoFirst: false };
     }
   }
 

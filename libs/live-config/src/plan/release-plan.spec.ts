@@ -67,3 +67,23 @@ it.each([
   if (state === 'was rolled back') await stage.run(store.rollback('shop/cart', 1));
   expect((await stage.run(store.planRelease({ scope: 'shop', rollback: {} }))).warnings).toHaveLength(count);
 });
+
+it.each([
+  ['shop', 'shop/web'],
+  ['shop/web', 'shop'],
+])('names the other half in a numbered rollback of %s past a later edit', async (scope, other) => {
+  const store = stage.store(client);
+  const apply = async (to: string, content: string, commit?: string) => {
+    const source = commit === undefined ? undefined : { plan: to + commit, commit };
+    await stage.run(store.publish({ scope: to, changes: [{ name: 'main', format: 'json', content }], source }));
+    await stage.ensemble.pass(1000);
+  };
+  await apply('shop', '{"host":"db"}', 'c1');
+  await apply('shop/web', '{}', 'c1');
+  await apply('shop/web', '{"host":"db"}', 'c2');
+  await apply('shop', '{}', 'c2');
+  await apply(scope, '{"later":1}');
+  expect((await stage.run(store.rollback(scope, 1))).warnings).toEqual([
+    expect.stringMatching(new RegExp(`^release 2 of .*${other} came with`)),
+  ]);
+});

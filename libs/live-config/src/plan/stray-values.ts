@@ -7,24 +7,30 @@ import { knownProfileSets } from '../validation/validate.js';
 export type Levels = readonly [before: readonly LevelDocument[], after: readonly LevelDocument[]];
 
 export interface StrayKeys {
-  readonly ifDefaultsFirst: readonly string[];
-  readonly ifApplicationFirst: readonly string[];
+  /** The application's keys that have neither their old value nor their new one if the defaults go first. */
+  readonly keys: readonly string[];
+  /** Whether the other order has no such key, and lacks no new default that the application's own change may need. */
+  readonly canGoFirst: boolean;
 }
 
 /**
- * An application runs on half of a change between its own release and that of its defaults. Returns, for each order, the keys that then
- * have neither their old value nor their new one, such as a key that has left the defaults and has not reached the application yet.
+ * An application runs on half of a change between its own release and that of its defaults. It then lacks a key that has left the defaults
+ * and has not reached the application yet, for example.
  */
 export function findStrayKeys(defaults: Levels, own: Levels, profilesInUse: readonly (readonly string[])[]): StrayKeys {
   const found = [[], ...knownProfileSets([...defaults, ...own].flat(), profilesInUse)].map((profiles) => {
     const keysOf = (...levels: Levels): FlatKeys => flatKeysOf(mergeLevels(levels, profiles).values);
-    const ends = [keysOf(defaults[0], own[0]), keysOf(defaults[1], own[1])];
+    const [before, after] = [keysOf(defaults[0], own[0]), keysOf(defaults[1], own[1])];
     const strayIn = (half: FlatKeys): string[] =>
-      [...half.keys(), ...ends[0]!.keys()].filter((key) =>
-        ends.every((end) => !isDeepStrictEqual(end.get(key), half.get(key))),
+      [...before.keys()].filter((key) =>
+        [before, after].every((end) => !isDeepStrictEqual(end.get(key), half.get(key))),
       );
-    return [strayIn(keysOf(defaults[1], own[0])), strayIn(keysOf(defaults[0], own[1]))] as const;
+    const ownFirst = keysOf(defaults[0], own[1]);
+    const canGoFirst = strayIn(ownFirst).length === 0 && [...after.keys()].every((key) => ownFirst.has(key));
+    return { keys: strayIn(keysOf(defaults[1], own[0])), canGoFirst };
   });
-  const all = (order: 0 | 1): string[] => [...new Set(found.flatMap((each) => each[order]))];
-  return { ifDefaultsFirst: all(0), ifApplicationFirst: all(1) };
+  return {
+    keys: [...new Set(found.flatMap(({ keys }) => keys))],
+    canGoFirst: found.every(({ canGoFirst }) => canGoFirst),
+  };
 }

@@ -8,6 +8,7 @@ import { releasesBackwards } from '../reading/withdrawals.js';
 import type { SecretsContext } from './secret-holders.js';
 
 const READS_MAX = 16;
+const TAKEN_BACK_MAX = 20;
 
 type Context = Pick<SecretsContext, 'reader' | 'scope' | 'signal'>;
 
@@ -38,31 +39,42 @@ export function isSameChange(one: ReleaseRecord, other: ReleaseRecord): boolean 
   );
 }
 
-/** Names the applications that keep their half of a change whose defaults are taken back, such as a key that has moved between the two. */
-export async function warnOfOtherHalves(takenBack: ReleaseRecord, context: Context): Promise<string[]> {
+/**
+ * Names the other halves of the changes that a rollback from `base` to `target` takes back. One commit may have changed the defaults and an
+ * application, for example to move a key between the two.
+ */
+export async function warnOfOtherHalves(base: ReleaseRecord, target: number, context: Context): Promise<string[]> {
   const { reader, scope, signal } = context;
-  if (scope.application !== undefined || takenBack.source === undefined) return [];
-  return warnOfEach(context, async (own) => {
-    const half = await findHalf(takenBack, { reader, scope: own, signal });
-    const remedy = 'roll it back too if it needs them';
-    return half
-      ? [`release ${half.release} of ${describeScope(own)} came with these defaults, and stays; ${remedy}`]
-      : [];
-  });
+  const takenBack: ReleaseRecord[] = [];
+  let record: ReleaseRecord | undefined = base;
+  for (let n = 0; n < TAKEN_BACK_MAX && record !== undefined && record.release > target; n += 1) {
+    if (record.source !== undefined && record.changes.length > 0) takenBack.push(record);
+    record = record.parent > target ? await reader.intactRecord(scope, record.parent, signal) : undefined;
+  }
+  if (takenBack.length === 0) return [];
+  const warn = async (other: Scope): Promise<string[]> => {
+    const half = await findHalf(takenBack, { reader, scope: other, signal });
+    const came = other.application === undefined ? 'came with this change' : 'came with these defaults';
+    const remedy = 'roll it back too if they belong together';
+    return half ? [`release ${half.release} of ${describeScope(other)} ${came}, and stays; ${remedy}`] : [];
+  };
+  if (scope.application === undefined) return warnOfEach(context, warn);
+  return warn({ namespace: scope.namespace }).catch(skipUnreadable);
 }
 
 /** The half may still be rolled out, or lie behind later releases. One without changes only records a repair. */
 async function findHalf(
-  defaults: ReleaseRecord,
+  changes: readonly ReleaseRecord[],
   { reader, scope, signal }: Context,
 ): Promise<ReleaseRecord | undefined> {
-  const isHalf = (record: ReleaseRecord): boolean => record.changes.length > 0 && isSameChange(defaults, record);
+  const isHalf = (record: ReleaseRecord): boolean =>
+    record.changes.length > 0 && changes.some((change) => isSameChange(change, record));
   const { inline, rollout } = (await reader.current(scope, signal)).current;
   const candidate = rollout && (await reader.record(scope, rollout.candidate, inline, signal));
   if (candidate && isHalf(candidate)) return candidate;
   for await (const { record, withdrawal } of releasesBackwards(reader, scope, signal)) {
     if (withdrawal === undefined && isHalf(record)) return record;
-    if (record.createdAtMs < defaults.createdAtMs) break;
+    if (record.createdAtMs < changes.at(-1)!.createdAtMs) break;
   }
   return undefined;
 }

@@ -82,7 +82,7 @@ async function restore(
     const draft = await repeat(base);
     await checkRestoredKeys(draft, base, { scope, keys: maker.keys, reader, signal });
     const kept = await keepRestoredSecrets(draft, base, { scope, keys, reader, signal });
-    warnings = [...kept.warnings, ...(await warnOfOtherHalves(base, { scope, reader, signal }))];
+    warnings = [...kept.warnings, ...(await warnOfOtherHalves(base, repeats.release, { scope, reader, signal }))];
     return kept.draft;
   };
   return publisher.make(scope, make, repeats.documents.map(documentId), {

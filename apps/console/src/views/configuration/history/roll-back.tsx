@@ -39,8 +39,8 @@ function GoBack({ scope, onDone }: { readonly scope: Scope; readonly onDone: () 
       )}
       {data.documents.length === 0 ? (
         <Text size="sm">
-          Release {data.base} is in force, and there is no change to take back. To go further back, choose a release
-          under History.
+          Release {data.base} is in force, and the last change either changed no value or has been taken back. To go
+          further back, choose a release under History.
         </Text>
       ) : (
         <RollBackForm scope={scope} release={data.rollbackOf ?? 0} current={data.base} onDone={onDone} />
