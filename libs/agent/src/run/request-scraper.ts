@@ -99,9 +99,10 @@ export class RequestScraper {
     const pages = await this.#read(signal);
     const [first, second, third] = pages.map((page) => countsIn(page, this.#spec));
     if (first && second && third) this.#requests?.measure(first, second, third);
-    const [newest, checks] = [third ?? first, checkCount() - this.#checkCount];
+    const checks = checkCount() - this.#checkCount;
     this.#checkCount += checks;
-    const counts = newest && this.#highest.next(newest);
+    // Each page may come from another worker, so all of them show whether the counters fall.
+    const counts = [first, second, third].flatMap((page) => (page ? this.#highest.next(page) : [])).at(-1);
     const grown = counts && this.#requests?.since(counts, { checks, scrapes: pages.length });
     // A counter that appears later has started at zero, so its first requests count too.
     if (grown === undefined) this.#requests = new UserRequests(counts ?? NO_COUNTS);
