@@ -157,3 +157,16 @@ it('lets the defaults wait in a second run, while the half that went first is be
     { scope: { namespace } },
   ]);
 });
+
+it.each([
+  ['is new', ['{}', '{}'], ['password: "{encrypt}a"', 'password: own']],
+  [
+    'becomes secret beside a moved key',
+    ['host: a\npassword: a', '{}'],
+    ['password: "{encrypt}b"', 'host: a\npassword: own'],
+  ],
+])("encrypts an application's own password if that of the defaults %s", async (_name, before, after) => {
+  const on = stage.store(client, { keys });
+  for (const [defaults, own] of [before, after]) await apply([app(undefined, defaults!), app('cart', own!)], { on });
+  expect((await stage.run(on.getDocument('shop/cart', { name: 'main' }))).content).toMatch(/password: .\{aes-gcm/);
+});

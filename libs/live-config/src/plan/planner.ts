@@ -187,7 +187,9 @@ export class Planner {
     const isOnTrial = application.desired !== undefined && application.record.release !== application.release;
     if (!hasOrder) return plan(isOnTrial && hasChanges(defaults) ? STEP.beforeDefaults : STEP.afterDefaults, errors);
     const { canGoFirst, keys } = await this.#strayKeysOf(application, defaults);
-    if (keys.length > 0 && canGoFirst && (await isValid(defaults.before, after))) return plan(STEP.beforeDefaults, []);
+    // A value that overrides a secret is encrypted only if the defaults have that secret already.
+    const goesFirst = keys.length > 0 && canGoFirst && !gainsSecret(defaults);
+    if (goesFirst && (await isValid(defaults.before, after))) return plan(STEP.beforeDefaults, []);
     if (await isValid(defaults.after, before)) {
       if (keys.length > 0)
         warnings.push(
@@ -284,6 +286,14 @@ export class Planner {
 /** Whether applying the plan of a scope creates a release. */
 export const hasChanges = ({ documents, schemas }: Pick<ScopePlan, 'documents' | 'schemas'>): boolean =>
   documents.length + schemas.length > 0;
+
+/** A secret that stays the same keeps its ciphertext. */
+function gainsSecret({ after, before }: ComparedScope): boolean {
+  const tokensOf = ({ documents }: ScopeContent): string[] =>
+    documents.flatMap(({ content }) => content.match(/\{aes-gcm:[^}]*\}[\w-]+/gu) ?? []);
+  const known = new Set(tokensOf(before));
+  return tokensOf(after).some((token) => !known.has(token));
+}
 
 const isWorthReporting = (plan: ScopePlan): boolean =>
   hasChanges(plan) || plan.errors.length + plan.unmanaged.length > 0 || (plan.rollingOut ?? plan.adopted) !== undefined;

@@ -62,7 +62,7 @@ async function findNewerDefaults(
     const { current } = await reader.current(defaults, signal);
     const newest = current.rollout?.candidate ?? current.stable;
     const record = newest && (await reader.intactRecord(defaults, newest.release, signal));
-    if (record === undefined || record.rollbackOf !== undefined) return undefined;
+    if (record === undefined || record.rollbackOf !== undefined || record.changes.length === 0) return undefined;
     return isSameChange(base, record) || record.createdAtMs > base.createdAtMs ? record.release : undefined;
   } catch (error) {
     // ACLs may keep an application's writer from the defaults.

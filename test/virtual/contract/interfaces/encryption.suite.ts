@@ -13,6 +13,19 @@ export function encryptionSuite(stage: InterfaceStage): void {
   const rotated = `${NEW_KEY}\n${oldKey}`;
   const setPlatformKeys = (keys: string): void => writeFileSync(join(stage.home, 'keys.txt'), keys);
 
+  it('proposes no application of an import before the secrets of its defaults are released', async () => {
+    const [folder, policy] = [join(stage.home, 'proposed-export'), join(stage.home, 'proposed-policy.yaml')];
+    mkdirSync(folder);
+    writeFileSync(join(folder, 'application.yml'), 'password: "{encrypt}shared"');
+    writeFileSync(join(folder, 'web.yml'), 'password: own');
+    writeFileSync(policy, 'requireApproval: true');
+    await stage.corral(['config', 'policy', 'proposed', policy], stage.as('root'));
+    const line = ['config', 'import', 'spring', folder, '--namespace', 'proposed'];
+    expect((await stage.corral(line, stage.as('ada'))).stdout).toMatch(
+      /awaits approval.*\n.*web .*must be encrypted first/,
+    );
+  });
+
   describe.each(['ensemble', 'platform'])('secrets on the %s', (way) => {
     let keys = oldKey;
     const environment = (): Environment =>

@@ -40,6 +40,8 @@ export async function importAll(store: ConfigApi, imported: Imported, target: Im
   for (const { changed, row } of plans) {
     if (changed === undefined) results.push(row);
     else if (isInvalid) results.push({ ...row, result: 'not released, because others failed' });
+    else if (results.some((each) => lacksSecrets(each, row, plans)))
+      results.push({ ...row, result: 'not released, because the defaults must be encrypted first', isFailed: true });
     else {
       const note = { comment: target.comment, expectedRelease: imported.expectedReleases?.get(row.scope) };
       const publishing = store.publish({ ...checkScope(row.scope), ...requestOf(changed), ...note });
@@ -57,6 +59,13 @@ export async function importAll(store: ConfigApi, imported: Imported, target: Im
   }
   progress.end();
   return results;
+}
+
+/** A value that overrides a secret is encrypted only if the defaults have that secret already, and not while they await approval. */
+function lacksSecrets(defaults: ImportResult, { scope }: ImportResult, plans: readonly Plan[]): boolean {
+  const { documents = [] } = plans.find(({ row }) => row.scope === defaults.scope)?.changed ?? {};
+  const hasSecrets = documents.some(({ content }) => content.includes('{encrypt}'));
+  return defaults.isFailed && hasSecrets && scope.startsWith(`${defaults.scope}/`);
 }
 
 interface Plan {
