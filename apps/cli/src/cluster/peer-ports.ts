@@ -3,6 +3,7 @@
  * nobody can follow it. So each host tries the ports of each other host until it has reached them once, and lists those that it has not.
  */
 import type { Client } from '@corral/client';
+import { HostClock } from '@corral/client/internal';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { CLUSTER_PATH } from './cluster-store.js';
 import { type Cluster, type ClusterHost, PORTS } from './cluster.js';
@@ -46,10 +47,10 @@ async function isReachable(host: string, tls: ConnectionOptions): Promise<boolea
           resolve(true);
           socket.resume().end();
         });
-        const timer = setTimeout(() => socket.destroy(), CONNECT_MS_MAX);
+        const cancel = HostClock.system.after(CONNECT_MS_MAX, () => socket.destroy());
         socket.on('error', () => undefined);
         socket.once('close', () => {
-          clearTimeout(timer);
+          cancel();
           resolve(false);
         });
       }),
