@@ -11,6 +11,7 @@ it.each([
   ['rpc_server_duration_milliseconds_count{rpc_grpc_status_code="STATUS"}', '0 16 13'],
   ['http_requests_total{status="STATUS"}', 'Created Not_Found Internal_Server_Error'],
   ['http_requests_total{status="STATUS"}', 'ok 404 error'],
+  ['http_requests_total{status="STATUS"}', 'NoContent BadRequest BAD-GATEWAY'],
 ])('reads %s', (series, statuses) => {
   const page = statuses
     .split(' ')

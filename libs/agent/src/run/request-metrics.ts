@@ -134,6 +134,8 @@ function statusOf(text: string): number | undefined {
   if (status !== undefined) return status;
   // An import would load the module into every `corral run`.
   const phrases = Object.entries(process.getBuiltinModule('node:http').STATUS_CODES);
-  const code = phrases.find(([, phrase]) => phrase?.toLowerCase() === text.toLowerCase())?.[0];
+  const code = phrases.find(([, phrase]) => lettersOf(phrase!) === lettersOf(text))?.[0];
   return code === undefined ? undefined : Number(code);
 }
+
+const lettersOf = (text: string): string => text.toLowerCase().replaceAll(/[^a-z]/gu, '');
