@@ -318,3 +318,12 @@ it('does not wait ten minutes for an application that hangs in its start and in 
     ['old', 'bad', 'old'],
   ]);
 });
+
+it('rejects a release on which a worker hangs before it connects, because its predecessor did connect', async () => {
+  const worker = { ...SERVING, service: undefined, isReady: false };
+  const { release, starts } = supervise(worker, undefined, worker);
+  await pass(5000);
+  const outcome = release({ PASS: 'bad' });
+  await pass(3 * MINUTE_MS);
+  expect([await outcome, starts()]).toEqual([expect.stringContaining('not ready within'), ['old', 'bad', 'old']]);
+});

@@ -41,6 +41,8 @@ export class Supervisor {
   #good: ConfigSnapshot | undefined;
   /** While this is true, an exit of the application is a part of a start or a restart. */
   #isChanging = false;
+  /** Once an application has reported its start, the silence of a successor means that it hangs. */
+  #reportsStart = false;
   #cancelRetry: (() => void) | undefined;
   #stopSignal: NodeJS.Signals | undefined;
 
@@ -233,7 +235,7 @@ export class Supervisor {
     const isReady = (): boolean =>
       before !== undefined
         ? this.#status?.isReady === true && (before.service === undefined || this.#status.service !== undefined)
-        : (this.#status?.hasStarted ?? (application.runsUnsubscribed && !application.isBlocked));
+        : (this.#status?.hasStarted ?? (!this.#reportsStart && application.runsUnsubscribed && !application.isBlocked));
     let endsAtMs = clock.nowMs() + TIMING.startTimeoutMs;
     for (let readyMs = 0; readyMs < TIMING.minHealthyMs; readyMs = isReady() ? readyMs + STATUS_MS : 0) {
       await clock.sleep(STATUS_MS, signal);
@@ -268,6 +270,7 @@ export class Supervisor {
       const { isStale = false, lastFailure } = this.#subscription ?? {};
       const status = await application.ask('status', { isStale, lastFailure });
       if (status !== undefined) this.#status = status;
+      this.#reportsStart ||= status?.hasStarted === true;
       // A job may block the event loop for a while, so a block only keeps a soak time from ending.
       const { isBlocked, runsUnsubscribed } = application;
       const isHealthy = (isBlocked ? this.#status : status)?.isHealthy ?? runsUnsubscribed;
