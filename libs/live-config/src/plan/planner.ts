@@ -16,6 +16,7 @@ import { rewriteSecrets, rewriteWorkOf } from '../background/offload.js';
 import { Pace } from '../background/pace.js';
 import { budgetOf } from '../background/run-in-background.js';
 import type { LevelDocument } from '../effective.js';
+import { countTokens } from '../encryption/encrypted-value.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import { isLarge, parseInBackground } from '../ensemble/content-cache.js';
 import { InvalidInputError, LiveConfigError } from '../errors.js';
@@ -101,7 +102,7 @@ export class Planner {
     const errors = hasChanges(defaults) ? await this.#errorsOf(defaults, [defaults.after]) : [];
     const plans = [
       planOf({ ...defaults, subscribers }, STEP.defaults, errors),
-      ...(await inTurns(applications, (application) => this.#planApplication(application, defaults), signal)),
+      ...(await inTurns(applications, (one) => this.#planApplication(one, defaults, request, signal), signal)),
     ];
     const policy = await new PolicyStore(client, reader.root).read(namespace, signal);
     const rollout = rolloutUnder(policy, { ...request, rollout: request.rollout && checkRolloutSpec(request.rollout) });
@@ -173,7 +174,12 @@ export class Planner {
     }
   }
 
-  async #planApplication(application: ComparedScope, defaults: ComparedScope): Promise<ScopePlan> {
+  async #planApplication(
+    application: ComparedScope,
+    defaults: ComparedScope,
+    request: PlanRequest,
+    signal: AbortSignal | undefined,
+  ): Promise<ScopePlan> {
     const { after, before } = application;
     const isAffected = defaults.errors.length === 0 && (hasChanges(application) || hasChanges(defaults));
     const warnings = [...(application.warnings ?? [])];
@@ -188,8 +194,10 @@ export class Planner {
     if (!hasOrder) return plan(isOnTrial && hasChanges(defaults) ? STEP.beforeDefaults : STEP.afterDefaults, errors);
     const { canGoFirst, keys } = await this.#strayKeysOf(application, defaults);
     // A value that overrides a secret is encrypted only if the defaults have that secret already.
-    const goesFirst = keys.length > 0 && canGoFirst && !gainsSecret(defaults);
-    if (goesFirst && (await isValid(defaults.before, after))) return plan(STEP.beforeDefaults, []);
+    const keepsSecrets = async (): Promise<boolean> =>
+      secretsIn(await this.#compare(application, request, defaults.before.documents, signal)) >= secretsIn(application);
+    if (keys.length > 0 && canGoFirst && (await isValid(defaults.before, after)) && (await keepsSecrets()))
+      return plan(STEP.beforeDefaults, []);
     if (await isValid(defaults.after, before)) {
       if (keys.length > 0)
         warnings.push(
@@ -197,7 +205,9 @@ export class Planner {
         );
       return plan(STEP.afterDefaults, []);
     }
-    if (await isValid(defaults.before, after)) return plan(STEP.beforeDefaults, []);
+    const leak =
+      'must be released before the defaults, and overrides a new secret of theirs; mark its value with {encrypt}';
+    if (await isValid(defaults.before, after)) return plan(STEP.beforeDefaults, (await keepsSecrets()) ? [] : [leak]);
     const advice = 'is valid only if the defaults change at the same moment; relax its schema in an earlier change';
     return plan(STEP.afterDefaults, [advice]);
   }
@@ -287,13 +297,8 @@ export class Planner {
 export const hasChanges = ({ documents, schemas }: Pick<ScopePlan, 'documents' | 'schemas'>): boolean =>
   documents.length + schemas.length > 0;
 
-/** A secret that stays the same keeps its ciphertext. */
-function gainsSecret({ after, before }: ComparedScope): boolean {
-  const tokensOf = ({ documents }: ScopeContent): string[] =>
-    documents.flatMap(({ content }) => content.match(/\{aes-gcm:[^}]*\}[\w-]+/gu) ?? []);
-  const known = new Set(tokensOf(before));
-  return tokensOf(after).some((token) => !known.has(token));
-}
+const secretsIn = ({ after }: ComparedScope): number =>
+  after.documents.reduce((count, { content }) => count + countTokens(content), 0);
 
 const isWorthReporting = (plan: ScopePlan): boolean =>
   hasChanges(plan) || plan.errors.length + plan.unmanaged.length > 0 || (plan.rollingOut ?? plan.adopted) !== undefined;
