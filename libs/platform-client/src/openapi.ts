@@ -1522,7 +1522,6 @@ export interface components {
       }[];
       readonly base: number;
       readonly rollbackOf?: number;
-      readonly newerDefaults?: number;
       readonly documents: readonly components['schemas']['DocumentDiff'][];
       readonly instances: readonly string[];
       readonly requiresApproval: boolean;

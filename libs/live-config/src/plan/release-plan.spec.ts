@@ -10,20 +10,22 @@ it('points the rollback of an application to newer defaults, if its writer may r
     await stage.run(store.publish({ scope, changes: [], edits: [{ name: 'a', text }] }));
     await stage.ensemble.pass(1000);
   };
-  const newerDefaults = async (): Promise<number | undefined> =>
-    (await stage.run(stage.store(client).planRelease({ scope: 'shop/web', rollback: {} }))).newerDefaults;
+  const newerDefaults = async () => {
+    const { warnings } = await stage.run(stage.store(client).planRelease({ scope: 'shop/web', rollback: {} }));
+    return warnings.map((warning) => Number(/^release (\d+) of /.exec(warning)![1]));
+  };
   await set('shop', '1');
   await set('shop/web', '2');
   await set('shop/web', '3');
-  expect(await newerDefaults()).toBeUndefined();
+  expect(await newerDefaults()).toEqual([]);
   await set('shop', '4');
-  expect(await newerDefaults()).toBe(2);
+  expect(await newerDefaults()).toEqual([2]);
   await stage.run(store.rollback('shop', 1));
-  expect(await newerDefaults()).toBeUndefined();
+  expect(await newerDefaults()).toEqual([]);
   await set('shop', '5');
   const { current } = new ScopeReader(admin).paths({ namespace: 'shop' });
   await stage.run(admin.setAcl(current, [{ scheme: 'auth', id: '', perms: Perms.all }]));
-  expect(await newerDefaults()).toBeUndefined();
+  expect(await newerDefaults()).toEqual([]);
 });
 
 it('names the applications whose half of a commit a rollback of the defaults leaves', async () => {
@@ -37,7 +39,7 @@ it('names the applications whose half of a commit a rollback of the defaults lea
   await apply('shop/cart', '{"size":1}', 'c1');
   await apply('shop', '{"host":"db"}', 'c2');
   await apply('shop/web', '{}', 'c2');
-  const expected = [expect.stringMatching(/^release 2 of .*shop\/web came with these defaults/)];
+  const expected = [expect.stringMatching(/^release 2 of .*shop\/web came with or after/)];
   expect((await stage.run(store.planRelease({ scope: 'shop', rollback: {} }))).warnings).toEqual(expected);
   expect((await stage.run(store.rollback('shop', 1))).warnings).toEqual(expected);
   expect((await stage.run(store.rollback('shop/web', 1))).warnings).toBeUndefined();
@@ -87,3 +89,25 @@ it.each([
     expect.stringMatching(new RegExp(`^release 2 of .*${other} came with`)),
   ]);
 });
+
+it.each([
+  ['shop', 'shop/web'],
+  ['shop/web', 'shop'],
+])(
+  'names the other half once in a rollback of %s, if that half has waited for a later commit',
+  async (first, second) => {
+    const store = stage.store(client);
+    const apply = async (scope: string, content: string, commit: string) => {
+      const changes = [{ name: 'main', format: 'json', content } as const];
+      await stage.run(store.publish({ scope, changes, source: { plan: commit, commit } }));
+      await stage.ensemble.pass(1000);
+    };
+    await apply(first, '{}', 'c1');
+    await apply(second, '{"host":"db"}', 'c1');
+    await apply(first, '{"host":"db"}', 'c2');
+    await apply(second, '{}', 'c3');
+    const warningsOf = async (scope: string) => (await stage.run(store.planRelease({ scope, rollback: {} }))).warnings;
+    expect(await warningsOf(first)).toEqual([expect.stringMatching(new RegExp(`^release 2 of .*${second} came with`))]);
+    expect(await warningsOf(second)).toEqual([]);
+  },
+);

@@ -1,10 +1,8 @@
-import { NoAuthError } from '@corral/client';
 import { maskedDiffInBackground } from '../background/offload.js';
 import { Pace } from '../background/pace.js';
 import type { DocumentDiff } from '../diff/documents.js';
 import { InvalidInputError } from '../errors.js';
 import { checkScope, documentId } from '../names.js';
-import { isSameChange } from '../store/publishing/application-warnings.js';
 import type { PlannedRelease } from '../store/publishing/publisher.js';
 import { releaseChanges } from '../store/publishing/release-changes.js';
 import { inlineOf } from '../store/publishing/release-check.js';
@@ -39,7 +37,6 @@ export async function planRelease(
   return {
     base: release.parent,
     rollbackOf: release.rollbackOf,
-    newerDefaults: rollback && rollback.release === undefined ? await findNewerDefaults(planned, context) : undefined,
     documents: await diffOf(planned, release, context),
     instances: (await maker.subscribers.list(scope, signal)).flatMap((one) =>
       isAffected(one.profiles) ? one.instanceId : [],
@@ -49,26 +46,6 @@ export async function planRelease(
     rollingOut: current.rollout?.state.release,
     warnings,
   };
-}
-
-/** An application's history does not show the releases of its defaults, so an operator may blame the wrong one. */
-async function findNewerDefaults(
-  { base }: PlannedRelease,
-  { reader, scope, signal }: SecretsContext,
-): Promise<number | undefined> {
-  if (scope.application === undefined) return undefined;
-  const defaults = { namespace: scope.namespace };
-  try {
-    const { current } = await reader.current(defaults, signal);
-    const newest = current.rollout?.candidate ?? current.stable;
-    const record = newest && (await reader.intactRecord(defaults, newest.release, signal));
-    if (record === undefined || record.rollbackOf !== undefined || record.changes.length === 0) return undefined;
-    return isSameChange(base, record) || record.createdAtMs > base.createdAtMs ? record.release : undefined;
-  } catch (error) {
-    // ACLs may keep an application's writer from the defaults.
-    if (error instanceof NoAuthError) return undefined;
-    throw error;
-  }
 }
 
 async function diffOf(

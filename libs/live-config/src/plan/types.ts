@@ -73,8 +73,6 @@ export interface ReleasePlan extends StagingPlan {
   readonly base: number;
   /** The release that a rollback would repeat. */
   readonly rollbackOf?: number | undefined;
-  /** For a rollback of an application's last change: a release of the defaults that came with it or later, and stays in force. */
-  readonly newerDefaults?: number | undefined;
   /** The differences in the documents, with secrets masked. */
   readonly documents: readonly DocumentDiff[];
   /** The live subscribers that see a changed document. */

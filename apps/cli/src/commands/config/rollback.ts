@@ -11,6 +11,7 @@ import {
   keyFileOption,
   ofScope,
   printRelease,
+  printWarnings,
   type ReleaseOptions,
   releasing,
   rolloutOf,
@@ -63,13 +64,10 @@ async function rollBack(
   const rollback = { release: given, withSchemas };
   const plan =
     dryRun || given === undefined ? await store.planRelease({ ...scope, rollback, ...stagesOf(flags) }) : undefined;
-  if (plan?.newerDefaults !== undefined)
-    console.error(
-      `corral: release ${plan.newerDefaults} of the defaults came with or after the last change of ${name}, and stays; "corral config rollback ${scope.namespace}${targetFlagOf(flags)}" takes that back`,
-    );
   if (dryRun) return plan;
   const release = given ?? plan!.rollbackOf!;
   if (plan?.documents.length === 0) {
+    printWarnings(plan.warnings);
     await checkIsTakenBack(store, name, plan, flags);
     await show(flags, plan, () => [
       `the last change of ${name} has been taken back already; to go further back, name a release`,

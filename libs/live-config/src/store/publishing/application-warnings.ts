@@ -33,7 +33,7 @@ export async function warnOfEach(
 }
 
 /** The commit counts too, because a folder's defaults are released in an earlier run if they need an approval. */
-export function isSameChange(one: ReleaseRecord, other: ReleaseRecord): boolean {
+function isSameChange(one: ReleaseRecord, other: ReleaseRecord): boolean {
   return (['plan', 'commit'] as const).some(
     (field) => one.source?.[field] !== undefined && one.source[field] === other.source?.[field],
   );
@@ -41,22 +41,22 @@ export function isSameChange(one: ReleaseRecord, other: ReleaseRecord): boolean 
 
 /**
  * Names the other halves of the changes that a rollback from `base` to `target` takes back. One commit may have changed the defaults and an
- * application, for example to move a key between the two.
+ * application, for example to move a key between the two. Any later release counts too, because a half may have waited for a later commit,
+ * and the application has never run that release together with the restored one.
  */
 export async function warnOfOtherHalves(base: ReleaseRecord, target: number, context: Context): Promise<string[]> {
   const { reader, scope, signal } = context;
   const takenBack: ReleaseRecord[] = [];
   let record: ReleaseRecord | undefined = base;
   for (let n = 0; n < TAKEN_BACK_MAX && record !== undefined && record.release > target; n += 1) {
-    if (record.source !== undefined && record.changes.length > 0) takenBack.push(record);
+    if (record.changes.length > 0) takenBack.push(record);
     record = record.parent > target ? await reader.intactRecord(scope, record.parent, signal) : undefined;
   }
   if (takenBack.length === 0) return [];
   const warn = async (other: Scope): Promise<string[]> => {
     const half = await findHalf(takenBack, { reader, scope: other, signal });
-    const came = other.application === undefined ? 'came with this change' : 'came with these defaults';
-    const remedy = 'roll it back too if they belong together';
-    return half ? [`release ${half.release} of ${describeScope(other)} ${came}, and stays; ${remedy}`] : [];
+    const came = 'came with or after this change, and stays; roll it back too if they belong together';
+    return half ? [`release ${half.release} of ${describeScope(other)} ${came}`] : [];
   };
   if (scope.application === undefined) return warnOfEach(context, warn);
   return warn({ namespace: scope.namespace }).catch(skipUnreadable);
@@ -67,14 +67,17 @@ async function findHalf(
   changes: readonly ReleaseRecord[],
   { reader, scope, signal }: Context,
 ): Promise<ReleaseRecord | undefined> {
+  const sinceMs = changes.at(-1)!.createdAtMs;
   const isHalf = (record: ReleaseRecord): boolean =>
-    record.changes.length > 0 && changes.some((change) => isSameChange(change, record));
+    record.changes.length > 0 &&
+    record.rollbackOf === undefined &&
+    (record.createdAtMs > sinceMs || changes.some((change) => isSameChange(change, record)));
   const { inline, rollout } = (await reader.current(scope, signal)).current;
   const candidate = rollout && (await reader.record(scope, rollout.candidate, inline, signal));
   if (candidate && isHalf(candidate)) return candidate;
   for await (const { record, withdrawal } of releasesBackwards(reader, scope, signal)) {
     if (withdrawal === undefined && isHalf(record)) return record;
-    if (record.createdAtMs < changes.at(-1)!.createdAtMs) break;
+    if (record.createdAtMs < sinceMs) break;
   }
   return undefined;
 }

@@ -29,22 +29,19 @@ export function askToGoBack(scope: Scope): void {
 function GoBack({ scope, onDone }: { readonly scope: Scope; readonly onDone: () => void }): React.JSX.Element {
   const { data, problem } = usePosted<ReleasePlan>(`${apiOf(scope)}/release-plan`, { rollback: {} });
   if (data === undefined) return problem === undefined ? <Skeleton h={200} /> : <ProblemNotice problem={problem} />;
+  if (data.documents.length > 0)
+    return <RollBackForm scope={scope} release={data.rollbackOf ?? 0} current={data.base} onDone={onDone} />;
   return (
     <>
-      {data.newerDefaults !== undefined && (
-        <Alert color="yellow" p="xs" mb="sm">
-          Release {data.newerDefaults} of the defaults came with or after this change, and stays. To take that back,
-          roll back the defaults of {scope.namespace}.
+      {data.warnings.map((warning) => (
+        <Alert key={warning} color="yellow" p="xs" mb="sm">
+          {warning}
         </Alert>
-      )}
-      {data.documents.length === 0 ? (
-        <Text size="sm">
-          Release {data.base} is in force, and the last change either changed no value or has been taken back. To go
-          further back, choose a release under History.
-        </Text>
-      ) : (
-        <RollBackForm scope={scope} release={data.rollbackOf ?? 0} current={data.base} onDone={onDone} />
-      )}
+      ))}
+      <Text size="sm">
+        Release {data.base} is in force, and the last change either changed no value or has been taken back. To go
+        further back, choose a release under History.
+      </Text>
     </>
   );
 }
