@@ -6,6 +6,13 @@ import type { MessageHandler, Server } from '../microservices/types.js';
 
 type Counter = Pick<ProcessState, 'countRequest'>;
 
+interface UnaryCall {
+  /** Whether the caller has given up, as it does at its deadline. */
+  readonly cancelled: boolean;
+}
+
+type UnaryMethod = (call: UnaryCall, callback: unknown) => unknown;
+
 interface Observer {
   readonly next: () => void;
   readonly error: (error: unknown) => void;
@@ -22,6 +29,7 @@ const HEALTH_CHECK = /"service":"(?:grpc\.health\.v1\.)?Health"/u;
  * before the handlers are added.
  */
 export function trackMessages(server: Server, messages: InProgress, outcomes?: Counter): void {
+  const unaryCalls = watchUnaryCalls(server);
   const addHandler = server.addHandler.bind(server);
   server.addHandler = (pattern: unknown, handler, ...rest) => {
     const counter = HEALTH_CHECK.test(JSON.stringify(pattern)) ? undefined : outcomes;
@@ -30,7 +38,8 @@ export function trackMessages(server: Server, messages: InProgress, outcomes?: C
     const tracked = new Proxy<MessageHandler>(handler, {
       apply: (target, self, args: unknown[]) => {
         let hasEmitted = false;
-        const isStream = (): boolean => hasEmitted || args.some(isGrpcStream);
+        const unaryCall = args.find((each): each is UnaryCall => unaryCalls.has(each as UnaryCall));
+        const isStream = (): boolean => hasEmitted || (unaryCall === undefined && args.some(isGrpcCall));
         const end = messages.begin(isStream);
         let status = 200;
         let isCounted = false;
@@ -45,7 +54,7 @@ export function trackMessages(server: Server, messages: InProgress, outcomes?: C
           end: () => {
             end();
             clearTimeout(late);
-            count(outcomeOfStatus(status));
+            count(unaryCall?.cancelled === true && !hasEmitted ? 'failed' : outcomeOfStatus(status));
           },
         });
       },
@@ -54,8 +63,24 @@ export function trackMessages(server: Server, messages: InProgress, outcomes?: C
   };
 }
 
-/** A gRPC handler gets its call as an argument, and only the call of a streaming method is a Node.js stream. */
-function isGrpcStream(argument: unknown): boolean {
+/** grpc-js gives a unary method the same kind of call as one that streams its answer, so only the server can tell them apart. */
+function watchUnaryCalls(server: Server): WeakSet<UnaryCall> {
+  const calls = new WeakSet<UnaryCall>();
+  const grpc = server as { createUnaryServiceMethod?: (handler: unknown) => UnaryMethod };
+  const create = grpc.createUnaryServiceMethod?.bind(server);
+  if (create === undefined) return calls;
+  grpc.createUnaryServiceMethod = (handler) => {
+    const method = create(handler);
+    return (call, callback) => {
+      calls.add(call);
+      return method(call, callback);
+    };
+  };
+  return calls;
+}
+
+/** A gRPC handler gets its call as an argument. */
+function isGrpcCall(argument: unknown): boolean {
   const { pipe, sendMetadata } = Object(argument) as Record<string, unknown>;
   return typeof pipe === 'function' && typeof sendMetadata === 'function';
 }
