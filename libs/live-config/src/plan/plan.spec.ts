@@ -132,6 +132,7 @@ it.each([
   ['moves into the application', ['host: a', '{}'], ['{}', 'host: a'], ['cart', undefined]],
   ['moves into the defaults', ['{}', 'host: a'], ['host: a', '{}'], [undefined, 'cart']],
   ['stays while the default changes', ['host: a', '{}'], ['host: b', 'host: a'], ['cart', undefined]],
+  ['is new, and turned off', ['{}', '{}'], ['ssl: true', 'ssl: false'], ['cart', undefined]],
   ['is new, and overridden', ['{}', '{}'], ['host: a\ndb: 0', 'db: 3'], [undefined, 'cart']],
   ['changes in one place', ['host: a', '{}'], ['host: b', 'size: 1'], [undefined, 'cart']],
 ])('orders the releases so that a value that %s is never a third one', async (_name, before, after, order) => {
@@ -183,4 +184,12 @@ it('refuses a plain override of a new secret if a schema puts its application fi
   expect(await errorsOf('user: own')).toEqual([]);
   await apply(change('password: "{encrypt}own"'), { on });
   expect((await stage.run(on.getDocument('shop/cart', { name: 'main' }))).content).toMatch(/password: .\{aes-gcm/);
+});
+
+it('lets the defaults go first, without a warning, for an application that neither exists nor runs', async () => {
+  const { scopes } = await plan([app(undefined, 'host: a\ndb: 0'), app('cart', 'db: 3')]);
+  expect(scopes.map(({ scope, warnings }) => [scope.application, warnings])).toEqual([
+    [undefined, undefined],
+    ['cart', undefined],
+  ]);
 });

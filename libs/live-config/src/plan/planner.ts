@@ -218,6 +218,8 @@ export class Planner {
       await this.#levelsOf(after, scope),
     ];
     const profiles = application.subscribers.map((subscriber) => subscriber.profiles);
+    // Nothing runs on half of an application's first release, unless it has started on the defaults alone.
+    if (application.release === 0 && profiles.length === 0) return { keys: [], canGoFirst: false };
     try {
       return findStrayKeys(await levelsOf(defaults), await levelsOf(application), profiles);
     } catch (error) {

@@ -15,14 +15,14 @@ export interface StrayKeys {
 
 /**
  * An application runs on half of a change between its own release and that of its defaults. It then lacks a key that has left the defaults
- * and has not reached the application yet, for example.
+ * and has not reached the application yet, for example, or gets a new default that it is about to override.
  */
 export function findStrayKeys(defaults: Levels, own: Levels, profilesInUse: readonly (readonly string[])[]): StrayKeys {
   const found = [[], ...knownProfileSets([...defaults, ...own].flat(), profilesInUse)].map((profiles) => {
     const keysOf = (...levels: Levels): FlatKeys => flatKeysOf(mergeLevels(levels, profiles).values);
     const [before, after] = [keysOf(defaults[0], own[0]), keysOf(defaults[1], own[1])];
     const strayIn = (half: FlatKeys): string[] =>
-      [...before.keys()].filter((key) =>
+      [...before.keys(), ...half.keys()].filter((key) =>
         [before, after].every((end) => !isDeepStrictEqual(end.get(key), half.get(key))),
       );
     const ownFirst = keysOf(defaults[0], own[1]);
