@@ -59,13 +59,13 @@ export function environmentsSuite(stage: CliStage): void {
   });
 
   it('names the context in the rollbacks that it suggests', async () => {
-    for (const words of [`${name}/web a=1`, `${name}/web a=2`, `${name} b=1`]) {
+    for (const words of [`${name}/web a=1`, `${name}/web a=2`, `${name}/web a=3`]) {
       await run(`config set ${words} --context staging`);
       await stage.pass(1000);
     }
     const warn = jest.spyOn(console, 'error').mockImplementation(() => undefined);
     for (const release of ['', ' 0']) await run(`config rollback ${name}/web${release} --context staging`);
-    for (const hint of [`rollback ${name} --context staging"`, '3 --context staging" restores'])
+    for (const hint of [`rollback ${name}/web 1 --context staging`, '4 --context staging" restores'])
       expect(warn).toHaveBeenCalledWith(expect.stringContaining(hint));
   });
 

@@ -170,7 +170,9 @@ export function safeguardsSuite(stage: InterfaceStage): void {
     it('let the rollback of an application point to defaults that are newer', async () => {
       const hint = async () => {
         await stage.sleep(1000);
-        return (await scene.config(`rollback ${scene.web} --dry-run`)).stderr.includes(`rollback ${scene.namespace}"`);
+        return (await scene.config(`rollback ${scene.web} --dry-run`)).stdout.includes(
+          `of ${scene.namespace} came with`,
+        );
       };
       await scene.config(`set ${scene.namespace} a=1`);
       await stage.sleep(1000);
@@ -182,7 +184,7 @@ export function safeguardsSuite(stage: InterfaceStage): void {
 
     it('let the rollback of an application point to the defaults of the same folder', async () => {
       const hint = async () =>
-        (await scene.config(`rollback ${scene.web} --dry-run`)).stderr.includes(`rollback ${scene.namespace}"`);
+        (await scene.config(`rollback ${scene.web} --dry-run`)).stdout.includes(`of ${scene.namespace} came with`);
       writeFileSync(scene.write(1, '_defaults'), 'host: new');
       scene.write(2);
       await scene.apply();
