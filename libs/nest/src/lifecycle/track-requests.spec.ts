@@ -56,3 +56,16 @@ it('counts a message that hangs as failed, once, and a stream that has answered 
   prices.complete();
   expect(outcomes).toEqual(['failed', 'served']);
 });
+
+it('counts a long event by its outcome, because nobody waits for it', async () => {
+  jest.useFakeTimers();
+  const [outcomes, handlers] = [[] as unknown[], [] as (() => Promise<unknown>)[]];
+  const server = { addHandler: (_pattern: unknown, handler: never, _isEvent: boolean) => handlers.push(handler) };
+  trackMessages(server as never, new InProgress(), { countRequest: (each, count) => count ?? outcomes.push(each) });
+  server.addHandler('report', (() => new Promise((resolve) => setTimeout(resolve, 12_000))) as never, true);
+  const working = handlers[0]!();
+  jest.advanceTimersByTime(12_000);
+  jest.useRealTimers();
+  await working;
+  expect(outcomes).toEqual(['served']);
+});

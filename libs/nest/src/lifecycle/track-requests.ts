@@ -34,6 +34,9 @@ export function trackMessages(server: Server, messages: InProgress, outcomes?: C
   server.addHandler = (pattern: unknown, handler, ...rest) => {
     const counter = HEALTH_CHECK.test(JSON.stringify(pattern)) ? undefined : outcomes;
     counter?.countRequest('served', 0);
+    // Nobody waits for an event, so its handler may work for minutes.
+    const [isEvent] = rest;
+    const isTimed = counter !== undefined && isEvent !== true;
     // The wrapper is a proxy, because NestJS chains the handlers of an event through their properties.
     const tracked = new Proxy<MessageHandler>(handler, {
       apply: (target, self, args: unknown[]) => {
@@ -47,7 +50,7 @@ export function trackMessages(server: Server, messages: InProgress, outcomes?: C
           if (!isCounted) counter?.countRequest(outcome);
           isCounted = true;
         };
-        const late = counter && setTimeout(() => isStream() || count('failed'), ANSWER_MS_MAX).unref();
+        const late = isTimed ? setTimeout(() => isStream() || count('failed'), ANSWER_MS_MAX).unref() : undefined;
         return untilAnswered(() => Reflect.apply(target, self, args), {
           next: () => void (hasEmitted = true),
           error: (error) => void (status = statusOfError(error)),

@@ -46,7 +46,7 @@ function isCutShort(response: ServerResponse, sentBefore: number): boolean {
 
 /**
  * Counts the HTTP requests of the application for the gate `requests`. A request also fails if its response breaks off, or does not begin in time.
- * An endpoint that is slow by design does no harm, because the gate compares the canaries with their peers.
+ * An endpoint that is slow by design fails on the canaries and their peers alike, so it blocks no release, and the gate cannot judge it.
  */
 export function countRequests(
   server: Server,
