@@ -12,17 +12,14 @@ const CIPHER = 'aes-256-gcm';
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const TOKEN = /^\{aes-gcm:([A-Za-z0-9][A-Za-z0-9._-]{0,63})\}([A-Za-z0-9_-]+)$/u;
-const TOKENS = /\{aes-gcm:[A-Za-z0-9._-]+\}[A-Za-z0-9_-]+/gu;
 
 /** Shown in the place of a secret. */
 export const MASK = '{encrypted}';
 
 /** A text with `MASK` in the place of every token. */
 export function maskTokens(text: string): string {
-  return text.replace(TOKENS, MASK);
+  return text.replace(/\{aes-gcm:[A-Za-z0-9._-]+\}[A-Za-z0-9_-]+/gu, MASK);
 }
-
-export const countTokens = (text: string): number => text.match(TOKENS)?.length ?? 0;
 
 /** Whether a text is an encrypted value. */
 export function isEncrypted(text: string): boolean {

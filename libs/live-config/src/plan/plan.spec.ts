@@ -166,6 +166,11 @@ it.each([
     ['host: a\npassword: a', '{}'],
     ['password: "{encrypt}b"', 'host: a\npassword: own'],
   ],
+  [
+    'is new beside a secret that moves',
+    ['key: "{encrypt}k"', '{}'],
+    ['password: "{encrypt}b"', 'key: k\npassword: own'],
+  ],
 ])("encrypts an application's own password if that of the defaults %s", async (_name, before, after) => {
   const on = stage.store(client, { keys });
   for (const [defaults, own] of [before, after]) await apply([app(undefined, defaults!), app('cart', own!)], { on });

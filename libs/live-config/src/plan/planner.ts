@@ -12,11 +12,10 @@
  */
 import { createHmac } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { rewriteSecrets, rewriteWorkOf } from '../background/offload.js';
+import { rewriteSecrets, rewriteWorkOf, tokensInBackground } from '../background/offload.js';
 import { Pace } from '../background/pace.js';
 import { budgetOf } from '../background/run-in-background.js';
 import type { LevelDocument } from '../effective.js';
-import { countTokens } from '../encryption/encrypted-value.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import { isLarge, parseInBackground } from '../ensemble/content-cache.js';
 import { InvalidInputError, LiveConfigError } from '../errors.js';
@@ -194,8 +193,12 @@ export class Planner {
     if (!hasOrder) return plan(isOnTrial && hasChanges(defaults) ? STEP.beforeDefaults : STEP.afterDefaults, errors);
     const { canGoFirst, keys } = await this.#strayKeysOf(application, defaults);
     // A value that overrides a secret is encrypted only if the defaults have that secret already.
-    const keepsSecrets = async (): Promise<boolean> =>
-      secretsIn(await this.#compare(application, request, defaults.before.documents, signal)) >= secretsIn(application);
+    const keepsSecrets = async (): Promise<boolean> => {
+      const ifFirst = new Set(
+        await secretsIn(await this.#compare(application, request, defaults.before.documents, signal)),
+      );
+      return (await secretsIn(application)).every((place) => ifFirst.has(place));
+    };
     if (keys.length > 0 && canGoFirst && (await isValid(defaults.before, after)) && (await keepsSecrets()))
       return plan(STEP.beforeDefaults, []);
     if (await isValid(defaults.after, before)) {
@@ -299,8 +302,14 @@ export class Planner {
 export const hasChanges = ({ documents, schemas }: Pick<ScopePlan, 'documents' | 'schemas'>): boolean =>
   documents.length + schemas.length > 0;
 
-const secretsIn = ({ after }: ComparedScope): number =>
-  after.documents.reduce((count, { content }) => count + countTokens(content), 0);
+/** Returns the places of the values that a release would store encrypted. */
+async function secretsIn({ after, scope }: ComparedScope): Promise<string[]> {
+  const places: string[] = [];
+  for (const document of after.documents)
+    for (const pointer of (await tokensInBackground(document, scope)).keys())
+      places.push(`${documentId(document)} ${pointer}`);
+  return places;
+}
 
 const isWorthReporting = (plan: ScopePlan): boolean =>
   hasChanges(plan) || plan.errors.length + plan.unmanaged.length > 0 || (plan.rollingOut ?? plan.adopted) !== undefined;
