@@ -1,5 +1,5 @@
 import { expect, it, jest } from '@jest/globals';
-import type { MessageHandler, Server } from '@nestjs/microservices';
+import { type MessageHandler, type Server, ServerTCP, TcpContext } from '@nestjs/microservices';
 import { PassThrough } from 'node:stream';
 import { concat, NEVER, type Observable, of, throwError, Subject } from 'rxjs';
 import { InProgress } from '@corral/sdk/internal';
@@ -57,15 +57,17 @@ it('counts a message that hangs as failed, once, and a stream that has answered 
   expect(outcomes).toEqual(['failed', 'served']);
 });
 
-it('counts a long event by its outcome, because nobody waits for it', async () => {
-  jest.useFakeTimers();
-  const [outcomes, handlers] = [[] as unknown[], [] as (() => Promise<unknown>)[]];
-  const server = { addHandler: (_pattern: unknown, handler: never, _isEvent: boolean) => handlers.push(handler) };
-  trackMessages(server as never, new InProgress(), { countRequest: (each, count) => count ?? outcomes.push(each) });
-  server.addHandler('report', (() => new Promise((resolve) => setTimeout(resolve, 12_000))) as never, true);
-  const working = handlers[0]!();
-  jest.advanceTimersByTime(12_000);
-  jest.useRealTimers();
-  await working;
-  expect(outcomes).toEqual(['served']);
-});
+it.each([true, false])(
+  'counts a long event by its outcome, if its handler is declared for events: %s',
+  async (isEvent) => {
+    jest.useFakeTimers();
+    const [outcomes, server] = [[] as unknown[], new ServerTCP({})];
+    trackMessages(server as never, new InProgress(), { countRequest: (each, count) => count ?? outcomes.push(each) });
+    server.addHandler('report', () => new Promise((resolve) => setTimeout(resolve, 12_000)), isEvent);
+    const working = server.handleEvent('report', { pattern: 'report', data: {} }, new TcpContext([] as never));
+    await jest.advanceTimersByTimeAsync(12_000);
+    jest.useRealTimers();
+    await working;
+    expect(outcomes).toEqual(['served']);
+  },
+);

@@ -30,13 +30,12 @@ const HEALTH_CHECK = /"service":"(?:grpc\.health\.v1\.)?Health"/u;
  */
 export function trackMessages(server: Server, messages: InProgress, outcomes?: Counter): void {
   const unaryCalls = watchUnaryCalls(server);
+  const eventContexts = watchEvents(server);
   const addHandler = server.addHandler.bind(server);
   server.addHandler = (pattern: unknown, handler, ...rest) => {
     const counter = HEALTH_CHECK.test(JSON.stringify(pattern)) ? undefined : outcomes;
     counter?.countRequest('served', 0);
-    // Nobody waits for an event, so its handler may work for minutes.
-    const [isEvent] = rest;
-    const isTimed = counter !== undefined && isEvent !== true;
+    const [isForEvents] = rest;
     // The wrapper is a proxy, because NestJS chains the handlers of an event through their properties.
     const tracked = new Proxy<MessageHandler>(handler, {
       apply: (target, self, args: unknown[]) => {
@@ -50,6 +49,9 @@ export function trackMessages(server: Server, messages: InProgress, outcomes?: C
           if (!isCounted) counter?.countRequest(outcome);
           isCounted = true;
         };
+        // Nobody waits for an event, so its handler may work for minutes.
+        const isEvent = isForEvents === true || args.some((each) => eventContexts.has(each as object));
+        const isTimed = counter !== undefined && !isEvent;
         const late = isTimed ? setTimeout(() => isStream() || count('failed'), ANSWER_MS_MAX).unref() : undefined;
         return untilAnswered(() => Reflect.apply(target, self, args), {
           next: () => void (hasEmitted = true),
@@ -80,6 +82,19 @@ function watchUnaryCalls(server: Server): WeakSet<UnaryCall> {
     };
   };
   return calls;
+}
+
+/** Nest also passes an event to a handler that is declared with `@MessagePattern`, and only the server knows which of the two has come. */
+function watchEvents(server: Server): WeakSet<object> {
+  const contexts = new WeakSet<object>();
+  const handleEvent = (server as Partial<Server>).handleEvent?.bind(server);
+  if (handleEvent === undefined) return contexts;
+  server.handleEvent = (pattern, packet, context, ...rest) => {
+    // A custom transport may pass no context.
+    if (Object(context) === context) contexts.add(context);
+    return handleEvent(pattern, packet, context, ...rest);
+  };
+  return contexts;
 }
 
 /** A gRPC handler gets its call as an argument. */
