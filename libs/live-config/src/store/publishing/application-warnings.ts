@@ -53,13 +53,15 @@ export async function warnOfOtherHalves(base: ReleaseRecord, target: number, con
     record = record.parent > target ? await reader.intactRecord(scope, record.parent, signal) : undefined;
   }
   if (takenBack.length === 0) return [];
-  const warn = async (other: Scope): Promise<string[]> => {
+  const halfIn = async (other: Scope): Promise<string[]> => {
     const half = await findHalf(takenBack, { reader, scope: other, signal });
-    const came = 'came with or after this change, and stays; roll it back too if they belong together';
-    return half ? [`release ${half.release} of ${describeScope(other)} ${came}`] : [];
+    return half ? [`release ${half.release} of ${describeScope(other)}`] : [];
   };
-  if (scope.application === undefined) return warnOfEach(context, warn);
-  return warn({ namespace: scope.namespace }).catch(skipUnreadable);
+  const halves = await (scope.application === undefined
+    ? warnOfEach(context, halfIn)
+    : halfIn({ namespace: scope.namespace }).catch(skipUnreadable));
+  const came = 'came with or after this change, and will stay; roll back what belongs to it too';
+  return halves.length === 0 ? [] : [`${halves.join(', ')} ${came}`];
 }
 
 /** The half may still be rolled out, or lie behind later releases. One without changes only records a repair. */
