@@ -168,8 +168,7 @@ describeWith('three hosts under load', [needsMeshTools, needsNginx, postgres.why
       // The nginx of the second machine keeps serving with the old list.
       const frozen = second.processes.get('nginx')!;
       frozen.signal('SIGSTOP');
-      // After 20 s of silence, a caller counts as dead.
-      const outcome = await evacuate(`${first.name} --timeout 18s`).finally(() => frozen.signal('SIGCONT'));
+      const outcome = await evacuate(`${first.name} --timeout 30s`).finally(() => frozen.signal('SIGCONT'));
       expect(outcome).toEqual([
         1,
         expect.stringMatching(/must not be switched off:[^]*waiting for nginx-2 \(template on web-2\)/),

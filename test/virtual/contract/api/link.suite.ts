@@ -158,6 +158,20 @@ describe('the link of a process', () => {
     expect(await callers()).toMatchObject([{ name: 'script', confirms: false }]);
   });
 
+  it('keeps a frozen caller for as long as its connection is open', async () => {
+    await addStock('a');
+    const follow = { key: 'a', kind: 'service' as const, request: { service: 'shop-stock' }, report: {} };
+    const body = { process: '0123456789abcdef', sequence: 1, follows: [{ ...follow, caller: 'id=x&name=script' }] };
+    const script = stage.platformClient({ urls: [stage.platforms[0]!.url], token });
+    await stage.wait(script.request('post', LINK, { body, idempotent: true }));
+    const callers = async () => (await other().get('/v1/registry/services/shop-stock/callers')).body.callers as unknown;
+    await stage.sleep(100_000);
+    expect(await callers()).toMatchObject([{ name: 'script', confirms: true }]);
+    script.close();
+    await stage.sleep(5100);
+    expect(await callers()).toEqual([]);
+  });
+
   it('times a silent subscriber from its last message at any platform, and not from the end of a watch', async () => {
     await release(1);
     const request = { namespace: 'shop', application: 'cart', instance: 'x', incarnation: 'y' };

@@ -27,6 +27,11 @@ export interface Call extends Requester {
   checkConnected(): void;
   /** Whether the connection of the request has closed. */
   readonly isGone?: boolean;
+  /**
+   * Keeps the connection open after the answer, unless it is known to be a proxy's. The result tells whether it is still open and has carried
+   * nothing since, as that of a frozen process does. Only HTTP has this method.
+   */
+  keepConnection?(): () => boolean;
   /** Calls the listener if the caller hangs up before it has its answer. Only HTTP has this method. */
   onHangUp?(listener: () => void): void;
   /**

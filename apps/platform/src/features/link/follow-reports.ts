@@ -43,6 +43,11 @@ export class FollowReports {
     return this.#report !== undefined && this.#state === 'stored';
   }
 
+  /** Whether drains wait for the confirmations of this part. */
+  get isCaller(): boolean {
+    return this.#subscriber === undefined && this.#report !== undefined;
+  }
+
   get isWorking(): boolean {
     return this.#subscriber !== undefined && this.#report !== undefined && this.#state === 'due';
   }
@@ -67,8 +72,8 @@ export class FollowReports {
 
   /** Records that a caller has ended or is silent, so that drains do not wait for it. Its next message at any platform outranks that. */
   noteAbsence(sequence: number, absence: 'ended' | 'silent'): void {
-    if (this.#subscriber !== undefined || this.#report === undefined) return;
-    const request = { ...this.#report.request, sequence, confirms: false, hasEnded: absence === 'ended' };
+    if (!this.isCaller) return;
+    const request = { ...this.#report!.request, sequence, confirms: false, hasEnded: absence === 'ended' };
     const call = callFor(this.#link, () => true);
     // Without this record, a drain only waits longer.
     this.#link.kinds.instances.run(call, 'reportCaller', request).catch(() => undefined);

@@ -96,6 +96,7 @@ export class ProcessLink implements LinkContext, Resumable {
     const { instances = [], isUrgent = false, sequence, waitMs = LINK_WAIT_MS } = message;
     if (sequence < this.#sequence) return Promise.resolve(this.#noNews());
     this.#held?.resolve(this.#noNews());
+    this.absentMs = 0;
     const leases = new LinkLeases(this, this.#dependencies.leases, call, instances);
     return new Promise((resolve, reject) => {
       const held = (this.#held = { call, leases, isUrgent, dueAtMs: Infinity, resolve, reject });
@@ -139,16 +140,24 @@ export class ProcessLink implements LinkContext, Resumable {
     for (const stop of this.#stops.splice(0)) stop();
   };
 
-  #doubt({ isGone }: Call): void {
-    if (isGone === true)
-      for (const { reports } of this.#follows.values()) reports.noteAbsence(this.#sequence, 'silent');
-    this.#timer = this.ensemble.clock.background.setTimeout(this.#expire, LINGER_MS - SILENCE_MS);
+  #doubt(call: Call): void {
+    const reports = [...this.#follows.values()].map((follow) => follow.reports);
+    if (call.isGone === true) for (const each of reports) each.noteAbsence(this.#sequence, 'silent');
+    const isFrozen = reports.some(({ isCaller }) => isCaller) ? call.keepConnection?.() : undefined;
+    this.#timer = this.ensemble.clock.background.setTimeout(() => this.#expire(isFrozen), LINGER_MS - SILENCE_MS);
   }
 
-  readonly #expire = (): void => {
+  /** A frozen process stays a caller, because its program may go on calling, as nginx does under a frozen `corral run`. */
+  #expire(isFrozen: (() => boolean) | undefined): void {
     this.absentMs = LINGER_MS;
-    this.close();
-  };
+    if (isFrozen?.() !== true) return this.close();
+    for (const [key, follow] of this.#follows) {
+      if (follow.reports.isCaller) continue;
+      follow.close();
+      this.#follows.delete(key);
+    }
+    this.#timer = this.ensemble.clock.background.setTimeout(() => this.#expire(isFrozen), SILENCE_MS);
+  }
 
   /** @throws ProblemError if the platform has no room for the link, or is stopping */
   #take({ follows = [], sequence }: LinkMessageDto, call: Call): void {

@@ -85,8 +85,12 @@ export class HttpCall implements Call, ArrivingCall {
   }
 
   get patienceMs(): number {
+    return this.#isProxied ? PROXIED_PATIENCE_MS : Infinity;
+  }
+
+  get #isProxied(): boolean {
     const { headers } = this.#reply.request.raw;
-    return PROXY_HEADERS.some((name) => name in headers) ? PROXIED_PATIENCE_MS : Infinity;
+    return PROXY_HEADERS.some((name) => name in headers);
   }
 
   describe(): ReturnType<ArrivingCall['describe']> {
@@ -98,6 +102,15 @@ export class HttpCall implements Call, ArrivingCall {
   checkConnected(): void {
     const { destroyed, readableEnded } = this.#reply.request.socket;
     if (destroyed || readableEnded || this.#reply.raw.writableEnded) throw new WatcherGoneError();
+  }
+
+  keepConnection(): () => boolean {
+    const { socket } = this;
+    if (this.#isProxied || socket.destroyed) return () => false;
+    const { bytesRead } = socket;
+    // The next request restores the idle timeout. Until then, TCP keep-alive finds a host that has vanished.
+    socket.setTimeout(0).setKeepAlive(true, KEEPALIVE_MS);
+    return () => !socket.destroyed && socket.bytesRead === bytesRead;
   }
 
   onHangUp(listener: () => void): void {
