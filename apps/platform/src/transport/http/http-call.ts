@@ -108,7 +108,8 @@ export class HttpCall implements Call, ArrivingCall {
     const { socket } = this;
     if (this.#isProxied || socket.destroyed) return () => false;
     const { bytesRead } = socket;
-    // The next request restores the idle timeout. Until then, TCP keep-alive finds a host that has vanished.
+    // The next request restores the idle timeout. Until then, only TCP finds a host that has vanished: by keep-alive, or, if the last answer
+    // is unacknowledged, when its retransmissions end.
     socket.setTimeout(0).setKeepAlive(true, KEEPALIVE_MS);
     return () => !socket.destroyed && socket.bytesRead === bytesRead;
   }
