@@ -22,23 +22,17 @@ type Sendable<T> = T extends readonly (infer Item)[]
     ? { readonly [K in keyof T]: Sendable<T[K]> | (object extends Pick<T, K> ? undefined : never) }
     : T;
 
-type Json<T> = T extends { readonly content: { readonly 'application/json': infer Body } } ? Body : undefined;
-
 /** The path parameters, query and body of a request. */
 export type RequestInput<M extends Method, P extends keyof paths> = ([ParameterNames<P>] extends [never]
   ? unknown
   : { readonly path: Readonly<Record<ParameterNames<P>, string | number>> }) &
-  (Operation<M, P> extends { readonly parameters: { readonly query?: infer Query } }
-    ? { readonly query?: Sendable<Query> }
-    : unknown) &
-  (Operation<M, P> extends { readonly requestBody: infer Body } ? { readonly body: Sendable<Json<Body>> } : unknown);
-
-type Success<M extends Method, P extends keyof paths> =
-  Operation<M, P> extends { readonly responses: infer All } ? All[keyof All & (200 | 201 | 204)] : never;
+  (Operation<M, P> extends { readonly query: infer Query } ? { readonly query?: Sendable<Query> } : unknown) &
+  (Operation<M, P> extends { readonly body: infer Body } ? { readonly body: Sendable<Body> } : unknown);
 
 /** The body of a successful response. */
-export type ResponseOf<M extends Method, P extends keyof paths> = Json<Success<M, P>>;
+export type ResponseOf<M extends Method, P extends keyof paths> =
+  Operation<M, P> extends infer Found ? Found[keyof Found & (200 | 201 | 204)] : never;
 
 /** A server-sent event of a path. */
 export type EventOf<P extends keyof paths> =
-  Success<'get', P> extends { readonly content: { readonly 'text/event-stream': infer Event } } ? Event : never;
+  Operation<'get', P> extends { readonly event: infer Event } ? Event : never;

@@ -1,267 +1,900 @@
 // Generated from the OpenAPI document of the platform by "npm run generate -- client-types". Do not edit.
 
 export interface paths {
-  readonly '/v1/config/namespaces': { readonly get: operations['listNamespaces'] };
-  readonly '/v1/config/namespaces/{namespace}/applications': { readonly get: operations['listApplications'] };
+  readonly '/v1/config/namespaces': { readonly get: { readonly 200: components['schemas']['NamespaceList'] } };
+  readonly '/v1/config/namespaces/{namespace}/applications': {
+    readonly get: {
+      readonly query: { readonly withRemoved?: boolean };
+      readonly 200: components['schemas']['ApplicationList'];
+    };
+  };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/documents': {
-    readonly get: operations['listDocuments'];
+    readonly get: {
+      readonly query: { readonly release?: number };
+      readonly 200: components['schemas']['DocumentList'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/documents/{name}': {
-    readonly get: operations['getDocument'];
+    readonly get: {
+      readonly query: { readonly release?: number; readonly profile?: string };
+      readonly 200: components['schemas']['Document'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/reveal': {
-    readonly post: operations['revealValue'];
+    readonly post: {
+      readonly body: components['schemas']['RevealValueDto'];
+      readonly 200: components['schemas']['RevealedValue'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/documents/{name}/reveal': {
-    readonly post: operations['revealDocument'];
+    readonly post: {
+      readonly body: components['schemas']['RevealDocumentDto'];
+      readonly 200: components['schemas']['Document'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/documents/{name}/encrypt': {
-    readonly post: operations['encryptDocument'];
+    readonly post: {
+      readonly body: components['schemas']['EncryptDocumentDto'];
+      readonly 200: components['schemas']['EncryptedContent'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/reencrypt': {
-    readonly post: operations['reencrypt'];
+    readonly post: {
+      readonly body: components['schemas']['ReleaseNoteDto'];
+      readonly 200: components['schemas']['Reencryption'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/schemas/{name}': {
-    readonly get: operations['getSchema'];
-    readonly put: operations['setSchema'];
-    readonly delete: operations['removeSchema'];
+    readonly get: { readonly 200: { readonly [key: string]: unknown } | boolean };
+    readonly put: {
+      readonly body: components['schemas']['SchemaDto'];
+      readonly 200: components['schemas']['ReleaseResult'];
+    };
+    readonly delete: { readonly 200: components['schemas']['ReleaseResult'] };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/keys': {
-    readonly get: operations['listKeys'];
+    readonly get: {
+      readonly query: { readonly profiles?: readonly string[] };
+      readonly 200: components['schemas']['KeyTable'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/keys/compare': {
-    readonly post: operations['compareKeys'];
+    readonly post: {
+      readonly body: components['schemas']['CompareKeysDto'];
+      readonly 200: components['schemas']['KeyComparison'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/keys/reveal': {
-    readonly post: operations['revealKey'];
+    readonly post: {
+      readonly body: components['schemas']['RevealKeyDto'];
+      readonly 200: components['schemas']['RevealedKey'];
+    };
   };
-  readonly '/v1/config/search': { readonly get: operations['searchKeys'] };
-  readonly '/v1/config/namespaces/{namespace}/plan': { readonly post: operations['planNamespace'] };
-  readonly '/v1/config/namespaces/{namespace}/claim': { readonly post: operations['claimScopes'] };
+  readonly '/v1/config/search': {
+    readonly get: {
+      readonly query: { readonly text: string; readonly namespace?: string };
+      readonly 200: components['schemas']['KeyMatches'];
+    };
+  };
+  readonly '/v1/config/namespaces/{namespace}/plan': {
+    readonly post: {
+      readonly body: components['schemas']['PlanDto'];
+      readonly 200: components['schemas']['NamespacePlan'];
+    };
+  };
+  readonly '/v1/config/namespaces/{namespace}/claim': {
+    readonly post: { readonly body: components['schemas']['ClaimDto']; readonly 204: undefined };
+  };
   readonly '/v1/config/namespaces/{namespace}/policy': {
-    readonly get: operations['getPolicy'];
-    readonly put: operations['setPolicy'];
+    readonly get: { readonly 200: components['schemas']['NamespacePolicy'] };
+    readonly put: {
+      readonly body: components['schemas']['PolicyDto'];
+      readonly 200: components['schemas']['NamespacePolicy'];
+    };
   };
-  readonly '/v1/config/namespaces/{namespace}/approvals': { readonly get: operations['listApprovals'] };
-  readonly '/v1/config/approvals': { readonly get: operations['listPendingApprovals'] };
-  readonly '/v1/config/namespaces/{namespace}/approvals/{id}': { readonly get: operations['getApproval'] };
-  readonly '/v1/config/namespaces/{namespace}/approvals/{id}/approve': { readonly post: operations['approveChange'] };
-  readonly '/v1/config/namespaces/{namespace}/approvals/{id}/reject': { readonly post: operations['rejectChange'] };
+  readonly '/v1/config/namespaces/{namespace}/approvals': {
+    readonly get: { readonly 200: components['schemas']['ApprovalList'] };
+  };
+  readonly '/v1/config/approvals': { readonly get: { readonly 200: components['schemas']['ApprovalList'] } };
+  readonly '/v1/config/namespaces/{namespace}/approvals/{id}': {
+    readonly get: { readonly 200: components['schemas']['ApprovalDetails'] };
+  };
+  readonly '/v1/config/namespaces/{namespace}/approvals/{id}/approve': {
+    readonly post: { readonly 200: components['schemas']['Approval'] };
+  };
+  readonly '/v1/config/namespaces/{namespace}/approvals/{id}/reject': {
+    readonly post: {
+      readonly body: components['schemas']['RejectDto'];
+      readonly 200: components['schemas']['Approval'];
+    };
+  };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases': {
-    readonly get: operations['listReleases'];
-    readonly post: operations['publishRelease'];
+    readonly get: {
+      readonly query: { readonly limit?: number; readonly before?: number };
+      readonly 200: components['schemas']['ReleaseList'];
+    };
+    readonly post: {
+      readonly body: components['schemas']['PublishDto'];
+      readonly 201: components['schemas']['ReleaseResult'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/check': {
-    readonly post: operations['checkRelease'];
+    readonly post: {
+      readonly body: components['schemas']['CheckReleaseDto'];
+      readonly 200: components['schemas']['Release'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/release-plan': {
-    readonly post: operations['planRelease'];
+    readonly post: {
+      readonly body: components['schemas']['PlanReleaseDto'];
+      readonly 200: components['schemas']['ReleasePlan'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/release-choices': {
-    readonly get: operations['getReleaseChoices'];
+    readonly get: { readonly 200: components['schemas']['ReleaseChoices'] };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/preflight': {
-    readonly post: operations['preflightRelease'];
+    readonly post: {
+      readonly body: components['schemas']['PreflightDto'];
+      readonly 200: components['schemas']['PreflightReport'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases/{release}': {
-    readonly get: operations['getRelease'];
+    readonly get: { readonly 200: components['schemas']['Release'] };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases/{release}/acknowledgement': {
-    readonly get: operations['getAcknowledgements'];
+    readonly get: { readonly 200: components['schemas']['AcknowledgementReport'] };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/diff': {
-    readonly get: operations['diffReleases'];
+    readonly get: {
+      readonly query: { readonly from: number; readonly to: number };
+      readonly 200: components['schemas']['ReleaseDiff'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases/{release}/rollback': {
-    readonly post: operations['rollBack'];
+    readonly post: {
+      readonly body: components['schemas']['RollbackDto'];
+      readonly 201: components['schemas']['ReleaseResult'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/releases/{release}/emergency-rollback': {
-    readonly post: operations['rollBackInEmergency'];
+    readonly post: {
+      readonly body: components['schemas']['EmergencyRollbackDto'];
+      readonly 201: components['schemas']['ReleaseResult'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}': {
-    readonly delete: operations['removeConfig'];
+    readonly delete: {
+      readonly query: {
+        readonly author?: string;
+        readonly comment?: string;
+        readonly expectedRelease?: number;
+        readonly force?: boolean;
+      };
+      readonly 200: components['schemas']['ScopeStatus'];
+    };
   };
-  readonly '/v1/config/rollouts': { readonly get: operations['listRollouts'] };
+  readonly '/v1/config/rollouts': { readonly get: { readonly 200: components['schemas']['RolloutList'] } };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/status': {
-    readonly get: operations['getConfigStatus'];
+    readonly get: { readonly 200: components['schemas']['ScopeStatus'] };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers': {
-    readonly get: operations['listSubscribers'];
+    readonly get: { readonly 200: components['schemas']['SubscriberList'] };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{name}/revoke': {
-    readonly post: operations['removeSubscriber'];
+    readonly post: { readonly 200: components['schemas']['SubscriberList'] };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/rollout/promote': {
-    readonly post: operations['promoteRollout'];
+    readonly post: {
+      readonly body: components['schemas']['PromoteDto'];
+      readonly 200: components['schemas']['ScopeStatus'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/rollout/abort': {
-    readonly post: operations['abortRollout'];
+    readonly post: {
+      readonly body: components['schemas']['AbortDto'];
+      readonly 200: components['schemas']['ScopeStatus'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/effective': {
-    readonly get: operations['getEffectiveConfig'];
+    readonly get: {
+      readonly query: {
+        readonly index?: string;
+        readonly wait?: string;
+        readonly profiles?: readonly string[];
+        readonly instance?: string;
+        readonly labels?: readonly string[];
+        readonly acknowledge?: boolean;
+        readonly secrets?: 'masked';
+        readonly incarnation?: string;
+        readonly host?: string;
+        readonly heartbeats?: boolean;
+        readonly earlier?: number;
+      };
+      readonly 200: components['schemas']['EffectiveConfiguration'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/watch': {
-    readonly get: operations['watchConfig'];
+    readonly get: {
+      readonly query: {
+        readonly index?: string;
+        readonly wait?: string;
+        readonly profiles?: readonly string[];
+        readonly instance?: string;
+        readonly labels?: readonly string[];
+        readonly acknowledge?: boolean;
+        readonly secrets?: 'masked';
+        readonly incarnation?: string;
+        readonly host?: string;
+        readonly heartbeats?: boolean;
+      };
+      readonly 200: undefined;
+      readonly event: {
+        readonly id: string;
+        readonly event: 'config';
+        readonly data: components['schemas']['EffectiveConfiguration'];
+      };
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}/events': {
-    readonly get: operations['subscribeToConfig'];
+    readonly get: {
+      readonly query: {
+        readonly profiles?: readonly string[];
+        readonly labels?: readonly string[];
+        readonly incarnation: string;
+        readonly host?: string;
+        readonly heartbeats?: boolean;
+      };
+      readonly 200: undefined;
+      readonly event:
+        | {
+            readonly id: string;
+            readonly event: 'config';
+            readonly data: components['schemas']['EffectiveConfiguration'];
+          }
+        | { readonly id: string; readonly event: 'soak'; readonly data: components['schemas']['SoakQuestion'] }
+        | {
+            readonly id: string;
+            readonly event: 'preflight';
+            readonly data: components['schemas']['PreflightQuestion'];
+          };
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}/acknowledgement': {
-    readonly post: operations['acknowledgeRelease'];
+    readonly post: { readonly body: components['schemas']['AcknowledgementDto']; readonly 204: undefined };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}/heartbeat': {
-    readonly post: operations['sendSubscriberHeartbeat'];
+    readonly post: {
+      readonly query: { readonly profiles?: readonly string[]; readonly incarnation?: string };
+      readonly 204: undefined;
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}': {
-    readonly delete: operations['endSubscription'];
+    readonly delete: {
+      readonly query: {
+        readonly profiles?: readonly string[];
+        readonly incarnation?: string;
+        readonly failed?: boolean;
+      };
+      readonly 204: undefined;
+    };
   };
-  readonly '/v1/config/namespaces/{namespace}/spring': { readonly get: operations['getSpringMirror'] };
-  readonly '/v1/config/namespaces/{namespace}/spring/import': { readonly post: operations['importSpring'] };
-  readonly '/v1/registry/summary': { readonly get: operations['getServiceSummaries'] };
-  readonly '/v1/registry/summary/watch': { readonly get: operations['watchServiceSummaries'] };
-  readonly '/v1/registry/services/{service}/events': { readonly get: operations['listInstanceEvents'] };
-  readonly '/v1/registry/services/{service}/checks': { readonly get: operations['listCheckResults'] };
-  readonly '/v1/registry/services': { readonly get: operations['listServices'] };
-  readonly '/v1/registry/services/{service}/callers': { readonly get: operations['listCallers'] };
-  readonly '/v1/registry/calls': { readonly get: operations['getCallGraph'] };
+  readonly '/v1/config/namespaces/{namespace}/spring': {
+    readonly get: { readonly 200: components['schemas']['SpringStates'] };
+  };
+  readonly '/v1/config/namespaces/{namespace}/spring/import': {
+    readonly post: {
+      readonly body: components['schemas']['SpringImportDto'];
+      readonly 200: components['schemas']['SpringTakeover'];
+    };
+  };
+  readonly '/v1/registry/summary': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: components['schemas']['ServiceSummaries'];
+    };
+  };
+  readonly '/v1/registry/summary/watch': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: undefined;
+      readonly event: {
+        readonly id: string;
+        readonly event: 'full';
+        readonly data: components['schemas']['ServiceSummaries'];
+      };
+    };
+  };
+  readonly '/v1/registry/services/{service}/events': {
+    readonly get: { readonly 200: components['schemas']['InstanceEvents'] };
+  };
+  readonly '/v1/registry/services/{service}/checks': {
+    readonly get: { readonly 200: components['schemas']['CheckResults'] };
+  };
+  readonly '/v1/registry/services': { readonly get: { readonly 200: components['schemas']['ServiceList'] } };
+  readonly '/v1/registry/services/{service}/callers': {
+    readonly get: { readonly 200: components['schemas']['ServiceCallers'] };
+  };
+  readonly '/v1/registry/calls': { readonly get: { readonly 200: components['schemas']['CallGraph'] } };
   readonly '/v1/registry/services/{service}/instances/{id}/confirmations': {
-    readonly get: operations['getDrainConfirmations'];
+    readonly get: { readonly 200: components['schemas']['DrainReport'] };
   };
   readonly '/v1/registry/services/{service}/static-instances/{id}': {
-    readonly put: operations['registerStaticInstance'];
-    readonly delete: operations['deregisterStaticInstance'];
+    readonly put: {
+      readonly body: components['schemas']['StaticInstanceDto'];
+      readonly 200: components['schemas']['Instance'];
+    };
+    readonly delete: { readonly 204: undefined };
   };
   readonly '/v1/registry/services/{service}/instances/{id}/availability': {
-    readonly patch: operations['changeAvailability'];
+    readonly patch: {
+      readonly body: components['schemas']['OperatorChangeDto'];
+      readonly 200: components['schemas']['Instance'];
+    };
   };
-  readonly '/v1/registry/services/{service}/instances/{id}/checks/{check}': { readonly put: operations['reportCheck'] };
+  readonly '/v1/registry/services/{service}/instances/{id}/checks/{check}': {
+    readonly put: { readonly body: components['schemas']['CheckReportDto']; readonly 204: undefined };
+  };
   readonly '/v1/registry/services/{service}/instances': {
-    readonly get: operations['listInstances'];
-    readonly post: operations['registerInstance'];
+    readonly get: {
+      readonly query: {
+        readonly index?: string;
+        readonly wait?: string;
+        readonly tags?: readonly string[];
+        readonly metadata?: readonly string[];
+        readonly healthy?: boolean;
+        readonly status?: 'UP' | 'DOWN' | 'DRAINING';
+        readonly zone?: string;
+        readonly version?: string;
+      };
+      readonly 200: components['schemas']['InstanceList'];
+    };
+    readonly post: {
+      readonly body: components['schemas']['RegisterDto'];
+      readonly 201: components['schemas']['LeasedInstance'];
+    };
   };
   readonly '/v1/registry/services/{service}/instances/{id}': {
-    readonly get: operations['getInstance'];
-    readonly delete: operations['deregisterInstance'];
-    readonly patch: operations['updateInstance'];
+    readonly get: { readonly 200: components['schemas']['Instance'] };
+    readonly delete: { readonly query: { readonly leaseId?: string }; readonly 204: undefined };
+    readonly patch: {
+      readonly query: { readonly leaseId?: string };
+      readonly body: components['schemas']['UpdateInstanceDto'];
+      readonly 200: components['schemas']['LeasedInstance'];
+    };
   };
-  readonly '/v1/registry/services/{service}/watch': { readonly get: operations['watchInstances'] };
-  readonly '/v1/registry/services/{service}/callers/{id}': { readonly put: operations['reportCaller'] };
-  readonly '/v1/registry/services/{service}/instances/{id}/heartbeat': { readonly put: operations['renewInstance'] };
-  readonly '/v1/registry/heartbeats': { readonly post: operations['renewInstances'] };
-  readonly '/v1/registry/services/{service}/instances/{id}/drain': { readonly post: operations['drainInstance'] };
-  readonly '/v1/process-heartbeat': { readonly post: operations['sendProcessHeartbeat'] };
-  readonly '/v1/link': { readonly post: operations['exchangeOnLink'] };
-  readonly '/v1/names/{name}/users/watch': { readonly get: operations['watchNameUsers'] };
-  readonly '/v1/locks': { readonly get: operations['listLocks'] };
-  readonly '/v1/locks/{name}': { readonly get: operations['getLockHolders'] };
-  readonly '/v1/locks/{name}/watch': { readonly get: operations['watchLockHolders'] };
-  readonly '/v1/locks/{name}/leases': { readonly post: operations['acquireLockLease'] };
-  readonly '/v1/locks/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['renewLockLease'] };
-  readonly '/v1/locks/{name}/leases/{leaseId}': { readonly delete: operations['releaseLockLease'] };
-  readonly '/v1/semaphores': { readonly get: operations['listSemaphores'] };
-  readonly '/v1/semaphores/{name}': { readonly get: operations['getSemaphoreHolders'] };
-  readonly '/v1/semaphores/{name}/watch': { readonly get: operations['watchSemaphoreHolders'] };
-  readonly '/v1/semaphores/{name}/leases': { readonly post: operations['acquireSemaphoreLease'] };
-  readonly '/v1/semaphores/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['renewSemaphoreLease'] };
-  readonly '/v1/semaphores/{name}/leases/{leaseId}': { readonly delete: operations['releaseSemaphoreLease'] };
-  readonly '/v1/elections': { readonly get: operations['listElections'] };
-  readonly '/v1/elections/{name}': { readonly get: operations['getElectionHolders'] };
-  readonly '/v1/elections/{name}/watch': { readonly get: operations['watchElectionHolders'] };
-  readonly '/v1/elections/{name}/leases': { readonly post: operations['acquireElectionLease'] };
-  readonly '/v1/elections/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['renewElectionLease'] };
-  readonly '/v1/elections/{name}/leases/{leaseId}': { readonly delete: operations['releaseElectionLease'] };
-  readonly '/v1/semaphores/{name}/permits': { readonly put: operations['resizeSemaphore'] };
-  readonly '/v1/jobs': { readonly get: operations['listJobs'] };
-  readonly '/v1/jobs/{name}/runs': { readonly put: operations['storeJobRun'] };
-  readonly '/v1/jobs/{name}': { readonly get: operations['getJob'] };
-  readonly '/v1/jobs/{name}/leases': { readonly post: operations['acquireJobLease'] };
-  readonly '/v1/jobs/{name}/leases/{leaseId}/heartbeat': { readonly put: operations['renewJobLease'] };
-  readonly '/v1/jobs/{name}/leases/{leaseId}/run': { readonly put: operations['recordJobRun'] };
-  readonly '/v1/jobs/{name}/leases/{leaseId}': { readonly delete: operations['releaseJobLease'] };
-  readonly '/v1/failover': { readonly get: operations['listFailoverGroups'] };
-  readonly '/v1/failover/{group}/switchover': { readonly post: operations['switchOver'] };
-  readonly '/v1/failover/{group}/failover': { readonly post: operations['forceFailover'] };
-  readonly '/v1/failover/{group}/pause': { readonly post: operations['pauseFailover'] };
-  readonly '/v1/failover/{group}/resume': { readonly post: operations['resumeFailover'] };
-  readonly '/v1/failover/{group}/confirm-fenced': { readonly post: operations['confirmFenced'] };
-  readonly '/v1/failover/{group}/reseed': { readonly post: operations['reseedFailoverCandidate'] };
-  readonly '/v1/failover/{group}/restart-standby': { readonly post: operations['restartFailoverStandby'] };
-  readonly '/v1/failover/{group}/start-maintenance': { readonly post: operations['startFailoverMaintenance'] };
-  readonly '/v1/failover/{group}/end-maintenance': { readonly post: operations['endFailoverMaintenance'] };
-  readonly '/v1/failover/{group}': { readonly get: operations['getFailoverGroup'] };
-  readonly '/v1/failover/{group}/watch': { readonly get: operations['watchFailoverGroup'] };
-  readonly '/v1/failover/{group}/znodes': { readonly get: operations['getFailoverZnodes'] };
-  readonly '/v1/failover/{group}/candidates': { readonly post: operations['joinFailoverGroup'] };
-  readonly '/v1/failover/{group}/leases/{leaseId}/candidate': { readonly put: operations['reportFailoverCandidate'] };
-  readonly '/v1/failover/{group}/terms': { readonly post: operations['acquireFailoverTerm'] };
-  readonly '/v1/failover/{group}/leases/{leaseId}/record': { readonly put: operations['writeFailoverRecord'] };
-  readonly '/v1/failover/{group}/leases/{leaseId}/heartbeat': { readonly put: operations['renewFailoverLease'] };
-  readonly '/v1/failover/{group}/leases/{leaseId}': { readonly delete: operations['releaseFailoverLease'] };
-  readonly '/v1/sharding': { readonly get: operations['listShardGroups'] };
+  readonly '/v1/registry/services/{service}/watch': {
+    readonly get: {
+      readonly query: {
+        readonly index?: string;
+        readonly wait?: string;
+        readonly tags?: readonly string[];
+        readonly metadata?: readonly string[];
+        readonly healthy?: boolean;
+      };
+      readonly 200: undefined;
+      readonly event:
+        | { readonly id: string; readonly event: 'full'; readonly data: components['schemas']['InstanceList'] }
+        | { readonly id: string; readonly event: 'delta'; readonly data: components['schemas']['InstanceChanges'] };
+    };
+  };
+  readonly '/v1/registry/services/{service}/callers/{id}': {
+    readonly put: { readonly body: components['schemas']['CallerReportDto']; readonly 204: undefined };
+  };
+  readonly '/v1/registry/services/{service}/instances/{id}/heartbeat': {
+    readonly put: {
+      readonly query: { readonly leaseId?: string };
+      readonly 200: components['schemas']['LeasedInstance'];
+    };
+  };
+  readonly '/v1/registry/heartbeats': {
+    readonly post: {
+      readonly body: components['schemas']['HeartbeatsDto'];
+      readonly 200: components['schemas']['HeartbeatsReport'];
+    };
+  };
+  readonly '/v1/registry/services/{service}/instances/{id}/drain': {
+    readonly post: {
+      readonly query: { readonly leaseId?: string };
+      readonly body: components['schemas']['DrainDto'];
+      readonly 200: components['schemas']['LeasedInstance'];
+    };
+  };
+  readonly '/v1/process-heartbeat': {
+    readonly post: {
+      readonly body: components['schemas']['ProcessHeartbeatDto'];
+      readonly 200: {
+        readonly instances: readonly {
+          readonly isRenewed: boolean;
+          readonly view?: components['schemas']['LeasedInstance'];
+        }[];
+        readonly subscribers: readonly {
+          readonly isRenewed: boolean;
+          readonly view?: components['schemas']['LeasedInstance'];
+        }[];
+      };
+    };
+  };
+  readonly '/v1/link': {
+    readonly post: {
+      readonly body: components['schemas']['LinkMessageDto'];
+      readonly 200: components['schemas']['LinkAnswer'];
+    };
+  };
+  readonly '/v1/names/{name}/users/watch': {
+    readonly get: {
+      readonly query: {
+        readonly kind: 'service' | 'job' | 'election' | 'failover' | 'shards';
+        readonly service: string;
+        readonly namespace?: string;
+        readonly isShared?: boolean;
+      };
+      readonly 200: undefined;
+      readonly event: {
+        readonly id: string;
+        readonly event: 'full';
+        readonly data: {
+          readonly users: readonly {
+            readonly service: string;
+            readonly namespace?: string;
+            readonly isShared: boolean;
+          }[];
+        };
+      };
+    };
+  };
+  readonly '/v1/locks': { readonly get: { readonly 200: components['schemas']['NameList'] } };
+  readonly '/v1/locks/{name}': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: components['schemas']['HoldersState'];
+    };
+  };
+  readonly '/v1/locks/{name}/watch': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: undefined;
+      readonly event: {
+        readonly id: string;
+        readonly event: 'full';
+        readonly data: components['schemas']['HoldersState'];
+      };
+    };
+  };
+  readonly '/v1/locks/{name}/leases': {
+    readonly post: {
+      readonly body: components['schemas']['AcquireDto'];
+      readonly 201: components['schemas']['HeldLease'];
+    };
+  };
+  readonly '/v1/locks/{name}/leases/{leaseId}/heartbeat': {
+    readonly put: { readonly 200: components['schemas']['HeldLease'] };
+  };
+  readonly '/v1/locks/{name}/leases/{leaseId}': { readonly delete: { readonly 204: undefined } };
+  readonly '/v1/semaphores': { readonly get: { readonly 200: components['schemas']['NameList'] } };
+  readonly '/v1/semaphores/{name}': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: components['schemas']['HoldersState'];
+    };
+  };
+  readonly '/v1/semaphores/{name}/watch': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: undefined;
+      readonly event: {
+        readonly id: string;
+        readonly event: 'full';
+        readonly data: components['schemas']['HoldersState'];
+      };
+    };
+  };
+  readonly '/v1/semaphores/{name}/leases': {
+    readonly post: {
+      readonly body: components['schemas']['AcquirePermitDto'];
+      readonly 201: components['schemas']['HeldLease'];
+    };
+  };
+  readonly '/v1/semaphores/{name}/leases/{leaseId}/heartbeat': {
+    readonly put: { readonly 200: components['schemas']['HeldLease'] };
+  };
+  readonly '/v1/semaphores/{name}/leases/{leaseId}': { readonly delete: { readonly 204: undefined } };
+  readonly '/v1/elections': { readonly get: { readonly 200: components['schemas']['NameList'] } };
+  readonly '/v1/elections/{name}': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: components['schemas']['HoldersState'];
+    };
+  };
+  readonly '/v1/elections/{name}/watch': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: undefined;
+      readonly event: {
+        readonly id: string;
+        readonly event: 'full';
+        readonly data: components['schemas']['HoldersState'];
+      };
+    };
+  };
+  readonly '/v1/elections/{name}/leases': {
+    readonly post: {
+      readonly body: components['schemas']['AcquireDto'];
+      readonly 201: components['schemas']['HeldLease'];
+    };
+  };
+  readonly '/v1/elections/{name}/leases/{leaseId}/heartbeat': {
+    readonly put: { readonly 200: components['schemas']['HeldLease'] };
+  };
+  readonly '/v1/elections/{name}/leases/{leaseId}': { readonly delete: { readonly 204: undefined } };
+  readonly '/v1/semaphores/{name}/permits': {
+    readonly put: { readonly body: components['schemas']['PermitsDto']; readonly 204: undefined };
+  };
+  readonly '/v1/jobs': { readonly get: { readonly 200: components['schemas']['JobList'] } };
+  readonly '/v1/jobs/{name}/runs': {
+    readonly put: { readonly body: components['schemas']['StoredRunDto']; readonly 204: undefined };
+  };
+  readonly '/v1/jobs/{name}': {
+    readonly get: {
+      readonly 200: {
+        readonly lastRunMs: number;
+        readonly serverTimeMs: number;
+        readonly runs?: readonly {
+          readonly dueAtMs: number;
+          readonly state: 'running' | 'interrupted' | 'finished' | 'failed' | 'abandoned';
+          readonly attempt: number;
+          readonly process: string;
+          readonly beganAtMs: number;
+          readonly endedAtMs?: number;
+          readonly error?: string;
+          readonly hasArguments?: boolean;
+        }[];
+      };
+    };
+  };
+  readonly '/v1/jobs/{name}/leases': {
+    readonly post: {
+      readonly body: components['schemas']['AcquireDto'];
+      readonly 201: components['schemas']['HeldLease'];
+    };
+  };
+  readonly '/v1/jobs/{name}/leases/{leaseId}/heartbeat': {
+    readonly put: { readonly 200: components['schemas']['HeldLease'] };
+  };
+  readonly '/v1/jobs/{name}/leases/{leaseId}/run': {
+    readonly put: { readonly body: components['schemas']['JobRunDto']; readonly 204: undefined };
+  };
+  readonly '/v1/jobs/{name}/leases/{leaseId}': { readonly delete: { readonly 204: undefined } };
+  readonly '/v1/failover': { readonly get: { readonly 200: components['schemas']['FailoverGroupList'] } };
+  readonly '/v1/failover/{group}/switchover': {
+    readonly post: {
+      readonly body: components['schemas']['SwitchoverDto'];
+      readonly 200: components['schemas']['FailoverTransition'];
+    };
+  };
+  readonly '/v1/failover/{group}/failover': {
+    readonly post: {
+      readonly body: components['schemas']['SwitchoverDto'];
+      readonly 200: components['schemas']['FailoverTransition'];
+    };
+  };
+  readonly '/v1/failover/{group}/pause': { readonly post: { readonly 204: undefined } };
+  readonly '/v1/failover/{group}/resume': { readonly post: { readonly 204: undefined } };
+  readonly '/v1/failover/{group}/confirm-fenced': { readonly post: { readonly 204: undefined } };
+  readonly '/v1/failover/{group}/reseed': {
+    readonly post: {
+      readonly body: components['schemas']['ReseedDto'];
+      readonly 200: components['schemas']['FailoverReseed'];
+    };
+  };
+  readonly '/v1/failover/{group}/restart-standby': {
+    readonly post: { readonly body: components['schemas']['RestartStandbyDto']; readonly 204: undefined };
+  };
+  readonly '/v1/failover/{group}/start-maintenance': { readonly post: { readonly 204: undefined } };
+  readonly '/v1/failover/{group}/end-maintenance': {
+    readonly post: {
+      readonly body: components['schemas']['EndMaintenanceDto'];
+      readonly 200: components['schemas']['FailoverHandBackPlan'];
+    };
+  };
+  readonly '/v1/failover/{group}': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: components['schemas']['FailoverGroup'];
+    };
+  };
+  readonly '/v1/failover/{group}/watch': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: undefined;
+      readonly event: {
+        readonly id: string;
+        readonly event: 'full';
+        readonly data: components['schemas']['FailoverGroup'];
+      };
+    };
+  };
+  readonly '/v1/failover/{group}/znodes': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: {
+        readonly revision: string;
+        readonly znodes: readonly {
+          readonly path: string;
+          readonly data: string;
+          readonly version: number;
+          readonly czxid: number;
+          readonly ctimeMs: number;
+          readonly mtimeMs: number;
+        }[];
+      };
+    };
+  };
+  readonly '/v1/failover/{group}/candidates': {
+    readonly post: {
+      readonly body: components['schemas']['CandidateDto'];
+      readonly 201: components['schemas']['HeldLease'];
+    };
+  };
+  readonly '/v1/failover/{group}/leases/{leaseId}/candidate': {
+    readonly put: { readonly body: components['schemas']['CandidateReportDto']; readonly 204: undefined };
+  };
+  readonly '/v1/failover/{group}/terms': {
+    readonly post: {
+      readonly body: components['schemas']['TermDto'];
+      readonly 201: components['schemas']['HeldLease'];
+    };
+  };
+  readonly '/v1/failover/{group}/leases/{leaseId}/record': {
+    readonly put: { readonly body: components['schemas']['GroupRecordDto']; readonly 204: undefined };
+  };
+  readonly '/v1/failover/{group}/leases/{leaseId}/heartbeat': {
+    readonly put: { readonly 200: components['schemas']['HeldLease'] };
+  };
+  readonly '/v1/failover/{group}/leases/{leaseId}': { readonly delete: { readonly 204: undefined } };
+  readonly '/v1/sharding': { readonly get: { readonly 200: components['schemas']['ShardGroupList'] } };
   readonly '/v1/sharding/{group}': {
-    readonly get: operations['getShardGroup'];
-    readonly put: operations['createShardGroup'];
-    readonly delete: operations['deleteShardGroup'];
+    readonly get: { readonly 200: components['schemas']['ShardGroup'] };
+    readonly put: {
+      readonly body: components['schemas']['CreateGroupDto'];
+      readonly 200: components['schemas']['CreatedShardGroup'];
+    };
+    readonly delete: { readonly 204: undefined };
   };
-  readonly '/v1/sharding/{group}/plan': { readonly post: operations['planShardChange'] };
-  readonly '/v1/sharding/{group}/apply': { readonly post: operations['applyShardChange'] };
-  readonly '/v1/sharding/{group}/move': { readonly post: operations['moveShard'] };
-  readonly '/v1/sharding/{group}/owner': { readonly get: operations['findShardOwner'] };
-  readonly '/v1/sharding/{group}/owners': { readonly get: operations['getShardOwners'] };
-  readonly '/v1/sharding/{group}/owners/watch': { readonly get: operations['watchShardOwners'] };
-  readonly '/v1/sharding/{group}/workers': { readonly post: operations['joinShardGroup'] };
-  readonly '/v1/sharding/{group}/workers/{leaseId}/report': { readonly put: operations['reportShards'] };
-  readonly '/v1/sharding/{group}/workers/{leaseId}/watch': { readonly get: operations['watchShardAssignment'] };
-  readonly '/v1/sharding/{group}/workers/{leaseId}': { readonly delete: operations['leaveShardGroup'] };
-  readonly '/v1/registry/services/{service}/instances/{id}/may-stop': { readonly post: operations['mayStopInstance'] };
-  readonly '/v1/sharding/{group}/workers/{id}/may-stop': { readonly post: operations['mayStopWorker'] };
-  readonly '/v1/evacuations': { readonly get: operations['listEvacuations'] };
+  readonly '/v1/sharding/{group}/plan': {
+    readonly post: {
+      readonly body: components['schemas']['ChangeGroupDto'];
+      readonly 200: components['schemas']['ShardPlan'];
+    };
+  };
+  readonly '/v1/sharding/{group}/apply': {
+    readonly post: {
+      readonly body: components['schemas']['ApplyDto'];
+      readonly 200: components['schemas']['ShardPlan'];
+    };
+  };
+  readonly '/v1/sharding/{group}/move': {
+    readonly post: { readonly body: components['schemas']['MoveDto']; readonly 204: undefined };
+  };
+  readonly '/v1/sharding/{group}/owner': {
+    readonly get: { readonly query: { readonly key: string }; readonly 200: components['schemas']['ShardOfKey'] };
+  };
+  readonly '/v1/sharding/{group}/owners': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: components['schemas']['ShardOwners'];
+    };
+  };
+  readonly '/v1/sharding/{group}/owners/watch': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: undefined;
+      readonly event:
+        | { readonly id: string; readonly event: 'full'; readonly data: components['schemas']['ShardOwners'] }
+        | { readonly id: string; readonly event: 'delta'; readonly data: components['schemas']['ShardOwnerChanges'] };
+    };
+  };
+  readonly '/v1/sharding/{group}/workers': {
+    readonly post: {
+      readonly body: components['schemas']['JoinDto'];
+      readonly 201: components['schemas']['ShardWorkerLease'];
+    };
+  };
+  readonly '/v1/sharding/{group}/workers/{leaseId}/report': {
+    readonly put: {
+      readonly body: components['schemas']['ReportDto'];
+      readonly 200: components['schemas']['ShardWorkerLease'];
+    };
+  };
+  readonly '/v1/sharding/{group}/workers/{leaseId}/watch': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: undefined;
+      readonly event: {
+        readonly id: string;
+        readonly event: 'full';
+        readonly data: components['schemas']['ShardAssignment'];
+      };
+    };
+  };
+  readonly '/v1/sharding/{group}/workers/{leaseId}': { readonly delete: { readonly 204: undefined } };
+  readonly '/v1/registry/services/{service}/instances/{id}/may-stop': {
+    readonly post: { readonly query: { readonly wait?: string }; readonly 200: components['schemas']['StopAnswer'] };
+  };
+  readonly '/v1/sharding/{group}/workers/{id}/may-stop': {
+    readonly post: { readonly query: { readonly wait?: string }; readonly 200: components['schemas']['StopAnswer'] };
+  };
+  readonly '/v1/evacuations': { readonly get: { readonly 200: components['schemas']['EvacuationList'] } };
   readonly '/v1/evacuations/{host}': {
-    readonly get: operations['getEvacuation'];
-    readonly put: operations['evacuateHost'];
-    readonly delete: operations['undoEvacuation'];
+    readonly get: { readonly 200: components['schemas']['Evacuation'] };
+    readonly put: {
+      readonly body: components['schemas']['EvacuateDto'];
+      readonly 200: components['schemas']['Evacuation'];
+    };
+    readonly delete: { readonly 204: undefined };
   };
-  readonly '/v1/stops/{id}': { readonly post: operations['mayStop'] };
-  readonly '/v1/identity': { readonly get: operations['getCertificateAuthority'] };
-  readonly '/v1/identity/bundle': { readonly get: operations['getTrustBundle'] };
-  readonly '/v1/identity/services/{service}/certificates': { readonly post: operations['issueCertificate'] };
-  readonly '/v1/identity/rotate': { readonly post: operations['rotateCertificateAuthority'] };
-  readonly '/health/live': { readonly get: operations['checkLiveness'] };
-  readonly '/health/ready': { readonly get: operations['checkReadiness'] };
-  readonly '/v1/me': { readonly get: operations['getCaller'] };
-  readonly '/v1/tokens': { readonly get: operations['listTokens'] };
-  readonly '/v1/tokens/{name}': { readonly post: operations['issueToken']; readonly delete: operations['revokeToken'] };
-  readonly '/v1/tokens/{name}/grants': { readonly put: operations['setTokenGrants'] };
-  readonly '/v1/tokens/{name}/rotate': { readonly post: operations['rotateToken'] };
-  readonly '/v1/events': { readonly get: operations['listEvents'] };
-  readonly '/v1/events/watch': { readonly get: operations['watchEvents'] };
-  readonly '/metrics': { readonly get: operations['getMetrics'] };
-  readonly '/metrics/member': { readonly get: operations['getMemberMetrics'] };
-  readonly '/v1/prometheus/targets': { readonly get: operations['listPrometheusTargets'] };
-  readonly '/v1/mesh/namespaces/{namespace}': { readonly get: operations['getMeshStatus'] };
-  readonly '/v1/ensemble': { readonly get: operations['getMembers'] };
-  readonly '/v1/ensemble/watch': { readonly get: operations['watchMembers'] };
-  readonly '/v1/ensemble/series': { readonly get: operations['getMemberSeries'] };
-  readonly '/v1/changes': { readonly get: operations['listChanges'] };
-  readonly '/v1/overview/problems': { readonly get: operations['listProblems'] };
-  readonly '/v1/overview/applications': { readonly get: operations['listApplicationSummaries'] };
-  readonly '/v1/overview/search': { readonly get: operations['search'] };
-  readonly '/v1/overview/departures': { readonly get: operations['listDepartures'] };
-  readonly '/v1/overview/hosts': { readonly get: operations['listHosts'] };
+  readonly '/v1/stops/{id}': {
+    readonly post: {
+      readonly body: components['schemas']['MayStopDto'];
+      readonly 200: components['schemas']['StopAnswer'];
+    };
+  };
+  readonly '/v1/identity': { readonly get: { readonly 200: components['schemas']['IdentityStatus'] } };
+  readonly '/v1/identity/bundle': { readonly get: { readonly 200: components['schemas']['TrustBundle'] } };
+  readonly '/v1/identity/services/{service}/certificates': {
+    readonly post: {
+      readonly body: components['schemas']['SigningRequestDto'];
+      readonly 201: components['schemas']['IssuedCertificate'];
+    };
+  };
+  readonly '/v1/identity/rotate': {
+    readonly post: {
+      readonly body: components['schemas']['RotateDto'];
+      readonly 200: components['schemas']['IdentityStatus'];
+    };
+  };
+  readonly '/health/live': { readonly get: { readonly 200: components['schemas']['Liveness'] } };
+  readonly '/health/ready': { readonly get: { readonly 200: components['schemas']['Readiness'] } };
+  readonly '/v1/me': { readonly get: { readonly 200: components['schemas']['Me'] } };
+  readonly '/v1/tokens': { readonly get: { readonly 200: components['schemas']['TokenList'] } };
+  readonly '/v1/tokens/{name}': {
+    readonly post: {
+      readonly body: components['schemas']['IssueTokenDto'];
+      readonly 201: components['schemas']['IssuedToken'];
+    };
+    readonly delete: { readonly 204: undefined };
+  };
+  readonly '/v1/tokens/{name}/grants': {
+    readonly put: { readonly body: components['schemas']['TokenGrantsDto']; readonly 204: undefined };
+  };
+  readonly '/v1/tokens/{name}/rotate': {
+    readonly post: {
+      readonly body: components['schemas']['RotateTokenDto'];
+      readonly 200: components['schemas']['IssuedToken'];
+    };
+  };
+  readonly '/v1/events': {
+    readonly get: {
+      readonly query: {
+        readonly cursor?: number;
+        readonly sinceMs?: number;
+        readonly service?: string;
+        readonly host?: string;
+        readonly kinds?: readonly string[];
+        readonly expand?: boolean;
+        readonly order?: 'oldest' | 'newest';
+        readonly limit?: number;
+      };
+      readonly 200: components['schemas']['EventPage'];
+    };
+  };
+  readonly '/v1/events/watch': {
+    readonly get: {
+      readonly query: {
+        readonly cursor?: number;
+        readonly sinceMs?: number;
+        readonly service?: string;
+        readonly host?: string;
+        readonly kinds?: readonly string[];
+        readonly expand?: boolean;
+      };
+      readonly 200: undefined;
+      readonly event: {
+        readonly id: string;
+        readonly event: 'page';
+        readonly data: components['schemas']['EventPage'];
+      };
+    };
+  };
+  readonly '/metrics': { readonly get: { readonly 200: undefined } };
+  readonly '/metrics/member': { readonly get: { readonly 200: undefined } };
+  readonly '/v1/prometheus/targets': {
+    readonly get: {
+      readonly query: {
+        readonly services?: readonly string[];
+        readonly portName?: string;
+        readonly tags?: readonly string[];
+        readonly metadata?: readonly string[];
+      };
+      readonly 200: readonly components['schemas']['PrometheusTargetGroup'][];
+    };
+  };
+  readonly '/v1/mesh/namespaces/{namespace}': { readonly get: { readonly 200: components['schemas']['MeshStatus'] } };
+  readonly '/v1/ensemble': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: components['schemas']['Ensemble'];
+    };
+  };
+  readonly '/v1/ensemble/watch': {
+    readonly get: {
+      readonly query: { readonly index?: string; readonly wait?: string };
+      readonly 200: undefined;
+      readonly event: { readonly id: string; readonly event: 'full'; readonly data: components['schemas']['Ensemble'] };
+    };
+  };
+  readonly '/v1/ensemble/series': { readonly get: { readonly 200: components['schemas']['EnsembleSeries'] } };
+  readonly '/v1/changes': {
+    readonly get: { readonly query: { readonly limit?: number }; readonly 200: components['schemas']['ChangeList'] };
+  };
+  readonly '/v1/overview/problems': { readonly get: { readonly 200: components['schemas']['ProblemList'] } };
+  readonly '/v1/overview/applications': {
+    readonly get: { readonly 200: components['schemas']['ApplicationSummaries'] };
+  };
+  readonly '/v1/overview/search': {
+    readonly get: { readonly query: { readonly text?: string }; readonly 200: components['schemas']['SearchMatches'] };
+  };
+  readonly '/v1/overview/departures': { readonly get: { readonly 200: components['schemas']['DepartureList'] } };
+  readonly '/v1/overview/hosts': { readonly get: { readonly 200: components['schemas']['HostList'] } };
   readonly '/v1/znodes': {
-    readonly get: operations['getZnode'];
-    readonly post: operations['createZnode'];
-    readonly delete: operations['deleteZnode'];
+    readonly get: { readonly query: { readonly path: string }; readonly 200: components['schemas']['Znode'] };
+    readonly post: {
+      readonly body: components['schemas']['CreateZnodeDto'];
+      readonly 201: components['schemas']['WrittenZnode'];
+    };
+    readonly delete: {
+      readonly query: { readonly path: string; readonly version?: number; readonly descendants?: number };
+      readonly 204: undefined;
+    };
   };
-  readonly '/v1/znodes/watch': { readonly get: operations['watchZnode'] };
-  readonly '/v1/znodes/children': { readonly get: operations['listChildren'] };
-  readonly '/v1/znodes/count': { readonly get: operations['countDescendants'] };
-  readonly '/v1/znodes/data': { readonly put: operations['setZnode'] };
-  readonly '/v1/sessions': { readonly get: operations['listSessions'] };
-  readonly '/v1/sessions/{id}': { readonly delete: operations['closeSession'] };
-  readonly '/v1/znodes/watchers': { readonly get: operations['listWatchers'] };
+  readonly '/v1/znodes/watch': {
+    readonly get: {
+      readonly query: { readonly path: string };
+      readonly 200: undefined;
+      readonly event: { readonly id: string; readonly event: 'full'; readonly data: components['schemas']['Znode'] };
+    };
+  };
+  readonly '/v1/znodes/children': {
+    readonly get: {
+      readonly query: {
+        readonly path: string;
+        readonly offset?: number;
+        readonly limit?: number;
+        readonly contains?: string;
+      };
+      readonly 200: components['schemas']['ChildPage'];
+    };
+  };
+  readonly '/v1/znodes/count': {
+    readonly get: { readonly query: { readonly path: string }; readonly 200: components['schemas']['DescendantCount'] };
+  };
+  readonly '/v1/znodes/data': {
+    readonly put: {
+      readonly body: components['schemas']['SetZnodeDto'];
+      readonly 200: components['schemas']['WrittenZnode'];
+    };
+  };
+  readonly '/v1/sessions': {
+    readonly get: {
+      readonly query: { readonly after?: string; readonly limit?: number };
+      readonly 200: components['schemas']['SessionPage'];
+    };
+  };
+  readonly '/v1/sessions/{id}': { readonly delete: { readonly 204: undefined } };
+  readonly '/v1/znodes/watchers': {
+    readonly get: { readonly query: { readonly path: string }; readonly 200: components['schemas']['WatcherList'] };
+  };
 }
-export type webhooks = Record<string, never>;
 export interface components {
   schemas: {
     readonly RevealValueDto: { readonly path: string; readonly profiles?: readonly string[] };
@@ -2241,1502 +2874,6 @@ export interface components {
       readonly documents?: readonly string[];
       readonly approval?: string;
       readonly rolloutRelease?: number;
-    };
-  };
-  responses: never;
-  parameters: never;
-  requestBodies: never;
-  headers: never;
-  pathItems: never;
-}
-export type $defs = Record<string, never>;
-export interface operations {
-  readonly listNamespaces: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['NamespaceList'] } };
-    };
-  };
-  readonly listApplications: {
-    readonly parameters: {
-      readonly query?: { readonly withRemoved?: boolean };
-      readonly path: { readonly namespace: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ApplicationList'] } };
-    };
-  };
-  readonly listDocuments: {
-    readonly parameters: {
-      readonly query?: { readonly release?: number };
-      readonly path: { readonly namespace: string; readonly application: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['DocumentList'] } };
-    };
-  };
-  readonly getDocument: {
-    readonly parameters: {
-      readonly query?: { readonly release?: number; readonly profile?: string };
-      readonly path: { readonly namespace: string; readonly application: string; readonly name: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Document'] } };
-    };
-  };
-  readonly revealValue: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['RevealValueDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['RevealedValue'] } };
-    };
-  };
-  readonly revealDocument: {
-    readonly parameters: {
-      readonly path: { readonly namespace: string; readonly application: string; readonly name: string };
-    };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['RevealDocumentDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Document'] } };
-    };
-  };
-  readonly encryptDocument: {
-    readonly parameters: {
-      readonly path: { readonly namespace: string; readonly application: string; readonly name: string };
-    };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['EncryptDocumentDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['EncryptedContent'] } };
-    };
-  };
-  readonly reencrypt: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['ReleaseNoteDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Reencryption'] } };
-    };
-  };
-  readonly getSchema: {
-    readonly parameters: {
-      readonly path: { readonly namespace: string; readonly application: string; readonly name: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': { readonly [key: string]: unknown } | boolean } };
-    };
-  };
-  readonly setSchema: {
-    readonly parameters: {
-      readonly path: { readonly namespace: string; readonly application: string; readonly name: string };
-    };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['SchemaDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
-    };
-  };
-  readonly removeSchema: {
-    readonly parameters: {
-      readonly path: { readonly namespace: string; readonly application: string; readonly name: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
-    };
-  };
-  readonly listKeys: {
-    readonly parameters: {
-      readonly query?: { readonly profiles?: readonly string[] };
-      readonly path: { readonly namespace: string; readonly application: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['KeyTable'] } };
-    };
-  };
-  readonly compareKeys: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['CompareKeysDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['KeyComparison'] } };
-    };
-  };
-  readonly revealKey: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['RevealKeyDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['RevealedKey'] } };
-    };
-  };
-  readonly searchKeys: {
-    readonly parameters: { readonly query: { readonly text: string; readonly namespace?: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['KeyMatches'] } };
-    };
-  };
-  readonly planNamespace: {
-    readonly parameters: { readonly path: { readonly namespace: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PlanDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['NamespacePlan'] } };
-    };
-  };
-  readonly claimScopes: {
-    readonly parameters: { readonly path: { readonly namespace: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['ClaimDto'] } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly getPolicy: {
-    readonly parameters: { readonly path: { readonly namespace: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['NamespacePolicy'] } };
-    };
-  };
-  readonly setPolicy: {
-    readonly parameters: { readonly path: { readonly namespace: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PolicyDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['NamespacePolicy'] } };
-    };
-  };
-  readonly listApprovals: {
-    readonly parameters: { readonly path: { readonly namespace: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ApprovalList'] } };
-    };
-  };
-  readonly listPendingApprovals: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ApprovalList'] } };
-    };
-  };
-  readonly getApproval: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly id: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ApprovalDetails'] } };
-    };
-  };
-  readonly approveChange: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly id: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Approval'] } };
-    };
-  };
-  readonly rejectChange: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly id: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['RejectDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Approval'] } };
-    };
-  };
-  readonly listReleases: {
-    readonly parameters: {
-      readonly query?: { readonly limit?: number; readonly before?: number };
-      readonly path: { readonly namespace: string; readonly application: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ReleaseList'] } };
-    };
-  };
-  readonly publishRelease: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PublishDto'] } };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
-    };
-  };
-  readonly checkRelease: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['CheckReleaseDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Release'] } };
-    };
-  };
-  readonly planRelease: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['PlanReleaseDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ReleasePlan'] } };
-    };
-  };
-  readonly getReleaseChoices: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ReleaseChoices'] } };
-    };
-  };
-  readonly preflightRelease: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PreflightDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['PreflightReport'] } };
-    };
-  };
-  readonly getRelease: {
-    readonly parameters: {
-      readonly path: { readonly namespace: string; readonly application: string; readonly release: number };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Release'] } };
-    };
-  };
-  readonly getAcknowledgements: {
-    readonly parameters: {
-      readonly path: { readonly namespace: string; readonly application: string; readonly release: number };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['AcknowledgementReport'] } };
-    };
-  };
-  readonly diffReleases: {
-    readonly parameters: {
-      readonly query: { readonly from: number; readonly to: number };
-      readonly path: { readonly namespace: string; readonly application: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ReleaseDiff'] } };
-    };
-  };
-  readonly rollBack: {
-    readonly parameters: {
-      readonly path: { readonly namespace: string; readonly application: string; readonly release: number };
-    };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['RollbackDto'] } };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
-    };
-  };
-  readonly rollBackInEmergency: {
-    readonly parameters: {
-      readonly path: { readonly namespace: string; readonly application: string; readonly release: number };
-    };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['EmergencyRollbackDto'] };
-    };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['ReleaseResult'] } };
-    };
-  };
-  readonly removeConfig: {
-    readonly parameters: {
-      readonly query?: {
-        readonly author?: string;
-        readonly comment?: string;
-        readonly expectedRelease?: number;
-        readonly force?: boolean;
-      };
-      readonly path: { readonly namespace: string; readonly application: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ScopeStatus'] } };
-    };
-  };
-  readonly listRollouts: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['RolloutList'] } };
-    };
-  };
-  readonly getConfigStatus: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ScopeStatus'] } };
-    };
-  };
-  readonly listSubscribers: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['SubscriberList'] } };
-    };
-  };
-  readonly removeSubscriber: {
-    readonly parameters: {
-      readonly path: { readonly namespace: string; readonly application: string; readonly name: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['SubscriberList'] } };
-    };
-  };
-  readonly promoteRollout: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PromoteDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ScopeStatus'] } };
-    };
-  };
-  readonly abortRollout: {
-    readonly parameters: { readonly path: { readonly namespace: string; readonly application: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['AbortDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ScopeStatus'] } };
-    };
-  };
-  readonly getEffectiveConfig: {
-    readonly parameters: {
-      readonly query?: {
-        readonly index?: string;
-        readonly wait?: string;
-        readonly profiles?: readonly string[];
-        readonly instance?: string;
-        readonly labels?: readonly string[];
-        readonly acknowledge?: boolean;
-        readonly secrets?: 'masked';
-        readonly incarnation?: string;
-        readonly host?: string;
-        readonly heartbeats?: boolean;
-        readonly earlier?: number;
-      };
-      readonly path: { readonly namespace: string; readonly application: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['EffectiveConfiguration'] } };
-    };
-  };
-  readonly watchConfig: {
-    readonly parameters: {
-      readonly query?: {
-        readonly index?: string;
-        readonly wait?: string;
-        readonly profiles?: readonly string[];
-        readonly instance?: string;
-        readonly labels?: readonly string[];
-        readonly acknowledge?: boolean;
-        readonly secrets?: 'masked';
-        readonly incarnation?: string;
-        readonly host?: string;
-        readonly heartbeats?: boolean;
-      };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
-      readonly path: { readonly namespace: string; readonly application: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream': {
-            readonly id: string;
-            readonly event: 'config';
-            readonly data: components['schemas']['EffectiveConfiguration'];
-          };
-        };
-      };
-    };
-  };
-  readonly subscribeToConfig: {
-    readonly parameters: {
-      readonly query: {
-        readonly profiles?: readonly string[];
-        readonly labels?: readonly string[];
-        readonly incarnation: string;
-        readonly host?: string;
-        readonly heartbeats?: boolean;
-      };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
-      readonly path: { readonly namespace: string; readonly application: string; readonly instance: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream':
-            | {
-                readonly id: string;
-                readonly event: 'config';
-                readonly data: components['schemas']['EffectiveConfiguration'];
-              }
-            | { readonly id: string; readonly event: 'soak'; readonly data: components['schemas']['SoakQuestion'] }
-            | {
-                readonly id: string;
-                readonly event: 'preflight';
-                readonly data: components['schemas']['PreflightQuestion'];
-              };
-        };
-      };
-    };
-  };
-  readonly acknowledgeRelease: {
-    readonly parameters: {
-      readonly path: { readonly namespace: string; readonly application: string; readonly instance: string };
-    };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['AcknowledgementDto'] };
-    };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly sendSubscriberHeartbeat: {
-    readonly parameters: {
-      readonly query?: { readonly profiles?: readonly string[]; readonly incarnation?: string };
-      readonly path: { readonly namespace: string; readonly application: string; readonly instance: string };
-    };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly endSubscription: {
-    readonly parameters: {
-      readonly query?: {
-        readonly profiles?: readonly string[];
-        readonly incarnation?: string;
-        readonly failed?: boolean;
-      };
-      readonly path: { readonly namespace: string; readonly application: string; readonly instance: string };
-    };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly getSpringMirror: {
-    readonly parameters: { readonly path: { readonly namespace: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['SpringStates'] } };
-    };
-  };
-  readonly importSpring: {
-    readonly parameters: { readonly path: { readonly namespace: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['SpringImportDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['SpringTakeover'] } };
-    };
-  };
-  readonly getServiceSummaries: {
-    readonly parameters: { readonly query?: { readonly index?: string; readonly wait?: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ServiceSummaries'] } };
-    };
-  };
-  readonly watchServiceSummaries: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream': {
-            readonly id: string;
-            readonly event: 'full';
-            readonly data: components['schemas']['ServiceSummaries'];
-          };
-        };
-      };
-    };
-  };
-  readonly listInstanceEvents: {
-    readonly parameters: { readonly path: { readonly service: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['InstanceEvents'] } };
-    };
-  };
-  readonly listCheckResults: {
-    readonly parameters: { readonly path: { readonly service: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['CheckResults'] } };
-    };
-  };
-  readonly listServices: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ServiceList'] } };
-    };
-  };
-  readonly listCallers: {
-    readonly parameters: { readonly path: { readonly service: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ServiceCallers'] } };
-    };
-  };
-  readonly getCallGraph: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['CallGraph'] } };
-    };
-  };
-  readonly getDrainConfirmations: {
-    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['DrainReport'] } };
-    };
-  };
-  readonly registerStaticInstance: {
-    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['StaticInstanceDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Instance'] } };
-    };
-  };
-  readonly deregisterStaticInstance: {
-    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly changeAvailability: {
-    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['OperatorChangeDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Instance'] } };
-    };
-  };
-  readonly reportCheck: {
-    readonly parameters: { readonly path: { readonly service: string; readonly id: string; readonly check: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['CheckReportDto'] };
-    };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly listInstances: {
-    readonly parameters: {
-      readonly query?: {
-        readonly index?: string;
-        readonly wait?: string;
-        readonly tags?: readonly string[];
-        readonly metadata?: readonly string[];
-        readonly healthy?: boolean;
-        readonly status?: 'UP' | 'DOWN' | 'DRAINING';
-        readonly zone?: string;
-        readonly version?: string;
-      };
-      readonly header?: { readonly 'Corral-Caller'?: string };
-      readonly path: { readonly service: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['InstanceList'] } };
-    };
-  };
-  readonly registerInstance: {
-    readonly parameters: { readonly path: { readonly service: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['RegisterDto'] } };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['LeasedInstance'] } };
-    };
-  };
-  readonly getInstance: {
-    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Instance'] } };
-    };
-  };
-  readonly deregisterInstance: {
-    readonly parameters: {
-      readonly query?: { readonly leaseId?: string };
-      readonly path: { readonly service: string; readonly id: string };
-    };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly updateInstance: {
-    readonly parameters: {
-      readonly query?: { readonly leaseId?: string };
-      readonly path: { readonly service: string; readonly id: string };
-    };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['UpdateInstanceDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['LeasedInstance'] } };
-    };
-  };
-  readonly watchInstances: {
-    readonly parameters: {
-      readonly query?: {
-        readonly index?: string;
-        readonly wait?: string;
-        readonly tags?: readonly string[];
-        readonly metadata?: readonly string[];
-        readonly healthy?: boolean;
-      };
-      readonly header?: { readonly 'Corral-Caller'?: string; readonly 'Last-Event-ID'?: string };
-      readonly path: { readonly service: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream':
-            | { readonly id: string; readonly event: 'full'; readonly data: components['schemas']['InstanceList'] }
-            | { readonly id: string; readonly event: 'delta'; readonly data: components['schemas']['InstanceChanges'] };
-        };
-      };
-    };
-  };
-  readonly reportCaller: {
-    readonly parameters: { readonly path: { readonly service: string; readonly id: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['CallerReportDto'] };
-    };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly renewInstance: {
-    readonly parameters: {
-      readonly query?: { readonly leaseId?: string };
-      readonly path: { readonly service: string; readonly id: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['LeasedInstance'] } };
-    };
-  };
-  readonly renewInstances: {
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['HeartbeatsDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['HeartbeatsReport'] } };
-    };
-  };
-  readonly drainInstance: {
-    readonly parameters: {
-      readonly query?: { readonly leaseId?: string };
-      readonly path: { readonly service: string; readonly id: string };
-    };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['DrainDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['LeasedInstance'] } };
-    };
-  };
-  readonly sendProcessHeartbeat: {
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['ProcessHeartbeatDto'] };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'application/json': {
-            readonly instances: readonly {
-              readonly isRenewed: boolean;
-              readonly view?: components['schemas']['LeasedInstance'];
-            }[];
-            readonly subscribers: readonly {
-              readonly isRenewed: boolean;
-              readonly view?: components['schemas']['LeasedInstance'];
-            }[];
-          };
-        };
-      };
-    };
-  };
-  readonly exchangeOnLink: {
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['LinkMessageDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['LinkAnswer'] } };
-    };
-  };
-  readonly watchNameUsers: {
-    readonly parameters: {
-      readonly query: {
-        readonly kind: 'service' | 'job' | 'election' | 'failover' | 'shards';
-        readonly service: string;
-        readonly namespace?: string;
-        readonly isShared?: boolean;
-      };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
-      readonly path: { readonly name: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream': {
-            readonly id: string;
-            readonly event: 'full';
-            readonly data: {
-              readonly users: readonly {
-                readonly service: string;
-                readonly namespace?: string;
-                readonly isShared: boolean;
-              }[];
-            };
-          };
-        };
-      };
-    };
-  };
-  readonly listLocks: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['NameList'] } };
-    };
-  };
-  readonly getLockHolders: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly path: { readonly name: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['HoldersState'] } };
-    };
-  };
-  readonly watchLockHolders: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
-      readonly path: { readonly name: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream': {
-            readonly id: string;
-            readonly event: 'full';
-            readonly data: components['schemas']['HoldersState'];
-          };
-        };
-      };
-    };
-  };
-  readonly acquireLockLease: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['AcquireDto'] } };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
-  };
-  readonly renewLockLease: {
-    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
-  };
-  readonly releaseLockLease: {
-    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly listSemaphores: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['NameList'] } };
-    };
-  };
-  readonly getSemaphoreHolders: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly path: { readonly name: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['HoldersState'] } };
-    };
-  };
-  readonly watchSemaphoreHolders: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
-      readonly path: { readonly name: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream': {
-            readonly id: string;
-            readonly event: 'full';
-            readonly data: components['schemas']['HoldersState'];
-          };
-        };
-      };
-    };
-  };
-  readonly acquireSemaphoreLease: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['AcquirePermitDto'] };
-    };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
-  };
-  readonly renewSemaphoreLease: {
-    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
-  };
-  readonly releaseSemaphoreLease: {
-    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly listElections: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['NameList'] } };
-    };
-  };
-  readonly getElectionHolders: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly path: { readonly name: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['HoldersState'] } };
-    };
-  };
-  readonly watchElectionHolders: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
-      readonly path: { readonly name: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream': {
-            readonly id: string;
-            readonly event: 'full';
-            readonly data: components['schemas']['HoldersState'];
-          };
-        };
-      };
-    };
-  };
-  readonly acquireElectionLease: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['AcquireDto'] } };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
-  };
-  readonly renewElectionLease: {
-    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
-  };
-  readonly releaseElectionLease: {
-    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly resizeSemaphore: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['PermitsDto'] } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly listJobs: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['JobList'] } };
-    };
-  };
-  readonly storeJobRun: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['StoredRunDto'] } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly getJob: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'application/json': {
-            readonly lastRunMs: number;
-            readonly serverTimeMs: number;
-            readonly runs?: readonly {
-              readonly dueAtMs: number;
-              readonly state: 'running' | 'interrupted' | 'finished' | 'failed' | 'abandoned';
-              readonly attempt: number;
-              readonly process: string;
-              readonly beganAtMs: number;
-              readonly endedAtMs?: number;
-              readonly error?: string;
-              readonly hasArguments?: boolean;
-            }[];
-          };
-        };
-      };
-    };
-  };
-  readonly acquireJobLease: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['AcquireDto'] } };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
-  };
-  readonly renewJobLease: {
-    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
-  };
-  readonly recordJobRun: {
-    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['JobRunDto'] } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly releaseJobLease: {
-    readonly parameters: { readonly path: { readonly name: string; readonly leaseId: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly listFailoverGroups: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverGroupList'] } };
-    };
-  };
-  readonly switchOver: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['SwitchoverDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverTransition'] } };
-    };
-  };
-  readonly forceFailover: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['SwitchoverDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverTransition'] } };
-    };
-  };
-  readonly pauseFailover: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly resumeFailover: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly confirmFenced: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly reseedFailoverCandidate: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['ReseedDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverReseed'] } };
-    };
-  };
-  readonly restartFailoverStandby: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['RestartStandbyDto'] };
-    };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly startFailoverMaintenance: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly endFailoverMaintenance: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['EndMaintenanceDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverHandBackPlan'] } };
-    };
-  };
-  readonly getFailoverGroup: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly path: { readonly group: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['FailoverGroup'] } };
-    };
-  };
-  readonly watchFailoverGroup: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
-      readonly path: { readonly group: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream': {
-            readonly id: string;
-            readonly event: 'full';
-            readonly data: components['schemas']['FailoverGroup'];
-          };
-        };
-      };
-    };
-  };
-  readonly getFailoverZnodes: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly path: { readonly group: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'application/json': {
-            readonly revision: string;
-            readonly znodes: readonly {
-              readonly path: string;
-              readonly data: string;
-              readonly version: number;
-              readonly czxid: number;
-              readonly ctimeMs: number;
-              readonly mtimeMs: number;
-            }[];
-          };
-        };
-      };
-    };
-  };
-  readonly joinFailoverGroup: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['CandidateDto'] } };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
-  };
-  readonly reportFailoverCandidate: {
-    readonly parameters: { readonly path: { readonly group: string; readonly leaseId: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['CandidateReportDto'] };
-    };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly acquireFailoverTerm: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['TermDto'] } };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
-  };
-  readonly writeFailoverRecord: {
-    readonly parameters: { readonly path: { readonly group: string; readonly leaseId: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['GroupRecordDto'] };
-    };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly renewFailoverLease: {
-    readonly parameters: { readonly path: { readonly group: string; readonly leaseId: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['HeldLease'] } };
-    };
-  };
-  readonly releaseFailoverLease: {
-    readonly parameters: { readonly path: { readonly group: string; readonly leaseId: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly listShardGroups: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ShardGroupList'] } };
-    };
-  };
-  readonly getShardGroup: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ShardGroup'] } };
-    };
-  };
-  readonly createShardGroup: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['CreateGroupDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['CreatedShardGroup'] } };
-    };
-  };
-  readonly deleteShardGroup: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly planShardChange: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['ChangeGroupDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ShardPlan'] } };
-    };
-  };
-  readonly applyShardChange: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['ApplyDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ShardPlan'] } };
-    };
-  };
-  readonly moveShard: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['MoveDto'] } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly findShardOwner: {
-    readonly parameters: { readonly query: { readonly key: string }; readonly path: { readonly group: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ShardOfKey'] } };
-    };
-  };
-  readonly getShardOwners: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly path: { readonly group: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ShardOwners'] } };
-    };
-  };
-  readonly watchShardOwners: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
-      readonly path: { readonly group: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream':
-            | { readonly id: string; readonly event: 'full'; readonly data: components['schemas']['ShardOwners'] }
-            | {
-                readonly id: string;
-                readonly event: 'delta';
-                readonly data: components['schemas']['ShardOwnerChanges'];
-              };
-        };
-      };
-    };
-  };
-  readonly joinShardGroup: {
-    readonly parameters: { readonly path: { readonly group: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['JoinDto'] } };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['ShardWorkerLease'] } };
-    };
-  };
-  readonly reportShards: {
-    readonly parameters: { readonly path: { readonly group: string; readonly leaseId: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['ReportDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ShardWorkerLease'] } };
-    };
-  };
-  readonly watchShardAssignment: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
-      readonly path: { readonly group: string; readonly leaseId: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream': {
-            readonly id: string;
-            readonly event: 'full';
-            readonly data: components['schemas']['ShardAssignment'];
-          };
-        };
-      };
-    };
-  };
-  readonly leaveShardGroup: {
-    readonly parameters: { readonly path: { readonly group: string; readonly leaseId: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly mayStopInstance: {
-    readonly parameters: {
-      readonly query?: { readonly wait?: string };
-      readonly path: { readonly service: string; readonly id: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['StopAnswer'] } };
-    };
-  };
-  readonly mayStopWorker: {
-    readonly parameters: {
-      readonly query?: { readonly wait?: string };
-      readonly path: { readonly group: string; readonly id: string };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['StopAnswer'] } };
-    };
-  };
-  readonly listEvacuations: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['EvacuationList'] } };
-    };
-  };
-  readonly getEvacuation: {
-    readonly parameters: { readonly path: { readonly host: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Evacuation'] } };
-    };
-  };
-  readonly evacuateHost: {
-    readonly parameters: { readonly path: { readonly host: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['EvacuateDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Evacuation'] } };
-    };
-  };
-  readonly undoEvacuation: {
-    readonly parameters: { readonly path: { readonly host: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly mayStop: {
-    readonly parameters: { readonly path: { readonly id: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['MayStopDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['StopAnswer'] } };
-    };
-  };
-  readonly getCertificateAuthority: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['IdentityStatus'] } };
-    };
-  };
-  readonly getTrustBundle: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['TrustBundle'] } };
-    };
-  };
-  readonly issueCertificate: {
-    readonly parameters: { readonly path: { readonly service: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['SigningRequestDto'] };
-    };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['IssuedCertificate'] } };
-    };
-  };
-  readonly rotateCertificateAuthority: {
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['RotateDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['IdentityStatus'] } };
-    };
-  };
-  readonly checkLiveness: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Liveness'] } };
-    };
-  };
-  readonly checkReadiness: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Readiness'] } };
-    };
-  };
-  readonly getCaller: {
-    readonly responses: { readonly 200: { content: { readonly 'application/json': components['schemas']['Me'] } } };
-  };
-  readonly listTokens: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['TokenList'] } };
-    };
-  };
-  readonly issueToken: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['IssueTokenDto'] } };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['IssuedToken'] } };
-    };
-  };
-  readonly revokeToken: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly setTokenGrants: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['TokenGrantsDto'] };
-    };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly rotateToken: {
-    readonly parameters: { readonly path: { readonly name: string } };
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['RotateTokenDto'] };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['IssuedToken'] } };
-    };
-  };
-  readonly listEvents: {
-    readonly parameters: {
-      readonly query?: {
-        readonly cursor?: number;
-        readonly sinceMs?: number;
-        readonly service?: string;
-        readonly host?: string;
-        readonly kinds?: readonly string[];
-        readonly expand?: boolean;
-        readonly order?: 'oldest' | 'newest';
-        readonly limit?: number;
-      };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['EventPage'] } };
-    };
-  };
-  readonly watchEvents: {
-    readonly parameters: {
-      readonly query?: {
-        readonly cursor?: number;
-        readonly sinceMs?: number;
-        readonly service?: string;
-        readonly host?: string;
-        readonly kinds?: readonly string[];
-        readonly expand?: boolean;
-      };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream': {
-            readonly id: string;
-            readonly event: 'page';
-            readonly data: components['schemas']['EventPage'];
-          };
-        };
-      };
-    };
-  };
-  readonly getMetrics: { readonly responses: { readonly 200: { content: { readonly 'text/plain': string } } } };
-  readonly getMemberMetrics: { readonly responses: { readonly 200: { content: { readonly 'text/plain': string } } } };
-  readonly listPrometheusTargets: {
-    readonly parameters: {
-      readonly query?: {
-        readonly services?: readonly string[];
-        readonly portName?: string;
-        readonly tags?: readonly string[];
-        readonly metadata?: readonly string[];
-      };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: { readonly 'application/json': readonly components['schemas']['PrometheusTargetGroup'][] };
-      };
-    };
-  };
-  readonly getMeshStatus: {
-    readonly parameters: { readonly path: { readonly namespace: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['MeshStatus'] } };
-    };
-  };
-  readonly getMembers: {
-    readonly parameters: { readonly query?: { readonly index?: string; readonly wait?: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['Ensemble'] } };
-    };
-  };
-  readonly watchMembers: {
-    readonly parameters: {
-      readonly query?: { readonly index?: string; readonly wait?: string };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream': {
-            readonly id: string;
-            readonly event: 'full';
-            readonly data: components['schemas']['Ensemble'];
-          };
-        };
-      };
-    };
-  };
-  readonly getMemberSeries: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['EnsembleSeries'] } };
-    };
-  };
-  readonly listChanges: {
-    readonly parameters: { readonly query?: { readonly limit?: number } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ChangeList'] } };
-    };
-  };
-  readonly listProblems: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ProblemList'] } };
-    };
-  };
-  readonly listApplicationSummaries: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ApplicationSummaries'] } };
-    };
-  };
-  readonly search: {
-    readonly parameters: { readonly query?: { readonly text?: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['SearchMatches'] } };
-    };
-  };
-  readonly listDepartures: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['DepartureList'] } };
-    };
-  };
-  readonly listHosts: {
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['HostList'] } };
-    };
-  };
-  readonly getZnode: {
-    readonly parameters: { readonly query: { readonly path: string } };
-    readonly responses: { readonly 200: { content: { readonly 'application/json': components['schemas']['Znode'] } } };
-  };
-  readonly createZnode: {
-    readonly requestBody: {
-      readonly content: { readonly 'application/json': components['schemas']['CreateZnodeDto'] };
-    };
-    readonly responses: {
-      readonly 201: { content: { readonly 'application/json': components['schemas']['WrittenZnode'] } };
-    };
-  };
-  readonly deleteZnode: {
-    readonly parameters: {
-      readonly query: { readonly path: string; readonly version?: number; readonly descendants?: number };
-    };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly watchZnode: {
-    readonly parameters: {
-      readonly query: { readonly path: string };
-      readonly header?: { readonly 'Last-Event-ID'?: string };
-    };
-    readonly responses: {
-      readonly 200: {
-        content: {
-          readonly 'text/event-stream': {
-            readonly id: string;
-            readonly event: 'full';
-            readonly data: components['schemas']['Znode'];
-          };
-        };
-      };
-    };
-  };
-  readonly listChildren: {
-    readonly parameters: {
-      readonly query: {
-        readonly path: string;
-        readonly offset?: number;
-        readonly limit?: number;
-        readonly contains?: string;
-      };
-    };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['ChildPage'] } };
-    };
-  };
-  readonly countDescendants: {
-    readonly parameters: { readonly query: { readonly path: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['DescendantCount'] } };
-    };
-  };
-  readonly setZnode: {
-    readonly requestBody: { readonly content: { readonly 'application/json': components['schemas']['SetZnodeDto'] } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['WrittenZnode'] } };
-    };
-  };
-  readonly listSessions: {
-    readonly parameters: { readonly query?: { readonly after?: string; readonly limit?: number } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['SessionPage'] } };
-    };
-  };
-  readonly closeSession: {
-    readonly parameters: { readonly path: { readonly id: string } };
-    readonly responses: { readonly 204: { content?: never } };
-  };
-  readonly listWatchers: {
-    readonly parameters: { readonly query: { readonly path: string } };
-    readonly responses: {
-      readonly 200: { content: { readonly 'application/json': components['schemas']['WatcherList'] } };
     };
   };
 }
