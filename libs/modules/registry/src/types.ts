@@ -105,8 +105,6 @@ export interface DrainOptions extends Omit<CallOptions, 'timeoutMs'> {
   readonly graceMs: number;
   /** Waits until every caller has applied the change and finished its calls, for at most this long. */
   readonly confirmWithinMs?: number | undefined;
-  /** Extends `confirmWithinMs` to the time that it returns, while a program that gets its addresses from a template has yet to load them. */
-  readonly templatesWithinMs?: (() => number) | undefined;
   /**
    * Reads what the instance is working on, so that a drain with `confirmWithinMs` ends only when it is idle. Without it, calls through
    * proxies and DNS get `graceMs`, and a pool's call counts until its callback returns.

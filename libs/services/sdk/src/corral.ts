@@ -277,7 +277,7 @@ export class Corral {
       activity: this.#activity,
       jobs: this.#jobs,
       state: this.#state,
-      deregister: () => this.#registrar?.leave(this.#uses.shutdownTimeoutMs),
+      deregister: () => this.#registrar?.leave(),
       stopRoles: () => this.#work.stop(),
     };
     await finishWork(work, this.#uses, this.#context);

@@ -50,13 +50,13 @@ it.each<[string, DrainReport, Activity, number]>([
 });
 
 it.each([
-  ['until it has moved', 'template', 'behind', 12_000, 12_000, false],
-  ['no longer than the shutdown may take, and names the remedy', 'template', 'behind', Infinity, 20_000, true],
-  ['only as long as any caller if it is silent', 'template', 'silent', Infinity, 4000, false],
-  ['longer than for a pool', 'pool', 'behind', Infinity, 4000, false],
+  ['until it has moved, within a raised limit', 'template', 'behind', 12_000, 24_000, 12_000, false],
+  ['no longer than the limit, and names the remedy', 'template', 'behind', 12_000, 4000, 4000, true],
+  ['and names no remedy if it is silent', 'template', 'silent', Infinity, 4000, 4000, false],
+  ['as for a pool, which needs no remedy', 'pool', 'behind', Infinity, 4000, 4000, false],
 ] as const)(
   "a drain waits for a template's caller %s",
-  async (...[, kind, state, movesAtMs, expectedMs, hasRemedy]) => {
+  async (...[, kind, state, movesAtMs, confirmWithinMs, expectedMs, hasRemedy]) => {
     const ensemble = new TestEnsemble();
     const { timers } = ensemble;
     const startedMs = timers.nowMs();
@@ -68,8 +68,7 @@ it.each([
         waitingFor: timers.nowMs() - startedMs < movesAtMs ? [{ name: 'a', kind, state, confirms: true }] : [],
       }),
       graceMs: 1000,
-      confirmWithinMs: 4000,
-      templatesWithinMs: () => 20_000,
+      confirmWithinMs,
       timers,
       logger: (_level, _message, fields) => logged.push(fields),
       signal: new AbortController().signal,

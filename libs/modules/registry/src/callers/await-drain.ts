@@ -11,8 +11,8 @@
 import type { Timers } from '@corral/client';
 import { pause, withinTimeout } from '@corral/client/internal';
 import { type Logger, messageOf } from '@corral/primitives';
-import type { DrainReport, InstanceActivity, ServiceCaller } from './caller.js';
-import { blindStopMs, describeActivity, type DrainEvidence, earliestIdleStopMs, LATE_CALL_MS } from './drain-timing.js';
+import type { DrainReport, InstanceActivity } from './caller.js';
+import { blindStopMs, describeActivity, type DrainEvidence, earliestIdleStopMs } from './drain-timing.js';
 import { namesOf } from './tally.js';
 
 /** Servers that do not answer within this time count as unreachable. */
@@ -32,8 +32,6 @@ export interface DrainWait {
   readonly graceMs: number;
   /** The longest wait for confirmations and for calls in flight. Cached DNS answers extend it. */
   readonly confirmWithinMs: number;
-  /** The longest wait for programs that get their addresses from a template, and may have to restart in turn to drop this one. */
-  readonly templatesWithinMs?: (() => number) | undefined;
   /** Receives the longest time that the whole wait can take, once that is known. */
   readonly onDeadline?: ((totalMs: number) => void) | undefined;
   readonly timers: Timers;
@@ -71,13 +69,9 @@ export async function awaitDrain(drain: DrainWait): Promise<void> {
   }
 }
 
-/** Whether the caller is alive, and has yet to load a file without the instance. */
-const isMoving = ({ kind, state }: ServiceCaller): boolean => kind === 'template' && state !== 'silent';
-
 /** Repeats the survey until every caller that can confirm has done so, the time is over, or the servers fail to answer. */
 async function askCallers(drain: DrainWait, elapsedMs: () => number): Promise<DrainEvidence> {
-  const { ask, graceMs, logger, signal, templatesWithinMs, timers } = drain;
-  let { confirmWithinMs } = drain;
+  const { ask, confirmWithinMs, graceMs, signal, timers } = drain;
   let report: DrainReport = { confirmed: 0, proxies: 0, waitingFor: [], unconfirmable: [] };
   let announcedMs: number | undefined;
   do {
@@ -90,12 +84,6 @@ async function askCallers(drain: DrainWait, elapsedMs: () => number): Promise<Dr
       report = { ...report, unconfirmable: [`failed to ask the callers: ${cause}`] };
       break;
     }
-    const withinMs = report.waitingFor.some(isMoving) ? (templatesWithinMs?.() ?? 0) : 0;
-    if (withinMs > confirmWithinMs) {
-      logger('info', 'waiting for callers that use a template; set leaveTimeoutMs to stop sooner', { withinMs });
-      drain.onDeadline?.(withinMs + LATE_CALL_MS);
-    }
-    confirmWithinMs = Math.max(drain.confirmWithinMs, withinMs);
     if (report.waitingFor.length > 0) await pause(timers, ASK_AGAIN_MS, signal).catch(() => undefined);
   } while (report.waitingFor.length > 0 && elapsedMs() < confirmWithinMs);
   return { report, graceMs, announcedMs: announcedMs ?? 0, confirmedMs: elapsedMs() };
@@ -104,12 +92,10 @@ async function askCallers(drain: DrainWait, elapsedMs: () => number): Promise<Dr
 function logCallers({ confirmedMs, graceMs, report }: DrainEvidence, logger: Logger): void {
   const { cacheMs, confirmed, unconfirmable, waitingFor } = report;
   if (waitingFor.length > 0) {
-    const remedy = waitingFor.some(isMoving) && { remedy: 'give them corral run --upstream instead of a template' };
-    logger('warn', 'callers failed to confirm the drain', {
-      callers: namesOf(waitingFor),
-      waitedMs: confirmedMs,
-      ...remedy,
-    });
+    const isMoving = waitingFor.some(({ kind, state }) => kind === 'template' && state !== 'silent');
+    const remedy = isMoving && { remedy: 'raise leaveTimeoutMs, or give them --upstream instead of a template' };
+    const fields = { callers: namesOf(waitingFor), waitedMs: confirmedMs, ...remedy };
+    logger('warn', 'callers failed to confirm the drain', fields);
   } else if (unconfirmable.length === 0) {
     logger('info', 'all callers confirmed the drain', { callers: confirmed, tookMs: confirmedMs });
   } else {

@@ -120,8 +120,7 @@ export class GracefulShutdown {
       activity,
       jobs,
       state: this.health,
-      deregister: async () =>
-        (registrar as Partial<ServiceRegistrar>).beforeApplicationShutdown?.(undefined, this.options.shutdownTimeoutMs),
+      deregister: async () => (registrar as Partial<ServiceRegistrar>).beforeApplicationShutdown?.(),
       stopRoles: async () => (methods as Partial<ShardWorkers>).beforeApplicationShutdown?.(),
     };
     await finishWork(work, this.options, { clock: this.connection.clock, log });

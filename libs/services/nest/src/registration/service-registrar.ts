@@ -62,8 +62,8 @@ export class ServiceRegistrar extends Registrar implements OnApplicationBootstra
     else http.listen$.subscribe(announce);
   }
 
-  beforeApplicationShutdown(_signal?: string, shutdownTimeoutMs?: number): Promise<void> {
-    return this.leave(shutdownTimeoutMs);
+  beforeApplicationShutdown(): Promise<void> {
+    return this.leave();
   }
 
   #onTransportListening(listener: Listener): void {

@@ -37,11 +37,6 @@ export class ServerActivity {
     return has('check') && !has('foreign-probe');
   }
 
-  /** This number grows with each call that arrives during a shutdown. */
-  get awaitedCount(): number {
-    return this.#awaited.begunCount;
-  }
-
   attachHttp(server: HttpServer): void {
     // An HTTP/2 server has sessions instead of plain connections, and only its clients end them.
     if ('updateSettings' in server) this.#hasUncountedConnections = true;

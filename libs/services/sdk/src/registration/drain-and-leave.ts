@@ -2,7 +2,6 @@ import type { Timers } from '@corral/client';
 import { type Logger, messageOf } from '@corral/primitives';
 import type { Registration } from '@corral/registry';
 import { limits } from '@corral/registry/internal';
-import { SHUTDOWN_TIMEOUT_MS_DEFAULT } from '../corral-options.js';
 import type { ServerActivity } from '../lifecycle/server-activity.js';
 import type { ServiceOptions } from './service-options.js';
 
@@ -10,21 +9,19 @@ import type { ServiceOptions } from './service-options.js';
 const DEREGISTER_MS = 1000;
 
 interface DrainDependencies {
-  readonly activity?: Pick<ServerActivity, 'awaitedCount' | 'read'> | undefined;
+  readonly activity?: Pick<ServerActivity, 'read'> | undefined;
   readonly timers: Timers;
   readonly log: Logger;
 }
 
 /**
  * Drains the instance and removes its registration. The promise never rejects. An unreachable ensemble must not delay the shutdown, so
- * there is a time limit, after which the registration ends with the session. Only the default limit grows with the wait for DNS clients
- * and for templates.
+ * there is a time limit, after which the registration ends with the session. Only the default limit grows with the wait for DNS clients.
  */
 export function drainAndLeave(
   registration: Registration,
   options: ServiceOptions,
   { activity, log, timers }: DrainDependencies,
-  shutdownTimeoutMs = SHUTDOWN_TIMEOUT_MS_DEFAULT,
 ): Promise<void> {
   const { drainGraceMs: graceMs = 1000, leaveTimeoutMs = graceMs + 4000 } = options;
   // The last fifth of the time limit is reserved for the deregistration.
@@ -53,16 +50,9 @@ export function drainAndLeave(
         overdue.abort();
       });
     };
-    // An instance that nobody calls any more must reach its hooks within the 10 s of `docker stop`.
-    let earlyCount = activity?.awaitedCount;
-    const templatesWithinMs = (): number => {
-      if (timers.nowMs() - startedMs < graceMs) earlyCount = activity?.awaitedCount;
-      return activity?.awaitedCount === earlyCount ? 0 : confirmWithinMs + shutdownTimeoutMs;
-    };
     const confirmed = {
       confirmWithinMs,
       onDeadline,
-      templatesWithinMs: options.leaveTimeoutMs === undefined ? templatesWithinMs : undefined,
       activity: activity && (() => activity.read()),
       signal: overdue.signal,
     };

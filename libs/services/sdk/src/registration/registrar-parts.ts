@@ -22,7 +22,7 @@ export function registrarParts(
     },
     activity,
     probes: networkProbes,
-    addressTowardsEnsemble: () => addressTowards(connection.servers),
+    addressTowardsEnsemble: (mayListenOnLoopback) => addressTowards(connection.servers, { mayListenOnLoopback }),
     timers: systemTimers,
     log,
   };

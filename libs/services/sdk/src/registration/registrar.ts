@@ -185,7 +185,9 @@ export class Registrar {
   async #registerAs(options: ServiceOptions, listening: Listening): Promise<Registration> {
     const { name, drainGraceMs: minMs, leaveTimeoutMs: _leave, ...spec } = options;
     const port = spec.port ?? listening.port;
-    const towardsEnsemble = await this.#parts.addressTowardsEnsemble();
+    const towardsEnsemble = await this.#parts.addressTowardsEnsemble(
+      isLoopback(spec.address ?? listening.address ?? ''),
+    );
     const address = advertisedAddress({
       configured: spec.address,
       bound: listening.address,
@@ -289,13 +291,13 @@ export class Registrar {
   }
 
   /** Drains the registration before the server closes, so that clients choose other instances first. */
-  async leave(shutdownTimeoutMs?: number): Promise<void> {
+  async leave(): Promise<void> {
     this.#stop.abort(new Error('the application shuts down'));
     this.#parts.timers.clearTimeout(this.#warningTimer);
     const registration = this.#registration;
     if (registration === undefined || this.#options === undefined || this.#state !== 'registered') return;
     this.#state = 'leaving';
-    await drainAndLeave(registration, this.#options, this.#parts, shutdownTimeoutMs);
+    await drainAndLeave(registration, this.#options, this.#parts);
     this.#left.abort();
     this.#state = 'left';
   }
@@ -306,11 +308,11 @@ export interface RegistrarParts {
   readonly registry: {
     register(spec: InstanceSpec, call: { readonly signal: AbortSignal }): Promise<Registration>;
   };
-  addressTowardsEnsemble(): Promise<string | undefined>;
+  addressTowardsEnsemble(mayListenOnLoopback?: boolean): Promise<string | undefined>;
   /** Where the application's TCP or gRPC microservice listens. */
   transportAddress?(): Server | Listening | undefined;
   /** Without the server's activity, the registrar cannot tell when the instance is idle. */
-  readonly activity?: Pick<ServerActivity, 'awaitedCount' | 'read' | 'setDraining'>;
+  readonly activity?: Pick<ServerActivity, 'read' | 'setDraining'>;
   /** Without probes, the instance is registered as `UP` as soon as it listens. */
   readonly probes?: Probes;
   readonly timers: Timers;
