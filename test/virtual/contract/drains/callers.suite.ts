@@ -74,6 +74,19 @@ export function callersSuite(stage: CliStage): void {
       expect(edges.map(([from, , count]) => `${from} ${count}`)).toEqual(['- 1', 'reports 1', `${scene.name}-shop 2`]);
     });
 
+    it('are named by the status when they have set an instance aside, as is a loopback address', async () => {
+      await scene.register('a');
+      await scene.register('b', { address: '10.0.0.2' });
+      const { pool } = await scene.pool('shop-1');
+      const calls = Array.from({ length: 10 }, () => pool.pick({ exclude: new Set(['a']) }));
+      for (const call of calls) call.done('failure');
+      await stage.pass(1000);
+      const status = stage.start(via, `service status ${scene.name}`);
+      await stage.exitOf(status);
+      expect(status.stdout).toMatch(/^b is set aside by shop-1 \(.+\)$/m);
+      expect(status.stderr).toMatch(/cannot reach a loopback address, which these instances have: a$/m);
+    });
+
     it('end a drain when their calls in flight have finished', async () => {
       const a = await scene.run(via, 'a');
       const call = (await scene.pool('shop-1')).pool.pick();

@@ -1,6 +1,7 @@
 import type { HostAddress } from '@corral/client';
 import { isLoopback } from '@corral/primitives';
 import { addressTowards, ownHostAddresses } from '@corral/recipes/internal';
+import { isIP } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DEFAULT_SERVER, variablesOf } from '../../ensemble/connection-options.js';
 import { type PlatformOptions, platformUrlsOf } from '../../platform/platform-options.js';
@@ -18,8 +19,10 @@ function serversOf(options: PlatformOptions): HostAddress[] {
 }
 
 /** Whether a command reaches all its servers by loopback, so that there is probably only one machine. */
-export const isAllLocal = (options: PlatformOptions): boolean =>
-  serversOf(options).every(({ host }) => isLoopback(host));
+export async function isAllLocal(options: PlatformOptions): Promise<boolean> {
+  const others = serversOf(options).filter(({ host }) => !isLoopback(host));
+  return others.length === 0 || (others.every(({ host }) => isIP(host) === 0) && isLoopback(await ownAddress(options)));
+}
 
 /** The local address of the route to the servers that a command uses. */
 export async function ownAddress(options: PlatformOptions): Promise<string> {

@@ -22,7 +22,7 @@ export async function startRun(flags: RunFlags, command: readonly string[]): Pro
   const urls = platformUrlsOf(flags);
   const { service } = flags;
   const address = flags.address ?? (service === undefined ? '127.0.0.1' : await ownAddress(flags));
-  if (service !== undefined && isLoopback(address) && !isAllLocal(flags))
+  if (service !== undefined && isLoopback(address) && !(await isAllLocal(flags)))
     hostLogger(hostOf(flags), 'run')('warn', LOOPBACK_WARNING, { service, address });
   const place = { address, hostname: hostname(), host: flags.host ?? ownHostName(), pid: process.pid };
   if (!flags.mesh) return runWith(flags, urls, runOptionsOf(flags, command, place));

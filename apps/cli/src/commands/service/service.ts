@@ -125,7 +125,7 @@ function defineStatus(group: Command): void {
         ),
         ...(problems.length === 0 ? [] : ['', ...problems]),
       ]);
-      warnOfLoopback(all, options);
+      await warnOfLoopback(all, options);
       if (!instances.some(takesWork)) throw new Exit();
     });
 }
@@ -133,14 +133,14 @@ function defineStatus(group: Command): void {
 const CALLERS_MS_MAX = 2000;
 
 /** Loopback is a fault only among several machines, which shows in the hosts of the instances, or in the address of Corral. */
-function warnOfLoopback(instances: readonly ServiceInstance[], options: PlatformOptions): void {
+async function warnOfLoopback(instances: readonly ServiceInstance[], options: PlatformOptions): Promise<void> {
   const local = instances.filter(({ address }) => isLoopback(address));
   if (local.length === 0) return;
   const hosts = new Set(instances.flatMap(({ host }) => host ?? []));
-  if (hosts.size < 2 && isAllLocal(options)) return;
+  if (hosts.size < 2 && (await isAllLocal(options))) return;
   const names = withoutControls(local.map(({ id }) => id).join(', '));
-  console.error(
-    `corral: warning: callers on other hosts cannot reach a loopback address, which these instances have: ${names}`,
+  hostOf(options).writeError(
+    `corral: warning: callers on other hosts cannot reach a loopback address, which these instances have: ${names}\n`,
   );
 }
 
