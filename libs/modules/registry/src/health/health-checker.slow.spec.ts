@@ -18,6 +18,7 @@ class World {
 
   async platform(name: string, options: HealthCheckerOptions = {}) {
     const actor = await this.stage.actor();
+    actor.registry.membership.description = { name, version: '1' };
     const tcp = ({ instance, signal }: ProbeTarget): Promise<void> => {
       this.checks.push(`${name}:${instance.id}`);
       if (this.silent.has(instance.id)) {
@@ -261,6 +262,20 @@ describe('a platform whose probes get no answer', () => {
       expect(world.checks).toHaveLength(3);
     },
   );
+
+  it('is checked by a platform on another machine', async () => {
+    const world = new World();
+    const { registry } = await world.platform('blind:1');
+    for (const name of ['blind:2', 'blind:3', 'other:1']) await world.platform(name);
+    const ids = Array.from({ length: 12 }, (_, i) => `i${i}`);
+    for (const id of ids)
+      await world.stage.result(registry.register({ ...spec(id), address: `10.0.1.${id.slice(1)}` }));
+    const view = registry.view('web');
+    await world.stage.ensemble.pass(3000);
+    for (const name of ['blind:1', 'blind:2', 'blind:3']) world.blind.add(name);
+    await world.stage.ensemble.pass(10_000);
+    expect(view.instances.map(({ health }) => health)).toEqual(ids.map(() => 'passing'));
+  });
 
   it('blames the instances if those of the others fail too', async () => {
     const { world, ids, failing } = await fleet();

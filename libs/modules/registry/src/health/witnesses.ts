@@ -4,7 +4,7 @@
  * owner's probes pass again. An instance therefore fails by silence only if two platforms cannot reach it.
  */
 import type { Timers } from '@corral/client';
-import type { PlatformMembership } from '@corral/presence/internal';
+import type { PlatformDescription, PlatformMembership } from '@corral/presence/internal';
 
 /** These limits keep a report small. A platform with more silent instances hands all of its own over. */
 const SILENT_MAX = 500;
@@ -47,7 +47,13 @@ export class Witnesses {
     if (!this.#trusted.includes(owner)) return membership.ownerOf(key, this.#trusted);
     if ((owner === membership.id ? this.#own : this.#others.get(owner))?.has(key) !== true) return owner;
     const witnesses = this.#trusted.filter((id) => id !== owner && (id === membership.id || this.#others.has(id)));
-    return membership.ownerOf(key, witnesses) ?? owner;
+    // A platform on the owner's machine is behind the same firewall.
+    const elsewhere = witnesses.filter((id) => this.#machineOf(id) !== this.#machineOf(owner));
+    return membership.ownerOf(key, elsewhere) ?? membership.ownerOf(key, witnesses) ?? owner;
+  }
+
+  #machineOf(id: string): string {
+    return String((this.#membership.reportOf(id) as Partial<PlatformDescription>)?.name ?? id).replace(/:\d+$/, '');
   }
 
   /** Records the state of one check. `undefined` means that it has passed or ended, or is no longer this platform's own. */
