@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { createServer as createHttpServer, IncomingMessage, type Server as HttpServer } from 'node:http';
 import { connect, createServer, type Socket } from 'node:net';
 import { listen } from '../failover/listen.js';
-import { Forwarder, type Route } from './forward-request.js';
+import { Forwarder, type Route, type Target } from './forward-request.js';
 
 const REQUEST_LINE = /^(?!PRI )[A-Z-]{3,16} (?:[/*]|https?:)/;
 /** A client that is silent for this long may be waiting for a server that speaks first, as MySQL does. */
@@ -113,19 +113,28 @@ export class UpstreamListener {
 
   /** Connects to an instance until the client closes or `unwanted` aborts. If no instance accepts, the client is closed. */
   async #connect(client: Socket, unwanted?: AbortSignal): Promise<Socket | undefined> {
-    const ended = new AbortController();
-    const end = (): void => ended.abort();
+    const [ended, left] = [new AbortController(), new AbortController()];
+    const end = (): void => (ended.abort(), left.abort());
     client.once('close', end);
     unwanted?.addEventListener('abort', end);
     try {
-      const server = await this.#route.call(ended.signal, async ({ host, port }) => {
-        const socket = connect({ ...SOCKET_OPTIONS, host, port }).on('error', () => undefined);
-        ended.signal.addEventListener('abort', () => socket.destroySoon());
-        await once(socket, 'connect', { signal: ended.signal }).catch((error: unknown) => {
-          socket.destroy();
-          throw error;
-        });
-        return socket;
+      const server = await new Promise<Socket>((resolve, reject) => {
+        const send = async ({ host, port }: Target): Promise<Socket> => {
+          const socket = connect({ ...SOCKET_OPTIONS, host, port }).on('error', () => undefined);
+          ended.signal.addEventListener('abort', () => socket.destroySoon());
+          await once(socket, 'connect', { signal: ended.signal }).catch((error: unknown) => {
+            socket.destroy();
+            throw error;
+          });
+          if (unwanted !== undefined || this.#route.untilReplaced !== undefined) return socket;
+          // The kernel accepts connections for an instance that hangs, so once the client has spoken, only an answer is a success.
+          resolve(socket);
+          client.once('end', () => left.abort());
+          return new Promise((answered) =>
+            ['data', 'close'].map((event) => socket.once(event, () => answered(socket))),
+          );
+        };
+        this.#route.call(left.signal, send).then(resolve, reject);
       });
       server.once('end', () => ended.signal.aborted || client.end());
       server.once('close', (hadError) => ended.signal.aborted || (hadError ? client.destroy() : client.destroySoon()));

@@ -162,6 +162,29 @@ describe('an HTTP request through an upstream', () => {
   });
 });
 
+it.each([
+  ['an HTTP request', 'GET / HTTP/1.1\r\nHost: pricing\r\n\r\n'],
+  ['another protocol', '\0hello'],
+])('an instance that hangs is ejected although the program ends %s on a timer of its own', async (_name, request) => {
+  let hungCount = 0;
+  let isOver = (): void => undefined;
+  const hanging = net.createServer({ allowHalfOpen: true }, (socket) =>
+    socket.once('data', () => ((hungCount += 1), isOver())),
+  );
+  const well = net.createServer((socket) =>
+    socket.once('data', () => socket.end('HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n')),
+  );
+  const port = await upstreamOf(hanging, well);
+  for (let i = 0; i < 40; i += 1) {
+    const client = net.connect(port, '127.0.0.1');
+    client.write(request);
+    await new Promise<void>((resolve) => client.once('data', (isOver = () => resolve())));
+    client.destroy();
+    await sleep(5);
+  }
+  expect(hungCount).toBeLessThan(10);
+});
+
 describe('another protocol through an upstream', () => {
   it('may begin as an upgrade, as a WebSocket does', async () => {
     const server = http.createServer().on('upgrade', (_request, socket: net.Socket) => {

@@ -43,16 +43,20 @@ writeFileSync(
   service Pricing { rpc Quote(Text) returns (Text); rpc List(Text) returns (stream Text); }`,
 );
 
+let hang: (instance: object) => Promise<void>;
+
 @Controller()
 class PricingController {
   @MessagePattern('quote', Transport.TCP)
-  message(text: string) {
+  async message(text: string) {
+    if (text === 'hang') await hang(this);
     return `price of ${text}`;
   }
 
   @GrpcMethod('Pricing', 'Quote')
   async quote({ text }: Text, metadata: Metadata) {
     if (text === 'slow') await delay(300);
+    if (text === 'hang') await hang(this);
     return { text: [text, ...metadata.get('trace')].join(' ') };
   }
 
@@ -198,3 +202,41 @@ it('timeoutMs limits a gRPC call that has no deadline', async () => {
   const answer = firstValueFrom(client.getService<Pricing>('Pricing').quote({ text: 'slow' }));
   await expect(answer).rejects.toMatchObject({ name: 'ServiceTimeoutError', code: 4 });
 });
+
+it.each(['TCP', 'gRPC', "gRPC's own client"])(
+  'an instance that hangs is ejected although the caller ends each call on a timer of its own: %s',
+  async (way) => {
+    const protocol = way === 'TCP' ? 'tcp' : 'grpc';
+    await start('forClients', protocol);
+    const { client } = await start<ClientGrpcProxy & ClientProxy>('forClients', protocol);
+    await corral.settle();
+    const call = (next: () => void): (() => void) => {
+      const request = { text: 'hang' };
+      if (way === "gRPC's own client") {
+        const raw = client.getClientByServiceName<RawPricing>('Pricing').quote(request, (error) => error ?? next());
+        return () => raw.cancel();
+      }
+      const answers =
+        way === 'TCP' ? client.send('quote', 'hang') : client.getService<Pricing>('Pricing').quote(request);
+      const subscription = answers.subscribe(next);
+      return () => subscription.unsubscribe();
+    };
+    const waiting: (() => void)[] = [];
+    let hanging: object | undefined;
+    for (let i = 0; i < 40; i += 1) {
+      let cancel!: () => void;
+      await new Promise<void>((resolve) => {
+        hang = async (instance) => {
+          if ((hanging ??= instance) !== instance) return;
+          void delay(30).then(resolve);
+          await new Promise<void>((end) => waiting.push(end));
+        };
+        cancel = call(resolve);
+      });
+      await delay(2);
+      cancel();
+    }
+    for (const end of waiting) end();
+    expect(waiting.length).toBeLessThan(10);
+  },
+);
