@@ -36,6 +36,35 @@ export function heldCommandsSuite(stage: CliStage): void {
     expect(holder.process.endedAtMs).toBeLessThan(next.process.startedAtMs);
   }
 
+  describe.each([
+    ['lock', ''],
+    ['elect', ''],
+    ['semaphore', '--permits 1'],
+  ])('--lease of corral %s run', (kind, flags) => {
+    it.each([3000, 60_000])('lets the next holder begin %d ms after a crash', async (leaseMs) => {
+      const line = `${kind} run ${name} ${flags} --lease ${leaseMs} --`;
+      const holder = await hold('platform', `${line} stubborn`);
+      const next = stage.start('platform', `${line} job`);
+      await stage.pass(2 * leaseMs);
+      expect(holder.process.signals).toEqual([]);
+      stage.kill(holder);
+      await stage.pass(leaseMs - 3000);
+      expect(next.processes).toEqual([]);
+      await stage.pass(5000);
+      expect(holder.process.endedAtMs).toBeLessThan(next.process.startedAtMs);
+    });
+
+    it.each([
+      ['platform', '30', '--lease is 30ms; allowed: 3s to 5m'],
+      ['platform', '6m', '--lease is 6m; allowed: 3s to 5m'],
+      ['ensemble', '30s', '--lease works only through a platform'],
+    ] as const)('is rejected through the %s with %s', async (via, lease, message) => {
+      const command = stage.start(via, `${kind} run ${name} ${flags} --lease ${lease} -- job`);
+      expect([await stage.exitOf(command), command.processes]).toEqual([2, []]);
+      expect(command.stderr).toContain(message);
+    });
+  });
+
   describe.each(VIAS)('through the %s', (via) => {
     describe.each([
       ['lock', ''],

@@ -50,3 +50,13 @@ it('lists blocked commits, reasons and warnings, without control characters', ()
     'warning: ?[2Jslot',
   ]);
 });
+
+it('lists an active whose lease has outlasted its listing as a candidate', () => {
+  const active = { id: 'a', address: 'a:80', token: 1, sinceMs: 0 };
+  const candidates = [{ id: 'b', priority: 0, changedAtMs: 0 }];
+  const lines = statusLines({ group: 'db', transitions: [], stale: false, active, candidates });
+  expect(lines.slice(1, 3)).toEqual([
+    expect.stringMatching(/^b +standby/),
+    expect.stringMatching(/^a +active +a:80 +it is silent, and keeps the role until its lease ends/),
+  ]);
+});

@@ -4,6 +4,8 @@ import { tableOf } from '../../table.js';
 import { printable } from '../config/as-code/plan-lines.js';
 import { readinessLines } from './readiness-lines.js';
 
+const SILENT = 'it is silent, and keeps the role until its lease ends';
+
 /** A group as an operator reads it: its candidates, its readiness, and how the last one became active. */
 export function statusLines(status: GroupStatus): string[] {
   const { active, candidates, maintenance, paused, transitions } = status;
@@ -20,6 +22,9 @@ export function statusLines(status: GroupStatus): string[] {
       problem ?? fencingError ?? copying ?? ineligible ?? (hasPositions ? undefined : obstacle) ?? notReady ?? '',
     ];
   });
+  // A long lease outlasts the listing of an active that has frozen or crashed.
+  if (active !== undefined && !candidates.some(({ id }) => id === active.id))
+    rows.push([active.id, 'active', '', active.address ?? '', ...(hasPositions ? ['', '', ''] : []), SILENT]);
   const head = [
     'candidate',
     'state',

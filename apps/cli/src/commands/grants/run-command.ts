@@ -2,13 +2,13 @@ import type { Command } from '@commander-js/extra-typings';
 import { type Hold, type Holdable, isProblem, ProblemError } from '@corral/api';
 import { CallTimeoutError } from '@corral/client';
 import { constants } from 'node:os';
-import { CommandFailedError, Exit, ExitCode } from '../../command.js';
+import { CommandFailedError, Exit, ExitCode, UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
-import { durationMs } from '../../command-line/parsers.js';
+import { durationMs, durationText } from '../../command-line/parsers.js';
 import { runWhileHeld } from '../../grants/run-while-held.js';
 import type { CommandHost } from '../../host/command-host.js';
 import { hostOf } from '../../host/system-host.js';
-import { type PlatformOptions, viaPlatform } from '../../platform/platform-options.js';
+import { type PlatformOptions, platformUrlsOf, viaPlatform } from '../../platform/platform-options.js';
 import { withApi } from '../../platform/with-api.js';
 
 /** Signals that end a wait. */
@@ -36,11 +36,7 @@ export const runOf = (group: Command, { example, what }: { readonly example: str
     .argument('<name>', 'what to hold; or the path of a znode that begins with /')
     .argument('<command...>', 'what to run, with its arguments')
     .option('--timeout <duration>', 'maximum time to wait', durationMs)
-    .option(
-      '--lease <duration>',
-      'through a platform, how long it stays held after a crash or in an outage; 20s',
-      durationMs,
-    )
+    .option('--lease <duration>', 'how long it stays held after a crash or in an outage: 3s to 5m; 20s', durationMs)
     .addHelpText('after', notes({ examples: [example], exitCodes: EXIT_CODES }));
 
 /** Waits for the grant, runs the command, and ends with its exit code. */
@@ -54,6 +50,10 @@ export async function runHolding(
   command: readonly string[],
 ): Promise<never> {
   const { lease: ttlMs, permits, timeout } = options;
+  if (ttlMs !== undefined && (ttlMs < 3000 || ttlMs > 300_000))
+    throw new UsageError(`--lease is ${durationText(ttlMs)}; allowed: 3s to 5m`);
+  if (ttlMs !== undefined && platformUrlsOf(options) === undefined)
+    throw new UsageError('--lease works only through a platform; remove it, or set --url or CORRAL_URL');
   const host = hostOf(options);
   const startedMs = host.clock.nowMs();
   const exitCode = await withApi({ ...options, connectTimeoutMs: timeout }, async (api) => {
