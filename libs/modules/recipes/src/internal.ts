@@ -19,7 +19,7 @@ export {
   type ProcessPlace,
 } from './process/process-identity.js';
 export { addressTowards, LOOPBACK_WARNING } from './process/route-address.js';
-export { OVERDUE_AFTER_MS, type ProcessCondition } from './process/process-condition.js';
+export { isFit, OVERDUE_AFTER_MS, type ProcessCondition, whyUnfit } from './process/process-condition.js';
 export { Settling } from './process/settling.js';
 export {
   checkProcessReference,

@@ -1,5 +1,6 @@
 import { NodeExistsError, NoNodeError, ServerError } from '@corral/client';
 import { encodeRecord, formatSessionId, Listeners } from '@corral/primitives';
+import { whyUnfit } from '@corral/recipes/internal';
 import { NEVER_PROMOTE } from '../decision/eligibility.js';
 import { activeIn, STOPPING } from '../decision/group-state.js';
 import { NEW_GROUP } from '../decision/transitions.js';
@@ -169,14 +170,12 @@ export class CandidateZnode {
     const causes = isTrialOver === true ? ['failover'] : ['failover', 'switchover', 'fail-back'];
     const isChosen = change?.to === id && causes.includes(change.cause);
     if (isChosen && (active === undefined || this.#readyToken !== active.token)) return undefined;
-    const hasReadyStandby = state.candidates.some(
-      (each) => each.id !== id && each.id !== active?.id && (each.problem ?? each.notReady) === undefined,
-    );
+    const standbys = state.candidates.filter((each) => each.id !== id && each.id !== active?.id);
     const serves = state.candidates.some(
       (each) => each.id !== id && each.id === active?.id && each.problem === undefined,
     );
     const isSick = serves && (this.#hasPassedAsStandby || state.candidates.some((each) => each.hasPassedAsStandby));
-    return hasReadyStandby || isSick ? `it is not ready: ${notReady}` : undefined;
+    return whyUnfit(notReady, standbys, isSick);
   }
 
   get #data(): string {

@@ -1,3 +1,4 @@
+import { isFit } from '@corral/recipes/internal';
 import { NO_REPLICATION, type ReplicationRecord } from '../replication/replica-state.js';
 import { whyCommitsAreHeld } from '../replication/rival.js';
 import { maintenanceReason } from './decide.js';
@@ -58,8 +59,12 @@ export function readinessOf(group: GroupState, record: GroupRecord, isStale: boo
     ...(successor ? whyNoWrites(active, group, record) : []),
   ].filter((reason) => reason !== undefined);
   const silent = [active, ...standbys].filter((each) => !hasEvidence(each, each === active));
-  const reasons =
-    obstacles.length > 0 ? obstacles : silent.map(({ id }) => `${id} has not reported whether it is ready`);
+  const doubts = silent.map(({ id }) => `${id} has not reported whether it is ready`);
+  if (successor?.notReady !== undefined && !standbys.some(isFit))
+    doubts.push(
+      `${successor.id} is not ready, and would serve only if being active changes that: ${successor.notReady}`,
+    );
+  const reasons = obstacles.length > 0 ? obstacles : doubts;
   const state = obstacles.length > 0 ? 'not-ready' : reasons.length > 0 ? 'unknown' : 'ready';
   return {
     state,

@@ -17,3 +17,20 @@ export interface ProcessCondition {
   /** Calls the listener when a fact may have changed. The returned function removes it. */
   onChange(listener: () => void): () => void;
 }
+
+/** What the replicas of a service know about each other. */
+export type Standing = Partial<Readonly<Record<'notReady' | 'problem', string | undefined>>>;
+
+export const isFit = ({ notReady, problem }: Standing): boolean => (problem ?? notReady) === undefined;
+
+/**
+ * Says why a replica cannot take a role or a job. One that is not ready can, unless a rival is fit, because its check may pass only once it
+ * has the role. `isSick` means that the record of its service rules that out.
+ */
+export function whyUnfit(
+  notReady: string | undefined,
+  rivals: readonly Standing[],
+  isSick = false,
+): string | undefined {
+  return notReady !== undefined && (isSick || rivals.some(isFit)) ? `it is not ready: ${notReady}` : undefined;
+}

@@ -9,6 +9,7 @@ import {
   type JobRun,
   type JobTurn,
   OVERDUE_AFTER_MS,
+  whyUnfit,
   RUN_ERROR_LENGTH_MAX,
 } from '@corral/recipes/internal';
 import { executionAsyncResource } from 'node:async_hooks';
@@ -192,18 +193,18 @@ export class ExclusiveJobs {
    * the period, so the call then stands for the period before, and runs only if no replica has taken that.
    */
   async #letOthersGoFirst(headStartMs: number, intervalMs: number | undefined): Promise<number> {
-    const { clock, discovery, processName, uses } = this.#parts;
+    const { clock, discovery, processName, state, uses } = this.#parts;
     const { signal } = this.#stopping;
     const paused = pauseUnlessAborted(clock, headStartMs, signal);
     if (intervalMs === undefined || uses.registerService === undefined) return paused.then(() => 0);
     const { id = processName, name } = uses.registerService;
     const pool = discovery.pool(name, { confirmsDrains: false });
     await Promise.all([paused, pool.ready({ signal, timeoutMs: HEAD_START_MS }).catch(() => undefined)]);
-    const hasReadyPeer = pool.instances.some(
-      (each) => each.id !== id && each.health !== 'failing' && each.status !== 'DOWN',
-    );
+    const rivals = pool.instances
+      .filter((each) => each.id !== id && each.status !== 'DOWN')
+      .map(({ health }) => ({ notReady: health === 'failing' ? health : undefined }));
     pool.close();
-    return hasReadyPeer ? intervalMs : 0;
+    return whyUnfit(state.notReadyReason, rivals) === undefined ? 0 : intervalMs;
   }
 
   /**
