@@ -1,6 +1,7 @@
 /** Runs a coordinator as a process: from the configuration file to the exit code. */
 import { isLoopback, type Logger } from '@corral/primitives';
 import type { ConnectionOptions } from 'node:tls';
+import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type * as AdminModule from './admin/admin-server.js';
 import { loadConfiguration, type LoadedConfiguration } from './configuration/load-configuration.js';
@@ -29,6 +30,8 @@ export interface MemberPlace {
   readonly tls: (() => ConnectionOptions) | undefined;
   /** Returns the member's metrics in Prometheus's text format. */
   readonly scrape?: () => Promise<string>;
+  /** The member's id and data directory, which only one process on a machine can have at a time. */
+  readonly home?: string;
 }
 
 /** Starts the companion. It is called once the member serves clients. */
@@ -69,6 +72,7 @@ export async function serve(
       await life.accompany(startCompanion, {
         ...memberPlaceOf(loaded, coordinator),
         scrape: () => scrapeMember(coordinator),
+        home: `${loaded.config.ensemble?.serverId ?? 0}:${resolve(loaded.config.dataDirectory)}`,
       });
   } catch (error) {
     await life.abandon();

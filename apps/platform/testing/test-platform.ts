@@ -66,11 +66,11 @@ export class TestPlatform {
   }
 
   /** Starts a new run with nothing in memory, at the same address. Time passes only while it waits for the ensemble. */
-  async start(): Promise<void> {
+  async start(config?: Partial<PlatformConfig>): Promise<void> {
     if (this.#running !== undefined)
       throw new Error(`the platform at ${this.address} is running; stop or crash it first`);
     this.#host = this.#cluster.host(this.#options);
-    this.#running = await this.#cluster.wait(this.#open(this.#host));
+    this.#running = await this.#cluster.wait(this.#open(this.#host, { ...this.#options.config, ...config }));
     await this.#cluster.sleep(0);
   }
 
@@ -119,8 +119,8 @@ export class TestPlatform {
     return this.#cluster.wait(new Promise((resolve) => this.#host.deliver(() => resolve(respond(query)))));
   }
 
-  async #open(host: TestHost): Promise<RunningPlatform> {
-    const { config, environment = {}, file } = this.#options;
+  async #open(host: TestHost, config: Partial<PlatformConfig>): Promise<RunningPlatform> {
+    const { environment = {}, file } = this.#options;
     const { address } = this;
     const { network } = this.#cluster;
     // Loading modules and reading files take real time.

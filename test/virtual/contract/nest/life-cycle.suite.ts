@@ -355,6 +355,10 @@ describe('a failover group of a service', () => {
   it('switches to a standby whose check passes only while it is active, and stays there', async () => {
     const service = new Service('active', 'platform');
     const [a, b] = [await service.start('a'), await service.start('b', { isFailing: true })];
+    expect((await two.apis[0].get(route)).body.readiness).toMatchObject({
+      state: 'unknown',
+      reasons: [expect.stringContaining('b is not ready')],
+    });
     expect((await two.apis[0].send('POST', `${route}/switchover`, {})).body).toMatchObject({ to: 'b' });
     await sleep(25_000);
     await b.setPassing(true);
@@ -469,6 +473,35 @@ describe('an outage of all platforms', () => {
       expect(service.take()).toEqual(['a ended', expect.stringContaining('began')]);
     },
   );
+
+  it.each<Role>(['leader', 'active', 'shard'])(
+    'leaves the role %s vacant for at most 3 s although the sessions of the platforms have outlasted it',
+    async (role) => {
+      for (const platform of two.platforms) await platform.stop();
+      // The long timeout stands for an ensemble that was down too, and so has expired no session.
+      for (const [index, platform] of two.platforms.entries())
+        await platform.start({ memberHome: `${index}:/data`, sessionTimeoutMs: 40_000 });
+      await sleep(1000);
+      const service = new Service(role, 'platform');
+      await service.pair();
+      for (const platform of two.platforms) platform.crash();
+      await sleep(20_000);
+      await Promise.all(two.platforms.map((platform, index) => platform.start({ memberHome: `${index}:/data` })));
+      await sleep(3000);
+      expect(service.take()).toEqual(['a ended', expect.stringContaining('began')]);
+      await sleep(40_000);
+      expect(service.take()).toEqual([]);
+    },
+  );
+
+  it('leaves a lock free whose holder has released it meanwhile', async () => {
+    const { coordination } = (await start('platform', {})).app.get(corral.CorralApi);
+    const lock = { kind: 'lock', name: NAME } as const;
+    const hold = await two.stage.wait(coordination.acquire(lock));
+    hold.signal.onabort = () => void hold.release().catch(() => undefined);
+    await outage(30_000);
+    expect(await two.timeOf(coordination.acquire(lock))).toBeLessThan(3000);
+  });
 
   it.each<Role>(['leader', 'active'])(
     'does not stop the role %s within the lease that its service has chosen',

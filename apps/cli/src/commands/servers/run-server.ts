@@ -59,10 +59,11 @@ const openTokens: OpenTokens = async (file, logger) => {
 };
 
 /** Loaded late, so that clients of the member do not wait for it. */
-async function startPlatformBeside(config: PlatformConfig, { connect, scrape, tls }: MemberPlace): Promise<Companion> {
+async function startPlatformBeside(config: PlatformConfig, member: MemberPlace): Promise<Companion> {
+  const { connect, home: memberHome, scrape: scrapeMember, tls } = member;
   const { PlatformStartError, startEmbeddedPlatform } = await import('@corral/platform');
   try {
-    return await startEmbeddedPlatform({ ...config, scrapeMember: scrape }, { connect, memberTls: tls }, openAudit);
+    return await startEmbeddedPlatform({ ...config, memberHome, scrapeMember }, { connect, memberTls: tls }, openAudit);
   } catch (error) {
     if (!(error instanceof PlatformStartError)) throw error;
     throw new CommandFailedError(error.message, { cause: error });

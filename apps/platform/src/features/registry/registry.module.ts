@@ -44,14 +44,19 @@ type KeeperDependencies = [Ensemble, Registry, Logger, RequestQueue, Secrets, Ev
       provide: Registry,
       inject: [Ensemble, PLATFORM_CONFIG, LOG],
       useFactory: ({ client }: Ensemble, config: PlatformConfig, log: Logger) => {
-        const { httpPort, region, registryRoot, registryPayload } = config;
+        const { httpPort, memberHome, region, registryRoot, registryPayload } = config;
         const registry = new Registry(client, {
           root: registryRoot,
           payload: registryPayload,
           region,
           logger: libraryLogger(log, 'registry'),
         });
-        registry.membership.description = { name: `${ownHostName()}:${httpPort}`, version: PLATFORM_BUILD };
+        const name = `${ownHostName()}:${httpPort}`;
+        registry.membership.description = {
+          name,
+          version: PLATFORM_BUILD,
+          home: memberHome && `${name}:${memberHome}`,
+        };
         registry.assumeOutage();
         return registry;
       },

@@ -54,10 +54,13 @@ export async function acquireHold(
   const ask: AskForLease = (limit) =>
     requestLease(connection, { ...contender, waitMs: Math.min(contender.waitMs, leftMs()) }, limit);
   for (;;) {
+    const askedMs = clock.nowMs();
     const lease = await despiteOutages(() => contender.inTurn?.(ask) ?? ask(signal));
     if (lease === undefined) {
       if (leftMs() === 0) throw heldProblem(contender, patienceMs);
-      const pauseMs = Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, (clock.nowMs() - startedMs) / 10));
+      // An answer that is this late follows an outage, after which a holder that has given up is about to release its lease.
+      const pauseMsMax = clock.nowMs() - askedMs > POLL_MS_MAX ? POLL_MS_MAX / 10 : POLL_MS_MAX;
+      const pauseMs = Math.min(pauseMsMax, Math.max(POLL_MS_MIN, (clock.nowMs() - startedMs) / 10));
       if (contender.waitMs === 0) await clock.sleep(pauseMs, signal);
       continue;
     }

@@ -15,6 +15,7 @@ import { isProblem } from '../contract/problem.js';
 import { acquireHold } from './acquire-hold.js';
 import type { Connection } from './connection.js';
 import { remoteOperations } from './operations.js';
+import { endLeaseAfterOutage } from './roles/retries.js';
 import { type Routes, routesOf } from './routes.js';
 
 export function remoteCoordination(connection: Connection): CoordinationApi {
@@ -36,7 +37,7 @@ export function remoteCoordination(connection: Connection): CoordinationApi {
       const contender = {
         ...terms,
         kind,
-        routes: routesFor(kind),
+        routes: releasingAfterOutage(connection, routesFor(kind)),
         name: nameForPlatform(wanted.name),
         id,
         waitMs: WAIT_MS_MAX,
@@ -52,6 +53,17 @@ export function remoteCoordination(connection: Connection): CoordinationApi {
       }
     },
   };
+}
+
+/** A holder releases only once, so a release that meets an outage is sent again after it. */
+function releasingAfterOutage(connection: Connection, routes: Routes<HoldingOperations>): Routes<HoldingOperations> {
+  const release: typeof routes.release = (hold, limit) =>
+    routes.release(hold, limit).catch((error: unknown) => {
+      if (connection.reachability.isOutage(error))
+        void endLeaseAfterOutage({ connection, closed: connection.handles.closed }, () => routes.release(hold, limit));
+      throw error;
+    });
+  return { ...routes, release };
 }
 
 async function checkReachable(

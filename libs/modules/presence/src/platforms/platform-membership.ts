@@ -1,4 +1,5 @@
 import { type Client, isConnected, NodeExistsError, NoNodeError, type Znode } from '@corral/client';
+import { endSession } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
 import { Listeners, type Logger } from '@corral/primitives';
 import { TreeCache } from '@corral/recipes';
@@ -14,6 +15,8 @@ export interface PlatformDescription {
   readonly name: string;
   /** The platform's version and build, such as `0.2.0+1a2b3c4d`. */
   readonly version: string;
+  /** Something that no two running platforms can share, and that a restart keeps. Only a platform inside a member has it. */
+  readonly home?: string | undefined;
 }
 
 interface Layout {
@@ -103,6 +106,22 @@ export class PlatformMembership {
       });
     }
     await Promise.all([this.#announce(), this.#cache.ready()]);
+    for (const id of this.living) this.#endIfReplaced(id);
+  }
+
+  /**
+   * An ensemble that restarts gives every session its full timeout again, also that of a platform which was killed with it. Its places in
+   * line and its controllers would keep roles vacant for that long. This platform has its home, so that process has surely ended.
+   */
+  #endIfReplaced(id: string): void {
+    const { home } = (this.reportOf(id) ?? {}) as Partial<PlatformDescription>;
+    const session = this.#cache?.get(`${this.#layout.platforms}/${id}`)?.stat.ephemeralOwner;
+    if (id === this.id || home === undefined || home !== this.description?.home || session === undefined) return;
+    endSession(this.#client, session).catch((error: unknown) => {
+      this.#logger('debug', 'failed to end the session of the last run; it expires by itself', {
+        cause: String(error),
+      });
+    });
   }
 
   /** The last `stop` removes the platform; without a connection, the end of the session does. */

@@ -1,6 +1,7 @@
 import { HostClock } from '@corral/client/internal';
 import { type PlatformClient, PlatformUnreachableError } from '@corral/platform-client';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { ProblemError } from '../../contract/problem.js';
 import { Connection } from '../connection.js';
 import { inTurn } from './grants.js';
 
@@ -70,4 +71,21 @@ it('releases a lease that has run out once the platforms are back, because they 
 
 it('keeps trying to release a lease that it still holds', async () => {
   expect(await releasesAfterOutage(4000, 4500)).toBeGreaterThan(1);
+});
+
+it('asks for a job again soon if its holder has not yet released it at the end of a long outage', async () => {
+  const startMs = Date.now();
+  const askedAtMs: number[] = [];
+  const request = (method: string) => {
+    const failures = [{ url: 'http://127.0.0.1:8181', cause: new Error('ECONNREFUSED') }];
+    if (Date.now() - startMs < 60_000) return Promise.reject(new PlatformUnreachableError(failures));
+    const isFirst = method === 'post' && askedAtMs.push(Date.now()) === 1;
+    return isFirst ? Promise.reject(new ProblemError('held', 'another process has it')) : Promise.resolve(LEASE);
+  };
+  const connection = new Connection({ request } as unknown as PlatformClient, HostClock.system, () => 0.5, 'ada');
+  const context = { connection, logger: () => undefined, closed: new AbortController().signal };
+  const ran = inTurn(context, { id: 'web-1', name: 'report' }, () => Promise.resolve(), new AbortController().signal);
+  await jest.advanceTimersByTimeAsync(70_000);
+  await ran;
+  expect(askedAtMs[1]! - askedAtMs[0]!).toBeLessThan(1000);
 });

@@ -71,7 +71,7 @@ export async function endLease(context: RoleContext, subject: LogFields, send: (
  * more, for which the role would stay vacant. Nothing is sent until then, and the promise never rejects.
  */
 export async function endLeaseAfterOutage(
-  { closed, connection }: RoleContext,
+  { closed, connection }: Pick<RoleContext, 'closed' | 'connection'>,
   send: () => Promise<void>,
 ): Promise<void> {
   const { clock, reachability } = connection;
