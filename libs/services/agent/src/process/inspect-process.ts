@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { constants } from 'node:os';
 import { liveProcesses } from './process-table.js';
+import { unlessUnreadable } from './unless-unreadable.js';
 
 export interface ProcessState {
   readonly children: readonly number[];
@@ -52,9 +53,5 @@ function mayHaveOpen(pid: number, name: string): boolean {
 }
 
 function statusOf(pid: number): string | undefined {
-  try {
-    return readFileSync(`/proc/${pid}/status`, 'utf8');
-  } catch {
-    return undefined;
-  }
+  return unlessUnreadable(() => readFileSync(`/proc/${pid}/status`, 'utf8'));
 }

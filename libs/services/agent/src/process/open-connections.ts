@@ -6,6 +6,7 @@ import { connectionKey, judge, type Judgement, parseTraffic } from './connection
 import { liveProcesses } from './process-table.js';
 import { withDescendants } from './process-tree.js';
 import { connectionsOf, parseSocketTable, type SocketEntry } from './socket-table.js';
+import { unlessUnreadable } from './unless-unreadable.js';
 
 const SS_MS_MAX = 1000;
 const SS_BYTES_MAX = 64 * 1024 * 1024;
@@ -78,13 +79,4 @@ function socketsOfDescendants(): Set<string> {
     }
   }
   return inodes;
-}
-
-/** Processes and descriptors vanish while they are read, and those of another user cannot be read at all. */
-function unlessUnreadable<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

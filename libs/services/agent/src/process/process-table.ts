@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { unlessUnreadable } from './unless-unreadable.js';
 
 export interface ProcessEntry {
   readonly pid: number;
@@ -24,11 +25,9 @@ export function parseStat(text: string): ProcessEntry {
 
 /** The processes that have not exited; `undefined` if the system does not tell. */
 export function liveProcesses(): ProcessEntry[] | undefined {
-  try {
-    return (process.platform === 'linux' ? fromProc() : fromPs())?.filter(({ isZombie }) => !isZombie);
-  } catch {
-    return undefined;
-  }
+  return unlessUnreadable(() =>
+    (process.platform === 'linux' ? fromProc() : fromPs())?.filter(({ isZombie }) => !isZombie),
+  );
 }
 
 export function ownProcess(): ProcessEntry | undefined {
@@ -42,11 +41,7 @@ function fromProc(): ProcessEntry[] | undefined {
 }
 
 function readStat(name: string): ProcessEntry | undefined {
-  try {
-    return parseStat(readFileSync(`/proc/${name}/stat`, 'utf8'));
-  } catch {
-    return undefined;
-  }
+  return unlessUnreadable(() => parseStat(readFileSync(`/proc/${name}/stat`, 'utf8')));
 }
 
 function fromPs(): ProcessEntry[] {

@@ -3,6 +3,7 @@ import type { Finding } from '../../findings.js';
 import { ConfigFile } from './config-file.js';
 import type { Profile } from './profile.js';
 import { USER_PREFIX } from './standby-users.js';
+import { unlessUnreadable } from '../../../process/unless-unreadable.js';
 
 /** What the files of a running server would do at its next start. Files that the agent cannot read, as in another container, give no findings. */
 export function restartFindings(
@@ -10,8 +11,8 @@ export function restartFindings(
   configFile: string | undefined,
   passwords: readonly string[],
 ): Finding[] {
-  const config = attempt(() => new ConfigFile(configFile ?? info.configFile));
-  const acl = attempt(() => readFileSync(settings.aclfile, 'utf8')) ?? '';
+  const config = unlessUnreadable(() => new ConfigFile(configFile ?? info.configFile));
+  const acl = unlessUnreadable(() => readFileSync(settings.aclfile, 'utf8')) ?? '';
   const path = config?.paths[0] ?? '';
   const texts: string[] = [];
   const userLines = config?.directives.filter(([name]) => name === 'user') ?? [];
@@ -34,12 +35,4 @@ export function restartFindings(
       `requirepass in ${path} is not the password in redis.passwordFile, so the agent could not log in after a restart; update it`,
     );
   return texts.map((text) => ({ kind: 'warning', text }));
-}
-
-function attempt<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

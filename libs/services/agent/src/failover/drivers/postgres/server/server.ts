@@ -8,6 +8,7 @@ import type { SettingsKeeper } from '../settings/settings-keeper.js';
 import { LIMITS, listensOn, RECOVERY_TARGETS } from '../settings/settings.js';
 import { freeSocket } from './socket.js';
 import { dropReservations } from '../replication/timelines.js';
+import { unlessUnreadable } from '../../../../process/unless-unreadable.js';
 
 const POSTGRES = /^post(gres|master)/;
 const LOG_LINES_SHOWN = 3;
@@ -62,11 +63,7 @@ export class PostgresServer {
   }
 
   #runsInDataDirectory(pid: number): boolean | undefined {
-    try {
-      return readlinkSync(`/proc/${pid}/cwd`) === realpathSync(this.#data.path());
-    } catch {
-      return undefined;
-    }
+    return unlessUnreadable(() => readlinkSync(`/proc/${pid}/cwd`) === realpathSync(this.#data.path()));
   }
 
   /**
