@@ -1,5 +1,5 @@
 import type { ConfigValue } from '@corral/live-config';
-import { isTree, mergeLevels, mergeTrees } from '@corral/live-config/internal';
+import { flatKeysOf, isTree, mergeLevels, mergeTrees } from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
 import type { ImportedDocument } from './imported-document.js';
 import type { Content } from './source.js';
@@ -15,24 +15,16 @@ export interface View {
   readonly profiles: readonly string[];
 }
 
-export function valuesOf(tree: ConfigValue, above = '', values = new Map<string, ConfigValue>()): Values {
-  for (const [key, value] of isTree(tree) ? Object.entries(tree) : []) {
-    if (isTree(value)) valuesOf(value, `${above}${key}.`, values);
-    else values.set(above + key, value);
-  }
-  return values;
-}
-
 /** The values of these texts, each laid over those before it. */
 export const mergedValues = (contents: readonly Content[]): Values =>
-  valuesOf(mergeTrees(contents.map(({ value }) => value).filter(isTree)));
+  flatKeysOf(mergeTrees(contents.map(({ value }) => value).filter(isTree)));
 
 /** What a subscriber gets from these documents. */
 export function effectiveValues(documents: readonly ParsedDocument[], { application, profiles }: View): Values {
   const scopes = [...new Set([undefined, application])].map((owner) =>
     documents.filter((document) => document.application === owner),
   );
-  return valuesOf(mergeLevels(scopes, profiles).values);
+  return flatKeysOf(mergeLevels(scopes, profiles).values);
 }
 
 /** The names that have another value, or a value on one side only. */

@@ -1,4 +1,4 @@
-import { propertiesText } from '@corral/live-config/internal';
+import { jsonIn, propertiesText } from '@corral/live-config/internal';
 import { CommandFailedError } from '../command.js';
 import { differingNames, mergedValues } from './effective-values.js';
 import { formatOf } from './format-of.js';
@@ -127,7 +127,7 @@ function contentsOf({ path, text }: SourceFile): Content[] {
 }
 
 function itemsOf(text: string): { key: string; value?: string }[] | undefined {
-  const items = jsonOf(text);
+  const items = jsonIn(text);
   const isItem = (item: unknown): boolean => typeof (item as { key?: unknown } | null)?.key === 'string';
   return Array.isArray(items) && items.every(isItem) ? (items as { key: string }[]) : undefined;
 }
@@ -136,16 +136,8 @@ function itemsOf(text: string): { key: string; value?: string }[] | undefined {
 function publicOwners(files: readonly SourceFile[]): Map<string, string> {
   const namespaces = files
     .filter(({ path }) => path.endsWith('.appnamespace.metadata'))
-    .map(({ text }) => (jsonOf(text) ?? {}) as { name: string; appId: string; isPublic?: boolean });
+    .map(({ text }) => (jsonIn(text) ?? {}) as { name: string; appId: string; isPublic?: boolean });
   return new Map(namespaces.filter(({ isPublic }) => isPublic === true).map(({ name, appId }) => [name, appId]));
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Which of two namespaces wins is a setting of each client, and not in the export. */

@@ -1,4 +1,5 @@
 /** Turns the parts of another system into documents whose effective values are the ones that it serves. */
+import { flatKeysOf } from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { CommandFailedError } from '../command.js';
 import {
@@ -8,7 +9,6 @@ import {
   mergedValues,
   type ParsedDocument,
   type Values,
-  valuesOf,
   type View,
 } from './effective-values.js';
 import { contentOf, noteOn, some, type Source } from './source.js';
@@ -172,7 +172,7 @@ export function notPreserved(differences: readonly string[], remedy: string | un
  */
 export function noteOnPasswords(documents: readonly ParsedDocument[]): string[] {
   const places = documents.flatMap(({ application, profile, name: document, value }) => {
-    const names = [...valuesOf(value)].flatMap(([name, each]) => {
+    const names = [...flatKeysOf(value)].flatMap(([name, each]) => {
       const text = JSON.stringify({ [name]: each });
       return PASSWORD_BY_NAME.test(text) || PASSWORD_IN_URL.test(text) ? name : [];
     });
@@ -189,7 +189,7 @@ export function noteOnPasswords(documents: readonly ParsedDocument[]): string[] 
 
 function notesOn(documents: readonly ParsedDocument[]): string[] {
   const placeholders = documents
-    .flatMap(({ value }) => [...valuesOf(value)])
+    .flatMap(({ value }) => [...flatKeysOf(value)])
     .flatMap(([name, value]) => (JSON.stringify(value).includes('${') ? name : []));
   return [
     ...documents

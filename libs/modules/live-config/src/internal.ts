@@ -105,7 +105,7 @@ export type { ProcessFinder, RegisteredProcess } from './rollout/registered-proc
 export { isReached, lostInDoubt, WAIT_SHARE, withLosses } from './store/subscribers/losses.js';
 export { withoutHoldMark } from './legacy/held-plan.js';
 export { quotedPathIn } from './editing/key-path.js';
-export { isWithin, jsonIn, matchesKey } from './keys/key-names.js';
+export { flatKeysOf, isWithin, jsonIn, matchesKey } from './keys/key-names.js';
 export { chooseDifferences, portableKeyOf } from './keys/promotion.js';
 export { needsRestart, type Reservations, restartReason } from './subscription/applying/needs-restart.js';
 export { ReleaseWithdrawnError, withdrawalOf } from './subscription/applying/applier.js';
