@@ -1,5 +1,5 @@
 /** These exports are for Corral's own servers, and may change in any release. They are not in `internal.ts`, which every service loads. */
-export { ConfigTable } from './server/served/config-table.js';
+export { ConfigTable, type ConfigTableOptions } from './server/served/config-table.js';
 export type { ConfigListener, ServedConfig } from './server/served/served-config.js';
 export type { Questions } from './server/sessionless/held-record.js';
 export type { Acknowledgement } from './layout/acknowledgement.js';

@@ -92,6 +92,7 @@ export {
   describeSelector,
   type InstanceSelector,
   isSelected,
+  type DnsFilter,
   matchesDnsFilter,
   usageOf,
 } from './callers/usage.js';

@@ -44,13 +44,11 @@ export function ApiQueryFields(inputClass: InputClass): MethodDecorator[] {
 }
 
 export const ApiBody = deferred('ApiBody');
-export const ApiFoundResponse = deferred('ApiFoundResponse');
 export const ApiHeader = deferred('ApiHeader');
 export const ApiOkResponse = deferred('ApiOkResponse');
 export const ApiOperation = deferred('ApiOperation');
 export const ApiParam = deferred('ApiParam');
 export const ApiProduces = deferred('ApiProduces');
-export const ApiProperty = deferred('ApiProperty');
 export const ApiQuery = deferred('ApiQuery');
 export const ApiResponse = deferred('ApiResponse');
 export const ApiSecurity = deferred('ApiSecurity');

@@ -1,7 +1,7 @@
 import { type Endpoint, endpointsOf } from '@corral/api/internal';
 import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import type { Registry } from '@corral/registry';
-import { consulStatusOf } from '@corral/registry/internal';
+import { consulStatusOf, type DnsFilter } from '@corral/registry/internal';
 import type { Answer, Question } from 'dns-packet';
 import { isIP } from 'node:net';
 import type { Logger } from 'pino';
@@ -10,7 +10,7 @@ import type { RegistryFeeds } from '../../features/registry/registry-feeds.js';
 import { consulEndpointOf } from './consul-endpoint.js';
 import { CONSUL_DOMAIN, type ConsulReading, consulReadings, isConsulParent } from './consul-name.js';
 import type { DnsReply } from './dns-message.js';
-import { type DnsSubject, isAtOrBelow, type ServiceSubject, type SubjectFilter, subjectOf } from './dns-name.js';
+import { type DnsSubject, isAtOrBelow, type ServiceSubject, subjectOf } from './dns-name.js';
 import type { FollowedGroups } from './followed-groups.js';
 import type { HostAddresses } from './host-addresses.js';
 import {
@@ -242,7 +242,7 @@ export class DnsAnswers {
     return status === undefined ? instances : this.#rotated(roles.flatMap((role) => endpointsOf(status, role)));
   }
 
-  #sawRead(service: string, { metadata, tags, version, zone }: SubjectFilter = {}): void {
+  #sawRead(service: string, { metadata, tags, version, zone }: DnsFilter = {}): void {
     const { callers } = this.#sources;
     const forMs = (this.#ttlS + DNS_CACHE_S) * 1000;
     callers.sawRead(service, 'dns', 'DNS clients', forMs);

@@ -1,3 +1,5 @@
+import type { DnsFilter } from '@corral/registry/internal';
+
 /** What a name below the platform's domain stands for. */
 export type DnsSubject =
   /** The domain itself, or a part of it that only has names below. */
@@ -11,17 +13,8 @@ export type DnsSubject =
   | { readonly kind: 'active' | 'standby'; readonly group: string }
   | { readonly kind: 'unknown' };
 
-/** The conditions in a name, in lower case. An instance must meet all. */
-export interface SubjectFilter {
-  /** The version, or the beginning of it. */
-  readonly version?: string;
-  readonly zone?: string;
-  readonly tags?: readonly string[];
-  readonly metadata?: readonly (readonly [key: string, value: string])[];
-}
-
 /** Some instances of a service. */
-export interface ServiceSubject extends SubjectFilter {
+export interface ServiceSubject extends DnsFilter {
   readonly kind: 'service';
   readonly service: string;
   /** Which port an SRV query is about: `http` in `_http._tcp`. */
@@ -71,9 +64,9 @@ function serviceOf(labels: readonly string[], findService: FindService): DnsSubj
 }
 
 /** What stands before the name of the service, read from the right. `undefined`: a condition lacks its value, so the name is a parent. */
-function filterOf(labels: readonly string[]): SubjectFilter | undefined {
+function filterOf(labels: readonly string[]): DnsFilter | undefined {
   const rest = [...labels];
-  let filter: SubjectFilter = {};
+  let filter: DnsFilter = {};
   for (;;) {
     const kind = rest.at(-1);
     if (kind !== 'tag' && kind !== 'meta' && (kind !== 'zone' || filter.zone !== undefined)) break;

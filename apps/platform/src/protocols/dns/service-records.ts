@@ -1,8 +1,7 @@
 import { isServing, type ServiceInstance } from '@corral/registry';
-import { matchesDnsFilter, namedPort, preferRegion } from '@corral/registry/internal';
+import { type DnsFilter, matchesDnsFilter, namedPort, preferRegion } from '@corral/registry/internal';
 import type { Answer } from 'dns-packet';
 import { isIPv4, isIPv6 } from 'node:net';
-import type { SubjectFilter } from './dns-name.js';
 
 /** The most instances that one answer names. They are chosen anew for each query. */
 const INSTANCES_MAX = 1_000;
@@ -29,7 +28,7 @@ export interface Records {
  */
 export function chooseInstances(
   instances: Iterable<ServiceInstance>,
-  filter: SubjectFilter,
+  filter: DnsFilter,
   random: () => number,
   region?: string,
 ): ServiceInstance[] {

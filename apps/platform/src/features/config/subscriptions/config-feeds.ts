@@ -1,8 +1,7 @@
 import { FeedPool } from '@corral/api/internal';
-import type { KeyRing, Scope } from '@corral/live-config';
+import type { Scope } from '@corral/live-config';
 import { type Candidates, checkLabels, checkName } from '@corral/live-config/internal';
-import { ConfigTable } from '@corral/live-config/server';
-import type { Logger } from '@corral/primitives';
+import { ConfigTable, type ConfigTableOptions } from '@corral/live-config/server';
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { unknownIfUnanswered } from '../../../core/errors/problem-of.js';
 import { stopping } from '../../../core/limits/open-streams.js';
@@ -25,12 +24,6 @@ const IDLE_MS = 600_000;
 /** A read waits at most this long for the platform's own writes to become visible. */
 const SHOWN_MS_MAX = 2_000;
 
-interface FeedOptions {
-  readonly root: string;
-  readonly keys: KeyRing | undefined;
-  readonly logger: Logger;
-}
-
 /**
  * The configurations that clients of this platform read or watch. All readers with the same application and profiles share one
  * row of the table, and the canaries of a rollout share another, so a further subscriber costs no request to the ensemble.
@@ -43,7 +36,7 @@ export class ConfigFeeds {
   #writes = 0;
   #isClosed = false;
 
-  constructor(ensemble: Ensemble, options: FeedOptions, streamsMax = 0) {
+  constructor(ensemble: Ensemble, options: ConfigTableOptions, streamsMax = 0) {
     this.#ensemble = ensemble;
     this.#table = new ConfigTable(ensemble.client, options);
     this.#pool = new FeedPool(
