@@ -1,5 +1,5 @@
 import type { Client } from '@corral/client';
-import { seededRandom } from './instance/instance.fake.js';
+import { seeded } from '@corral/client/testing';
 import type { RegistryStage } from './registry-stage.fake.js';
 
 /** The seeds that are tried each time; any other is as good. */
@@ -15,7 +15,7 @@ export class Storm {
 
   constructor(stage: RegistryStage, seed: number) {
     this.#stage = stage;
-    this.#random = seededRandom(seed);
+    this.#random = seeded(seed);
   }
 
   /** A whole number from 0 to one below `count`. */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { instanceOf, seededRandom } from '../instance/instance.fake.js';
+import { seeded } from '@corral/client/testing';
+import { instanceOf } from '../instance/instance.fake.js';
 import type { ServiceInstance } from '../instance/instance.js';
 import type { Balancer, PoolEntry, PickRequest } from './balancer.js';
 import { makeBalancer } from './make-balancer.js';
@@ -40,13 +41,13 @@ const all: Strategy[] = [
 
 describe.each(all)('the strategy %j', (strategy) => {
   it('chooses none when there is none', () => {
-    const balancer = makeBalancer(strategy, seededRandom(1), 'a');
+    const balancer = makeBalancer(strategy, seeded(1), 'a');
     expect(balancer.pick([], {})).toBeUndefined();
     expect(balancer.pick([], { key: 'k' })).toBeUndefined();
   });
 
   it('never chooses an excluded instance, and chooses every other one sooner or later', () => {
-    const balancer = makeBalancer(strategy, seededRandom(2), 'a');
+    const balancer = makeBalancer(strategy, seeded(2), 'a');
     const exclude = new Set(['y']);
     const chosen = keys.map((key) => balancer.pick(candidates('x', 'y', 'z'), { key, exclude })!.instance.id);
     expect(new Set(chosen)).toEqual(new Set(['x', 'z']));
@@ -86,20 +87,20 @@ describe('weighted', () => {
 
 describe('least outstanding', () => {
   it('chooses the instance with the fewest calls for its weight', () => {
-    const balancer = makeBalancer('least-outstanding', seededRandom(3));
+    const balancer = makeBalancer('least-outstanding', seeded(3));
     expect(picks(balancer, [candidate('a', {}, 3), candidate('b', {}, 1)], 3)).toEqual(['b', 'b', 'b']);
     expect(picks(balancer, [candidate('a', { weight: 10 }, 3), candidate('b', {}, 1)], 1)).toEqual(['a']);
   });
 
   it('lets chance decide among equals', () => {
-    const counts = tally(picks(makeBalancer('least-outstanding', seededRandom(4)), candidates('a', 'b', 'c'), 3000));
+    const counts = tally(picks(makeBalancer('least-outstanding', seeded(4)), candidates('a', 'b', 'c'), 3000));
     for (const id of ['a', 'b', 'c']) expect(counts[id]).toBeGreaterThan(850);
   });
 });
 
 describe('sticky', () => {
   it('stays with an instance while it takes work, and takes another when it does not', () => {
-    const balancer = makeBalancer({ kind: 'sticky' }, seededRandom(5));
+    const balancer = makeBalancer({ kind: 'sticky' }, seeded(5));
     const among = candidates('a', 'b', 'c');
     const [first] = picks(balancer, among, 1, { key: 'k' });
     expect(new Set(picks(balancer, among, 20, { key: 'k' }))).toEqual(new Set([first]));
@@ -143,8 +144,8 @@ describe('consistent hash', () => {
   });
 
   it('is the same for all consumers, in whatever order the instances are known', () => {
-    const one = owners(makeBalancer({ kind: 'consistent-hash' }, seededRandom(6)), candidates(...ids));
-    const other = owners(makeBalancer({ kind: 'consistent-hash' }, seededRandom(7)), candidates(...[...ids].reverse()));
+    const one = owners(makeBalancer({ kind: 'consistent-hash' }, seeded(6)), candidates(...ids));
+    const other = owners(makeBalancer({ kind: 'consistent-hash' }, seeded(7)), candidates(...[...ids].reverse()));
     expect(other).toEqual(one);
   });
 
@@ -162,7 +163,7 @@ describe('zone first', () => {
     ...Array.from({ length: other }, (_, i) => candidate(`far-${i}`, { zone: 'b' })),
   ];
   const shareOfOwn = (among: readonly PoolEntry[], zone?: string): number => {
-    const chosen = picks(makeBalancer({ kind: 'zone-first' }, seededRandom(8), zone), among, 4000);
+    const chosen = picks(makeBalancer({ kind: 'zone-first' }, seeded(8), zone), among, 4000);
     return chosen.filter((id) => id.startsWith('own')).length / chosen.length;
   };
 
@@ -176,12 +177,12 @@ describe('zone first', () => {
   });
 
   it('goes anywhere when the own zone is empty or there is none', () => {
-    expect(picks(makeBalancer({ kind: 'zone-first' }, seededRandom(9), 'c'), zones(1, 1), 50)).toContain('far-0');
+    expect(picks(makeBalancer({ kind: 'zone-first' }, seeded(9), 'c'), zones(1, 1), 50)).toContain('far-0');
     expect(shareOfOwn(zones(2, 2))).toBeCloseTo(0.5, 1);
   });
 
   it('leaves a key on its side', () => {
-    const balancer = makeBalancer({ kind: 'zone-first', within: { kind: 'consistent-hash' } }, seededRandom(10), 'a');
+    const balancer = makeBalancer({ kind: 'zone-first', within: { kind: 'consistent-hash' } }, seeded(10), 'a');
     for (const key of keys.slice(0, 50)) expect(new Set(picks(balancer, zones(1, 9), 5, { key })).size).toBe(1);
   });
 });

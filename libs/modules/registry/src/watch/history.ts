@@ -18,20 +18,15 @@ interface Entry {
 
 /** A small service keeps this many changes; a larger one has one for every four instances. Beyond that, a full update costs little more. */
 const ENTRIES_MIN = 32;
+const ENTRIES_MAX = 1000;
+const INSTANCES_MAX = 20_000;
 
 const NO_IDS: readonly string[] = [];
 
 /** The latest changes of a service, as far back as they are few enough, for watches that resume. */
 export class History {
-  readonly #entriesMax: number;
-  readonly #instancesMax: number;
   #entries: Entry[] = [];
   #size = 0;
-
-  constructor(entriesMax = 1000, instancesMax = 20_000) {
-    this.#entriesMax = entriesMax;
-    this.#instancesMax = instancesMax;
-  }
 
   push(before: string, change: ServiceChange, instanceCount: number): void {
     const added = change.added.length === 0 ? NO_IDS : change.added.map(idOf);
@@ -40,8 +35,8 @@ export class History {
     const entry = { before, added, known };
     this.#entries.push(entry);
     this.#size += sizeOf(entry);
-    const entriesMax = Math.min(this.#entriesMax, Math.max(ENTRIES_MIN, instanceCount / 4));
-    while (this.#entries.length > entriesMax || this.#size > this.#instancesMax) {
+    const entriesMax = Math.min(ENTRIES_MAX, Math.max(ENTRIES_MIN, instanceCount / 4));
+    while (this.#entries.length > entriesMax || this.#size > INSTANCES_MAX) {
       this.#size -= sizeOf(this.#entries.shift()!);
     }
   }
