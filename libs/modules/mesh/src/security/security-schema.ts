@@ -1,6 +1,6 @@
 /** The JSON Schema of `MeshSecurity`. Unknown keys are errors, because a misspelt rule would leave a service open. */
 
-const closed = (properties: object, more: object = {}): object => ({
+export const closed = (properties: object, more: object = {}): object => ({
   type: 'object',
   properties,
   additionalProperties: false,

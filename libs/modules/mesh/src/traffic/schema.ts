@@ -1,13 +1,6 @@
 /** The JSON Schema of `TrafficConfig`. */
 
-import { SECURITY_SCHEMA } from '../security/security-schema.js';
-
-const object = (properties: object, more: object = {}): object => ({
-  type: 'object',
-  properties,
-  additionalProperties: false,
-  ...more,
-});
+import { closed, SECURITY_SCHEMA } from '../security/security-schema.js';
 
 /** Half of a surrogate pair has no UTF-8 form, and a proxy rejects the whole message that contains one. */
 const STRING = { type: 'string', pattern: '^\\P{Cs}*$' };
@@ -48,7 +41,7 @@ const ROUTE_POLICY = {
   },
   portName: { type: 'string', pattern: '^[a-z][a-z0-9-]{0,61}$' },
   timeoutMs: TIME_MS,
-  retries: object(
+  retries: closed(
     {
       retriesMax: { type: 'integer', minimum: 0, maximum: 10 },
       on: { type: 'array', items: { enum: RETRY_ON }, minItems: 1, uniqueItems: true },
@@ -56,8 +49,8 @@ const ROUTE_POLICY = {
     },
     { required: ['retriesMax', 'on'] },
   ),
-  mirror: object({ service: TEXT, version: TEXT, percent: PERCENT }, { minProperties: 1 }),
-  fault: object({
+  mirror: closed({ service: TEXT, version: TEXT, percent: PERCENT }, { minProperties: 1 }),
+  fault: closed({
     delayMs: TIME_MS,
     delayPercent: PERCENT,
     abortStatus: { type: 'integer', minimum: 200, maximum: 599 },
@@ -68,16 +61,16 @@ const ROUTE_POLICY = {
 const HEADER_MATCH = {
   oneOf: [
     STRING,
-    object({ exact: STRING }, { required: ['exact'] }),
-    object({ prefix: TEXT }, { required: ['prefix'] }),
-    object({ pattern: PATTERN }, { required: ['pattern'] }),
-    object({ present: { type: 'boolean' } }, { required: ['present'] }),
+    closed({ exact: STRING }, { required: ['exact'] }),
+    closed({ prefix: TEXT }, { required: ['prefix'] }),
+    closed({ pattern: PATTERN }, { required: ['pattern'] }),
+    closed({ present: { type: 'boolean' } }, { required: ['present'] }),
   ],
 };
 
 const PATH = { type: 'string', pattern: '^/\\P{Cs}*$', maxLength: 2_048 };
 
-const MATCH = object(
+const MATCH = closed(
   {
     path: PATH,
     pathPrefix: PATH,
@@ -99,16 +92,16 @@ function both(one: string, other: string): object {
   return { required: [one, other] };
 }
 
-const SERVICE = object({
+const SERVICE = closed({
   ...ROUTE_POLICY,
   routes: {
     type: 'array',
     maxItems: 200,
-    items: object({ match: MATCH, ...ROUTE_POLICY }, { required: ['match'] }),
+    items: closed({ match: MATCH, ...ROUTE_POLICY }, { required: ['match'] }),
   },
   protocol: { enum: ['http1', 'http2'] },
   connectTimeoutMs: TIME_MS,
-  balancing: object(
+  balancing: closed(
     {
       strategy: { enum: ['round-robin', 'least-outstanding', 'random', 'consistent-hash'] },
       hashHeader: NAME,
@@ -120,7 +113,7 @@ const SERVICE = object({
       then: { required: ['hashHeader'] },
     },
   ),
-  ejection: object({
+  ejection: closed({
     consecutiveFailures: COUNT,
     errorRate: SHARE,
     callsMin: COUNT,
@@ -129,8 +122,8 @@ const SERVICE = object({
     maxMs: TIME_MS,
     shareMax: SHARE,
   }),
-  limits: object({ connectionsMax: COUNT, pendingRequestsMax: COUNT, requestsMax: COUNT, retriesMax: COUNT }),
-  tls: object(
+  limits: closed({ connectionsMax: COUNT, pendingRequestsMax: COUNT, requestsMax: COUNT, retriesMax: COUNT }),
+  tls: closed(
     {
       serverName: NAME,
       caFile: TEXT,
