@@ -8,7 +8,6 @@ export interface Action<Input> {
   readonly isRunning: boolean;
   /** Why the last run failed. */
   readonly problem: Problem | undefined;
-  readonly reset: () => void;
 }
 
 /** What happens after a write. */
@@ -26,7 +25,7 @@ export function useAction<Input, Output>(
   { done, onDone, showsProblem = false }: ActionOptions<Input, Output>,
 ): Action<Input> {
   const queries = useQueryClient();
-  const { error, isPending, mutate, reset } = useMutation({
+  const { error, isPending, mutate } = useMutation({
     mutationFn: write,
     onSuccess: (output, input) => {
       notifications.show({ message: done(output, input), color: 'teal' });
@@ -44,5 +43,5 @@ export function useAction<Input, Output>(
       });
     },
   });
-  return { run: mutate, isRunning: isPending, problem: error === null ? undefined : asProblem(error), reset };
+  return { run: mutate, isRunning: isPending, problem: error === null ? undefined : asProblem(error) };
 }

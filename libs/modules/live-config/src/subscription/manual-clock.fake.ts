@@ -15,10 +15,6 @@ export class ManualClock implements Clock {
     return () => this.#timers.delete(timer);
   }
 
-  wait(ms: number): Promise<void> {
-    return new Promise((resolve) => this.after(ms, resolve));
-  }
-
   /** Lets time pass, timer by timer. The work that one timer starts is finished before the next timer fires. */
   async pass(ms: number): Promise<void> {
     const endMs = this.#nowMs + ms;
