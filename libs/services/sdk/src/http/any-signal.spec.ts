@@ -1,16 +1,19 @@
-import { Session } from 'node:inspector/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { expect, it } from '@jest/globals';
 import { anySignal } from './any-signal.js';
 
+// This is one collection. The inspector's command repeats it up to seven times, which takes seconds in the heap of a worker.
+setFlagsFromString('--expose-gc');
+const collectGarbage = runInNewContext('gc') as () => void;
+setFlagsFromString('--no-expose-gc');
+
 async function heapAfterCollecting() {
-  const session = new Session();
-  session.connect();
   for (let round = 0; round < 2; round++) {
     await sleep(10);
-    await session.post('HeapProfiler.collectGarbage');
+    collectGarbage();
   }
-  session.disconnect();
   return process.memoryUsage().heapUsed;
 }
 
