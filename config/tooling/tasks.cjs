@@ -30,8 +30,9 @@ const tasks = {
       docs: [BUILD, 'node test/dist/system/e2e/reference/write-reference.js'],
       api: [BUILD, 'node test/dist/system/compatibility/snapshots.js --record'],
     },
-    // The pictures need a browser, and differ in every run.
+    // These differ in every run, and the pictures need a browser.
     onlyIfNamed: {
+      fixtures: ['CORRAL_WRITE_FIXTURES=1 npm run -s suite -- compatibility stored/fixtures'],
       pictures: [BUILD, ...PICTURES.map((name) => `node test/dist/ecosystem/manual/picture/${name}.js`)],
     },
   },

@@ -18,31 +18,16 @@ import { until } from '../../harness/until.js';
 import { RunningProgram, startCorral, takeFreePorts, ProcessEnsemble } from '../../harness/index.js';
 import { repositoryRoot } from '../../harness/repository.js';
 import { buildRelease, type BuiltRelease } from './build-release.js';
-import { clusterFilesSuite } from './cluster-files.suite.js';
 import { consulKeysSuite } from './consul-keys.suite.js';
 import { coordinationSuite } from './coordination.suite.js';
 import { failoverAgentsSuite } from './failover-agents.suite.js';
-import { fleetDataSuite } from './fleet-data.suite.js';
-import { platformDataSuite } from './platform-data.suite.js';
 import { isLast, isSince, type Release, selectedReleases } from './releases.js';
 import { rolloutsSuite } from './rollouts.suite.js';
+import { CANARIED, LARGEST_METADATA, NAME, OVERSIZED, programOf } from './service-data.js';
 import { versionCheckSuite } from './version-check.suite.js';
 
 const PORTS = { first: 28_500, last: 28_599 };
-const NAME = 'shop';
 const { CORRAL_PLATFORM_DNS_PORT: _dns, ...PORTS_WITHOUT_DNS } = ANY_PORTS;
-/** Release 0.1.0b could store these oversized values. Later releases reject new ones. */
-const OVERSIZED = {
-  scope: 'config/namespaces/oversized/applications/web',
-  schema: {
-    description: 'x'.repeat(1024 * 1024),
-    $defs: Object.fromEntries(Array.from({ length: 1001 }, (_, index) => [`d${index}`, { pattern: `^a${index}` }])),
-    properties: { k: { $ref: '#/$defs/d7' } },
-  },
-  group: { shards: 10_001, replicas: 100 },
-};
-const CANARIED = `config/namespaces/${NAME}/applications/web`;
-const LARGEST_METADATA = Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`k${index}`, 'v'.repeat(600)]));
 /**
  * A member marks its tree while it replays over the snapshot of an Apache leader. That takes only a moment, so this program sets the mark
  * with the release's own store instead of racing the replay.
@@ -74,20 +59,16 @@ describe.each(selectedReleases())('release %s', (release) => {
   describe('on three members', () => ensembleSuite(release));
   if (!isSince(release, '14f5a8b7')) return;
   const built = (): BuiltRelease => builds.get(release)!;
-  platformDataSuite(built, isLast(release));
   failoverAgentsSuite(built, isSince(release, '263d0b71'), isSince(release, 'd1a46699'));
   rolloutsSuite(built);
   if (!isSince(release, '263d0b71')) return;
-  fleetDataSuite(built, isSince(release, 'd1a46699'), isLast(release));
   consulKeysSuite(built, isSince(release, 'd1a46699'), isLast(release));
   if (release === 'd1a46699') versionCheckSuite(built);
-  if (isSince(release, 'c9dccdce')) clusterFilesSuite(built);
 });
 
 function ensembleSuite(release: Release): void {
   const directory = mkdtempSync(join(tmpdir(), 'corral-release-'));
-  // Release 0.5.0 has the same calls and stored formats as 0.4.0, so they share a program.
-  const program = `test/system/compatibility/programs/${release === 'a77f2780' ? 'c9dccdce' : release}.mjs`;
+  const program = programOf(release);
   const ends: (() => unknown)[] = [() => rmSync(directory, { recursive: true })];
   const hasAllModules = isSince(release, 'd3729813');
   const storesOversized = release === 'd3729813';

@@ -1,5 +1,5 @@
 /** The released commits, oldest first. Add each new one here. */
-const RELEASES = ['4de507f', 'd3729813', '14f5a8b7', '263d0b71', 'd1a46699', 'c9dccdce', 'a77f2780'] as const;
+export const RELEASES = ['4de507f', 'd3729813', '14f5a8b7', '263d0b71', 'd1a46699', 'c9dccdce', 'a77f2780'] as const;
 
 export type Release = (typeof RELEASES)[number];
 
@@ -14,7 +14,7 @@ export const isLast = (release: Release): boolean => release === LAST_RELEASE;
 export const isSince = (release: Release, first: Release): boolean =>
   RELEASES.indexOf(release) >= RELEASES.indexOf(first);
 
-/** The releases to upgrade from: all, or those that `CORRAL_RELEASES` lists, separated by commas. `latest` names the last one. */
+/** The releases that the tests build: all, or those that `CORRAL_RELEASES` lists, separated by commas. `latest` names the last one. */
 export function selectedReleases(): readonly Release[] {
   return (
     process.env['CORRAL_RELEASES']?.split(',').map((name) => {

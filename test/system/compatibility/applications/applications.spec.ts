@@ -13,6 +13,7 @@ import { repositoryRoot } from '../../../harness/repository.js';
 import { until } from '../../../harness/until.js';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
 import { buildRelease } from '../build-release.js';
+import { selectedReleases } from '../releases.js';
 
 const SOURCES = join(repositoryRoot(), 'test/system/compatibility/applications/programs');
 const RUN_MS_MAX = 90_000;
@@ -20,7 +21,8 @@ const RUN_MS_MAX = 90_000;
 const programs = readdirSync(SOURCES).flatMap((file) => {
   const header = /Works on: ([\w ]+?)( \(quick\))?\n\/\/ Sees: (.*)/.exec(readFileSync(join(SOURCES, file), 'utf8'));
   if (header === null || (process.env['CORRAL_APPLICATIONS'] === 'quick' && header[2] === undefined)) return [];
-  return { file, builds: [...header[1]!.split(' '), 'today'], sees: header[3]!.split('; ') };
+  const releases = selectedReleases().filter((release) => header[1]!.split(' ').includes(release));
+  return { file, builds: [...releases, 'today'], sees: header[3]!.split('; ') };
 });
 
 const home = mkdtempSync(join(tmpdir(), 'corral-applications-'));

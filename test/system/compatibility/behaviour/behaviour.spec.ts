@@ -7,11 +7,12 @@ import { startCorral } from '../../../harness/index.js';
 import { until } from '../../../harness/until.js';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
 import { buildRelease } from '../build-release.js';
-import { LAST_TWO_RELEASES, type Release } from '../releases.js';
+import { LAST_TWO_RELEASES, type Release, selectedReleases } from '../releases.js';
 import { ALLOWED_DIFFERENCES, type AllowedDifference } from './allowed-differences.js';
 import { type Answer, differencesOf, send } from './outcome.js';
 import { configSequence, registrySequence, type Sequence } from './sequences.js';
 
+const COMPARED = LAST_TWO_RELEASES.filter((release) => selectedReleases().includes(release));
 const SEEDS = Number(process.env['CORRAL_BEHAVIOUR_SEEDS'] ?? 10);
 /** A sequence of the registry takes a third of the time, so it gets three times as many seeds. */
 const SEQUENCES = [
@@ -53,15 +54,14 @@ async function play(url: string, { steps, views }: Sequence): Promise<Answer[][]
 
 beforeAll(async () => {
   urls.set('today', await start());
-  for (const release of LAST_TWO_RELEASES)
-    urls.set(release, await start((await buildRelease(release, 'locked')).mainFile));
+  for (const release of COMPARED) urls.set(release, await start((await buildRelease(release, 'locked')).mainFile));
 }, 600_000);
 
 afterAll(async () => {
   for (const end of ends.reverse()) await end();
 });
 
-describe.each(LAST_TWO_RELEASES)('beside release %s', (release) => {
+describe.each(COMPARED)('beside release %s', (release) => {
   it.each(SEQUENCES)('sequences of %s requests have the same outcomes', async (kind, sequenceOf, seeds) => {
     const unexplained: object[] = [];
     let accepted = 0;
@@ -97,5 +97,6 @@ describe.each(LAST_TWO_RELEASES)('beside release %s', (release) => {
 });
 
 it('every allowed difference still occurs', () => {
-  expect(ALLOWED_DIFFERENCES.filter((each) => !applied.has(each)).map(({ corrects }) => corrects)).toEqual([]);
+  const expected = ALLOWED_DIFFERENCES.filter(({ release }) => COMPARED.includes(release));
+  expect(expected.filter((each) => !applied.has(each)).map(({ corrects }) => corrects)).toEqual([]);
 });

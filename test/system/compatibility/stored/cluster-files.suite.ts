@@ -1,17 +1,21 @@
 /** Today's host and command use what `corral cluster`, `corral token` and `corral context` of a release have stored. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { hasOwnNetwork } from '../../ecosystem/manual/quick-start/quick-start-script.js';
-import { TestProcess } from '../../harness/index.js';
-import { repositoryRoot } from '../../harness/repository.js';
-import { describeWith, type Requirement } from '../../harness/requirements.js';
-import { until } from '../../harness/until.js';
-import type { BuiltRelease } from './build-release.js';
+import { hasOwnNetwork } from '../../../ecosystem/manual/quick-start/quick-start-script.js';
+import { TestProcess } from '../../../harness/index.js';
+import { repositoryRoot } from '../../../harness/repository.js';
+import { describeWith, type Requirement } from '../../../harness/requirements.js';
+import { until } from '../../../harness/until.js';
+import type { BuiltRelease } from '../build-release.js';
+import { isSince } from '../releases.js';
+import type { Origin } from './origin.js';
 
 const TODAY = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 const HOST = '127.0.0.11';
+const HOST_TOKENS = `shop/hosts/${HOST}/tokens.yaml`;
 const OPERATOR = '. shop/env;';
 const ORDERS = '. shop/clients/orders/env;';
 const withToken = (name: string): string =>
@@ -20,7 +24,9 @@ const withToken = (name: string): string =>
 const needsOwnNetwork: Requirement = () =>
   hasOwnNetwork() ? undefined : 'a private network namespace is unavailable (Linux: unshare, ip)';
 
-export function clusterFilesSuite(built: () => BuiltRelease): void {
+export function clusterFilesSuite(origin: Origin): void {
+  const rotatesOperatorToken = isSince(origin.release, 'a77f2780');
+  const keyType = isSince(origin.release, 'a77f2780') ? 'ec' : 'rsa';
   describeWith("with a cluster, and then today's host and command on its files", [needsOwnNetwork], () => {
     let directory: string;
     /** A host has fixed ports, so everything runs in the network namespace that this process holds. */
@@ -54,14 +60,17 @@ export function clusterFilesSuite(built: () => BuiltRelease): void {
 
     const readRecord = (): unknown => JSON.parse(readFileSync(join(directory, 'shop/cluster.json'), 'utf8'));
 
-    beforeAll(async () => {
-      const old = built().mainFile;
-      directory = mkdtempSync(join(tmpdir(), 'corral-release-'));
-      const hold = 'ip link set lo up && echo ready && exec sleep 3600';
-      network = new TestProcess('unshare', ['--net', '--map-root-user', 'sh', '-c', hold]);
-      await network.untilOutput(/ready/);
+    const copy = (from: string, to: string): void => copyFileSync(join(directory, from), join(directory, to));
+    const readCertificate = (file: string): X509Certificate => new X509Certificate(readFileSync(join(directory, file)));
+
+    async function store({ mainFile: old }: BuiltRelease) {
       await corral(old, `cluster init shop --hosts ${HOST}`);
       await startHost(old);
+      if (rotatesOperatorToken) {
+        copy('shop/operator.token', 'revoked.token');
+        copy(HOST_TOKENS, 'tokens-before.yaml');
+        await corral(old, 'cluster rotate-token shop');
+      }
       const storeToken = async (file: string, line: string): Promise<void> =>
         writeFileSync(join(directory, `${file}.token`), await corral(old, `token ${line}`, OPERATOR), { mode: 0o600 });
       const storeTokens = async (): Promise<void> => {
@@ -82,8 +91,18 @@ export function clusterFilesSuite(built: () => BuiltRelease): void {
       ]);
       // The operator's file is a copy of the record in the tree, which this command refreshes.
       await corral(old, 'cluster status shop');
-      oldRecord = readRecord();
       await host!.stop();
+      return { oldContexts, oldRecord: readRecord(), oldTokens };
+    }
+
+    beforeAll(async () => {
+      directory = mkdtempSync(join(tmpdir(), 'corral-release-'));
+      const hold = 'ip link set lo up && echo ready && exec sleep 3600';
+      network = new TestProcess('unshare', ['--net', '--map-root-user', 'sh', '-c', hold]);
+      await network.untilOutput(/ready/);
+      ({ oldContexts, oldRecord, oldTokens } = await origin.fill('cluster', directory, store));
+      // With the host's file from before the rotation, only the record in the tree says which token is the operator's.
+      if (rotatesOperatorToken) copy('tokens-before.yaml', HOST_TOKENS);
       await startHost(TODAY);
     }, 600_000);
 
@@ -100,6 +119,21 @@ export function clusterFilesSuite(built: () => BuiltRelease): void {
       await corral(TODAY, 'cluster status shop');
       expect(readRecord()).toMatchObject({ record: { clients: [{ name: 'orders' }, { name: 'billing' }] } });
     });
+
+    it(`keeps its CA, which issues certificates with ${keyType.toUpperCase()} keys as before`, async () => {
+      await corral(TODAY, 'cluster client shop reports --config shop/orders');
+      const [ca, issued] = [readCertificate('shop/ca.pem'), readCertificate('shop/clients/reports/tls.pem')];
+      expect([ca, issued].map(({ publicKey }) => publicKey.asymmetricKeyType)).toEqual([keyType, keyType]);
+      expect(issued.verify(ca.publicKey)).toBe(true);
+      expect(await corral(TODAY, 'config get shop/orders', '. shop/clients/reports/env;')).toContain('EUR');
+    });
+
+    if (rotatesOperatorToken) {
+      it("keeps the operator's rotated token, and refuses the revoked one that an old file still lists", async () => {
+        expect(await corral(TODAY, 'config get shop/orders', withToken('shop/operator'))).toContain('EUR');
+        await expect(corral(TODAY, 'config get shop/orders', withToken('revoked'))).rejects.toThrow(/token/);
+      });
+    }
 
     it('admits its direct client', async () => {
       expect(await corral(TODAY, 'config get shop/orders', ORDERS)).toContain('EUR');

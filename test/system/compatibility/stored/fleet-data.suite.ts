@@ -3,10 +3,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { type RunningServer, startCorral } from '../../harness/index.js';
-import { until } from '../../harness/until.js';
-import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
-import type { BuiltRelease } from './build-release.js';
+import { type RunningServer, startCorral } from '../../../harness/index.js';
+import { until } from '../../../harness/until.js';
+import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
+import type { BuiltRelease } from '../build-release.js';
+import { isSince } from '../releases.js';
+import type { Origin } from './origin.js';
 
 const LEASED = { address: '127.0.0.1', port: 80, ttlMs: 600_000 };
 /** This instance's lease expires during the test, so that only the operator's own record can still say that it is drained. */
@@ -27,8 +29,10 @@ interface EventPage {
   readonly isRecording: boolean;
 }
 
-/** `storesStops` says whether the release stores readiness, hosts' addresses, approved stops and keys that Consul's clients write. */
-export function fleetDataSuite(built: () => BuiltRelease, storesStops: boolean, isLast: boolean): void {
+export function fleetDataSuite(origin: Origin): void {
+  const { beside } = origin;
+  /** Whether the release stores readiness, hosts' addresses, approved stops and keys that Consul's clients write. */
+  const storesStops = isSince(origin.release, 'd1a46699');
   describe("with a fleet, and then today's server and platform on its files", () => {
     let directory: string;
     let server: RunningServer | undefined;
@@ -83,9 +87,8 @@ export function fleetDataSuite(built: () => BuiltRelease, storesStops: boolean, 
       await server?.stop(signal);
     }
 
-    beforeAll(async () => {
-      directory = mkdtempSync(join(tmpdir(), 'corral-release-'));
-      await start(built().mainFile);
+    async function store({ mainFile }: BuiltRelease) {
+      await start(mainFile);
 
       await register('pricing', OVERRIDDEN);
       await send('PATCH', 'registry/services/pricing/instances/a/availability', { status: 'DRAINING', weight: 0.5 });
@@ -118,12 +121,18 @@ export function fleetDataSuite(built: () => BuiltRelease, storesStops: boolean, 
       await register('web', { ...LEASED, id: 'a', address: '127.0.0.7', host: 'web-7' });
       // Release 0.3.0 refuses without `force`, because the other instances name no host.
       await send('PUT', 'evacuations/web-7', { minHealthy: 0, ...(storesStops && { force: true }) });
-      oldTimeline = await until('the evacuation is complete', readTimeline, (page) =>
+      const timeline = await until('the evacuation is complete', readTimeline, (page) =>
         hasEvent(page, 'evacuation.completed', 'web-7'),
       );
-      oldEvacuations = await send('GET', 'evacuations');
+      const evacuations = await send('GET', 'evacuations');
 
       await stop('SIGTERM');
+      return { timeline, evacuations };
+    }
+
+    beforeAll(async () => {
+      directory = mkdtempSync(join(tmpdir(), 'corral-release-'));
+      ({ evacuations: oldEvacuations, timeline: oldTimeline } = await origin.fill('fleet', directory, store));
       await start();
     });
 
@@ -173,10 +182,10 @@ export function fleetDataSuite(built: () => BuiltRelease, storesStops: boolean, 
       await untilListed('shop', []);
     });
 
-    if (isLast) {
+    if (beside !== undefined) {
       it("shares Consul's registrations with a platform of that release, which keeps the fields that it does not know", async () => {
         const earlier = await PlatformProcess.start({
-          mainFile: built().mainFile,
+          mainFile: beside().mainFile,
           commandLine: ['platform', '--server', `127.0.0.1:${server!.clientPort}`],
           environment: { ...ANY_PORTS, CORRAL_PLATFORM_CONSUL_ENABLED: 'true', CORRAL_PLATFORM_CONSUL_PORT: '0' },
         });

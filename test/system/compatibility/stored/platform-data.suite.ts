@@ -6,11 +6,12 @@ import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFile
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { ANY_PORTS, PlatformProcess } from '../e2e/platform/platform-process.js';
-import { type RunningServer, startCorral, TestProcess } from '../../harness/index.js';
-import { repositoryRoot } from '../../harness/repository.js';
-import { until } from '../../harness/until.js';
-import type { BuiltRelease } from './build-release.js';
+import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
+import { type RunningServer, startCorral, TestProcess } from '../../../harness/index.js';
+import { repositoryRoot } from '../../../harness/repository.js';
+import { until } from '../../../harness/until.js';
+import type { BuiltRelease } from '../build-release.js';
+import type { Origin } from './origin.js';
 
 const TODAY = join(repositoryRoot(), 'apps/cli/bin/corral.js');
 const POLICY = {
@@ -21,19 +22,21 @@ const TEMPLATE =
   '{{ config.port }}{% for each in services.db %} {{ each.endpoint }} {{ each.tags | join }}{% endfor %}';
 /** The program runs until its release is in the local copy, because 0.3.0 saves none if the program ends first. */
 const UNTIL_SAVED = 'sleep 1; until ls "$1" | grep -q web; do sleep 0.2; done';
+const CLOSED_ADDRESS = '127.0.0.1:28599';
 const GRANTS = { ann: '--role admin --namespace * --services *', bob: '--role writer --namespace prod' };
 
 type Caller = keyof typeof GRANTS;
 
-export function platformDataSuite(built: () => BuiltRelease, isLast: boolean): void {
+export function platformDataSuite(origin: Origin): void {
   describe('with a secured platform', () => {
     let directory: string;
     let server: RunningServer | undefined;
     let platform: PlatformProcess | undefined;
-    let url: string;
-    let hosts: string;
+    /** Nothing listens at these addresses before a start. */
+    let url = `http://${CLOSED_ADDRESS}`;
+    let hosts = CLOSED_ADDRESS;
     let proposal: string;
-    const tokens: Partial<Record<Caller, string>> = {};
+    let tokens: Partial<Record<Caller, string>> = {};
     const read = (file: string): string => readFileSync(join(directory, file), 'utf8');
 
     async function corral(mainFile: string, line: string, caller?: Caller, code = 0): Promise<TestProcess> {
@@ -90,9 +93,7 @@ export function platformDataSuite(built: () => BuiltRelease, isLast: boolean): v
       await server?.stop(signal);
     }
 
-    beforeAll(async () => {
-      const old = built().mainFile;
-      directory = mkdtempSync(join(tmpdir(), 'corral-release-'));
+    async function store({ mainFile: old }: BuiltRelease) {
       writeFileSync(join(directory, 'template'), TEMPLATE);
       writeFileSync(join(directory, 'until-saved.sh'), UNTIL_SAVED);
       writeFileSync(join(directory, 'keys.txt'), `key-1:${randomBytes(32).toString('base64')}\n`, { mode: 0o600 });
@@ -106,7 +107,7 @@ export function platformDataSuite(built: () => BuiltRelease, isLast: boolean): v
       const instance = { address: '127.0.0.1', port: 5432, tags: ['primary'] };
       expect(await send('ann', 'PUT', 'registry/services/db/static-instances/a', instance)).toMatchObject({ ok: true });
       expect((await releasePort(80)).status).toBe(201);
-      if (isLast) {
+      if (origin.beside !== undefined) {
         // During an upgrade, today's command meets the earlier platform.
         mkdirSync(join(directory, 'folder/cart'), { recursive: true });
         writeFileSync(join(directory, 'folder/cart/main.yaml'), 'port: 1');
@@ -114,7 +115,7 @@ export function platformDataSuite(built: () => BuiltRelease, isLast: boolean): v
         await corral(TODAY, 'config set prod/cart port=2 --wait', 'bob');
       }
       expect((await send('ann', 'PUT', 'config/namespaces/prod/policy', POLICY)).status).toBe(200);
-      proposal = ((await (await releasePort(81)).json()) as { approval: string }).approval;
+      const { approval } = (await (await releasePort(81)).json()) as { approval: string };
       await Promise.all([
         corral(old, 'mesh certificate shop old-identity', 'ann'),
         corral(old, runLine('direct')),
@@ -122,6 +123,12 @@ export function platformDataSuite(built: () => BuiltRelease, isLast: boolean): v
       ]);
       // A graceful stop flushes the tree, so today's server reads the data from that file and not from the log.
       await stop('SIGTERM');
+      return { proposal: approval, tokens };
+    }
+
+    beforeAll(async () => {
+      directory = mkdtempSync(join(tmpdir(), 'corral-release-'));
+      ({ proposal, tokens } = await origin.fill('platform', directory, store));
     });
 
     afterAll(async () => {
