@@ -6,6 +6,8 @@
  */
 
 const { AsyncLocalStorage } = require('node:async_hooks');
+const { appendFileSync, readFileSync } = require('node:fs');
+const { relative } = require('node:path');
 const { setFlagsFromString } = require('node:v8');
 const { runInContext } = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
@@ -31,15 +33,27 @@ AsyncLocalStorage.prototype.run = function (...args) {
   return run.apply(this, args);
 };
 
+/** `.ci/run` names a file in which each spec notes its cost. */
+const COSTS_FILE = process.env['CORRAL_SPEC_COSTS'];
+
+/** Returns the CPU time of this process and of its children that have ended. Linux counts them in hundredths of a second. */
+function cpuTimeS() {
+  const fields = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1).split(' ');
+  return fields.slice(11, 15).reduce((sum, ticks) => sum + ticks / 100, 0);
+}
+
 module.exports = class CorralEnvironment extends TestEnvironment {
   #logs = new ProcessLogs();
   #cleanups = [];
   #isQuiet;
   #hasRun = false;
+  #spec;
+  #startCpuS = COSTS_FILE && cpuTimeS();
 
   constructor(config, context) {
     super(config, context);
     this.#isQuiet = config.projectConfig.testEnvironmentOptions.isQuiet;
+    this.#spec = relative(config.projectConfig.rootDir, context.testPath);
   }
 
   async setup() {
@@ -71,6 +85,7 @@ module.exports = class CorralEnvironment extends TestEnvironment {
     for (const storage of storages) storage.disable();
     storages.clear();
     await super.teardown();
+    if (COSTS_FILE) appendFileSync(COSTS_FILE, `${(cpuTimeS() - this.#startCpuS).toFixed(1)} s ${this.#spec}\n`);
   }
 
   #addLogs(errors) {

@@ -8,15 +8,27 @@
 const { execFileSync } = require('node:child_process');
 const { existsSync } = require('node:fs');
 const path = require('node:path');
-const { ALL, SLOW, suites } = require('./tiers.cjs');
+const { ALL, NONE, SLOW, suites } = require('./tiers.cjs');
 
 const rootDir = path.resolve(__dirname, '../..');
 
 const isCiSelection = () => process.env['CORRAL_SELECTION'] === 'ci';
 const folderOf = ({ tier, name }) => `test/${tier}/${name}`;
 
-/** Returns the paths of the specs that CI selects from a suite that it does not run in full. */
-const selectedSpecs = (suite) => suite.ci.map((spec) => `${folderOf(suite)}/${spec}.spec.ts`);
+/** The specs of `slow` lie beside the code, so the table names them from the root. */
+const pathOf = (suite, spec) => `${suite.name === 'slow' ? `${spec}.slow` : `${folderOf(suite)}/${spec}`}.spec.ts`;
+
+/** Returns the paths of the specs that the table names for a suite, to select them or to leave them out. */
+const namedSpecs = (suite) =>
+  suite.ci === ALL ? [] : (suite.ci.except ?? suite.ci).map((spec) => pathOf(suite, spec));
+
+const ownSpecs = (suite) => allSpecs().filter((spec) => suiteOf(spec) === suite);
+
+/** Returns the paths of the specs that CI runs in a suite. */
+function selectedSpecs(suite) {
+  const named = namedSpecs(suite);
+  return Array.isArray(suite.ci) ? named : ownSpecs(suite).filter((spec) => !named.includes(spec));
+}
 
 /** Returns the suite that owns the spec, or undefined if the spec lies in no suite's folder. */
 function suiteOf(spec) {
@@ -48,17 +60,18 @@ function commandOf(suite) {
 }
 
 function steps() {
-  const selected = suites.filter(({ ci }) => ci === ALL || ci.length > 0 || !isCiSelection());
+  const selected = suites.filter(({ ci }) => ci !== NONE || !isCiSelection());
   return selected.map(({ tier, name, place }) => [tier, name, place].join('\t'));
 }
 
 function omitted() {
-  const specs = allSpecs();
   const short = (spec) => spec.replace(/^test\/|\.spec\.ts$/g, '');
   return suites.flatMap((suite) => {
-    const own = specs.filter((spec) => suiteOf(spec) === suite);
+    if (suite.ci === NONE) return `${suite.name}: not run`;
+    const selected = selectedSpecs(suite);
+    const left = ownSpecs(suite).filter((spec) => !selected.includes(spec));
     const lists = {
-      'not run': suite.ci === ALL ? [] : own.filter((spec) => !selectedSpecs(suite).includes(spec)).map(short),
+      'not run': left.map(short),
       'reduced by': Object.entries(suite.ciVariables ?? {}).map(([name, value]) => `${name}=${value}`),
     };
     return Object.entries(lists)
@@ -67,6 +80,6 @@ function omitted() {
   });
 }
 
-module.exports = { allSpecs, commandOf, selectedSpecs, suiteOf, variablesOf };
+module.exports = { allSpecs, commandOf, namedSpecs, suiteOf, variablesOf };
 
 if (require.main === module) process.stdout.write(`${{ steps, omitted }[process.argv[2]]().join('\n')}\n`);

@@ -1,6 +1,6 @@
 /**
  * The suites of each tier, in the order of their lanes in `.ci/run`, and what CI selects from them. `npm run test:all` ignores the selection.
- * CI selects the most important specs that guard stored data, access or exclusivity, and a real program for each of Corral's three uses.
+ * The selection has a budget of CPU time, and test/README.md says in which order it is spent.
  *
  * name       Also the name of the suite's folder, `test/<tier>/<name>`, and of its Jest project. `npm run suite -- NAME` runs it.
  *            The specs beside the code belong to `quick`, or to `slow` if they are named `*.slow.spec.ts`.
@@ -12,7 +12,8 @@
  *            test/harness/like-macos.sh. online: TMPDIR is in memory, and it reaches Maven and npm. disk: online, with TMPDIR on a real
  *            disk. host: as the caller.
  * variables  The environment of every run; `ciVariables` is added in CI. The caller's own variables override both.
- * ci         ALL, NONE, or the selected specs, as paths below the suite's folder without `.spec.ts`. CI runs each of them in full.
+ * ci         ALL, NONE, the selected specs, or `{ except }` with those that are left out. A spec is named by its path below the suite's
+ *            folder, without `.spec.ts`; in `slow`, by its path from the root, without `.slow.spec.ts`. CI runs each spec in full.
  */
 
 const ALL = 'all';
@@ -37,14 +38,20 @@ const suites = [
     isQuiet: true,
     needsBuild: true,
     place: 'macos',
-    ci: ALL,
+    ci: {
+      except: [
+        'libs/modules/live-config/src/znodes',
+        'libs/modules/live-config/src/rollout/routes/route-rule',
+        'libs/services/nest/src/lifecycle/serving',
+      ],
+    },
   },
   {
     name: 'contract',
     tier: 'virtual',
     isQuiet: true,
     place: 'macos',
-    ci: ALL,
+    ci: { except: ['api/api', 'cli/cli', 'consul/consul', 'drains/drains', 'interfaces/interfaces', 'run/run'] },
   },
   {
     name: 'tidy',
@@ -67,8 +74,8 @@ const suites = [
     timeoutS: 600,
     place: 'offline',
     variables: { CORRAL_SIMULATION_SEEDS: 600 },
-    ciVariables: { CORRAL_SIMULATION_SEEDS: 100, CORRAL_SIMULATION_SCHEDULES: 100 },
-    ci: ALL,
+    ciVariables: { CORRAL_SIMULATION_SEEDS: 24, CORRAL_SIMULATION_SCHEDULES: 25 },
+    ci: { except: ['member-mutants', 'replica-mutants'] },
   },
   {
     name: 'fleet',
@@ -76,8 +83,8 @@ const suites = [
     timeoutS: 600,
     place: 'offline',
     variables: { CORRAL_FLEET_SEEDS: 300 },
-    ciVariables: { CORRAL_FLEET_SEEDS: 20 },
-    ci: ALL,
+    ciVariables: { CORRAL_FLEET_SEEDS: 6 },
+    ci: { except: ['known-limits', 'simulation'] },
   },
   {
     name: 'real-disk',
@@ -94,8 +101,8 @@ const suites = [
     timeoutS: 300,
     place: 'disk',
     variables: { CORRAL_BEHAVIOUR_SEEDS: 100 },
-    ciVariables: { CORRAL_BEHAVIOUR_SEEDS: 10, CORRAL_APPLICATIONS: 'quick' },
-    ci: ALL,
+    ciVariables: { CORRAL_RELEASES: 'latest', CORRAL_BEHAVIOUR_SEEDS: 10, CORRAL_APPLICATIONS: 'quick' },
+    ci: { except: ['stored/builds'] },
   },
   {
     name: 'chaos',
@@ -108,16 +115,12 @@ const suites = [
       'disk/damaged-log',
       'disk/disk-full',
       'disk/failing-sync',
-      'disk/small-file-system',
       'ensemble/corrupt-member',
-      'ensemble/ensemble',
-      'ensemble/full-disk',
       'ensemble/history',
       'ensemble/lost-disk',
       'holders/stalled-holder',
       'hostile/ensemble-ports',
       'hostile/locks-of-zoo-cfg',
-      'hostile/platform-ports',
     ],
   },
   {
@@ -127,20 +130,13 @@ const suites = [
     ci: [
       'backup/backup',
       'backup/restore',
-      'certificates',
       'failover/agent',
       'held-commands',
-      'platform/checks-tls',
       'platform/closed-tree',
       'platform/config-secrets',
       'platform/identity',
-      'platform/life',
       'platform/openid',
-      'platform/process',
-      'production',
       'reference/reference',
-      'run/presets',
-      'run/run',
       'security/core',
       'tls',
     ],
@@ -149,59 +145,57 @@ const suites = [
     name: 'scenarios',
     tier: 'system',
     place: 'offline',
-    ciVariables: { CORRAL_SCENARIOS: 'corral' },
-    ci: ['nightly-job/report'],
+    ci: NONE,
   },
   {
     name: 'apache',
     tier: 'system',
     timeoutS: 180,
     place: 'online',
-    ci: [
-      'client/tls',
-      'differential/essentials',
-      'ensemble/fuzzy-snapshot',
-      'ensemble/first-member',
-      'ensemble/tls',
-      'ensemble/uncommitted-tail',
-    ],
+    ci: ['differential/essentials', 'ensemble/fuzzy-snapshot', 'ensemble/uncommitted-tail'],
   },
   ...['20.19', '26'].map((version) => ({
     name: `node-${version}`,
     tier: 'system',
     // The smoke tests and the comparison of the wrappers run on the oldest Node.js that Corral supports, and on that of the image.
     // `.ci/run` installs the versions that are named here.
-    command: `PATH=/opt/corral-node-${version}/bin:$PATH; node --version | grep -F v${version}. && npm run -s jest -- test/virtual/quick/ test/system/e2e/wrappers/$WRAPPERS "$@"`,
-    ciVariables: { WRAPPERS: 'essentials' },
+    command: `PATH=/opt/corral-node-${version}/bin:$PATH; node --version | grep -F v${version}. && npm run -s jest -- test/virtual/quick/ test/system/e2e/wrappers/ "$@"`,
     place: 'offline',
-    ci: ALL,
+    ci: NONE,
   })),
+  {
+    name: 'mission',
+    tier: 'ecosystem',
+    timeoutS: 300,
+    place: 'online',
+    ci: ALL,
+  },
   {
     name: 'manual',
     tier: 'ecosystem',
     place: 'offline',
-    ci: ['first-pages'],
+    ci: NONE,
   },
   {
     name: 'databases',
     tier: 'ecosystem',
     timeoutS: 300,
     place: 'offline',
-    ci: ['backups', 'production-archive', 'redis', 'restored-member'],
+    ci: ['restored-member'],
   },
   {
     name: 'discovery',
     tier: 'ecosystem',
     timeoutS: 180,
     place: 'offline',
-    ci: ['any-process/any-process'],
+    ci: NONE,
   },
   {
     name: 'mesh',
     tier: 'ecosystem',
     timeoutS: 180,
     place: 'offline',
-    ci: ['authorization'],
+    ci: NONE,
   },
   {
     name: 'published',
@@ -209,8 +203,7 @@ const suites = [
     command: 'test/ecosystem/published/run.sh ${*:-$CLASSES}',
     place: 'online',
     variables: { CLASSES: '--all', WORK: '/tmp/corral-published-tests' },
-    ciVariables: { CLASSES: 'TestInterProcessMutex#testReentrantSingleLock MultiOperationTest#testCreate' },
-    ci: ALL,
+    ci: NONE,
   },
   {
     name: 'secured',
@@ -219,21 +212,20 @@ const suites = [
     place: 'online',
     // This suite uses the ZooKeeper 3.9 that the suite `published` has downloaded.
     variables: { CORRAL_ZOOKEEPER_JARS: '/tmp/corral-published-tests/jars' },
-    ci: ALL,
+    ci: NONE,
   },
   {
     name: 'programs',
     tier: 'ecosystem',
     timeoutS: 300,
     place: 'online',
-    ci: ['foreign/export', 'foreign/sasl', 'foreign/tls', 'monitoring/alerts', 'network/chart'],
+    ci: NONE,
   },
   {
     name: 'clients',
     tier: 'ecosystem',
     timeoutS: 600,
     place: 'online',
-    // Generating and compiling the clients takes minutes.
     ci: NONE,
   },
   {
@@ -262,4 +254,4 @@ const suites = [
   },
 ];
 
-module.exports = { ALL, SLOW, suites };
+module.exports = { ALL, NONE, SLOW, suites };

@@ -1,4 +1,4 @@
-/** The clients of Consul that can be installed without compiling them. CI runs these, and `clients.spec.ts` adds the others. */
+/** The clients of Consul that can be installed without compiling them. `clients.spec.ts` adds the others. */
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { isDeepStrictEqual } from 'node:util';
 import { describeWith, needsCorral } from '../../harness/requirements.js';

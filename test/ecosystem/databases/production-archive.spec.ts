@@ -1,4 +1,4 @@
-/** The part of production.spec.ts that is short enough for CI: the adoption, one failover and the restore. */
+/** A short part of production.spec.ts: the adoption, one failover and the restore. */
 import { production15 } from './harness/databases.js';
 import { productionSuite } from './production.suite.js';
 

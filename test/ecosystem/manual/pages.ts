@@ -59,5 +59,5 @@ export function runPage(page: string, examples: readonly Example[]): Promise<str
   return runExamples(examples, { startsServer: true, serverVariables, isolation });
 }
 
-/** first-pages.spec.ts runs these pages, so that CI can select them. */
+/** first-pages.spec.ts runs these pages, so that they can be run alone. */
 export const FIRST_PAGES = ['README.md', 'docs/guide/run.md'];

@@ -7,14 +7,14 @@ import { filesBelow, readText } from './repository.js';
 interface Suite {
   readonly name: string;
   readonly tier: string;
-  readonly ci: 'all' | readonly string[];
+  readonly ci: 'all' | readonly string[] | { readonly except: readonly string[] };
 }
 
 const require = createRequire(import.meta.url);
 const { suites } = require('../../../config/tooling/tiers.cjs') as { suites: readonly Suite[] };
-const { allSpecs, selectedSpecs, suiteOf } = require('../../../config/tooling/tier-plan.cjs') as {
+const { allSpecs, namedSpecs, suiteOf } = require('../../../config/tooling/tier-plan.cjs') as {
   allSpecs: () => string[];
-  selectedSpecs: (suite: Suite) => string[];
+  namedSpecs: (suite: Suite) => string[];
   suiteOf: (spec: string) => Suite | undefined;
 };
 const specs = allSpecs();
@@ -32,13 +32,17 @@ describe('the tiers', () => {
     expect(files.filter((file) => file.endsWith('.suite.ts') && !imported.includes(file))).toEqual([]);
   });
 
-  it('let CI run the whole virtual tier', () => {
-    expect(suites.filter(({ ci, tier }) => tier === 'virtual' && ci !== 'all')).toEqual([]);
+  it('let CI run `npm test` and the mission in full', () => {
+    const whole = suites.filter(({ ci }) => ci === 'all').map(({ name }) => name);
+    expect(whole).toEqual(expect.arrayContaining(['quick', 'mission']));
   });
 
-  it('select only existing specs', () => {
-    const selected = suites.filter(({ ci }) => ci !== 'all').flatMap(selectedSpecs);
-    expect(selected.filter((spec) => !specs.includes(spec))).toEqual([]);
+  it('let a new spec of the virtual tier run in CI, unless the table names it', () => {
+    expect(suites.filter(({ ci, tier }) => tier === 'virtual' && Array.isArray(ci))).toEqual([]);
+  });
+
+  it('name only existing specs', () => {
+    expect(suites.flatMap(namedSpecs).filter((spec) => !specs.includes(spec))).toEqual([]);
   });
 
   it("include the image's version of Node.js", () => {

@@ -1,4 +1,4 @@
-/** The further comparisons of programs with and without Corral, which CI leaves out. */
+/** The further comparisons of programs with and without Corral. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

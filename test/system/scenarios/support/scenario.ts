@@ -16,7 +16,7 @@ const SERVERS = [
   { id: 'apache', name: 'Apache ZooKeeper', needs: needsApache, start: startApache },
 ];
 
-/** `CORRAL_SCENARIOS` selects one kind of server. CI chooses Corral, which is fast and needs only Node. */
+/** `CORRAL_SCENARIOS` selects one kind of server. Corral is fast and needs only Node. */
 const chosen = process.env['CORRAL_SCENARIOS'];
 const servers = SERVERS.filter(({ id }) => chosen === undefined || chosen === id);
 
