@@ -7,7 +7,7 @@
  * clock that continues from the moment at which the fixture was written.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { repositoryRoot } from '../../../harness/repository.js';
 import type { Requirement } from '../../../harness/requirements.js';
@@ -48,6 +48,14 @@ export const needsFaketime: Requirement = () => {
   });
   return String(stdout).trim() === '2001' ? undefined : "libfaketime is missing (Debian's package libfaketime)";
 };
+
+/** libfaketime leaves two files of shared memory behind for each process that is killed. */
+export function removeFaketimeFiles(): void {
+  for (const name of readdirSync('/dev/shm')) {
+    const pid = /faketime_(?:sem|shm)_(\d+)$/.exec(name)?.[1];
+    if (pid !== undefined && !existsSync(`/proc/${pid}`)) rmSync(join('/dev/shm', name), { force: true });
+  }
+}
 
 /** The release stores its files now. */
 export function fromBuild(release: Release, built: () => BuiltRelease, runsBeside: boolean): Origin {
