@@ -31,6 +31,23 @@ export function servicesSuite(stage: () => ConsoleStage): void {
     await caller.close();
   });
 
+  it('names the caller that has set an instance aside, and a loopback address among several hosts', async () => {
+    await using client = await Client.connect(stage().connect);
+    const registry = new Registry(client, { caller: { name: 'till-2' } });
+    await registry.register({ service: 'tax', id: 'tax-1', host: 'web-1', address: '127.0.0.1', port: 1 });
+    await registry.register({ service: 'tax', id: 'tax-2', host: 'web-2', address: '192.0.2.2', port: 1 });
+    const pool = registry.pool('tax');
+    await pool.ready();
+    const calls = Array.from({ length: 10 }, () => pool.pick({ exclude: new Set(['tax-1']) }));
+    for (const call of calls) call.done('failure');
+    await stage().browser.on('/services/tax', async (page) => {
+      await page.getByText('tax-1 has registered one').waitFor();
+      const callers = page.getByRole('region', { name: 'Callers' }).filter({ hasText: 'aside' });
+      expect(await callers.textContent()).toMatch(/till-2.*Set tax-2 aside/);
+    });
+    await registry.close();
+  });
+
   it('drains an instance, which consumers notice, and enables it again', async () => {
     const { browser, mesh } = stage();
     const statuses = async (): Promise<string[]> =>

@@ -1,4 +1,5 @@
 /** Tests a platform's lifecycle: its start inside `corral serve`, an outage of the ensemble, and its shutdown. */
+import { Client } from '@corral/client';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,6 +44,18 @@ describe("a platform's life", () => {
     // Clients are served before anything of the platform is loaded.
     expect(served.output.indexOf('serving ZooKeeper clients')).toBeLessThan(served.output.indexOf('platform at'));
     expect(await served.stop()).toBe(0);
+  });
+
+  it('ends the session of its previous run after it was killed together with the coordinator', async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'corral-embedded-'));
+    const settings = { clients: { port: 0 }, admin: { port: 0 }, platform: { enabled: true } };
+    writeFileSync(join(directory, 'corral.yaml'), JSON.stringify(settings));
+    const start = { commandLine: ['serve', 'corral.yaml'], directory, environment: ANY_PORTS };
+    await (await PlatformProcess.start(start)).stop('SIGKILL');
+    const served = await PlatformProcess.start(start);
+    cleanups.push(() => served.stop('SIGKILL'));
+    await using client = await Client.connect(`127.0.0.1:${served.clientPort}`);
+    expect(await client.children('/corral/registry/platforms')).toHaveLength(1);
   });
 
   it('leaves a coordinator with a zoo.cfg alone', async () => {
