@@ -74,7 +74,7 @@ const suites = [
     timeoutS: 600,
     place: 'offline',
     variables: { CORRAL_SIMULATION_SEEDS: 600 },
-    ciVariables: { CORRAL_SIMULATION_SEEDS: 24, CORRAL_SIMULATION_SCHEDULES: 25 },
+    ciVariables: { CORRAL_SIMULATION_SEEDS: 100, CORRAL_SIMULATION_SCHEDULES: 25 },
     ci: { except: ['member-mutants', 'replica-mutants'] },
   },
   {
