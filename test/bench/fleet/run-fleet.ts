@@ -23,6 +23,7 @@ import { EtcdCluster } from './etcd/cluster.js';
 import { measureEtcd } from './etcd/measure-etcd.js';
 import { type FleetLine, type FleetResults, type FleetSystem, show } from './fleet-table.js';
 import type { Measurement, Report } from './measurement.js';
+import { measureBareLink } from './processes/measure-bare-link.js';
 import { measureProcesses } from './processes/measure-processes.js';
 import { type Cluster, saveCompiledCode, type Server } from './server.js';
 
@@ -101,6 +102,8 @@ async function addProcesses(
       });
     });
   }
+  if (steps.includes('rest') && options.systems.includes('corral'))
+    await results.add(title, 'corral', (place) => measureBareLink({ ...place, node, nodeArguments, processes }));
   if (etcd === undefined) return;
   await results.add(title, 'etcd', async ({ directory, report }) => {
     const cluster = await EtcdCluster.start(etcd, directory);

@@ -7,7 +7,7 @@ import { REPLICAS } from './process-fleet.js';
 /** A process of a baseline may have ten sockets, so this many stay below 20,000 open files. */
 const PROCESSES_PER_GENERATOR = 1700;
 /** A generator spends memory to save collections, because their CPU time would be taken from the servers. */
-const HEAP_FLAGS = [
+export const HEAP_FLAGS = [
   '--min-semi-space-size=64',
   '--max-semi-space-size=64',
   '--initial-old-space-size=1500',
