@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
-import { text as textOf } from 'node:stream/consumers';
+import { textOf } from './text-of.js';
 
 /** With this preference, a platform sends a line break every few seconds while a request waits, so that no proxy ends it. */
 export const PROGRESS = 'corral-progress';

@@ -1,5 +1,4 @@
 import type { IncomingMessage } from 'node:http';
-import { text as textOf } from 'node:stream/consumers';
 import type { EventOf, Method, PathWith, RequestInput, ResponseOf, Schemas } from './api-types.js';
 import { CURRENT, CurrentSearch, NotCurrentError } from './current-search.js';
 import { finalResponse, PROGRESS } from './deferred-answer.js';
@@ -8,6 +7,7 @@ import { checkOptions, checkToken, type PlatformClientOptions } from './options.
 import { requestTarget, type TargetInput } from './request-target.js';
 import { messagesIn } from './stream-messages.js';
 import { SYSTEM_TIMERS } from './system-timers.js';
+import { textOf } from './text-of.js';
 import { type PlatformTimers, sleep, timersOf } from './timers.js';
 import { type Exchange, LateHeadError, NoAnswerError, NotSentError, Transport } from './transport.js';
 import { checkServesLink, mayShowAge, VersionCheck } from './version-check.js';
@@ -50,6 +50,8 @@ export interface RequestOptions {
   readonly isWanted?: (() => boolean) | undefined;
   /** @internal With a single URL, this keeps a request open after its timeout, and is called if a platform still answers it. */
   readonly onLateAnswer?: (() => void) | undefined;
+  /** @internal The JSON of `body`, if the caller has it already. */
+  readonly bodyText?: string | undefined;
   /** @internal Lets the process exit while the request is open. */
   readonly isBackground?: boolean | undefined;
   /**
@@ -145,7 +147,7 @@ export class PlatformClient {
       method: method.toUpperCase(),
       target: requestTarget(path, input as TargetInput),
       headers: { ...input.headers, ...(body !== undefined && { 'content-type': 'application/json' }) },
-      body: body === undefined ? undefined : JSON.stringify(body),
+      body: body === undefined ? undefined : (input.bodyText ?? JSON.stringify(body)),
       isIdempotent: idempotent,
       isWanted: input.isWanted,
       isBackground: input.isBackground,

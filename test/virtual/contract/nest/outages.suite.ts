@@ -62,6 +62,21 @@ describe('a service behind one URL', () => {
     for (const { close } of [caller, called]) await close();
   });
 
+  it('logs each outage once, also after a long rest', async () => {
+    const { close, warnings } = await start('platform', { registerService: CART });
+    const counts = [];
+    for (let outage = 0; outage < 2; outage += 1) {
+      await two.stage.sleep(60_000);
+      for (const platform of two.platforms) platform.freeze();
+      await two.stage.sleep(25_000);
+      counts.push(warnings.filter((line) => line.includes('failed to reach Corral')).length);
+      for (const platform of two.platforms) platform.resume();
+    }
+    expect(counts).toEqual([1, 2]);
+    await two.stage.sleep(30_000);
+    await close();
+  });
+
   it('leads within 20 s of a hang of the platform at which it has waited', async () => {
     const terms: corral.Leadership[] = [];
     const providers = [leaderClass(terms)];

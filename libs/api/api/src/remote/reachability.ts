@@ -13,12 +13,28 @@ export class Reachability {
   refusal: string | undefined;
   /** This grows with each answer, so that a reader can tell whether there was any since it last looked. */
   answerCount = 0;
+  #doubt: { readonly raised: Promise<void>; readonly raise: () => void } | undefined;
+
+  /** Resolves at the next failure, or when the link ends, which has kept this state current. */
+  untilInDoubt(): Promise<void> {
+    if (this.#doubt === undefined) {
+      let raise!: () => void;
+      this.#doubt = { raised: new Promise((resolve) => (raise = resolve)), raise };
+    }
+    return this.#doubt.raised;
+  }
+
+  noteDoubt(): void {
+    this.#doubt?.raise();
+    this.#doubt = undefined;
+  }
 
   noteAnswer(isStale = false): void {
     this.state = isStale ? 'suspended' : 'connected';
     this.failure = isStale ? 'the platform cannot reach the ensemble' : undefined;
     this.refusal = undefined;
     this.answerCount += 1;
+    if (isStale) this.noteDoubt();
   }
 
   /**
@@ -37,6 +53,7 @@ export class Reachability {
     // Any other problem, such as a lock that is held, is the answer of a platform that works.
     if (!(isRejected || isTooOld || isTransient(error))) return this.noteAnswer();
     const { cause, message } = error;
+    this.noteDoubt();
     this.failure =
       isProblem(error, 'unreachable') && this.answerCount === 0
         ? `${message}; start Corral, or correct CORRAL_URL`

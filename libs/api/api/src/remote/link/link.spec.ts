@@ -1,6 +1,7 @@
 import { HostClock } from '@corral/client/internal';
 import { afterEach, expect, it, jest } from '@jest/globals';
 import type { Connection } from '../connection.js';
+import { Reachability } from '../reachability.js';
 import { Link } from './link.js';
 
 afterEach(() => void jest.useRealTimers());
@@ -36,7 +37,7 @@ it.each([
         resolve(ANSWER);
       }, body.waitMs + lateMs);
     });
-  const connection = { clock, request, random: () => 0.5, reachability: { noteAnswer: () => undefined } };
+  const connection = { clock, request, random: () => 0.5, reachability: new Reachability() };
   const end = new AbortController();
   const follower = { kind: 'service' as const, request: {}, onAnswer: () => undefined, onError: () => undefined };
   Link.of(connection as unknown as Connection).follow(follower, end.signal);

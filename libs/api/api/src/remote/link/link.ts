@@ -8,6 +8,7 @@
  * `link-parts.ts` has the state of each lease and watch, and `LinkTiming` the timeouts. Nothing here grants or extends a lock.
  */
 import { onAbort, uuidFrom } from '@corral/client/internal';
+import { isSameJson } from '@corral/primitives';
 import { setMaxListeners } from 'node:events';
 import { LINK, LINK_WAIT_MS, type LinkAnswer, type LinkMessageDto } from '../../contract/processes/link.js';
 import type { Connection } from '../connection.js';
@@ -38,6 +39,8 @@ export class Link {
   #letExit: (() => void) | undefined;
   #sequence = 0;
   #keyCount = 0;
+  /** The last message without its process and sequence number, and the JSON of that. */
+  #rest = { fields: {}, text: '' };
   /** Whether something has changed since the last message. */
   #hasNews = false;
   #wake: (() => void) | undefined;
@@ -93,6 +96,7 @@ export class Link {
       if (this.#parts.size > 0) return;
       this.#running?.abort();
       this.#running = undefined;
+      this.#connection.reachability.noteDoubt();
       this.#changed();
       for (const resolve of this.#flushes.splice(0)) resolve();
     });
@@ -144,7 +148,7 @@ export class Link {
     const leftMs = Math.max(waitMs + ANSWER_MS_MIN, Math.ceil((inheritedMs ?? Infinity) - clock.nowMs()));
     const timeoutMs = Math.min(usualMs, leftMs);
     const sentAtMs = clock.nowMs();
-    const message = this.#messageOf(parts, waitMs, isUrgent);
+    const { bodyText, message } = this.#messageOf(parts, waitMs, isUrgent);
     const isWanted = (): boolean => message.sequence === this.#sequence;
     // An acknowledgement is hung up on at its timeout, because a platform that wakes up must not store it over a newer one.
     const onLateAnswer = acknowledges ? undefined : (): void => this.#timing.noteLateAnswer();
@@ -154,7 +158,7 @@ export class Link {
       this.#hasNews = false;
       this.#wake = isUrgent ? undefined : resolve;
       routesOf(this.#connection, LINK)
-        .exchange(message, { signal, timeoutMs, isWanted, onLateAnswer, isBackground: true })
+        .exchange(message, { bodyText, signal, timeoutMs, isWanted, onLateAnswer, isBackground: true })
         .then(resolve, reject);
     }).finally(() => {
       cancelTimer();
@@ -168,10 +172,18 @@ export class Link {
     return undefined;
   }
 
-  #messageOf(parts: readonly SentPart[], waitMs: number, isUrgent: boolean): LinkMessageDto {
+  /** The process and the sequence number come first, because a platform recognizes a repeated message by the bytes after them. */
+  #messageOf(
+    parts: readonly SentPart[],
+    waitMs: number,
+    isUrgent: boolean,
+  ): { readonly bodyText: string; readonly message: LinkMessageDto } {
     const instances = parts.flatMap((part) => part.instance ?? []);
-    const follows = parts.flatMap((part) => part.follow ?? []);
-    return { process: this.#process, sequence: ++this.#sequence, waitMs, isUrgent, instances, follows };
+    const fields = { waitMs, isUrgent, instances, follows: parts.flatMap((part) => part.follow ?? []) };
+    if (!isSameJson(this.#rest.fields, fields)) this.#rest = { fields, text: JSON.stringify(fields).slice(1) };
+    const [process, sequence] = [this.#process, ++this.#sequence];
+    const bodyText = `{"process":"${process}","sequence":${sequence},${this.#rest.text}`;
+    return { bodyText, message: { process, sequence, ...(this.#rest.fields as typeof fields) } };
   }
 
   async #awaitNews(waitMs: number): Promise<void> {

@@ -183,6 +183,8 @@ export class RemoteRoles {
       if (wasFailing && !isFailing) logger('info', 'reached Corral again');
       quietMs = (answerCount === seenCount ? quietMs : 0) + PROBE_INTERVAL_MS;
       [seenCount, wasFailing] = [answerCount, isFailing];
+      // A process at rest would otherwise wake up more often for this loop than for its link.
+      if (!isFailing && Link.of(connection).isRunning) await reachability.untilInDoubt();
       await pauseUnlessAborted(connection.clock.background, PROBE_INTERVAL_MS, signal);
     }
   }
