@@ -3,7 +3,7 @@ import { isLoopback } from '@corral/primitives';
 import { LeaseKeeper } from '@corral/registry/internal';
 import type { INestApplication } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import type { Server } from 'node:http';
+import type { RequestListener, Server } from 'node:http';
 import type { Server as HttpsServer } from 'node:https';
 import type { Logger } from 'pino';
 import type { Host } from './core/host/host.js';
@@ -18,6 +18,7 @@ import type { PlatformConfig } from './core/settings/load-platform-configuration
 import { createApplication } from './create-application.js';
 import { EnsembleAccess } from './features/admin/ensemble-access.js';
 import { ProbeGuard } from './features/background/probe-guard.js';
+import { RepeatedMessages } from './features/link/repeated-messages.js';
 import { type Listeners, SOCKET_LISTENERS } from './listeners.js';
 import { PlatformModule } from './platform.module.js';
 import type { RunningDns } from './protocols/dns/start-dns.js';
@@ -165,7 +166,12 @@ function listenHttp(
   config: PlatformConfig,
   listeners: Listeners,
 ): Promise<number> {
-  limitConnections(application.getHttpServer(), application, config);
+  const server = application.getHttpServer();
+  const [fastify] = server.listeners('request') as [RequestListener];
+  // Only Fastify's hooks give a request its span.
+  if (config.tracing === undefined)
+    server.off('request', fastify).on('request', application.get(RepeatedMessages).before(fastify));
+  limitConnections(server, application, config);
   return listeners.http(application, config.httpAddress, config.httpPort);
 }
 

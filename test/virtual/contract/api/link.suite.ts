@@ -306,3 +306,49 @@ describe('the link of a process', () => {
     await close();
   });
 });
+
+describe('a message that repeats the last one on its link', () => {
+  let stage: ApiStage;
+  const other = (name = 'team') => stage.http(stage.platforms[1]!.url, name);
+  const follows = [{ key: 'stock', kind: 'service', request: { service: 'shop-stock' } }];
+  const message = (sequence: number) => ({ process: '0123456789abcdef', sequence, follows });
+  /** A platform parses this one, because it recognizes no other order of the fields. */
+  const reordered = (sequence: number) => Object.fromEntries(Object.entries(message(sequence)).toReversed());
+  const send = (name: string, sequence: number) => other(name).send('POST', LINK, message(sequence));
+  const fingerprint = ({ body, headers, status }: Awaited<ReturnType<typeof send>>) => ({
+    status,
+    headers: Object.keys(headers).toSorted(),
+    body: { ...body, requestId: undefined },
+  });
+  beforeEach(async () => {
+    stage = await new ApiStage().start();
+    await other().send('POST', '/v1/registry/services/shop-stock/instances', { id: 'a', address: '127.0.9.2' });
+    await send('team', 2);
+  });
+  afterEach(() => stage.stop());
+
+  it('is answered and counted like a new one', async () => {
+    const parsed = await other().send('POST', LINK, reordered(3));
+    expect(fingerprint(await send('team', 4))).toEqual(fingerprint(parsed));
+    expect(parsed.body.events).toHaveLength(1);
+    expect((await other().get('/metrics')).body).toContain(
+      'duration_seconds_count{method="POST",route="/v1/link",status="200"} 3',
+    );
+  });
+
+  it('is refused with an unknown token, as a new one is', async () => {
+    const parsed = await other('stranger').send('POST', LINK, reordered(3));
+    expect(fingerprint(await send('stranger', 4))).toEqual(fingerprint(parsed));
+    expect(parsed.status).toBe(401);
+  });
+
+  it('is ignored if a later one has overtaken it', async () => {
+    await send('team', 9);
+    expect((await send('team', 8)).body.events).toEqual([]);
+  });
+
+  it('is validated if it differs in one byte', async () => {
+    const changed = { ...message(3), follows: [{ ...follows[0], kind: 'servise' }] };
+    expect((await other().send('POST', LINK, changed)).status).toBe(400);
+  });
+});

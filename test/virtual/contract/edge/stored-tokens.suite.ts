@@ -82,6 +82,23 @@ describe('tokens in the cluster', () => {
       expect((await two.as('operator').get(INSTANCES)).body.instances).toMatchObject([{ id: 'i1' }]);
     });
 
+    it.each(['is revoked', 'has expired'])('stop a link at rest whose token %s', async (how) => {
+      const process = two.as(await issue('web', { expiresInMs: 30_000 }), 1);
+      await process.send('POST', INSTANCES, { id: 'a', address: '127.0.10.1', port: 80 });
+      const instances = [{ service: 'web', id: 'a' }];
+      const statuses = [];
+      for (let sequence = 1; sequence <= 10; sequence += 1) {
+        if (sequence === 4 && how === 'is revoked') await admin('DELETE', '/web');
+        // The other platform learns of a revocation by a watch.
+        await two.stage.sleep(0);
+        const message = { process: '0123456789abcdef', sequence, instances, isUrgent: true };
+        statuses.push((await process.send('POST', '/v1/link', message)).status);
+        await two.stage.sleep(4500);
+      }
+      const acceptedCount = how === 'is revoked' ? 3 : 7;
+      expect(statuses).toEqual(statuses.map((_, at) => (at < acceptedCount ? 200 : 401)));
+    });
+
     it('keep the old secret for the grace period, also if the rotation is repeated', async () => {
       const first = await issue('web');
       await admin('POST', '/web/rotate', { graceMs: 10_000 });

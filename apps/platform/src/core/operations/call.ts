@@ -9,6 +9,8 @@ export interface Call extends Requester {
   markStale?(): void;
   /** The header with which a client names itself as a caller of a service. */
   readonly callerHeader?: string | undefined;
+  /** The body of a renewal as it was sent. Only HTTP has this field. */
+  readonly bodyText?: string | undefined;
   /** A handler sets this flag for a stream that must stay at this platform when connections are rebalanced. */
   isPinned?: boolean;
   /**

@@ -10,7 +10,8 @@ const SEPARATOR = '~';
 const contentOf = onceForEach(({ kind, text }: FeedEvent) => ({ kind, text }));
 
 /** Returns the revision of the feed in a revision of the link. */
-export const feedRevisionIn = (revision: string | undefined): string | undefined => revision?.split(SEPARATOR, 1)[0];
+export const feedRevisionIn = (revision: string | undefined): string | undefined =>
+  revision?.includes(SEPARATOR) === true ? revision.split(SEPARATOR, 1)[0] : revision;
 
 /**
  * Reads a feed in a way that can be repeated, because an answer may be lost. A revision of the link is that of the feed, followed by a hash
@@ -26,11 +27,12 @@ export class FeedCursor {
     public isResendDue: boolean,
   ) {}
 
-  since(seen: string | undefined): FeedEvent[] {
+  since(seen: string | undefined): readonly FeedEvent[] {
+    let next = this.feed.since(this.isResendDue ? undefined : feedRevisionIn(seen));
+    if (next.length === 0 && this.#questions.length === 0) return next;
     const steps = seen?.split(SEPARATOR) ?? [];
     const events: FeedEvent[] = [];
     const add = (event: FeedEvent): void => void events.push({ ...contentOf(event), revision: steps.join(SEPARATOR) });
-    let next = this.feed.since(this.isResendDue ? undefined : steps[0]);
     for (; next.length > 0; next = this.feed.since(steps[0])) {
       for (const event of next) {
         const index = QUESTIONS.indexOf(event.kind);

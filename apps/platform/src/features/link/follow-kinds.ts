@@ -28,8 +28,8 @@ export class FollowKinds {
   @Inject(AuditTrail) private readonly audit!: AuditTrail;
   @Inject(LOG) private readonly log!: Logger;
 
-  /** Resolves when the watcher has ended the watch. */
-  async watch({ kind, request }: FollowDto, call: Call, watcher: Watcher): Promise<unknown> {
+  /** Returns a promise that resolves when the watcher has ended the watch. @throws ProblemError if the watch is refused at once */
+  watch({ kind, request }: FollowDto, call: Call, watcher: Watcher): unknown {
     const { candidates, groups, holdings, instances, names, owners, subscriptions } = this;
     this.limits.take('reads', call);
     switch (kind) {
@@ -37,21 +37,21 @@ export class FollowKinds {
       case 'subscription': {
         const name = kind === 'config' ? 'watch' : 'subscribe';
         // Only its messages show that a subscriber is alive, because its watch stays open between them.
-        return subscriptions.run(call, name, { ...subscriptions.check(name, request), heartbeats: true }, watcher);
+        return subscriptions.start(call, name, { ...subscriptions.check(name, request), heartbeats: true }, watcher);
       }
       case 'service':
-        return instances.run(call, 'watch', instances.check('watch', request), watcher);
+        return instances.start(call, 'watch', instances.check('watch', request), watcher);
       case 'election':
-        return holdings.run(call, 'watch', { ...holdings.check('watch', request), kind }, watcher);
+        return holdings.start(call, 'watch', { ...holdings.check('watch', request), kind }, watcher);
       case 'failover':
-        return groups.run(call, 'watch', groups.check('watch', request), watcher);
+        return groups.start(call, 'watch', groups.check('watch', request), watcher);
       case 'candidates':
         call.longPoll = () => (feed) => watcher.follow(feed);
-        return candidates.run(call, 'znodes', candidates.check('znodes', request));
+        return candidates.start(call, 'znodes', candidates.check('znodes', request));
       case 'shards':
-        return owners.run(call, 'watch', owners.check('watch', request), watcher);
+        return owners.start(call, 'watch', owners.check('watch', request), watcher);
       case 'name':
-        return names.run(call, 'watchUsers', names.check('watchUsers', request), watcher);
+        return names.start(call, 'watchUsers', names.check('watchUsers', request), watcher);
     }
   }
 

@@ -4,6 +4,7 @@ import { limits } from '@corral/live-config/internal';
 import { isSameJson } from '@corral/primitives';
 import { problemOf } from '../../core/errors/problem-of.js';
 import type { Call } from '../../core/operations/call.js';
+import type { StoredReport } from '../registry/callers/caller-reports.js';
 import { callFor, type LinkContext } from './link-context.js';
 
 /** The part whose reports are passed on. */
@@ -14,6 +15,13 @@ export interface ReportingPart {
   refuseReport(call: Call, error: unknown): void;
 }
 
+interface Report {
+  readonly given: object;
+  readonly request: object;
+  /** What this platform has stored of a caller's report. */
+  stored?: StoredReport;
+}
+
 /** Passes on what a process says of one part: the confirmations of a caller, or the heartbeats and acknowledgements of a subscriber. */
 export class FollowReports {
   readonly #link: LinkContext;
@@ -21,7 +29,7 @@ export class FollowReports {
   /** The fields that name the subscriber, if the part is one. */
   readonly #subscriber: object | undefined;
   /** The last message's report, and the request that it was validated into. */
-  #report: { readonly given: object; readonly request: object } | undefined;
+  #report: Report | undefined;
   #state: 'due' | 'refused' | 'stored' = 'due';
   #isWriting = false;
   /** The record lacks the process's release, so the process's word that its report is stored does not count. */
@@ -59,8 +67,7 @@ export class FollowReports {
       const isNew = !isSameJson(this.#report?.given, wanted.report);
       if (isNew) this.#report = wanted.report && { given: wanted.report, request: this.#check(wanted) };
       if (this.#report === undefined) return;
-      if (this.#subscriber === undefined)
-        return void this.#link.kinds.instances.start(call, 'reportCaller', { ...this.#report.request, sequence });
+      if (this.#subscriber === undefined) return this.#confirm(this.#report, call, sequence);
       if (wanted.isReported === true && !this.#isRecordBehind) this.#state = 'stored';
       else if (isNew || wasElsewhere || this.#state === 'refused') this.#state = 'due';
       void this.store();
@@ -106,6 +113,13 @@ export class FollowReports {
     this.#isWriting = false;
     if (this.#report !== report) await this.store();
     link.changed();
+  }
+
+  /** The caller of a link never changes, so a report that it repeats has been authorized already. */
+  #confirm(report: Report, call: Call, sequence: number): void {
+    const { instances } = this.#link.kinds;
+    if (report.stored === undefined || !instances.callers.renew(report.stored, sequence))
+      report.stored = instances.report(call, { ...report.request, sequence });
   }
 
   #check({ caller, kind, report, request }: FollowDto): object {

@@ -10,8 +10,7 @@ export interface LinkContext extends Requester {
   readonly kinds: FollowKinds;
   /** Whether a message is waiting for its answer. Otherwise the process may have told another platform something newer. */
   readonly isHeld: boolean;
-  /** If the link has ended because no further message came, this is how long it has waited for one. */
-  readonly absentMs: number;
+  readonly absence: { readonly absentMs: () => number };
   /** A part calls this when it may have news, or has finished its work. */
   readonly changed: () => void;
 }

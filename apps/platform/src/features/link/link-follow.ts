@@ -83,16 +83,21 @@ export class LinkFollow implements ReportingPart {
     if (!mayOpen) return void (this.#state = 'waiting');
     const call = callFor(link, isWanted, wanted.caller);
     await new Promise<void>((opened) => {
-      const follow = async (feed: Feed, options?: FollowOptions): Promise<void> => {
+      const follow = (feed: Feed, options?: FollowOptions): Promise<void> => {
         opened();
         link.kinds.record(call);
-        if (isWanted()) await this.#follow(wanted, feed, options);
+        return isWanted() ? this.#follow(wanted, feed, options) : Promise.resolve();
       };
-      const watcher = { revision: feedRevisionIn(wanted.revision), follow, absentMs: (): number => link.absentMs };
-      link.kinds.watch(wanted, call, watcher).catch((error: unknown) => {
+      const fail = (error: unknown): void => {
         opened();
         if (isWanted()) this.#fail(call, error);
-      });
+      };
+      const watcher = { revision: feedRevisionIn(wanted.revision), follow, absentMs: link.absence.absentMs };
+      try {
+        Promise.resolve(link.kinds.watch(wanted, call, watcher)).catch(fail);
+      } catch (error) {
+        fail(error);
+      }
     });
     link.changed();
     await this.reports.store();
@@ -113,11 +118,11 @@ export class LinkFollow implements ReportingPart {
     this.#endWatch?.();
   }
 
-  async #follow({ kind, revision }: FollowDto, feed: Feed, options: FollowOptions | undefined): Promise<void> {
+  /** This is not an async function, because thousands of those would keep their frames for as long as their watches last. */
+  #follow({ kind, revision }: FollowDto, feed: Feed, options: FollowOptions | undefined): Promise<void> {
     const { changed, ensemble } = this.#link;
     // The previous watch ends only now, so that the process is listed throughout.
     this.#endWatch?.();
-    const over = new Promise<void>((resolve) => (this.#endWatch = resolve));
     // A rebuilt cluster repeats the numbers of releases, and only a subscriber's record shows that the history is the same.
     const cursor = new FeedCursor(feed, options === undefined ? kind === 'config' : options.from === undefined);
     if (cursor.isResendDue) this.reports.repeat();
@@ -131,8 +136,13 @@ export class LinkFollow implements ReportingPart {
       followStaleness(ensemble, feed, changed),
       onAbort(options?.until, ended),
     ];
-    await over;
-    for (const stop of stops) stop();
+    return new Promise((resolve) => {
+      this.#endWatch = (): void => {
+        for (const stop of stops.splice(0)) stop();
+        resolve();
+      };
+      if (this.#state === 'ended') this.#endWatch();
+    });
   }
 
   #events(): readonly FeedEvent[] {

@@ -1,5 +1,6 @@
-import { isTransient } from '@corral/api';
+import { isTransient, type LeaseView } from '@corral/api';
 import type { HeartbeatDto, LinkLeaseError } from '@corral/api/internal';
+import { isSameJson } from '@corral/primitives';
 import { problemOf } from '../../core/errors/problem-of.js';
 import type { Call } from '../../core/operations/call.js';
 import type { InstanceLeases } from '../registry/instance-leases.js';
@@ -10,10 +11,23 @@ export class LinkLeases {
   /** The views of the renewed leases, as JSON. */
   readonly renewed: string[] = [];
   readonly gone: LinkLeaseError[] = [];
+  readonly #views: LeaseView[] = [];
   #openCount = 0;
 
-  constructor(link: LinkContext, leases: InstanceLeases, call: Call, instances: readonly HeartbeatDto[]) {
-    const succeed = (view: unknown): void => void this.renewed.push(JSON.stringify(view));
+  /** The texts of `previous` are reused for the leases that have not changed. */
+  constructor(
+    link: LinkContext,
+    leases: InstanceLeases,
+    call: Call,
+    instances: readonly HeartbeatDto[],
+    previous: LinkLeases | undefined,
+  ) {
+    const succeed = (result: unknown): void => {
+      const [view, index] = [result as LeaseView, this.#views.length];
+      const isSame = previous !== undefined && isSameJson(previous.#views[index], view);
+      this.#views.push(isSame ? previous.#views[index]! : view);
+      this.renewed.push(isSame ? previous.renewed[index]! : JSON.stringify(view));
+    };
     const finish = (): void => {
       if ((this.#openCount -= 1) === 0) link.changed();
     };
@@ -36,5 +50,9 @@ export class LinkLeases {
 
   get isWorking(): boolean {
     return this.#openCount > 0;
+  }
+
+  areSame(other: LinkLeases | undefined): boolean {
+    return other !== undefined && isSameJson(this.renewed.toSorted(), other.renewed.toSorted());
   }
 }

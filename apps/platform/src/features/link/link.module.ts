@@ -1,6 +1,7 @@
 import { LINK } from '@corral/api/internal';
 import { Module } from '@nestjs/common';
 import { apiControllers } from '../../transport/api-controller.js';
+import { HttpModule } from '../../transport/http/http.module.js';
 import { ConfigModule } from '../config/config.module.js';
 import { CoordinationModule } from '../coordination/coordination.module.js';
 import { FailoverModule } from '../failover/failover.module.js';
@@ -9,11 +10,12 @@ import { RegistryModule } from '../registry/registry.module.js';
 import { ShardingModule } from '../sharding/sharding.module.js';
 import { FollowKinds } from './follow-kinds.js';
 import { LinkService } from './link.service.js';
+import { RepeatedMessages } from './repeated-messages.js';
 import { ResumeQueue } from './resume-queue.js';
 
 @Module({
-  imports: [ConfigModule, CoordinationModule, FailoverModule, NamesModule, RegistryModule, ShardingModule],
+  imports: [ConfigModule, CoordinationModule, FailoverModule, HttpModule, NamesModule, RegistryModule, ShardingModule],
   controllers: apiControllers(LINK, LinkService),
-  providers: [FollowKinds, LinkService, ResumeQueue],
+  providers: [FollowKinds, LinkService, RepeatedMessages, ResumeQueue],
 })
 export class LinkModule {}

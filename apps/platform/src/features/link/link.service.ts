@@ -20,6 +20,9 @@ import { FollowKinds } from './follow-kinds.js';
 import { ProcessLink } from './process-link.js';
 import { ResumeQueue } from './resume-queue.js';
 
+/** The beginning of a message as Corral's clients write it. The rest of the text stays the same while a process is at rest. */
+const HEAD = /^\{"process": ?"([\w-]+)", ?"sequence": ?([1-9]\d{0,14}),/;
+
 @Injectable()
 export class LinkService extends ApiService<LinkOperations> {
   @Inject(InstanceLeases) private readonly leases!: InstanceLeases;
@@ -28,7 +31,10 @@ export class LinkService extends ApiService<LinkOperations> {
   protected readonly operations: Served<LinkOperations> = {
     exchange: (message, { call }) => {
       call.checkConnected();
-      return this.#linkFor(message, call).exchange(message, call);
+      const link = this.#linkFor(message, call);
+      const head = HEAD.exec(call.bodyText ?? '')?.[0];
+      if (head !== undefined) link.validated = { rest: call.bodyText!.slice(head.length), message };
+      return link.exchange(message, call);
     },
   };
 
@@ -41,7 +47,15 @@ export class LinkService extends ApiService<LinkOperations> {
     super(LINK, ensemble);
   }
 
-  /** A process at rest repeats its parts, which are then taken from its last message instead of being validated again. */
+  /** Returns the message in a text that differs from its process's last one only in the sequence number, without parsing it. */
+  repeatedIn(text: string): LinkMessageDto | undefined {
+    const head = HEAD.exec(text);
+    const known = head === null ? undefined : this.#links.get(head[1]!)?.validated;
+    if (known === undefined || known.rest !== text.slice(head![0].length)) return undefined;
+    return { ...known.message, sequence: Number(head![2]) };
+  }
+
+  /** Parts that a process repeats with another wait or urgency are taken from its last message instead of being validated again. */
   override readBody(inputClass: InputClass, body: unknown): LinkMessageDto {
     const { follows, instances, ...head } = (body ?? {}) as LinkMessageDto;
     const last = this.#links.get(head.process)?.lastMessage;

@@ -1,5 +1,6 @@
 import {
   type Caller,
+  type FollowDto,
   LINK_WAIT_MS,
   type LinkAnswer,
   type LinkError,
@@ -12,15 +13,12 @@ import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js'
 import type { Call } from '../../core/operations/call.js';
 import type { InstanceLeases } from '../registry/instance-leases.js';
 import type { FollowKinds } from './follow-kinds.js';
+import { LinkAbsence } from './link-absence.js';
 import type { LinkContext } from './link-context.js';
 import { LinkFollow } from './link-follow.js';
 import { LinkLeases } from './link-leases.js';
 import type { Resumable, ResumeQueue } from './resume-queue.js';
 
-/** The watches stay open for this long after an answer, because a proxy may give the next messages to other platforms. */
-const LINGER_MS = 20_000;
-/** A process that ends between two messages closes only its connection. After this time, drains then give it their fixed wait. */
-const SILENCE_MS = 5000;
 /** News waits at most this long for the other parts of its message, so that one answer usually has everything. In a crowd, it waits for them all. */
 const GATHER_MS = 500;
 /** Long waits end together on these ticks, because a process that wakes up for each single message spends much more CPU time on it. */
@@ -46,6 +44,7 @@ interface HeldMessage {
   readonly leases: LinkLeases;
   readonly isUrgent: boolean;
   dueAtMs: number;
+  timer: unknown;
   resolve(answer: Buffer | LinkAnswer): void;
   reject(error: Error): void;
 }
@@ -56,18 +55,19 @@ export class ProcessLink implements LinkContext, Resumable {
   readonly address: string;
   readonly ensemble: Ensemble;
   readonly kinds: FollowKinds;
-  absentMs = 0;
+  readonly absence: LinkAbsence;
   lastMessage: LinkMessageDto | undefined;
+  /** The last message that was parsed, and its text after the sequence number. */
+  validated: { readonly rest: string; readonly message: LinkMessageDto } | undefined;
   readonly #dependencies: LinkDependencies;
   readonly #follows = new Map<string, LinkFollow>();
   readonly #streams: OpenStream[] = [];
   readonly #stops: (() => void)[];
   readonly #postponesUntilMs: number;
   #held: HeldMessage | undefined;
-  #timer: unknown;
   #isCheckScheduled = false;
   /** The staleness and the leases in the last answer. A difference from them is news. */
-  #answered: string | undefined;
+  #answered: { readonly leases: LinkLeases; readonly stale: string } | undefined;
   #wasCurrent = true;
 
   constructor(dependencies: LinkDependencies, { address, caller }: Requester, onClose: () => void) {
@@ -75,6 +75,7 @@ export class ProcessLink implements LinkContext, Resumable {
     this.address = address;
     this.ensemble = dependencies.ensemble;
     this.kinds = dependencies.kinds;
+    this.absence = new LinkAbsence(this.ensemble.clock, this.#follows, this.close);
     this.#dependencies = dependencies;
     this.#postponesUntilMs = this.ensemble.clock.nowMs() + POSTPONED.forMsMax;
     this.#stops = [onClose, this.ensemble.onConnection(this.changed)];
@@ -95,11 +96,11 @@ export class ProcessLink implements LinkContext, Resumable {
   exchange(message: LinkMessageDto, call: Call): Promise<Buffer | LinkAnswer> {
     const { instances = [], isUrgent = false, sequence, waitMs = LINK_WAIT_MS } = message;
     if (sequence < this.#sequence) return Promise.resolve(this.#noNews());
-    this.#held?.resolve(this.#noNews());
-    this.absentMs = 0;
-    const leases = new LinkLeases(this, this.#dependencies.leases, call, instances);
+    this.#letGo()?.resolve(this.#noNews());
+    this.absence.end();
+    const leases = new LinkLeases(this, this.#dependencies.leases, call, instances, this.#answered?.leases);
     return new Promise((resolve, reject) => {
-      const held = (this.#held = { call, leases, isUrgent, dueAtMs: Infinity, resolve, reject });
+      const held = (this.#held = { call, leases, isUrgent, dueAtMs: Infinity, timer: undefined, resolve, reject });
       call.onHangUp?.(() => {
         if (this.#held !== held) return;
         for (const { reports } of this.#follows.values()) reports.noteAbsence(sequence, 'ended');
@@ -130,37 +131,28 @@ export class ProcessLink implements LinkContext, Resumable {
   };
 
   readonly close = (reason?: Error): void => {
-    if (reason === undefined) this.#held?.resolve(this.#noNews());
-    else this.#held?.reject(reason);
-    this.#held = undefined;
-    this.ensemble.clock.clearTimeout(this.#timer);
+    if (reason === undefined) this.#letGo()?.resolve(this.#noNews());
+    else this.#letGo()?.reject(reason);
+    this.absence.cancel();
     this.#dependencies.queue.remove(this);
     for (const follow of this.#follows.values()) follow.close();
     for (const stream of this.#streams) stream.leave();
     for (const stop of this.#stops.splice(0)) stop();
   };
 
-  #doubt(call: Call): void {
-    const reports = [...this.#follows.values()].map((follow) => follow.reports);
-    if (call.isGone === true) for (const each of reports) each.noteAbsence(this.#sequence, 'silent');
-    const isFrozen = reports.some(({ isCaller }) => isCaller) ? call.keepConnection?.() : undefined;
-    this.#timer = this.ensemble.clock.background.setTimeout(() => this.#expire(isFrozen), LINGER_MS - SILENCE_MS);
-  }
-
-  /** A frozen process stays a caller, because its program may go on calling, as nginx does under a frozen `corral run`. */
-  #expire(isFrozen: (() => boolean) | undefined): void {
-    this.absentMs = LINGER_MS;
-    if (isFrozen?.() !== true) return this.close();
-    for (const [key, follow] of this.#follows) {
-      if (follow.reports.isCaller) continue;
-      follow.close();
-      this.#follows.delete(key);
-    }
-    this.#timer = this.ensemble.clock.background.setTimeout(() => this.#expire(isFrozen), SILENCE_MS);
-  }
-
   /** @throws ProblemError if the platform has no room for the link, or is stopping */
   #take({ follows = [], sequence }: LinkMessageDto, call: Call): void {
+    if (follows !== this.lastMessage?.follows) this.#keepOnly(follows, sequence);
+    const isCrowded = this.#dependencies.queue.isCrowded && this.ensemble.clock.nowMs() < this.#postponesUntilMs;
+    for (const wanted of follows) {
+      const follow = this.#follows.get(wanted.key) ?? new LinkFollow(this, wanted);
+      this.#follows.set(wanted.key, follow);
+      follow.take(wanted, isCrowded && POSTPONED.kinds.includes(wanted.kind));
+      follow.reports.take(wanted, call, sequence, sequence > this.#sequence + 1);
+    }
+  }
+
+  #keepOnly(follows: readonly FollowDto[], sequence: number): void {
     const streamCount = Math.max(1, Math.ceil(follows.length / FOLLOWS_PER_STREAM));
     while (this.#streams.length < streamCount) this.#streams.push(this.#dependencies.streams.enter(this, this.close));
     for (const stream of this.#streams.splice(streamCount)) stream.leave();
@@ -170,13 +162,6 @@ export class ProcessLink implements LinkContext, Resumable {
       follow.reports.noteAbsence(sequence, 'ended');
       follow.close();
       this.#follows.delete(key);
-    }
-    const isCrowded = this.#dependencies.queue.isCrowded && this.ensemble.clock.nowMs() < this.#postponesUntilMs;
-    for (const wanted of follows) {
-      const follow = this.#follows.get(wanted.key) ?? new LinkFollow(this, wanted);
-      this.#follows.set(wanted.key, follow);
-      follow.take(wanted, isCrowded && POSTPONED.kinds.includes(wanted.kind));
-      follow.reports.take(wanted, call, sequence, sequence > this.#sequence + 1);
     }
   }
 
@@ -190,21 +175,31 @@ export class ProcessLink implements LinkContext, Resumable {
     const hasNews = isConnected !== this.#wasCurrent || leases.gone.length > 0 || follows.some((each) => each.hasNews);
     if (leases.isWorking || follows.some((each) => each.isWorking)) {
       if (hasNews && !this.#dependencies.queue.isCrowded) this.#answerWithin(GATHER_MS);
-    } else if (hasNews || isUrgent || this.#describeState(leases) !== this.#answered) this.#answer();
+    } else if (hasNews || isUrgent || !leases.areSame(this.#answered?.leases)) this.#answer();
+    else if (this.#describeStale() !== this.#answered?.stale) this.#answer();
   };
 
   #answerWithin(delayMs: number): void {
     const { clock } = this.ensemble;
-    if (clock.nowMs() + delayMs >= this.#held!.dueAtMs) return;
-    this.#held!.dueAtMs = clock.nowMs() + delayMs;
-    clock.clearTimeout(this.#timer);
-    this.#timer = clock.setTimeout(this.#answer, delayMs);
+    const held = this.#held!;
+    if (clock.nowMs() + delayMs >= held.dueAtMs) return;
+    held.dueAtMs = clock.nowMs() + delayMs;
+    clock.clearTimeout(held.timer);
+    held.timer = clock.setTimeout(this.#answer, delayMs);
+  }
+
+  /** Returns the held message, if there is one, which the caller must then answer. */
+  #letGo(): HeldMessage | undefined {
+    const held = this.#held;
+    this.#held = undefined;
+    this.ensemble.clock.clearTimeout(held?.timer);
+    return held;
   }
 
   /** The JSON is put together by hand, because the text of an event is shared by all processes that get it. */
   readonly #answer = (): void => {
-    const { clock, isConnected } = this.ensemble;
-    const held = this.#held!;
+    const { isConnected } = this.ensemble;
+    const held = this.#letGo()!;
     const events: string[] = [];
     const outcomes = {
       isCurrent: isConnected,
@@ -219,18 +214,16 @@ export class ProcessLink implements LinkContext, Resumable {
       if (follow.error !== undefined) outcomes.errors.push(follow.error);
       follow.error = undefined;
     }
-    this.#answered = this.#describeState(held.leases);
+    const stale = this.#describeStale();
+    const state = `"stale":${stale},"renewed":[${held.leases.renewed.join()}]`;
+    this.#answered = { leases: held.leases, stale };
     this.#wasCurrent = isConnected;
-    this.#held = undefined;
-    clock.clearTimeout(this.#timer);
-    this.#timer = clock.background.setTimeout(() => this.#doubt(held.call), SILENCE_MS);
-    held.resolve(
-      Buffer.from(`${JSON.stringify(outcomes).slice(0, -1)},${this.#answered},"events":[${events.join()}]}`),
-    );
+    this.absence.begin(held.call, this.#sequence);
+    held.resolve(Buffer.from(`${JSON.stringify(outcomes).slice(0, -1)},${state},"events":[${events.join()}]}`));
   };
 
-  #describeState({ renewed }: LinkLeases): string {
-    return `"stale":${JSON.stringify(this.#staleKeys())},"renewed":[${renewed.toSorted().join()}]`;
+  #describeStale(): string {
+    return JSON.stringify(this.#staleKeys());
   }
 
   #staleKeys(): string[] {

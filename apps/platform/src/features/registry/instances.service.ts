@@ -1,3 +1,4 @@
+import type { RequestOf } from '@corral/api';
 import {
   type InstanceOperations,
   INSTANCES,
@@ -11,12 +12,15 @@ import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call, FeedState, Wait } from '../../core/operations/call.js';
+import type { StoredReport } from './callers/caller-reports.js';
 import { PlatformCallers } from './callers/platform-callers.js';
 import { callerKey, streamCallerOf } from './callers/stream-caller.js';
 import { catchUp, isAhead } from './catch-up.js';
 import { type InstanceFilter, isFiltered, selectionOf } from './instance-list.js';
 import { RegistryFeeds } from './registry-feeds.js';
 import type { ServiceFeed, ServiceState } from './service-feed.js';
+
+type CallerReport = RequestOf<InstanceOperations['reportCaller']>;
 
 /** Extracts the fields of a request's filter that say which instances its caller needs. */
 const selectorOf = ({ metadata, tags, version, zone }: InstanceFilter): InstanceSelector => ({
@@ -45,17 +49,26 @@ export class InstancesService extends ApiService<InstanceOperations> {
       };
       return this.feeds.during(service, this.ensemble.deadline(), resume, request);
     },
-    reportCaller: ({ id, service, ...report }, { call }) =>
-      this.callers.report(service, call.caller.name, callerKey(call, id), report),
+    reportCaller: (request, { call }) => void this.#report(call, request),
   };
 
   constructor(
     ensemble: Ensemble,
     private readonly registry: Registry,
     private readonly feeds: RegistryFeeds,
-    private readonly callers: PlatformCallers,
+    readonly callers: PlatformCallers,
   ) {
     super(INSTANCES, ensemble);
+  }
+
+  /** Serves `reportCaller` to a link, which renews the result with its next messages. */
+  report(call: Call, request: object): StoredReport {
+    this.authorize(call, 'reportCaller', request);
+    return this.#report(call, request as CallerReport);
+  }
+
+  #report(call: Call, { id, service, ...report }: CallerReport): StoredReport {
+    return this.callers.report(service, call.caller.name, callerKey(call, id), report);
   }
 
   #list(request: ServiceRef & InstancesQuery, call: Call, wait: Wait | undefined): FeedState | Promise<FeedState> {

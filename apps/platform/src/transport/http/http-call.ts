@@ -46,6 +46,7 @@ export class HttpCall implements Call, ArrivingCall {
   /** The pattern of the route, or `undefined` if no route matches the path. */
   route: string | undefined;
   bodyBytes = 0;
+  bodyText: string | undefined;
   isPinned = false;
   /** A handler that answers with `sendResult` sets this flag, because only that method can end a deferred response. */
   mayDefer = false;

@@ -12,12 +12,13 @@ import { UnreadAnswers } from './unread-answers.js';
 @Module({
   providers: [
     { provide: APP_PIPE, useClass: InputPipe },
-    { provide: APP_FILTER, useClass: ProblemFilter },
+    { provide: APP_FILTER, useExisting: ProblemFilter },
     { provide: UnreadAnswers, inject: [UnreadBytes], useFactory: (unread: UnreadBytes) => new UnreadAnswers(unread) },
+    ProblemFilter,
     RequestEdge,
     RequestRecords,
     RouteTable,
   ],
-  exports: [RequestEdge, UnreadAnswers],
+  exports: [ProblemFilter, RequestEdge, UnreadAnswers],
 })
 export class HttpModule {}

@@ -13,6 +13,7 @@ export function readJsonBodies(server: FastifyInstance): void {
   server.addContentTypeParser(JSON_TYPE, { parseAs: 'string' }, (request, text: string, done) => {
     const { clock } = request.call;
     request.call.bodyBytes = text.length;
+    if (request.call.admission === 'renewals' && text.length <= LARGE_CHARACTERS) request.call.bodyText = text;
     try {
       const body: unknown = text === '' ? undefined : parseJson(text);
       if (takesNoBody(request)) refuseFields(body);

@@ -18,18 +18,18 @@ export class ProblemFilter implements ExceptionFilter {
   ) {}
 
   catch(error: unknown, host: ArgumentsHost): void {
-    const http = host.switchToHttp();
-    const request = http.getRequest<HttpRequest>();
-    if (error instanceof WatcherGoneError) {
-      http.getResponse<HttpReply>().raw.destroy();
-      return;
-    }
+    this.answer(error, host.switchToHttp().getResponse<HttpReply>());
+  }
+
+  answer(error: unknown, reply: HttpReply): void {
+    const request = reply.request as HttpRequest;
+    if (error instanceof WatcherGoneError) return void reply.raw.destroy();
     const status = error instanceof HttpException ? error.getStatus() : undefined;
     const problem = status === 404 ? this.#notRouted(request) : status === 413 ? tooLarge(request) : problemOf(error);
     if (problem.kind === 'internal-error') {
       this.log.error({ requestId: request.id, err: problem.cause ?? error }, 'a bug failed a request');
     }
-    sendProblem(http.getResponse<HttpReply>(), problem);
+    sendProblem(reply, problem);
   }
 
   /** Nest throws its own 404 when no route fits; another method may fit the same path. */

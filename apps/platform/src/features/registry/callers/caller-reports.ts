@@ -1,13 +1,14 @@
 import { ProblemError } from '@corral/api';
 import type { CallerReportDto } from '@corral/api/internal';
 
-export interface StoredReport extends CallerReportDto {
+export interface StoredReport extends Omit<CallerReportDto, 'sequence'> {
   readonly service: string;
   /** The name of the token that sent the report. */
   readonly owner: string;
   /** Identifies the caller, and includes the owner. The caller's stream may be at another platform. */
   readonly key: string;
-  readonly untilMs: number;
+  sequence: number;
+  untilMs: number;
   readonly hasEnded?: boolean;
 }
 
@@ -51,6 +52,14 @@ export class CallerReports {
     share.weight += weightOf(report);
     this.#weight += weightOf(report);
     this.#byService.set(service, (this.#byService.get(service) ?? new Map<string, StoredReport>()).set(key, report));
+  }
+
+  /** Gives a report the number of a later message. Returns `false` if the report has been replaced or removed. */
+  renew(report: StoredReport, sequence: number, untilMs: number): boolean {
+    if (this.#byService.get(report.service)?.get(report.key) !== report) return false;
+    report.sequence = sequence;
+    report.untilMs = untilMs;
+    return true;
   }
 
   /**

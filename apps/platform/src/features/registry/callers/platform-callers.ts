@@ -18,7 +18,7 @@ import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../../core/core.tokens.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
 import { servesDns } from '../../../core/settings/serves-dns.js';
-import { CallerReports, weightOf } from './caller-reports.js';
+import { CallerReports, type StoredReport, weightOf } from './caller-reports.js';
 import type { StreamCaller } from './stream-caller.js';
 
 /** How long a client counts as a caller after it has read the instances. */
@@ -130,8 +130,15 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
   }
 
   /** @throws ProblemError */
-  report(service: string, owner: string, key: string, report: CallerReportDto): void {
-    this.#reports.add({ ...report, service, owner, key, untilMs: this.clock.nowMs() + READ_MS });
+  report(service: string, owner: string, key: string, report: CallerReportDto): StoredReport {
+    const stored = { ...report, service, owner, key, untilMs: this.clock.nowMs() + READ_MS };
+    this.#reports.add(stored);
+    return stored;
+  }
+
+  /** Repeats a report in place, because a copy for each message would live long enough to burden the garbage collector. */
+  renew(report: StoredReport, sequence: number): boolean {
+    return this.#reports.renew(report, sequence, this.clock.nowMs() + READ_MS);
   }
 
   callersOf(service: string, question: CallerQuestion): CallerAnswer {
