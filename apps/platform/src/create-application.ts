@@ -43,6 +43,7 @@ export async function createApplication(
   });
   const server = application.getHttpAdapter().getInstance();
   const answers = application.get(UnreadAnswers);
+  // `RepeatedMessages` calls these hooks itself, so a new one belongs there too.
   server.addHook('onRequest', answers.onRequest);
   config.tracing?.traceHttp(server);
   const edge = application.get(RequestEdge);

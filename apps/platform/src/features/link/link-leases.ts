@@ -51,8 +51,4 @@ export class LinkLeases {
   get isWorking(): boolean {
     return this.#openCount > 0;
   }
-
-  areSame(other: LinkLeases | undefined): boolean {
-    return other !== undefined && isSameJson(this.renewed.toSorted(), other.renewed.toSorted());
-  }
 }

@@ -7,6 +7,7 @@ import {
   type LinkMessageDto,
   type Requester,
 } from '@corral/api/internal';
+import { isSameJson } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';
@@ -39,6 +40,8 @@ export interface LinkDependencies {
   readonly streams: OpenStreams;
 }
 
+type LinkState = { readonly renewed: readonly string[]; readonly stale: string };
+
 interface HeldMessage {
   readonly call: Call;
   readonly leases: LinkLeases;
@@ -67,7 +70,8 @@ export class ProcessLink implements LinkContext, Resumable {
   #held: HeldMessage | undefined;
   #isCheckScheduled = false;
   /** The staleness and the leases in the last answer. A difference from them is news. */
-  #answered: { readonly leases: LinkLeases; readonly stale: string } | undefined;
+  #answered: LinkState | undefined;
+  #lastLeases: LinkLeases | undefined;
   #wasCurrent = true;
 
   constructor(dependencies: LinkDependencies, { address, caller }: Requester, onClose: () => void) {
@@ -98,7 +102,8 @@ export class ProcessLink implements LinkContext, Resumable {
     if (sequence < this.#sequence) return Promise.resolve(this.#noNews());
     this.#letGo()?.resolve(this.#noNews());
     this.absence.end();
-    const leases = new LinkLeases(this, this.#dependencies.leases, call, instances, this.#answered?.leases);
+    const leases = new LinkLeases(this, this.#dependencies.leases, call, instances, this.#lastLeases);
+    this.#lastLeases = leases;
     return new Promise((resolve, reject) => {
       const held = (this.#held = { call, leases, isUrgent, dueAtMs: Infinity, timer: undefined, resolve, reject });
       call.onHangUp?.(() => {
@@ -175,8 +180,7 @@ export class ProcessLink implements LinkContext, Resumable {
     const hasNews = isConnected !== this.#wasCurrent || leases.gone.length > 0 || follows.some((each) => each.hasNews);
     if (leases.isWorking || follows.some((each) => each.isWorking)) {
       if (hasNews && !this.#dependencies.queue.isCrowded) this.#answerWithin(GATHER_MS);
-    } else if (hasNews || isUrgent || !leases.areSame(this.#answered?.leases)) this.#answer();
-    else if (this.#describeStale() !== this.#answered?.stale) this.#answer();
+    } else if (hasNews || isUrgent || !isSameJson(this.#answered, this.#stateWith(leases))) this.#answer();
   };
 
   #answerWithin(delayMs: number): void {
@@ -214,16 +218,16 @@ export class ProcessLink implements LinkContext, Resumable {
       if (follow.error !== undefined) outcomes.errors.push(follow.error);
       follow.error = undefined;
     }
-    const stale = this.#describeStale();
-    const state = `"stale":${stale},"renewed":[${held.leases.renewed.join()}]`;
-    this.#answered = { leases: held.leases, stale };
+    const { renewed, stale } = (this.#answered = this.#stateWith(held.leases));
+    const state = `"stale":${stale},"renewed":[${renewed.join()}]`;
     this.#wasCurrent = isConnected;
     this.absence.begin(held.call, this.#sequence);
     held.resolve(Buffer.from(`${JSON.stringify(outcomes).slice(0, -1)},${state},"events":[${events.join()}]}`));
   };
 
-  #describeStale(): string {
-    return JSON.stringify(this.#staleKeys());
+  /** The result is a copy, because a renewal that ends after the answer is news for the next message. */
+  #stateWith({ renewed }: LinkLeases): LinkState {
+    return { renewed: renewed.toSorted(), stale: JSON.stringify(this.#staleKeys()) };
   }
 
   #staleKeys(): string[] {

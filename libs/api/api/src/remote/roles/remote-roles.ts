@@ -31,6 +31,8 @@ import { WatchedOwners } from './watched-owners.js';
 const QUIET_MS = 10_000;
 /** The probe checks at this interval whether a request is due. During an outage, one always is. */
 const PROBE_INTERVAL_MS = 2000;
+/** A failure that ends within this time, as in an election, is not logged as an outage. */
+const BLIP_MS = 500;
 /** The timeout of a probe. A platform answers within five seconds, if only to say that the ensemble is unreachable. */
 const PROBE_MS_MAX = 6500;
 
@@ -184,8 +186,9 @@ export class RemoteRoles {
       quietMs = (answerCount === seenCount ? quietMs : 0) + PROBE_INTERVAL_MS;
       [seenCount, wasFailing] = [answerCount, isFailing];
       // A process at rest would otherwise wake up more often for this loop than for its link.
-      if (!isFailing && Link.of(connection).isRunning) await reachability.untilInDoubt();
-      await pauseUnlessAborted(connection.clock.background, PROBE_INTERVAL_MS, signal);
+      const isAtRest = !isFailing && Link.of(connection).isRunning;
+      if (isAtRest) await reachability.untilInDoubt();
+      await pauseUnlessAborted(connection.clock.background, isAtRest ? BLIP_MS : PROBE_INTERVAL_MS, signal);
     }
   }
 }
