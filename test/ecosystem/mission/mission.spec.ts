@@ -2,7 +2,8 @@
  * Corral's three uses, as a user meets them: replicas of the guide's services, in a project that has installed the tarball of
  * `@corral/nest`, against `corral serve`. Needs PostgreSQL and the registry of npm.
  */
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -89,6 +90,18 @@ function pricingSuite(): void {
 
   beforeAll(async () => {
     replicas = await startReplicas('pricing', 3);
+  });
+
+  it('has every file that its package exports, and can require the main ones', () => {
+    const installed = join(home, 'shop/node_modules/@corral/nest');
+    const { exports } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8')) as { exports: object };
+    const files = JSON.stringify(exports).match(/\.\/dist\/[^"]+/g)!;
+    expect(files.filter((file) => !existsSync(join(installed, file)))).toEqual([]);
+    const program =
+      "require('./dist/cjs/testing.cjs'); console.log(typeof require('./dist/cjs/index.cjs').CorralModule)";
+    expect(execFileSync(process.execPath, ['--eval', program], { cwd: installed, encoding: 'utf8' })).toBe(
+      'function\n',
+    );
   });
 
   it('registers its replicas, and is called by name', async () => {

@@ -1,2 +1,4 @@
+import './active.suite.js';
 import './life-cycle.suite.js';
 import './outages.suite.js';
+import './roles.suite.js';
