@@ -28,10 +28,15 @@ const RELEASED = 'a release reaches all subscribers in';
 const NO_GRANT_LOST = { 'locks lost': { valueMax: 0 }, 'leaderships lost': { valueMax: 0 } };
 /** The goals of each row, by step and figure. */
 const PROCESSES_GOALS: Goals = {
-  rest: { 'all servers, CPU': { etcdRatioMax: 1.1 }, 'all servers, memory': { etcdRatioMax: 0.9 } },
+  rest: {
+    'all servers, CPU': { etcdRatioMax: 0.8 },
+    'all servers, memory': { etcdRatioMax: 0.75 },
+    'generators, CPU': { etcdRatioMax: 2 },
+  },
   platform: { [CONVERGED]: { etcdRatioMax: 3 } },
   restart: {
-    [CONVERGED]: { etcdRatioMax: 4.5 },
+    [CONVERGED]: { etcdRatioMax: 3 },
+    'first port open after': { baselineRatioMax: 0.6 },
     'connections opened': { etcdRatioMax: 1.25 },
     'requests timed out': { valueMax: 0 },
   },
