@@ -106,6 +106,7 @@ export { type InstanceSource, ViewPool } from './pool/instance-pool.js';
 export { SharedPools } from './pool/shared-pools.js';
 export { type DrainDependencies, drainRegistration } from './registration/drain-registration.js';
 export { withOwnStatus } from './registration/patched-status.js';
+export { NO_VERDICT } from './pool/call-instance.js';
 export { limitConnecting } from './pool/connect-limit.js';
 export { wasNotSent } from './pool/http.js';
 export { watchRedirects } from './pool/redirects.js';

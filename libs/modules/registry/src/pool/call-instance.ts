@@ -21,6 +21,9 @@ export interface CallParts {
   readonly lastResort: Pick<InstancePool, 'pick'>;
 }
 
+/** A call that is aborted with this reason counts neither for its instance nor against it. */
+export const NO_VERDICT = new Error('the caller has asked for nothing');
+
 type Send<T> = (target: CallTarget) => T | Promise<T>;
 
 /** How an attempt ended. A response with status 5xx is both an answer and an error; a thrown 4xx is an error and no failure. */
@@ -111,6 +114,7 @@ const outlasted = new WeakMap<object, Set<string>>();
 
 /** An instance that outlasts the caller's time limit has failed. An abort counts only once for all calls that it ends. */
 function outcomeOfAbort(signal: AbortSignal, instanceId: string): CallOutcome {
+  if (signal.reason === NO_VERDICT) return 'ignored';
   const reason = (signal.reason === Object(signal.reason) ? signal.reason : signal) as Partial<Error>;
   const known = outlasted.get(reason) ?? new Set();
   if (known.has(instanceId)) return 'ignored';

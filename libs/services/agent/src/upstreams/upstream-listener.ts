@@ -4,6 +4,7 @@
  * the first bytes, and passes those on as TCP. `forward-request.ts` passes on each HTTP request.
  */
 import type { HostClock } from '@corral/client/internal';
+import { NO_VERDICT } from '@corral/registry/internal';
 import { once } from 'node:events';
 import { createServer as createHttpServer, IncomingMessage, type Server as HttpServer } from 'node:http';
 import { connect, createServer, type Socket } from 'node:net';
@@ -13,6 +14,8 @@ import { Forwarder, type Route, type Target } from './forward-request.js';
 const REQUEST_LINE = /^(?!PRI )[A-Z-]{3,16} (?:[/*]|https?:)/;
 /** A client that is silent for this long may be waiting for a server that speaks first, as MySQL does. */
 const SILENCE_MS = 50;
+/** An instance has this long to greet, or to answer or close after a half-close, behind which the client's departure cannot be seen. */
+const PATIENCE_MS = 5000;
 const KEEP_ALIVE_MS = 30_000;
 const SOCKET_OPTIONS = { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS };
 /** The instance decides how large a request's headers may be, so this limit is far above the usual ones. */
@@ -38,6 +41,8 @@ export class UpstreamListener {
   readonly #server = createServer(SOCKET_OPTIONS, (client) => this.#accept(client));
   readonly #http: HttpServer;
   readonly #clients = new Set<Socket>();
+  /** How long the last greeting took. Until there has been one, a silent connection is idle, and waits for nothing. */
+  #greetingMs = Infinity;
 
   constructor(route: Route, clock: HostClock) {
     this.#route = route;
@@ -97,10 +102,13 @@ export class UpstreamListener {
       client.resume();
     };
     const cancelWait = this.#clock.after(SILENCE_MS, () => {
+      const askedAtMs = this.#clock.nowMs();
       connecting = this.#connect(client, isHttp.signal);
       void connecting.then((server) =>
         server?.once('data', (greeting: Buffer) => {
           if (isDecided) return;
+          const tookMs = this.#clock.nowMs() - askedAtMs;
+          if (tookMs < PATIENCE_MS) this.#greetingMs = tookMs;
           server.pause().unshift(greeting);
           passOn();
         }),
@@ -114,7 +122,10 @@ export class UpstreamListener {
   /** Connects to an instance until the client closes or `unwanted` aborts. If no instance accepts, the client is closed. */
   async #connect(client: Socket, unwanted?: AbortSignal): Promise<Socket | undefined> {
     const [ended, left] = [new AbortController(), new AbortController()];
-    const end = (): void => (ended.abort(), left.abort());
+    // A health check may close its connection before even a healthy instance has greeted.
+    const dueAtMs = this.#clock.nowMs() + 2 * this.#greetingMs + SILENCE_MS;
+    const isCall = (): boolean => !unwanted?.aborted && (client.bytesRead > 0 || this.#clock.nowMs() > dueAtMs);
+    const end = (): void => (ended.abort(), left.abort(isCall() ? undefined : NO_VERDICT));
     client.once('close', end);
     unwanted?.addEventListener('abort', end);
     try {
@@ -126,13 +137,12 @@ export class UpstreamListener {
             socket.destroy();
             throw error;
           });
-          if (unwanted !== undefined || this.#route.untilReplaced !== undefined) return socket;
-          // The kernel accepts connections for an instance that hangs, so once the client has spoken, only an answer is a success.
+          if (this.#route.untilReplaced !== undefined) return socket;
           resolve(socket);
-          client.once('end', () => left.abort());
-          return new Promise((answered) =>
-            ['data', 'close'].map((event) => socket.once(event, () => answered(socket))),
-          );
+          if (unwanted !== undefined && this.#greetingMs === Infinity) left.abort(NO_VERDICT);
+          else if (!(await this.#isAnswered(client, socket))) left.abort();
+          left.signal.throwIfAborted();
+          return socket;
         };
         this.#route.call(left.signal, send).then(resolve, reject);
       });
@@ -145,6 +155,29 @@ export class UpstreamListener {
       this.#route.onFailure(error);
       return void client.destroy();
     }
+  }
+
+  /** The kernel accepts connections for an instance that hangs, so only data is an answer, or an orderly close after a half-close. */
+  #isAnswered(client: Socket, server: Socket): Promise<boolean> {
+    return new Promise((resolve) => {
+      let spokeAtMs = -Infinity;
+      const wait = (): (() => void) => this.#clock.after(PATIENCE_MS, () => settle(false));
+      let cancelWait = client.bytesRead === 0 ? wait() : undefined;
+      const onData = (): void => (cancelWait?.(), void (spokeAtMs = this.#clock.nowMs()));
+      // A half-close that ends a message follows it at once. A later one shows that the client has stopped waiting.
+      const onEnd = (): void => {
+        if (this.#clock.nowMs() - spokeAtMs < SILENCE_MS) cancelWait = wait();
+        else if (client.bytesRead > 0) settle(false);
+      };
+      const settle = (isAnswered: boolean): void => {
+        cancelWait?.();
+        client.off('data', onData).off('end', onEnd);
+        resolve(isAnswered);
+      };
+      client.on('data', onData).once('end', onEnd);
+      server.once('data', () => settle(true)).once('close', () => settle(false));
+      server.once('end', () => settle(client.readableEnded));
+    });
   }
 }
 

@@ -179,10 +179,49 @@ it.each([
     const client = net.connect(port, '127.0.0.1');
     client.write(request);
     await new Promise<void>((resolve) => client.once('data', (isOver = () => resolve())));
+    // A client that closes right behind its data has sent a one-way message.
+    if (client.bytesRead === 0) await sleep(100);
     client.destroy();
     await sleep(5);
   }
   expect(hungCount).toBeLessThan(10);
+});
+
+describe('the ejection of a TCP instance', () => {
+  type Peer = (socket: net.Socket) => unknown;
+  const answers: Peer = (socket) => socket.on('data', (data) => String(data) === 'ping' && socket.write('pong'));
+  const resets: Peer = (socket) => socket.on('data', () => socket.resetAndDestroy());
+  const greets: Peer = (socket) => socket.resume().write('220 hello');
+  const hangs: Peer = () => undefined;
+  const asks: Peer = (socket) =>
+    new Promise((resolve) => socket.on('data', resolve).on('close', resolve).write('ping'));
+  const tells: Peer = (socket) => once(socket.resume().end('log line'), 'close');
+  const waits: Peer = (socket) => Promise.race([once(socket, 'data'), sleep(200)]);
+  const checks: Peer = (socket) => once(socket, 'connect').then(() => sleep(70));
+  const greetsLate: Peer = (socket) => sleep(40).then(() => greets(socket));
+
+  it.each<[string, Peer, Peer, Peer[], boolean]>([
+    ['follows resets', resets, answers, [asks], true],
+    ['follows missing greetings', hangs, greets, [waits], true],
+    ['does not follow resets at every instance', resets, resets, [asks], false],
+    ['does not follow one-way messages', answers, answers, [tells, asks], false],
+    ['does not follow idle connections', answers, answers, [waits, asks], false],
+    ['does not follow health checks that leave before the greeting', greetsLate, greetsLate, [checks, waits], false],
+  ])('%s', async (_name, first, second, clients, isEjected) => {
+    const order: number[] = [];
+    const port = await upstreamOf(
+      ...[first, second].map((serve, i) =>
+        net.createServer((socket) => (order.push(i), void serve(socket.on('error', () => undefined)))),
+      ),
+    );
+    for (let i = 0; i < 22; i += 1) {
+      const client = net.connect(port, '127.0.0.1').on('error', () => undefined);
+      await clients[i % clients.length]!(client);
+      client.destroy();
+      await sleep(5);
+    }
+    expect([...new Set(order.slice(-4))].sort()).toEqual(isEjected ? [1] : [0, 1]);
+  });
 });
 
 describe('another protocol through an upstream', () => {
