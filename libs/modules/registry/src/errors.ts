@@ -80,11 +80,13 @@ export class NoInstanceError extends RegistryError {
     filter?: object,
     /** Why none is healthy. */
     readonly reason?: string,
+    /** What to do if the name may not be that of a service. */
+    remedy?: string,
   ) {
     const matching = filter === undefined ? '' : ` matching ${JSON.stringify(filter)}`;
     super(
       known === 0
-        ? `service ${service} has no instance${matching}`
+        ? `service ${service} has no instance${matching}${remedy === undefined ? '' : `; ${remedy}`}`
         : `service ${service} has ${known} instances${matching}, none of which takes work${reason === undefined ? '' : `: ${reason}`}`,
     );
   }

@@ -1,4 +1,4 @@
-import type { PoolCallOptions } from '@corral/registry';
+import { NoInstanceError, type PoolCallOptions } from '@corral/registry';
 import { expect, it, jest } from '@jest/globals';
 import type { Discovery } from '../ports/discovery.js';
 import { routeFetch } from './route-fetch.js';
@@ -44,6 +44,18 @@ it('takes only a plain host for a service', () => {
     '/a',
   ];
   expect(urls.filter((url) => routesWith().has(url))).toEqual(['http://pricing/a']);
+});
+
+it('names the remedy if a URL has dropped port 80, unless the name is listed as a service', async () => {
+  const discovery = { pool: () => ({ call: () => Promise.reject(new NoInstanceError('legacy', 0)) }) };
+  const call = (services: string[]) =>
+    routeFetch(
+      new ServiceRoutes(discovery as unknown as Discovery, { services }, { routesPlainNames: true }),
+      new URL('/x', 'http://legacy:80'),
+      {},
+    );
+  await expect(call([])).rejects.toThrow('has no instance; if it is a host, pass "http://legacy:80/" as a string');
+  await expect(call(['legacy'])).rejects.toThrow(/has no instance$/);
 });
 
 it('limits a Request too, although each has a signal', async () => {

@@ -1,4 +1,4 @@
-import { CallFailedError, type InstancePool } from '@corral/registry';
+import { CallFailedError, type InstancePool, NoInstanceError } from '@corral/registry';
 import type { Discovery } from '../ports/discovery.js';
 import { anySignal } from './any-signal.js';
 import { type ActiveRoutes, callActive } from './call-active.js';
@@ -56,8 +56,12 @@ export class ServiceRoutes {
   has(url: string): boolean {
     const origin = URL.canParse(url) ? new URL(url).origin : '';
     if (this.#actives !== undefined && ACTIVE_NAME.test(origin)) return true;
-    if (this.#options.services.some((name) => origin === `http://${name.toLowerCase()}`)) return true;
+    if (this.#isListed(origin)) return true;
     return this.#routesPlainNames && PLAIN_NAME.test(origin) && !HAS_PORT.test(url);
+  }
+
+  #isListed(origin: string): boolean {
+    return this.#options.services.some((name) => origin === `http://${name.toLowerCase()}`);
   }
 
   #open(name: string): InstancePool {
@@ -99,6 +103,10 @@ export class ServiceRoutes {
       const limits = { signal, timeoutMs, attemptsMax: isStream ? 1 : attemptsMax };
       return await pool.call((target) => send(target.url, target.signal), limits);
     } catch (error) {
+      if (error instanceof NoInstanceError && error.known === 0 && !this.#isListed(origin)) {
+        const remedy = `if it is a host, pass "${origin}:80/" as a string, because a URL or a Request drops that port`;
+        throw new NoInstanceError(hostname, 0, this.#options.filter, error.reason, remedy);
+      }
       // Callers expect the errors of their own HTTP client, so the pool's wrapper is removed.
       throw error instanceof CallFailedError ? error.cause : error;
     }
