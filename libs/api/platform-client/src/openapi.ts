@@ -1714,6 +1714,7 @@ export interface components {
         readonly address?: string;
         readonly token: number;
         readonly sinceMs: number;
+        readonly problem?: string;
       };
       readonly candidates: readonly {
         readonly incarnation?: string;
@@ -1799,6 +1800,7 @@ export interface components {
         'first-start' | 'restart' | 'crash' | 'unhealthy' | 'shutdown' | 'switchover' | 'failover' | 'fail-back';
       readonly askedBy?: string;
       readonly oldActive?: 'stopped' | 'fenced' | 'unfenced';
+      readonly isNewProcess?: boolean;
       readonly beganAtMs: number;
       readonly activeAtMs: number;
     };

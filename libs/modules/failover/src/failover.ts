@@ -336,6 +336,8 @@ function checkTarget(
   };
   if (maintenance !== undefined) reject('it is in maintenance mode; promote by hand, or end the maintenance first');
   if (!isForced && active === undefined) reject('no candidate is active; a forced failover (--force) makes one active');
+  if (active?.problem !== undefined && candidates.every(({ id }) => (to ?? id) === active.id))
+    reject(`${active.id} cannot hand over: ${active.problem}`);
   if (to === undefined) {
     const standbys = candidates.filter(({ id }) => id !== active?.id);
     const unhealthy = standbys.flatMap(({ id, problem }) => (problem === undefined ? [] : [{ id, problem }]));

@@ -1,5 +1,6 @@
 /** Every role against every event in the life of a process. The replica `a` starts first, so it has the role first. */
 import 'reflect-metadata';
+import { Failover } from '@corral/failover';
 import * as corral from '@corral/nest';
 import { ShardGroup } from '@corral/sharding';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
@@ -32,6 +33,12 @@ interface Conduct {
 
 const sleep = (durationMs: number) => two.stage.sleep(durationMs);
 const nowMs = () => two.stage.clock.nowMs();
+
+async function outage(durationMs: number): Promise<void> {
+  for (const platform of two.platforms) platform.crash();
+  await sleep(durationMs);
+  await Promise.all(two.platforms.map((platform) => platform.start()));
+}
 
 /** The replicas of a service, with a log of what their handlers have done. */
 class Service {
@@ -457,12 +464,6 @@ describe('a failover group of a service', () => {
 });
 
 describe('an outage of all platforms', () => {
-  async function outage(durationMs: number): Promise<void> {
-    for (const platform of two.platforms) platform.crash();
-    await sleep(durationMs);
-    await Promise.all(two.platforms.map((platform) => platform.start()));
-  }
-
   it.each<Role>(['leader', 'active', 'shard'])(
     'leaves the role %s vacant for at most 3 s after its end',
     async (role) => {
@@ -521,6 +522,26 @@ it.each<Role>(['leader', 'active'])('a short lease replaces a crashed %s sooner'
   two.stage.cluster.crash(a.host);
   await sleep(5000);
   expect(service.take()).toContain('b began');
+});
+
+it('an active that has crashed is silent until its lease ends, although a new process has its name', async () => {
+  const service = new Service('active', 'platform');
+  const uses = { leaseMs: 60_000 };
+  const { a } = await service.pair({ uses });
+  const failover = new Failover(two.stage.client);
+  const silence = 'it is silent, and keeps the role until its lease ends, in 60 s at the latest';
+  two.stage.cluster.crash(a.host);
+  await service.start('a', { uses });
+  await sleep(10_000);
+  const { active, candidates, readiness } = await two.stage.wait(failover.status(NAME));
+  expect([active?.problem, candidates.map(({ id }) => id)]).toEqual([silence, ['a', 'b']]);
+  expect(readiness).toMatchObject({ state: 'not-ready', reasons: [`a: ${silence}`] });
+  for (const body of [{ to: 'a' }, { timeoutMs: 2000 }])
+    expect(JSON.stringify(await two.apis[0].send('POST', `/v1/failover/${NAME}/switchover`, body))).toContain(silence);
+  expect(service.take()).toEqual([]);
+  await sleep(50_000);
+  expect(service.take()).toEqual(['a began']);
+  expect((await two.stage.wait(failover.status(NAME))).readiness?.state).toBe('ready');
 });
 
 describe('a group of shards', () => {
@@ -626,6 +647,23 @@ describe('a caller', () => {
     two.stage.cluster.crash(b.host);
     await sleep(13_000);
     expect([await holders.isLost(NAME, first), await holders.isLost(NAME, second)]).toEqual([false, true]);
+  });
+
+  it.each([
+    ['crash', true],
+    ['shutdown', false],
+    ['outage', false],
+  ])('tells by the process whether an active is lost when its name returns after a %s', async (event, isLost) => {
+    const service = new Service('active', 'platform');
+    const a = await service.start('a');
+    const holders = (await start('platform', {})).app.get(corral.RoleHolders);
+    const first = (await two.stage.wait(holders.activeOf(NAME)))!;
+    if (event === 'crash') two.stage.cluster.crash(a.host);
+    if (event === 'shutdown') await a.close();
+    await (event === 'outage' ? outage(20_000) : service.start('a'));
+    await sleep(20_000);
+    expect((await two.stage.wait(holders.activeOf(NAME)))?.token).toBeGreaterThan(first.token);
+    expect(await holders.isLost(NAME, first)).toBe(isLost);
   });
 
   it('finds the active and the owner of a key from memory, also during an outage', async () => {

@@ -69,7 +69,7 @@ function defineStatus(group: Command): void {
       'after',
       notes({
         examples: ['corral failover status orders-db'],
-        exitCodes: { 0: 'a candidate is active', 1: 'none is, or its commits are blocked' },
+        exitCodes: { 0: 'a candidate is active', 1: 'none is, it is silent, or its commits are blocked' },
       }),
     )
     .action(async (name, options) => {
@@ -78,7 +78,8 @@ function defineStatus(group: Command): void {
         throw new CommandFailedError(`no failover group ${name}; "corral failover list" shows them`);
       }
       await show(options, status, () => statusLines(status));
-      if (status.active === undefined || status.readiness?.commitsBlocked !== undefined) throw new Exit();
+      const { active, readiness } = status;
+      if (active === undefined || (active.problem ?? readiness?.commitsBlocked) !== undefined) throw new Exit();
     });
 }
 

@@ -51,6 +51,15 @@ it('lists blocked commits, reasons and warnings, without control characters', ()
   ]);
 });
 
+it('lists a process that has taken the name of a silent active as a standby', () => {
+  const active = { id: 'a', address: 'a:80', token: 1, sinceMs: 0, problem: 'it is silent' };
+  const candidates = [{ id: 'a', priority: 0, changedAtMs: 0 }];
+  expect(statusLines({ group: 'db', transitions: [], stale: false, active, candidates }).slice(1, 3)).toEqual([
+    expect.stringMatching(/^a +standby/),
+    expect.stringMatching(/^a +active +a:80 +it is silent$/),
+  ]);
+});
+
 it('lists an active whose lease has outlasted its listing as a candidate', () => {
   const active = { id: 'a', address: 'a:80', token: 1, sinceMs: 0 };
   const candidates = [{ id: 'b', priority: 0, changedAtMs: 0 }];

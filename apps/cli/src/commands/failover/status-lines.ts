@@ -15,7 +15,7 @@ export function statusLines(status: GroupStatus): string[] {
     const copying = reseed?.state === 'copying' ? `it is copying the active: ${reseed.percent}%` : undefined;
     return [
       id,
-      id === active?.id ? 'active' : 'standby',
+      id === active?.id && active.problem === undefined ? 'active' : 'standby',
       String(priority),
       address,
       ...(hasPositions ? replicationCells(candidate) : []),
@@ -23,8 +23,15 @@ export function statusLines(status: GroupStatus): string[] {
     ];
   });
   // A long lease outlasts the listing of an active that has frozen or crashed.
-  if (active !== undefined && !candidates.some(({ id }) => id === active.id))
-    rows.push([active.id, 'active', '', active.address ?? '', ...(hasPositions ? ['', '', ''] : []), SILENT]);
+  if (active !== undefined && (active.problem !== undefined || !candidates.some(({ id }) => id === active.id)))
+    rows.push([
+      active.id,
+      'active',
+      '',
+      active.address ?? '',
+      ...(hasPositions ? ['', '', ''] : []),
+      active.problem ?? SILENT,
+    ]);
   const head = [
     'candidate',
     'state',

@@ -55,7 +55,11 @@ function GroupCard({ group }: { readonly group: string }): React.JSX.Element {
         <ProblemNotice problem={problem} />
         <Group gap={6}>
           {data?.candidates.map((candidate) => (
-            <CandidateBadge key={candidate.id} candidate={candidate} isActive={candidate.id === data.active?.id} />
+            <CandidateBadge
+              key={candidate.id}
+              candidate={candidate}
+              isActive={candidate.id === data.active?.id && data.active.problem === undefined}
+            />
           ))}
         </Group>
         {data !== undefined && data.active === undefined && (

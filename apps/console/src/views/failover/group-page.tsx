@@ -29,6 +29,7 @@ export function GroupPage({ group }: { readonly group: string }): React.JSX.Elem
     );
   }
   const { active, candidates, transitions } = data;
+  const servingId = active?.problem === undefined ? active?.id : undefined;
   if (candidates.length === 0 && transitions.length === 0) {
     return (
       <Page title={group} up="All groups">
@@ -66,7 +67,7 @@ export function GroupPage({ group }: { readonly group: string }): React.JSX.Elem
         <Table verticalSpacing={8}>
           <Table.Tbody>
             {candidates.map((candidate) => (
-              <CandidateRow key={candidate.id} candidate={candidate} isActive={candidate.id === active?.id} />
+              <CandidateRow key={candidate.id} candidate={candidate} isActive={candidate.id === servingId} />
             ))}
           </Table.Tbody>
         </Table>

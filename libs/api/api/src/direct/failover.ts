@@ -52,7 +52,9 @@ export function failoverOperations({ client, journal }: DirectParts): Operations
         const outcome = isWithdrawn
           ? 'the request is withdrawn'
           : 'the change may have begun and still complete, so check the status';
-        const detail = `no other candidate of ${group} is active after ${timeoutMs} ms; ${outcome}`;
+        const { active } = await groups.status(group, { signal, timeoutMs: WITHDRAWAL_WAIT_MS }).catch(() => before);
+        const silence = active?.problem === undefined ? '' : `. ${active.id} cannot hand over: ${active.problem}`;
+        const detail = `no other candidate of ${group} is active after ${timeoutMs} ms; ${outcome}${silence}`;
         throw new ProblemError('conflict', detail, { cause: error });
       }
     };

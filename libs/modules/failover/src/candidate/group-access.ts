@@ -22,6 +22,8 @@ export interface GroupAccess {
   readonly timers: Timers;
   readonly tree: GroupTree;
   readonly seat: CandidateSeat;
+  /** How long a grant outlasts its last renewal. A session has no lease. */
+  readonly leaseMs?: number;
   /** An active that steps down waits this long for its last write. */
   readonly handoverTimeoutMs: number | undefined;
   /** Runs the action whenever this candidate holds the grant of the group, as `Election.run` does. */

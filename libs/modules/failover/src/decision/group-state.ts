@@ -90,6 +90,10 @@ export interface LastActive {
   /** The fencing token of its grant. */
   readonly token: number;
   readonly sinceMs: number;
+  /** The process that holds the term, since a restarted one has the same id. A database outlives its agent, so it has none. */
+  readonly incarnation?: string;
+  /** How long the grant outlasts the last renewal, if a lease holds it. */
+  readonly leaseMs?: number;
   /** How the term ended. It is absent while this candidate may still act. */
   readonly end?: ActiveEnd;
 }
@@ -113,6 +117,8 @@ export interface Transition {
   readonly askedBy?: string;
   /** How the old active ended. */
   readonly oldActive?: ActiveEnd;
+  /** Set if the new active is another process with the id of the old one. */
+  readonly isNewProcess?: boolean;
   /** When the old active began to step down, or its loss was noticed. */
   readonly beganAtMs: number;
   readonly activeAtMs: number;
@@ -186,6 +192,14 @@ export interface StandbyRequest {
   readonly id: string;
   /** The token grows with each request. */
   readonly token: number;
+}
+
+/** Says so if the active's process is no longer listed. A long lease outlasts the listing, which a restarted process may have taken. */
+export function silenceOf(group: GroupState): string | undefined {
+  const { id, incarnation, leaseMs } = activeIn(group) ?? {};
+  const isListed = group.candidates.some((each) => each.id === id && each.incarnation === incarnation);
+  if (leaseMs === undefined || isListed) return undefined;
+  return `it is silent, and keeps the role until its lease ends, in ${Math.ceil(leaseMs / 1000)} s at the latest`;
 }
 
 /** The active, while it holds its grant. */

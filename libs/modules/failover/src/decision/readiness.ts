@@ -9,6 +9,7 @@ import {
   type CandidateReport,
   type GroupRecord,
   type GroupState,
+  silenceOf,
   STOPPING,
 } from './group-state.js';
 import { countSurvivingStandbys, whyFailoverWouldWait } from './rehearsal.js';
@@ -39,6 +40,8 @@ export function readinessOf(group: GroupState, record: GroupRecord, isStale: boo
   const activeId = activeIn(group)?.id;
   const active = candidates.find(({ id }) => id === activeId);
   if (activeId === undefined) return { state: 'not-ready', reasons: ['no candidate is active'], warnings };
+  const silence = silenceOf(group);
+  if (silence !== undefined) return { state: 'not-ready', reasons: [`${activeId}: ${silence}`], warnings };
   if (active === undefined) return { state: 'unknown', reasons: [`${activeId} has not reported`], warnings };
   const standbys = candidates.filter((candidate) => candidate !== active);
   const successor = standbys.find((each) => (each.problem ?? whyNotReady(each, group, record)) === undefined);

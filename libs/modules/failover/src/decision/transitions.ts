@@ -27,6 +27,7 @@ export function activated(
     cause,
     askedBy,
     oldActive: lastActive?.end,
+    ...(lastActive?.id === active.id && lastActive.incarnation !== active.incarnation && { isNewProcess: true }),
     beganAtMs: handover?.atMs ?? beganAtMs,
     activeAtMs: active.sinceMs,
   };

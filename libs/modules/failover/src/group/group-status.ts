@@ -9,6 +9,7 @@ import {
   type GroupState,
   type Maintenance,
   type Pause,
+  silenceOf,
   type Transition,
 } from '../decision/group-state.js';
 import { routeInMaintenance } from '../decision/maintenance-route.js';
@@ -27,6 +28,8 @@ export interface Active {
   readonly token: number;
   /** Milliseconds since 1970. */
   readonly sinceMs: number;
+  /** Set while the process that holds the role is silent. A candidate with the same id is then another process, and a standby. */
+  readonly problem?: string;
 }
 
 /** How the active, or the last one, replicates. */
@@ -67,7 +70,7 @@ export interface GroupStatus {
 export function statusOf(group: string, { isStale, state }: GroupView): GroupStatus {
   const { maintenance, paused } = state;
   const record = state.record === 'damaged' ? NEW_GROUP : state.record;
-  const active = activeIn(state) ?? activeInMaintenance(state, record);
+  const active = holderIn(state) ?? activeInMaintenance(state, record);
   // Standbys that stay with a primary detach when an operator forces a failover, so they are judged by what they would answer then.
   const isKept = active === undefined && state.candidates.some(({ replication }) => replication?.keepsPrimary);
   const judged = isKept ? afterLoss(state, record) : state;
@@ -97,6 +100,13 @@ export function statusOf(group: string, { isStale, state }: GroupView): GroupSta
     readiness: readinessOf(state, record, isStale),
     stale: isStale,
   };
+}
+
+function holderIn(state: GroupState): Active | undefined {
+  const [active, problem] = [activeIn(state), silenceOf(state)];
+  if (active === undefined) return undefined;
+  const { incarnation: _incarnation, leaseMs: _leaseMs, ...shown } = active;
+  return { ...shown, ...(problem !== undefined && { problem }) };
 }
 
 function activeInMaintenance(state: GroupState, record: GroupRecord): Active | undefined {

@@ -55,12 +55,23 @@ const TRANSITION = objectOf({
   cause,
   askedBy: maybeText,
   oldActive: end,
+  isNewProcess: optional(oneOf(true, false)),
   beganAtMs: count,
   activeAtMs: count,
 });
 
 const RECORD = objectOf({
-  lastActive: optional(objectOf({ id: text, address: maybeText, token: count, sinceMs: count, end })),
+  lastActive: optional(
+    objectOf({
+      id: text,
+      address: maybeText,
+      token: count,
+      sinceMs: count,
+      incarnation: maybeText,
+      leaseMs: optional(count),
+      end,
+    }),
+  ),
   handover: optional(objectOf({ to: maybeText, cause, askedBy: maybeText, atMs: count })),
   transitions: (value) => Array.isArray(value) && value.length <= TRANSITIONS_MAX && value.every(TRANSITION),
   replication: absent,

@@ -1,4 +1,5 @@
 import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
+import type { Active } from '@corral/failover';
 import { type Logger, messageOf } from '@corral/primitives';
 import { type Ports, RoleHolders, ServiceRoutes } from '@corral/sdk/internal';
 import type { UpstreamSpec } from '../run/options.js';
@@ -75,11 +76,14 @@ export class Upstreams {
   }
 
   async #untilReplaced(group: string, signal: AbortSignal): Promise<void> {
-    const addressNow = async (): Promise<string | undefined> =>
-      (await this.#holders.activeOf(group, { signal }).catch(() => undefined))?.address;
-    const first = await addressNow();
-    while (!signal.aborted && ((await addressNow()) ?? first) === first)
+    const activeNow = (): Promise<Active | undefined> =>
+      this.#holders.activeOf(group, { signal }).catch(() => undefined);
+    const first = await activeNow();
+    while (!signal.aborted && ((await activeNow())?.address ?? first?.address) === first?.address) {
+      // A successor may have the address of the active that it replaces, as a pod of a StatefulSet does.
+      if (first !== undefined && (await this.#holders.isLost(group, first).catch(() => false))) return;
       await pauseUnlessAborted(this.#clock, POLL_MS, signal);
+    }
   }
 }
 

@@ -110,12 +110,13 @@ export class RoleHolders {
     return { id: owner.instance, shard: owner.shard, address: instance && hostPortOf(instance) };
   }
 
-  /** @internal Tells whether another candidate has taken over from this active, although it has not stopped in order. */
+  /** @internal Tells whether another process has taken over from this active, although it has not stopped in order. */
   async isLost(group: string, { id, sinceMs }: Active): Promise<boolean> {
     await this.activeOf(group);
     const transitions = this.#groups.get(group)?.transitions ?? [];
     const index = transitions.findLastIndex(({ activeAtMs, to }) => to === id && activeAtMs === sinceMs);
-    const next = index < 0 ? undefined : transitions.slice(index + 1).find(({ to }) => to !== id);
+    const next =
+      index < 0 ? undefined : transitions.slice(index + 1).find(({ isNewProcess, to }) => to !== id || isNewProcess);
     return next !== undefined && next.oldActive !== 'stopped';
   }
 

@@ -61,6 +61,7 @@ export class LeasedCandidate implements Pick<FailoverGroup, 'run'> {
       timers: context.connection.clock,
       tree,
       seat: new LeasedSeat(context, tree, { group, path, settings: this.#settings }),
+      leaseMs: context.leaseMs ?? TTL_MS,
       // The handover needs no timeout, because its write ends with the lease of the term at the latest.
       handoverTimeoutMs: undefined,
       lead: (action, signal) => leadEachTerm(() => this.#campaign(signal), action, signal),
