@@ -3,12 +3,13 @@
  * nobody can follow it. So each host tries the ports of each other host until it has reached them once, and lists those that it has not.
  */
 import type { Client } from '@corral/client';
-import { HostClock } from '@corral/client/internal';
+import { HostClock, lastKnownLookup } from '@corral/client/internal';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { CLUSTER_PATH } from './cluster-store.js';
 import { type Cluster, type ClusterHost, PORTS } from './cluster.js';
 
 const CONNECT_MS_MAX = 2000;
+const lookup = lastKnownLookup();
 
 /** This ephemeral znode has the names, separated by spaces. It is no child of the cluster's, because those are the removed hosts. */
 const pathOf = ({ id }: ClusterHost): string => `${CLUSTER_PATH}-unreached-${id}`;
@@ -43,7 +44,7 @@ async function isReachable(host: string, tls: ConnectionOptions): Promise<boolea
   const attempts = [PORTS.quorum, PORTS.election].map(
     (port) =>
       new Promise<boolean>((resolve) => {
-        const socket = connect({ ...tls, host, port }, () => {
+        const socket = connect({ ...tls, host, port, lookup }, () => {
           resolve(true);
           socket.resume().end();
         });

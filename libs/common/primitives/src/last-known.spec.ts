@@ -26,3 +26,15 @@ it('prefers a quick answer, falls back to the last one, and forgets a name that 
   for (const run of timers) run();
   expect(answers).toEqual(['first', 'first', 'moved', 'moved', 'ENOTFOUND']);
 });
+
+it('forgets the oldest name when it knows too many', () => {
+  let isSlow = false;
+  const names = new LastKnown<string>({
+    lookUp: (name, done) => void (isSlow || done(null, [name])),
+    after: () => undefined,
+  });
+  for (let index = 0; index <= 100_000; index += 1) names.addressesOf(`host-${index}`, () => undefined);
+  isSlow = true;
+  for (const name of ['host-0', 'host-1']) names.addressesOf(name, () => undefined);
+  expect(names.unresolved).toEqual(['host-0']);
+});

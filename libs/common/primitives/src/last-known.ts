@@ -1,5 +1,7 @@
 /** A lookup that takes longer than this is probably waiting for a name server that is off, which costs 5 s. */
 const PATIENCE_MS = 250;
+/** The names of instances come and go, so the memory is bounded. */
+const NAMES_MAX = 100_000;
 
 type OnAddresses<Address> = (error: (Error & { readonly code?: string }) | null, addresses: Address[]) => void;
 
@@ -33,6 +35,7 @@ export class LastKnown<Address> {
     if (this.#waiting.has(name)) return;
     this.#waiting.set(name, waiting);
     this.inputs.lookUp(name, (error, found) => {
+      if (this.#known.size >= NAMES_MAX && !this.#known.has(name)) this.#known.delete(this.#known.keys().next().value!);
       if (error === null) this.#known.set(name, found);
       // The address of a name that no longer exists may belong to another machine by now.
       else if (error.code === 'ENOTFOUND') this.#known.delete(name);

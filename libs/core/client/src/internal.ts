@@ -47,3 +47,4 @@ export { type MemberAddress, memberAddresses } from './surveys/member-addresses.
 export { type MemberRole, readMembers } from './surveys/read-members.js';
 export { Survey, type SurveyState } from './surveys/survey.js';
 export { firstLookupsEnded } from './ports/tcp-transport.js';
+export { lastKnownLookup } from './ports/last-known-lookup.js';

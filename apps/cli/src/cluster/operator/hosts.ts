@@ -1,4 +1,5 @@
 import { ConnectionLossError } from '@corral/client';
+import { lastKnownLookup } from '@corral/client/internal';
 import { readBackupRecord } from '@corral/platform/internal';
 import { Registry } from '@corral/registry';
 import { listPlatforms } from '@corral/registry/internal';
@@ -16,6 +17,7 @@ import { readUnreached } from '../peer-ports.js';
 import type { OperatorDirectory } from './operator-directory.js';
 
 const ANSWER_MS_MAX = 5000;
+const lookup = lastKnownLookup();
 
 /** Invites a host, and returns the directory to copy to it. A host that is a member already gets one with which it copies the data again. */
 export function addHost(
@@ -154,13 +156,16 @@ export async function acceptsToken(directory: OperatorDirectory, host: string, t
 }
 
 /** Resolves with the body of a successful answer, and otherwise with `undefined`. */
-function askPlatform(host: string, path: string, options: RequestOptions): Promise<unknown> {
+async function askPlatform(host: string, path: string, options: RequestOptions): Promise<unknown> {
+  // The first lookup ends before the time limit begins.
+  await new Promise((resolve) => lookup(host, {}, resolve));
   const request = {
     ...options,
     host,
     port: PORTS.http,
     path,
     agent: false,
+    lookup,
     signal: AbortSignal.timeout(ANSWER_MS_MAX),
   };
   return new Promise((resolve, reject) => {

@@ -16,6 +16,8 @@ import { withApi } from '../../platform/with-api.js';
 import { withCommandErrors } from './run-agent.js';
 
 const RETRY_MS = 1000;
+/** A host that is silent fails an attempt only after much longer. */
+const COPY_AFTER_MS = 3000;
 
 interface ProxyFlags extends PlatformOptions {
   readonly listen: string;
@@ -35,11 +37,21 @@ export function runProxy(group: string, flags: ProxyFlags): Promise<void> {
   return withCommandErrors(host, async (signal) => {
     const proxy = await FailoverProxy.start({ listen, holdMs, connectionsMax, logger, timers: host.clock });
     logger('info', 'listening', { group, host: listen.host, port: listen.port });
+    let hasRoute = false;
+    const useCopy = async (): Promise<void> => {
+      const saved = hasRoute ? undefined : await copy?.read();
+      // A status that has arrived meanwhile is newer.
+      if (saved === undefined || hasRoute) return;
+      hasRoute = true;
+      proxy.update(saved);
+    };
+    const cancelCopy = host.clock.after(COPY_AFTER_MS, () => void useCopy());
     const follow = (): Promise<void> =>
       withApi(options, async ({ failover }) => {
         if ((await failover.status({ group }, { signal }).catch(unlessMissing)) === undefined)
           logger('warn', 'the group has no candidates yet', { group });
         for await (const status of failover.watch({ group }, { signal })) {
+          hasRoute ||= !status.stale;
           proxy.update(status);
           copy?.save(status);
         }
@@ -52,12 +64,12 @@ export function runProxy(group: string, flags: ProxyFlags): Promise<void> {
           if (signal.aborted) return;
           if (!isOutage(error)) throw error;
           if (!hasWarned) logger('warn', 'failed to reach Corral, will retry', { cause: messageOf(error) });
-          const saved = hasWarned ? undefined : await copy?.read();
-          if (saved !== undefined) proxy.update(saved);
+          if (!hasWarned) await useCopy();
         }
         await pauseUnlessAborted(host.clock, RETRY_MS, signal);
       }
     } finally {
+      cancelCopy();
       proxy.close();
     }
   });

@@ -1,3 +1,4 @@
+import { lastKnownLookup } from '@corral/client/internal';
 import type { ConfigSpec, FileSpec, RunSettings, Timing } from '@corral/agent/internal';
 import type { Probe } from '@corral/probes';
 import { defaultProcessName } from '@corral/recipes/internal';
@@ -169,7 +170,11 @@ function checkOf(flags: RunFlags, registered: string): Probe | undefined {
     );
   }
   if (port === undefined) throw new UsageError(`--check ${check} requires --port`);
-  const target = { host: (service ?? address) === undefined ? '127.0.0.1' : registered, port };
+  const target = {
+    host: (service ?? address) === undefined ? '127.0.0.1' : registered,
+    port,
+    lookup: lastKnownLookup(),
+  };
   if (check === undefined || check === 'tcp') return tcpProbe(target);
   return check === 'grpc' ? grpcProbe(target) : httpProbe({ ...target, path: check });
 }

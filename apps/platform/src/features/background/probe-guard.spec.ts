@@ -1,6 +1,7 @@
 import { HostClock } from '@corral/client/internal';
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import type { Probe, ProbeTarget } from '@corral/registry/internal';
+import dns from 'node:dns';
 import { PlatformSettings } from '../../core/settings/platform-settings.js';
 import { ProbeGuard } from './probe-guard.js';
 
@@ -43,6 +44,36 @@ describe('active checks', () => {
     const instance = { service: 'web', id: 'a', address: 'localhost', port: 80 } as ProbeTarget['instance'];
     const target = { instance, check: { kind: 'tcp' }, signal: new AbortController().signal } as const;
     await expect(guard.guard({ http: reaching, tcp: resolving }).tcp(target)).rejects.toThrow('checks may not reach');
+  });
+
+  it('use the last known address while lookups are slow, and judge it by the same rules', async () => {
+    jest.useFakeTimers();
+    let address = '127.0.0.2';
+    const slow = (_: string, __: unknown, done: (error: null, found: unknown) => void): unknown =>
+      setTimeout(() => done(null, [{ address, family: 4 }]), 5000);
+    const lookup = jest.spyOn(dns, 'lookup').mockImplementation(slow as never);
+    const guard = guardWith({ checksDeniedNetworks: ['127.0.0.3'] });
+    guard.addOwnPort(8181);
+    const answerWithin = (ms: number, port = 80): string => {
+      let answer = 'none';
+      guard.lookupFor('web.test', port)(
+        'web.test',
+        {},
+        (error, found) => (answer = error?.message ?? (found as string)),
+      );
+      jest.advanceTimersByTime(ms);
+      return answer;
+    };
+    try {
+      expect([answerWithin(5000), answerWithin(250)]).toEqual(['127.0.0.2', '127.0.0.2']);
+      expect(answerWithin(250, 8181)).toMatch('own port 8181');
+      address = '127.0.0.3';
+      jest.advanceTimersByTime(5000);
+      expect(answerWithin(250)).toMatch('checks may not reach 127.0.0.3');
+    } finally {
+      lookup.mockRestore();
+      jest.useRealTimers();
+    }
   });
 
   it('apply the same rules to the port of a redirect', async () => {

@@ -1,8 +1,8 @@
 import { RateLimiter } from '@corral/api/internal';
-import type { HostClock } from '@corral/client/internal';
+import { type HostClock, lastKnownLookup } from '@corral/client/internal';
 import { isLoopback } from '@corral/primitives';
 import { CheckDeniedError, portOf, type Probe, type Probes, type ProbeTarget } from '@corral/registry/internal';
-import { lookup as lookupHost } from 'node:dns';
+import type { LookupAddress } from 'node:dns';
 import { isIP, type LookupFunction } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { NetworkList } from '../../core/security/network-list.js';
@@ -29,6 +29,7 @@ export class ProbeGuard {
   readonly #clock: HostClock;
   readonly #allowed: NetworkList;
   readonly #denied: NetworkList;
+  readonly #lookUpHost: LookupFunction = lastKnownLookup();
   readonly #ownPorts = new Set<number>();
   readonly #targets = new RateLimiter(PER_TARGET_PER_SECOND_MAX);
 
@@ -107,7 +108,8 @@ export class ProbeGuard {
   /** Resolves names for a connection, so that the address that is checked is the one that is used. */
   #lookup(port: number): LookupFunction {
     return (host, options, done) => {
-      lookupHost(host, { ...options, all: true }, (error, addresses) => {
+      this.#lookUpHost(host, { all: true }, (error, found) => {
+        const addresses = found as LookupAddress[];
         if (error !== null) return done(error, '', 0);
         try {
           for (const { address } of addresses) this.check(address, port);

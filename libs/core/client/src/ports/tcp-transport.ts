@@ -1,17 +1,14 @@
-import { LastKnown } from '@corral/primitives';
-import { ADDRCONFIG, lookup, type LookupAddress } from 'node:dns';
+import type { LookupAddress } from 'node:dns';
 import { connect as connectTcp, type LookupFunction } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
+import { lastKnownAddresses } from './last-known-lookup.js';
 import { readIntoShared } from './shared-read-buffer.js';
 import { SocketChannel } from './socket-channel.js';
 import { TlsChannel } from './tls-channel.js';
 import type { Channel, ChannelListener, HostAddress, Transport } from './transport.js';
 
 /** All clients of a process share the addresses, so only the first waits for a slow name server. */
-const serverAddresses = new LastKnown<LookupAddress>({
-  lookUp: (name, done) => lookup(name, { all: true, hints: ADDRCONFIG }, done),
-  after: (ms, run) => setTimeout(run, ms).unref(),
-});
+const serverAddresses = lastKnownAddresses();
 
 /** Resolves when the first lookups of servers that are under way have ended. */
 export async function firstLookupsEnded(): Promise<void> {

@@ -26,7 +26,9 @@ export function sendFourLetterWord(
       socket.destroy();
       resolve({ kind: 'silent', reason, ...(isFrozen && { isFrozen }) });
     };
-    socket.setTimeout(TIMEOUT_MS, () => {
+    // A lookup is not part of the time to connect.
+    socket.once('connectionAttempt', () => socket.setTimeout(TIMEOUT_MS));
+    socket.once('timeout', () => {
       fail(`${socket.connecting ? 'no connection' : 'no answer'} in ${String(TIMEOUT_MS)} ms`, !socket.connecting);
     });
     socket.once(tls === undefined ? 'connect' : 'secureConnect', () => socket.write(word));

@@ -1,4 +1,5 @@
 /** Failsafe requests over HTTP. Both directions carry an HMAC over a fresh nonce, so that a promise cannot be forged or replayed without the secret. */
+import { lastKnownLookup } from '@corral/client/internal';
 import type { Failsafe, FailsafeRequest } from '@corral/failover';
 import { createHmac, randomUUID, timingSafeEqual } from 'node:crypto';
 import { request as post } from 'node:http';
@@ -7,6 +8,9 @@ import { addressOf } from './address.js';
 export const FAILSAFE_PATH = '/failsafe';
 export const SIGNATURE_HEADER = 'corral-signature';
 export const MESSAGE_HEADER = 'corral-failsafe';
+
+/** An outdated address is harmless, because only the addressee of a request signs a promise. */
+const lookup = lastKnownLookup();
 
 interface Message extends FailsafeRequest {
   readonly group: string;
@@ -37,7 +41,7 @@ export class FailsafeLink implements Failsafe {
     const text = Buffer.from(JSON.stringify(message)).toString('base64url');
     const headers = { [MESSAGE_HEADER]: text, [SIGNATURE_HEADER]: this.#sign('request', text) };
     return new Promise((resolve, reject) => {
-      post({ ...addressOf(peer), method: 'POST', path: FAILSAFE_PATH, headers, signal }, (response) => {
+      post({ ...addressOf(peer), method: 'POST', path: FAILSAFE_PATH, headers, lookup, signal }, (response) => {
         response.on('error', reject).resume();
         resolve(this.#verify('promise', text, response.headers[SIGNATURE_HEADER]));
       })

@@ -1,8 +1,8 @@
 import type { Timers } from '@corral/client';
-import { HostClock } from '@corral/client/internal';
+import { HostClock, lastKnownLookup } from '@corral/client/internal';
 import type { GroupStatus } from '@corral/failover';
-import type { Logger } from '@corral/primitives';
-import { connect, createServer, type Socket } from 'node:net';
+import { errorCodeOf, type Logger } from '@corral/primitives';
+import { connect, createServer, type LookupFunction, type Socket } from 'node:net';
 import { type Address, formatAddress, parseAddress } from './address.js';
 import { listen } from './listen.js';
 
@@ -25,6 +25,10 @@ interface Route {
   readonly key: string;
   readonly address: Address;
   readonly timeline: number | undefined;
+  /** Addresses are remembered for one term only, because one from an earlier term may belong to another database by now. */
+  readonly lookup: LookupFunction;
+  /** Why the last attempt to connect has failed. */
+  failure?: string | undefined;
   /** Aborts its connections, and the attempts to open one. */
   readonly links: Set<() => void>;
 }
@@ -95,7 +99,9 @@ export class FailoverProxy {
       this.#route =
         key === undefined || address === undefined
           ? undefined
-          : { key, address, timeline: replication?.timeline, links: new Set() };
+          : { key, address, timeline: replication?.timeline, lookup: lastKnownLookup(), links: new Set() };
+      // The first connection then finds the addresses known.
+      this.#route?.lookup(this.#route.address.host, {}, () => undefined);
     }
     const own = candidates.find(({ id }) => id === active?.id);
     if (own !== undefined) this.#wasDemoting = own.replication?.role === 'starting';
@@ -113,7 +119,12 @@ export class FailoverProxy {
   #accept(client: Socket): void {
     const { holdMs } = this.#options;
     const limit = this.#timers.setTimeout(() => {
-      this.#warn('closed a connection that found no primary', { holdMs });
+      const route = this.#isAccepting ? this.#route : undefined;
+      if (route === undefined) this.#warn('closed a connection that found no primary', { holdMs });
+      else {
+        const [address, cause] = [formatAddress(route.address), route.failure ?? 'no answer from it or a name server'];
+        this.#warn('closed a connection that could not reach the primary', { holdMs, address, cause });
+      }
       client.destroy();
     }, holdMs);
     this.#clients.add(client);
@@ -136,8 +147,10 @@ export class FailoverProxy {
   }
 
   /** Nothing is read from the client before the database has accepted, so a failed attempt can be repeated with another primary. */
-  #link(client: Socket, { address, links }: Route): void {
-    const database = connect({ ...address, allowHalfOpen: true, noDelay: true, timeout: CONNECT_MS_MAX });
+  #link(client: Socket, route: Route): void {
+    const { address, links, lookup } = route;
+    const database = connect({ ...address, lookup, allowHalfOpen: true, noDelay: true });
+    database.once('connectionAttempt', () => database.setTimeout(CONNECT_MS_MAX));
     let isLinked = false;
     const abort = (): void => {
       links.delete(abort);
@@ -157,6 +170,7 @@ export class FailoverProxy {
     });
     database.once('close', () => {
       if (isLinked) return;
+      route.failure = errorCodeOf(database.errored);
       client.off('close', abort);
       if (client.destroyed) return;
       this.#held.add(client);

@@ -5,6 +5,7 @@ import { dirname } from 'node:path';
 import { formatAddress } from '../../address.js';
 import type { DriverContext } from '../../driver.js';
 import type { Finding } from '../../findings.js';
+import { limitAfterLookup } from '../../tools/after-lookup.js';
 import { AgentSetupError } from '../../setup-error.js';
 import type { Account } from '../../tools/account.js';
 import { isRunning } from '../../tools/processes.js';
@@ -187,7 +188,7 @@ async function examineAgainstPrimary(cli: RedisCli, info: RedisInfo, signal: Abo
   const source = info.isPrimary ? undefined : addressOfUpstream(info.upstream);
   if (source === undefined) return [];
   try {
-    const primary = await withDeadline({ timeoutMs: PRIMARY_MS_MAX, signal }, (limit) =>
+    const primary = await limitAfterLookup(source, { timeoutMs: PRIMARY_MS_MAX, signal }, (limit) =>
       cli.visit(source, (peer) => readProfile(peer, limit)),
     );
     return compare(await readProfile(cli, signal), primary);

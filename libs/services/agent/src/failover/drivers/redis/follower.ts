@@ -1,9 +1,9 @@
-import { withDeadline } from '@corral/client/internal';
 import type { Upstream } from '@corral/failover';
 import { constants, statSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { addressOf } from '../../address.js';
+import { limitAfterLookup } from '../../tools/after-lookup.js';
 import { checkMayOverwrite, checkRoom, type DriverContext } from '../../driver.js';
 import { divergedSuffix } from '../../tools/files.js';
 import { waitFor } from '../../tools/processes.js';
@@ -125,7 +125,7 @@ export class Follower {
   }
 
   #ask<T>(active: Upstream, signal: AbortSignal, ask: (cli: RedisCli, limit: AbortSignal) => Promise<T>): Promise<T> {
-    return withDeadline({ timeoutMs: PEER_MS_MAX, signal }, (limit) =>
+    return limitAfterLookup(addressOf(active), { timeoutMs: PEER_MS_MAX, signal }, (limit) =>
       this.#server.cli.visit(addressOf(active), (cli) => ask(cli, limit)),
     );
   }

@@ -6,6 +6,7 @@
 import { HostClock, withDeadline } from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
 import type { Address } from '../../address.js';
+import { limitAfterLookup } from '../../tools/after-lookup.js';
 import { readIfExists, writeDurably } from '../../tools/files.js';
 import { waitFor } from '../../tools/processes.js';
 import { NOWHERE } from './info.js';
@@ -44,11 +45,12 @@ export class Predecessors {
     } catch (error) {
       this.logger('warn', 'failed to record the old primary', { error: describeError(error) });
     }
-    await this.#visit(left, { timeoutMs: HOLD.withinMs, signal }, async (old, limit) => {
+    const hold = this.#visit(left, async (old, limit) => {
       await old.run(['CLIENT', 'PAUSE', String(HOLD.forMs), 'WRITE'], limit);
       const { offset } = await old.info(limit);
       await waitFor(async () => (await this.cli.info(signal)).offset >= offset, limit);
-    }).catch(() => undefined);
+    });
+    await withDeadline({ timeoutMs: HOLD.withinMs, signal }, hold).catch(() => undefined);
   }
 
   /** Keeps trying in the background, until `stop`. */
@@ -65,12 +67,13 @@ export class Predecessors {
   async #demote(predecessor: Predecessor, signal: AbortSignal): Promise<void> {
     while (isRecent(predecessor)) {
       try {
-        return await this.#visit(predecessor, { timeoutMs: ATTEMPT_MS_MAX, signal }, async (old, limit) => {
+        const demote = this.#visit(predecessor, async (old, limit) => {
           await old.run(['REPLICAOF', ...NOWHERE.split(' ')], limit);
           for (const type of ['normal', 'pubsub']) await old.call(['CLIENT', 'KILL', 'TYPE', type], limit);
           await old.run(['CLIENT', 'UNPAUSE'], limit);
           this.logger('warn', 'demoted the old primary', { ...predecessor.address });
         });
+        return await limitAfterLookup(predecessor.address, { timeoutMs: ATTEMPT_MS_MAX, signal }, demote);
       } catch (error) {
         if (isRefused(error) || isDenied(error)) return;
         await HostClock.system.sleep(PAUSE_MS, signal);
@@ -80,15 +83,13 @@ export class Predecessors {
 
   #visit(
     { address, replicationId }: Predecessor,
-    deadline: { readonly timeoutMs: number; readonly signal: AbortSignal },
     act: (old: RedisCli, limit: AbortSignal) => Promise<void>,
-  ): Promise<void> {
-    return withDeadline(deadline, (limit) =>
+  ): (limit: AbortSignal) => Promise<void> {
+    return (limit) =>
       this.cli.visit(address, async (old) => {
         const info = await old.info(limit);
         if (info.isPrimary && info.replicationId === replicationId) await act(old, limit);
-      }),
-    );
+      });
   }
 
   #read(): Predecessor[] {

@@ -1,7 +1,7 @@
-import { withDeadline } from '@corral/client/internal';
 import type { Duty } from '@corral/failover';
 import { type Address, parseAddress } from '../../address.js';
 import type { Finding } from '../../findings.js';
+import { limitAfterLookup } from '../../tools/after-lookup.js';
 import { NOWHERE } from './info.js';
 import { type Profile, readProfile } from './profile.js';
 import { compare, tlsFindings } from './readiness.js';
@@ -61,14 +61,14 @@ export class Probe {
   async #run({ peers, role }: Duty, state: { primary?: Profile }): Promise<Finding[]> {
     const { cli, options, upstream } = this.#server;
     const { signal } = this.#ending;
-    const limited = <T>(step: (limit: AbortSignal) => Promise<T>): Promise<T> =>
-      withDeadline({ timeoutMs: STEP_MS_MAX, signal }, step);
+    const limited = <T>(address: Address, step: (limit: AbortSignal) => Promise<T>): Promise<T> =>
+      limitAfterLookup(address, { timeoutMs: STEP_MS_MAX, signal }, step);
     const visit = <T>(address: Address, use: (peer: RedisCli, limit: AbortSignal) => Promise<T>): Promise<T> =>
-      limited((limit) => cli.visit(address, (peer) => use(peer, limit)));
+      limited(address, (limit) => cli.visit(address, (peer) => use(peer, limit)));
     let own: Profile;
     try {
       // A login is needed only after the password file has changed, to find out which password is valid.
-      if (cli.passwords.length > 1) await limited((limit) => cli.logIn(limit));
+      if (cli.passwords.length > 1) await limited(options.local, (limit) => cli.logIn(limit));
       own = await visit(options.local, readProfile);
     } catch (error) {
       if (isDenied(error)) return [{ kind: 'unready', text: DENIED }];

@@ -1,6 +1,7 @@
 import type { Peer } from '@corral/failover';
 import { setTimeout as delay } from 'node:timers/promises';
 import { addressOf } from '../../../address.js';
+import { limitAfterLookup } from '../../../tools/after-lookup.js';
 import type { Connections } from '../server/connections.js';
 
 const INTERVAL_MS = { reachable: 15_000, failing: 2000 };
@@ -42,12 +43,15 @@ export class PeerProbes {
 
   async #run(peer: Peer, probe: Probe): Promise<void> {
     const connections = this.#connections;
-    const signal = AbortSignal.timeout(PROBE_MS_MAX);
     probe.dueAtMs = Infinity;
     try {
       const address = addressOf(peer);
-      await connections.askMember(connections.conninfo(address), ['select'], signal);
-      await connections.askMember(connections.conninfo(address, { replication: 'true' }), ['IDENTIFY_SYSTEM'], signal);
+      const ask = (conninfo: string, sql: string): Promise<string> =>
+        limitAfterLookup(address, { timeoutMs: PROBE_MS_MAX }, (limit) =>
+          connections.askMember(conninfo, [sql], limit),
+        );
+      await ask(connections.conninfo(address), 'select');
+      await ask(connections.conninfo(address, { replication: 'true' }), 'IDENTIFY_SYSTEM');
       Object.assign(probe, { problem: undefined, failures: 0 });
     } catch (error) {
       probe.failures += 1;
