@@ -151,7 +151,7 @@ spec:
             weight: 100
       containers:
         - name: platform
-          image: corral:0.5.0
+          image: corral:0.6.0
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
@@ -226,7 +226,7 @@ spec:
             topologyKey: kubernetes.io/hostname
       containers:
         - name: member
-          image: corral:0.5.0
+          image: corral:0.6.0
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
