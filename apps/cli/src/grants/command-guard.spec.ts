@@ -1,6 +1,8 @@
 import { expect, it } from '@jest/globals';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ExitCode } from '../command.js';
 import { monotonicMs } from './machine-clock.js';
@@ -26,4 +28,39 @@ it.each([
 
 it('starts the command once, at the first confirmation that still holds', async () => {
   expect(await guarded([-1, 600_000, 600_000], { disconnects: false })).toEqual({ code: 0, output: 'started\n' });
+});
+
+/** A worker that needs a moment to stop, and reports each SIGTERM. It ends by itself at last, so that no test leaves it behind. */
+const WORKER = `trap 'echo asked; left=3' TERM; left=40; echo started; while [ $((left -= 1)) -ge 0 ]; do sleep 0.1; done; echo ended >> "$0"`;
+
+/** Runs the worker from a script. Resolves with whether the worker had ended when the guard did, which releases the grant. */
+async function wrapped(script: string, signal?: NodeJS.Signals) {
+  const directory = mkdtempSync(join(tmpdir(), 'corral-'));
+  const file = join(directory, 'ended');
+  const env = { ...process.env, WORKER, FILE: file };
+  const command = ['sh', '-c', script.replace('WORKER', 'sh -c "$WORKER" "$FILE"')];
+  const guard = fork(GUARD_FILE, ['group', ...command], { silent: true, execArgv: [], env });
+  const [exited, closed] = [once(guard, 'exit'), once(guard.stdout!, 'close')];
+  let output = '';
+  guard.stdout!.on('data', (text) => (output += String(text)));
+  guard.send({ heldUntilMs: monotonicMs() + 600_000, killDelayMs: 60_000 });
+  await once(guard.stdout!, 'data');
+  if (signal !== undefined) guard.kill(signal);
+  const [code] = await exited;
+  const hasEnded = existsSync(file);
+  await closed;
+  rmSync(directory, { recursive: true });
+  return { code, hasEnded, output };
+}
+
+it.each([
+  ['WORKER; exit 1', 'SIGTERM', 143],
+  [`trap 'exit 0' TERM; WORKER & wait`, 'SIGTERM', 0],
+  ['WORKER & wait', 'SIGINT', 130],
+] as const)('outlasts the worker of `%s` after %s, which gets one SIGTERM', async (script, signal, code) => {
+  expect(await wrapped(script, signal)).toEqual({ code, hasEnded: true, output: 'started\nasked\n' });
+});
+
+it('leaves a daemon alone that a command has started before it ended by itself', async () => {
+  expect(await wrapped('WORKER & exit 141')).toEqual({ code: 141, hasEnded: false, output: 'started\n' });
 });

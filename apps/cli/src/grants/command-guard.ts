@@ -26,7 +26,7 @@ process.once('disconnect', () => guarded.stop());
 function startCommand(): StartedProcess {
   // Before the command starts: the first signal may come at once, and would end a guard that does not listen.
   systemProcesses.onSignals(FORWARDED_SIGNALS, (signal) => {
-    if (!sharesTerminal || !isKeyboardSignal(signal)) started.signalAll(signal);
+    if (!sharesTerminal || !isKeyboardSignal(signal)) guarded.signal(signal);
   });
   // Ctrl-Z suspends the others. The guard must stay awake to end the command before the grant does.
   systemProcesses.onSignals(['SIGTSTP', 'SIGTTIN', 'SIGTTOU'], () => undefined);

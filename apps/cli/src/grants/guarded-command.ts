@@ -1,7 +1,11 @@
 import type { StartedProcess } from '@corral/agent/internal';
 import type { Timers } from '@corral/client';
+import { constants } from 'node:os';
 import { ExitCode } from '../command.js';
 import type { GuardMessage } from './guard-message.js';
+
+const STOP_SIGNALS: readonly NodeJS.Signals[] = ['SIGTERM', 'SIGINT', 'SIGQUIT'];
+const POLL_MS = 100;
 
 export interface GuardedCommandParts {
   readonly timers: Omit<Timers, 'defer'>;
@@ -20,6 +24,7 @@ export class GuardedCommand {
   #killDelayMs = 0;
   #deadline: unknown;
   #isStopped = false;
+  readonly #signals = new Set<NodeJS.Signals>();
 
   constructor(parts: GuardedCommandParts) {
     this.#parts = parts;
@@ -35,6 +40,12 @@ export class GuardedCommand {
     this.#deadline = timers.setTimeout(() => this.stop(), leftMs());
   }
 
+  /** Passes a signal on to the command and its children. */
+  signal(signal: NodeJS.Signals): void {
+    this.#signals.add(signal);
+    this.#child?.signalAll(signal);
+  }
+
   /** Sends SIGTERM, and SIGKILL after the delay. No command starts after this. */
   stop(): void {
     if (this.#isStopped) return;
@@ -45,10 +56,22 @@ export class GuardedCommand {
 
   #start(): StartedProcess {
     const child = this.#parts.start();
-    void child.exited.then(({ code }) => {
+    void child.exited.then(async ({ code }) => {
+      const hasEndedIt = (signal: NodeJS.Signals): boolean =>
+        STOP_SIGNALS.includes(signal) || code === ExitCode.signalled + constants.signals[signal];
+      // A command that has ended by itself may have started a daemon on purpose.
+      if ([...this.#signals].some(hasEndedIt)) await this.#outlast(child);
       if (this.#isStopped) child.signalAll('SIGKILL');
       this.#parts.onExit(this.#isStopped ? ExitCode.wrapperFailure : code);
     });
     return child;
+  }
+
+  /** A signal ends a start script at once, while the program that it has started still works, and still needs the grant. */
+  async #outlast(child: StartedProcess): Promise<void> {
+    const isLeft = (): boolean => !this.#isStopped && child.isAnyAlive;
+    // A second SIGTERM would end many programs in their cleanup.
+    if (isLeft() && !this.#signals.has('SIGTERM')) this.signal('SIGTERM');
+    while (isLeft()) await new Promise<void>((resolve) => this.#parts.timers.setTimeout(resolve, POLL_MS));
   }
 }

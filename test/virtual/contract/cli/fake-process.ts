@@ -38,6 +38,10 @@ export class FakeProcess implements StartedProcess {
     this.exited = new Promise((resolve) => (this.#resolve = resolve));
   }
 
+  get isAnyAlive(): boolean {
+    return this.exit === undefined;
+  }
+
   exitWith(code: number, lastWords = ''): void {
     this.output.add(lastWords);
     this.#end(code, `exited with code ${code}`);

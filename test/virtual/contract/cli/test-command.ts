@@ -118,7 +118,7 @@ export class TestCommand {
     return {
       exited,
       send: (message) => guardHost.deliver(() => guarded.confirm(message)),
-      signal: (signal) => guardHost.deliver(() => child?.signalAll(signal)),
+      signal: (signal) => guardHost.deliver(() => guarded.signal(signal)),
       disconnect: () =>
         guardHost.deliver(() => {
           guarded.stop();

@@ -70,6 +70,11 @@ export class SupervisedProcess {
     return this.#exit;
   }
 
+  /** Whether it or a process that it has started still runs. */
+  get isAnyAlive(): boolean {
+    return this.#tree?.isAlive === true;
+  }
+
   /** Signals the process alone: its workers may give the signal another meaning. */
   signal(signal: NodeJS.Signals): void {
     if (this.pid !== undefined) this.#child?.kill(signal);
@@ -94,7 +99,7 @@ export class SupervisedProcess {
     if (this.#watchdog?.signalCode !== signal) this.signal(signal);
     const exit = await this.exited;
     this.signalAll('SIGTERM');
-    while (this.#tree?.isAlive === true && performance.now() < giveUpAtMs) await delay(POLL_MS);
+    while (this.isAnyAlive && performance.now() < giveUpAtMs) await delay(POLL_MS);
     clearTimeout(killer);
     if (this.#watchdog?.pid !== undefined) this.#watchdog.kill('SIGKILL');
     for (const tap of this.#taps) await tap?.close();
