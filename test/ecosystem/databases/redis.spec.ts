@@ -297,6 +297,23 @@ function driftSuite(section: object): void {
     expect(await primary.call('SADD writes 3')).toContain('READONLY');
   });
 
+  it('stops a primary in an emergency without looking up its name', async () => {
+    const server = await Server.create([], section);
+    const driver = server.driverWith({ localAddress: `localhost:${server.port}` });
+    await server.startByHand();
+    await server.call('SADD writes 1');
+    await driver.check();
+    await driver.adopt!(signal);
+    const emergencyStop = async () => (await driver.inspect!('primary', signal), driver.emergencyStop);
+    const { args, env, program } = await until(
+      'the stop has an address',
+      emergencyStop,
+      (tool) => !tool.args.includes('localhost'),
+    );
+    execFileSync(program, args, { env: { ...process.env, ...env } });
+    expect(await server.call('SADD writes 2')).toContain('READONLY');
+  });
+
   it('waits for a script, whose BUSY replies the watchdog can recognize', async () => {
     const [primary] = await startPair(['busy-reply-threshold 10'], section);
     const script = primary.call('EVAL "while true do end" 0');

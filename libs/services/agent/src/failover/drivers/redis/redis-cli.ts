@@ -59,13 +59,12 @@ export class RedisCli {
   }
 
   /** A program that runs this command by itself, and fails unless the server accepts it. */
-  toolFor(command: readonly string[]): Tool {
-    return { ...this.#tool(this.password, '-e', ...command), busyText: BUSY };
+  toolFor(command: readonly string[], address: Address): Tool {
+    return { ...this.#tool(this.password, ['-e', ...command], address), busyText: BUSY };
   }
 
-  #tool(password: string | undefined, ...words: string[]): Tool {
+  #tool(password: string | undefined, words: readonly string[] = [], { host, port } = this.#address): Tool {
     const { cli, cliArguments } = this.#options;
-    const { host, port } = this.#address;
     return {
       program: cli,
       args: ['-h', host, '-p', String(port), '--raw', ...cliArguments, ...words],

@@ -74,7 +74,7 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
   }
 
   get emergencyStop(): Tool {
-    return this.#server.cli.toolFor(['REPLICAOF', ...NOWHERE.split(' ')]);
+    return this.#server.cli.toolFor(['REPLICAOF', ...NOWHERE.split(' ')], this.#server.address);
   }
 
   examine(): Promise<readonly Finding[]> {
@@ -219,6 +219,7 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
       if (role !== 'primary' || !isDenied(error) || !server.isAlive) throw error;
     });
     if (info === undefined) return {};
+    void server.locate(info.runId);
     if (info.isPrimary !== (role === 'primary')) throw new Error(`Redis is not running as a ${role}`);
     const { lineage } = server.file;
     if (!info.isPrimary && upstream !== undefined && upstream === server.upstream) {

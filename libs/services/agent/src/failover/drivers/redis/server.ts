@@ -1,4 +1,7 @@
-import { withDeadline } from '@corral/client/internal';
+import { HostClock, withDeadline } from '@corral/client/internal';
+import { lookup } from 'node:dns/promises';
+import { isIP } from 'node:net';
+import type { Address } from '../../address.js';
 import { isRunning, killWithChildren, waitFor } from '../../tools/processes.js';
 import { whyCannotStore } from '../../tools/storage.js';
 import { NOWHERE, type RedisInfo } from './info.js';
@@ -10,6 +13,7 @@ import { startServer } from './start-server.js';
 
 export const SERVER_NAME = /^(redis|valkey)/;
 const KILL_AFTER_MS = 1000;
+const LOCATE = { withinMs: 3000, againAfterMs: 10_000 };
 /** A pause of the clients ends by itself after this time, in case the agent has died during it. */
 export const PAUSE_MS_MAX = 10_000;
 
@@ -21,6 +25,9 @@ export class RedisServer {
   #seen: Pick<RedisInfo, 'runId' | 'pid'> | undefined;
   /** The address from which the agent has told the server to replicate. It is absent during a change, and on a primary. */
   #upstream: string | undefined;
+  /** The IP address at which a process of the server has answered. */
+  #located: { readonly runId: string; readonly address: Address } | undefined;
+  #locateAtMs = 0;
 
   constructor(readonly options: RedisOptions) {
     this.cli = new RedisCli(options);
@@ -29,6 +36,29 @@ export class RedisServer {
 
   get upstream(): string | undefined {
     return this.#upstream;
+  }
+
+  /** Where the server is, as an IP address if possible, because an emergency stop that waits for a name server comes too late. */
+  get address(): Address {
+    const located = this.#located;
+    return located !== undefined && located.runId === this.#seen?.runId ? located.address : this.options.local;
+  }
+
+  /** Finds the address of the server's name at which this very process answers. It never rejects. */
+  async locate(runId: string): Promise<void> {
+    const { host, port } = this.options.local;
+    if (isIP(host) !== 0 || this.#located?.runId === runId || HostClock.system.nowMs() < this.#locateAtMs) return;
+    this.#locateAtMs = Infinity;
+    for (const found of await lookup(host, { all: true }).catch(() => [])) {
+      const address = { host: found.address, port };
+      const info = await withDeadline({ timeoutMs: LOCATE.withinMs }, (limit) =>
+        this.cli.visit(address, (cli) => cli.info(limit)),
+      ).catch(() => undefined);
+      if (info?.runId !== runId) continue;
+      [this.#located, this.#locateAtMs] = [{ runId, address }, 0];
+      return;
+    }
+    this.#locateAtMs = HostClock.system.nowMs() + LOCATE.againAfterMs;
   }
 
   /** Whether the process that the last step has worked on still exists, as far as the agent can see it. */
