@@ -65,7 +65,14 @@ export type { RegistrationRef } from './lease/listed-leases.js';
 export { HealthChecker } from './health/health-checker.js';
 export { hostPortOf, HostProbes, isRefusal } from './health/host-probes.js';
 export { networkProbes } from './health/network-probes.js';
-export { CheckDeniedError, portOf, type Probe, type Probes, type ProbeTarget } from './health/probe.js';
+export {
+  CheckDeniedError,
+  portOf,
+  type Probe,
+  type Probes,
+  type ProbeTarget,
+  withProbeDeadline,
+} from './health/probe.js';
 export { VanishedInstanceProber } from './self-preservation/vanished-instance-prober.js';
 export { checkInstanceFields, FOREIGN_INSTANCE_FIELDS } from './option-names.js';
 export { Layout } from './layout.js';

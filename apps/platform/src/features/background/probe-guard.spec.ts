@@ -1,6 +1,6 @@
 import { HostClock } from '@corral/client/internal';
 import { describe, expect, it, jest } from '@jest/globals';
-import type { Probe, ProbeTarget } from '@corral/registry/internal';
+import { type Probe, type ProbeTarget, withProbeDeadline } from '@corral/registry/internal';
 import dns from 'node:dns';
 import { PlatformSettings } from '../../core/settings/platform-settings.js';
 import { ProbeGuard } from './probe-guard.js';
@@ -70,6 +70,34 @@ describe('active checks', () => {
       address = '127.0.0.3';
       jest.advanceTimersByTime(5000);
       expect(answerWithin(250)).toMatch('checks may not reach 127.0.0.3');
+    } finally {
+      lookup.mockRestore();
+      jest.useRealTimers();
+    }
+  });
+
+  it.each([
+    ['answered', null],
+    ['silent', new Error('EAI_AGAIN')],
+  ])('wait for the first lookup of a name before they find its host %s', async (outcome, failure) => {
+    jest.useFakeTimers();
+    const slow = (_: string, __: unknown, done: (error: Error | null, found: unknown) => void): unknown =>
+      setTimeout(() => done(failure, [{ address: '127.0.0.2', family: 4 }]), 15_000);
+    const lookup = jest.spyOn(dns, 'lookup').mockImplementation(slow as never);
+    const resolving: Probe = ({ instance, lookup }) =>
+      new Promise((resolve, reject) => lookup!(instance.address, {}, (error) => (error ? reject(error) : resolve())));
+    const { tcp } = guardWith({}).guard({ http: resolving, tcp: resolving });
+    const instance = { service: 'web', id: 'a', address: 'web.test', port: 80 } as ProbeTarget['instance'];
+    try {
+      const probed = withProbeDeadline({ timeoutMs: 2000 }, (limit) =>
+        tcp({ instance, check: { kind: 'tcp' }, ...limit }),
+      );
+      const found = probed.then(
+        () => 'answered',
+        () => 'silent',
+      );
+      await jest.advanceTimersByTimeAsync(17_000);
+      expect(await found).toBe(outcome);
     } finally {
       lookup.mockRestore();
       jest.useRealTimers();

@@ -68,9 +68,9 @@ export class ProbeGuard {
   }
 
   /** Returns the `lookup` function that a connection to this host must use. @throws CheckDeniedError if the host is a denied address */
-  lookupFor(host: string, port: number): LookupFunction {
+  lookupFor(host: string, port: number, onLookup?: ProbeTarget['onLookup']): LookupFunction {
     if (isIP(host) !== 0) this.check(host, port);
-    return this.#lookup(port);
+    return this.#lookup(port, onLookup);
   }
 
   #guarded(probe: Probe): Probe {
@@ -85,7 +85,7 @@ export class ProbeGuard {
             { isTemporary: true },
           );
         }
-        return this.lookupFor(address, port);
+        return this.lookupFor(address, port, target.onLookup);
       };
       return probe({ ...target, lookup: lookupFor(portOf(target)), lookupFor } satisfies ProbeTarget);
     };
@@ -106,9 +106,11 @@ export class ProbeGuard {
   }
 
   /** Resolves names for a connection, so that the address that is checked is the one that is used. */
-  #lookup(port: number): LookupFunction {
+  #lookup(port: number, onLookup: ProbeTarget['onLookup']): LookupFunction {
     return (host, options, done) => {
+      const onEnd = onLookup?.();
       this.#lookUpHost(host, { all: true }, (error, found) => {
+        onEnd?.();
         const addresses = found as LookupAddress[];
         if (error !== null) return done(error, '', 0);
         try {

@@ -1,5 +1,4 @@
 import { type Client, isConnected, type Timers } from '@corral/client';
-import { withDeadline } from '@corral/client/internal';
 import { type Logger, messageOf } from '@corral/primitives';
 import { WorkingTime } from '@corral/presence/internal';
 import { whole } from '../check-value.js';
@@ -24,7 +23,7 @@ import { AddressClaims } from './address-claims.js';
 import { hasHostAnswered } from './health-record.js';
 import { HostProbes } from './host-probes.js';
 import { networkProbes } from './network-probes.js';
-import { CheckDeniedError, type Probes } from './probe.js';
+import { CheckDeniedError, type Probes, withProbeDeadline } from './probe.js';
 import { Witnesses } from './witnesses.js';
 
 /** A second platform begins to probe after this time without a connection, so that a verdict does not take two timeouts. */
@@ -228,8 +227,8 @@ export class HealthChecker {
     const slow = this.#timers.setTimeout(() => void (isReached || onSlow()), SLOW_MS);
     const onConnect = (): void => void (isReached = true);
     try {
-      await withDeadline(deadline, (signal) =>
-        this.#probes[check.kind]?.({ instance, check, signal, onConnect, onWarning }),
+      await withProbeDeadline(deadline, (limit) =>
+        this.#probes[check.kind]?.({ instance, check, ...limit, onConnect, onWarning }),
       );
       return this.#claims.isContested(instance) ? undefined : finding;
     } catch (error) {

@@ -1,7 +1,6 @@
 import type { Timers } from '@corral/client';
-import { withDeadline } from '@corral/client/internal';
 import type { ServiceInstance } from '../instance/instance.js';
-import { CheckDeniedError, type Probe } from './probe.js';
+import { CheckDeniedError, type Probe, withProbeDeadline } from './probe.js';
 
 const TIMEOUT_MS = 2000;
 /** Instances with the same address and port share an outcome for this long. A silent host is probed again sooner. */
@@ -61,8 +60,8 @@ export class HostProbes {
     const ended = new AbortController();
     this.#underWay.add(ended);
     try {
-      await withDeadline({ timeoutMs: TIMEOUT_MS, timers: this.#timers, signal: ended.signal }, (signal) =>
-        this.#tcp({ instance, check: { kind: 'tcp', port }, signal }),
+      await withProbeDeadline({ timeoutMs: TIMEOUT_MS, timers: this.#timers, signal: ended.signal }, (limit) =>
+        this.#tcp({ instance, check: { kind: 'tcp', port }, ...limit }),
       );
       return 'answered';
     } catch (error) {

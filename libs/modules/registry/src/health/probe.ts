@@ -1,3 +1,4 @@
+import { withDeadline } from '@corral/client/internal';
 import type { LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { HealthCheckSpec, ServiceInstance } from '../instance/instance.js';
@@ -17,6 +18,8 @@ export interface ProbeTarget {
   readonly connect?: (port: number) => Duplex;
   /** Called once the probe has a connection, if it then awaits an answer. */
   readonly onConnect?: () => void;
+  /** @internal Called when a lookup begins. The returned function is called when it has ended. */
+  readonly onLookup?: () => () => void;
   /** Called before the probe resolves, if it succeeds with a warning. */
   readonly onWarning?: (reason: string) => void;
 }
@@ -44,6 +47,26 @@ export interface Probes {
   readonly http: Probe;
   readonly tcp: Probe;
   readonly grpc?: Probe;
+}
+
+/** Limits a probe. One whose time ends during a lookup has learned nothing about the instance, so it is repeated once after the lookup. */
+export async function withProbeDeadline(
+  deadline: Parameters<typeof withDeadline>[0],
+  probe: (limit: Pick<ProbeTarget, 'onLookup' | 'signal'>) => Promise<void> | undefined,
+): Promise<void> {
+  let lookingUp: Promise<void> | undefined;
+  const onLookup = (): (() => void) => {
+    let end: () => void;
+    lookingUp = new Promise((resolve) => (end = resolve));
+    return () => ((lookingUp = undefined), end());
+  };
+  try {
+    await withDeadline(deadline, (signal) => probe({ onLookup, signal }));
+  } catch (error) {
+    if (lookingUp === undefined || deadline.signal?.aborted === true) throw error;
+    await lookingUp;
+    await withDeadline(deadline, (signal) => probe({ signal }));
+  }
 }
 
 /** Where the check of an instance goes: the port it names, or the instance's own. */
