@@ -189,6 +189,13 @@ export function heldCommandsSuite(stage: CliStage): void {
     expect(await stage.run('ensemble', `lock status ${name}`)).toEqual([0, expect.stringMatching(/^holds /m)]);
   });
 
+  it('corral lock run --url says how long the next one waits if it cannot release the lock', async () => {
+    const holder = await hold('platform', `lock run ${name} --lease 5s -- job`);
+    stage.cluster.cutOff(holder.host);
+    expect(await stage.exitOf(holder)).toBe(125);
+    expect(holder.stderr).toContain(`failed to release ${name}; the next in line may wait a whole --lease`);
+  });
+
   it('corral lock run --url counts its lease from the request, when the answer to a heartbeat comes late', async () => {
     const [holder, next] = await holderAndNext('platform');
     // The heartbeat at 6 s reaches the platform, and its answer waits for the holder.

@@ -67,7 +67,11 @@ export async function runHolding(
     try {
       return await runWhileHeld(host, hold, command);
     } finally {
-      await hold.release().catch(() => undefined);
+      await hold.release().catch((error: unknown) => {
+        if (platformUrlsOf(options) === undefined || isProblem(error, 'not-found')) return;
+        const wait = 'the next in line may wait a whole --lease, counted from when Corral answers again';
+        host.writeError(`corral: failed to release ${name}; ${wait}\n`);
+      });
     }
   }).catch(asWrapperFailure);
   throw new Exit(exitCode);
