@@ -80,6 +80,10 @@ it.each([
   ['host', '[::1]', 0],
   ['1.9', '1.10', 1],
   ['1.9', '1.11', 0],
+  ['""', '1234', 1],
+  ['""', '{"id":1}', 1],
+  ['auto', 'false', 1],
+  ['""', 'word', 0],
 ])('warns if a value changes its type or its spelling: %s to %s', (old, text, count) => {
   expect(run([{ name: 'main', format: 'yaml', content: `k: ${old}` }], [{ name: 'k', text }]).warnings).toHaveLength(
     count,

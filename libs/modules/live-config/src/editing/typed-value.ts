@@ -53,11 +53,17 @@ export function typedValueOf(
       }
     : asJson;
   if (fits !== types.includes('string')) return fits ? asTyped : asString;
+  // A program that reads the key as a string would otherwise get another type without notice.
+  const asRetyped = {
+    ...asJson,
+    warning: `${name} was a string and is now read as JSON; to keep a string, give the type string, as with --type string`,
+  };
   // An empty string is a placeholder that has no type, except among variables and properties, which are all texts.
   if (typeof replaced === 'string' && replaced !== REMOVE_MARK && (replaced !== '' || part !== undefined)) {
     if (isAmbiguous(replaced) || isEncrypted(replaced)) return asString;
     // A word such as `auto` may stand where the program also takes a number. The string "false" would switch a feature on.
-    if (fits || typeof value === 'boolean') return asTyped;
+    if (fits) return asTyped;
+    if (typeof value === 'boolean') return asRetyped;
     return {
       ...asString,
       warning: `${name} stays a string; to change its type, give the type json, as with --type json`,
@@ -68,7 +74,7 @@ export function typedValueOf(
       ...asJson,
       warning: `${name} becomes one ${part} for each of its parts; for one ${part} with this text, give the type string, as with --type string`,
     };
-  if (typeof replaced === 'number' || !isRespelledNumber) return asTyped;
+  if (typeof replaced === 'number' || !isRespelledNumber) return replaced === '' && !fits ? asRetyped : asTyped;
   return { ...asString, warning: `${name} is set to a string; write a number without trailing zeros or an exponent` };
 }
 
