@@ -8,14 +8,18 @@ const LOAD_MS = 12_000;
 
 /** The program answers nothing while it loads, as gunicorn does. The state `poison` breaks it until it is restarted. */
 export function stallingReloadsSuite(stage: CliStage): void {
-  async function start(via: Via, name: string, count: number, flags = '') {
+  async function start(via: Via, name: string, count: number, loadMs = LOAD_MS) {
     const app = new Replicas(stage);
     const loadsUntilMs = new Map<string, number>();
     stage.programs.set(name, (program) => {
       const [, port, file] = program.command as [string, string, string];
       let poisonedAtMs = Infinity;
+      const load = (): void => {
+        if (name === 'gunicorn') loadsUntilMs.set(`r${port.at(-1)}`, stage.nowMs + loadMs);
+      };
+      load();
       program.handlers.SIGHUP = () => {
-        if (name === 'gunicorn') loadsUntilMs.set(`r${port.at(-1)}`, stage.nowMs + LOAD_MS);
+        load();
         const [, afterMs] = /poison (\d+)/.exec(readFileSync(file, 'utf8')) ?? [];
         if (afterMs !== undefined) poisonedAtMs = stage.nowMs + Number(afterMs);
       };
@@ -28,7 +32,7 @@ export function stallingReloadsSuite(stage: CliStage): void {
     for (let i = 0; i < count; i += 1) {
       const [port, file] = [10_000 + i, stage.file(`${app.name}-${i}.json`)];
       const options = `--service ${app.name} --id r${i} --address 127.0.0.1 --port ${port} --config ${app.scope} --file ${file}`;
-      app.commands.push(stage.start(via, `run ${options} --reload SIGHUP ${flags} -- ${name} ${port} ${file}`));
+      app.commands.push(stage.start(via, `run ${options} --reload SIGHUP -- ${name} ${port} ${file}`));
     }
     await app.allRun(1);
     const registry = new Registry(stage.client);
@@ -52,6 +56,14 @@ export function stallingReloadsSuite(stage: CliStage): void {
         ['SIGHUP'],
       ]);
       expect((await listed()).sort()).toEqual(['r0', 'r1']);
+    });
+
+    it('reloads all replicas of gunicorn at once if its application loads quickly', async () => {
+      const { app, listed } = await start(via, 'gunicorn', 4, 500);
+      await app.release({ state: 'two' });
+      await stage.pass(3000);
+      expect(app.commands.map(({ process }) => process.signals.length)).toEqual([1, 1, 1, 1]);
+      expect(await listed()).toHaveLength(4);
     });
 
     it('does not drain a lone replica for a reload', async () => {

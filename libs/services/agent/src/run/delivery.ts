@@ -16,6 +16,8 @@ import { numbersOf, type Release, type ReleaseTarget } from './release.js';
 import { Reloader } from './reload/reloader.js';
 
 const SIDECAR_POLL_MS = 250;
+/** Calls outlast a shorter stall in the listen queue, so taking turns would only delay the release. */
+const STALL_MS_MIN = 2000;
 /**
  * nginx and HAProxy keep serving their old configuration after a failed reload, and say so only in their logs. HAProxy also prints
  * `[ALERT]` for a backend without servers, so its alerts count only if they name a failed start.
@@ -81,6 +83,11 @@ export class Delivery implements ReleaseTarget {
   /** Whether a release has been valid, so that the start no longer waits for Corral. */
   get hasBegun(): boolean {
     return this.#hasBegun;
+  }
+
+  get #isSlowToReload(): boolean {
+    const { options, program } = this.#parts;
+    return isStalledByReload(options) && program.loadMs >= STALL_MS_MIN;
   }
 
   async validate(release: Release): Promise<void> {
@@ -288,7 +295,7 @@ export class Delivery implements ReleaseTarget {
     } else if (outputs.differ(output)) {
       // An outdated list of instances fails more calls than a stall does, so only a release waits for a turn.
       const isUnlimited = 'percent' in options.maxUnavailable && options.maxUnavailable.percent >= 100;
-      if (superseded === undefined || isUnlimited || !isStalledByReload(options))
+      if (superseded === undefined || isUnlimited || !this.#isSlowToReload)
         await program.changing(() => this.#reload(output, signal, superseded));
       else await inTurn('takeTurn', () => this.#reloadOutOfService(output, signal, superseded));
     }
@@ -409,7 +416,7 @@ export class Delivery implements ReleaseTarget {
     const { minHealthyMs, reloadTimeoutMs, startTimeoutMs } = this.#parts.options.timing;
     return {
       minHealthyMs,
-      timeoutMs: after === 'start' || isStalledByReload(this.#parts.options) ? startTimeoutMs : reloadTimeoutMs,
+      timeoutMs: after === 'start' || this.#isSlowToReload ? startTimeoutMs : reloadTimeoutMs,
     };
   }
 }

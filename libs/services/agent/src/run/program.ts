@@ -48,6 +48,7 @@ export class Program {
   #isChanging = false;
   #isStopping = false;
   #hasFault = false;
+  #loadMs = 0;
 
   constructor(parts: ProgramParts) {
     this.#parts = parts;
@@ -89,6 +90,11 @@ export class Program {
   /** Whether there was a crash or a failed trial that the subscription may not have reported. */
   get hasFault(): boolean {
     return this.#hasFault;
+  }
+
+  /** The longest time that the program has needed to pass its check after a start or a reload. */
+  get loadMs(): number {
+    return this.#loadMs;
   }
 
   /** Forgets the fault, unless the process is down. */
@@ -199,6 +205,8 @@ export class Program {
       const failure = await this.failure(signal);
       signal.throwIfAborted();
       await this.throwIfFailed(trial);
+      if (failure === undefined && healthySinceMs === undefined)
+        this.#loadMs = Math.max(this.#loadMs, this.#clock.nowMs() - startedMs);
       healthySinceMs = failure === undefined ? (healthySinceMs ?? askedMs) : undefined;
       if (healthySinceMs !== undefined && askedMs - healthySinceMs >= minHealthyMs) return;
       if (failure !== undefined && this.#clock.nowMs() - startedMs >= timeoutMs) {
