@@ -22,8 +22,11 @@ export async function startRun(flags: RunFlags, command: readonly string[]): Pro
   const urls = platformUrlsOf(flags);
   const { service } = flags;
   const address = flags.address ?? (service === undefined ? '127.0.0.1' : await ownAddress(flags));
-  if (service !== undefined && isLoopback(address) && !(await isAllLocal(flags)))
-    hostLogger(hostOf(flags), 'run')('warn', LOOPBACK_WARNING, { service, address });
+  // The lookup serves only this warning, so the start does not wait for a slow name server.
+  if (service !== undefined && isLoopback(address))
+    void isAllLocal(flags).then((isLocal) => {
+      if (!isLocal) hostLogger(hostOf(flags), 'run')('warn', LOOPBACK_WARNING, { service, address });
+    });
   const place = { address, hostname: hostname(), host: flags.host ?? ownHostName(), pid: process.pid };
   if (!flags.mesh) return runWith(flags, urls, runOptionsOf(flags, command, place));
   const { withSidecar } = await import('./mesh-sidecar.js');
