@@ -70,7 +70,6 @@ const suites = [
     ci: {
       except: [
         'api/api',
-        'cli/cli',
         'config/subscribers',
         'consul/consul',
         'drains/drains',

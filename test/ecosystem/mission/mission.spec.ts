@@ -92,7 +92,7 @@ function pricingSuite(): void {
     replicas = await startReplicas('pricing', 3);
   });
 
-  it('has every file that its package exports, and can require the main ones', () => {
+  it('has every file that its package exports, and can load the main ones', () => {
     const installed = join(home, 'shop/node_modules/@corral/nest');
     const { exports } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8')) as { exports: object };
     const files = JSON.stringify(exports).match(/\.\/dist\/[^"]+/g)!;
@@ -102,6 +102,9 @@ function pricingSuite(): void {
     expect(execFileSync(process.execPath, ['--eval', program], { cwd: installed, encoding: 'utf8' })).toBe(
       'function\n',
     );
+    const asModule = "import { TestCorral } from '@corral/nest/testing'; console.log(typeof TestCorral)";
+    const options = { cwd: join(home, 'shop'), encoding: 'utf8' } as const;
+    expect(execFileSync(process.execPath, ['--input-type=module', '--eval', asModule], options)).toBe('function\n');
   });
 
   it('registers its replicas, and is called by name', async () => {
