@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { readJson, ROOT } from './packages.js';
@@ -43,12 +43,11 @@ function stage(home) {
   cpSync(join(ROOT, 'LICENSE'), join(home, 'LICENSE'));
   cpSync(nodeLicence, join(home, 'LICENSE-NODE'));
   cpSync(join(home, 'lib/corral/THIRD-PARTY-NOTICES'), join(home, 'THIRD-PARTY-NOTICES'));
-  cpSync(join(ROOT, 'config/monitoring'), join(home, 'config/monitoring'), { recursive: true });
-  mkdirSync(join(home, 'config/systemd'));
-  for (const unit of readdirSync(join(ROOT, 'config/systemd'))) {
-    const text = readFileSync(join(ROOT, 'config/systemd', unit), 'utf8');
-    writeFileSync(join(home, 'config/systemd', unit), text.replaceAll('/node_modules/.bin/', '/bin/'));
-  }
+  for (const folder of ['config/monitoring', 'config/systemd'])
+    cpSync(join(ROOT, folder), join(home, folder), { recursive: true });
+  // The units name the command's place in a clone, so that a host can change between a clone and an archive and keep them.
+  mkdirSync(join(home, 'node_modules/.bin'), { recursive: true });
+  symlinkSync('../../bin/corral', join(home, 'node_modules/.bin/corral'));
 }
 
 /** Writes the archive of the present build and its checksum into the folder `into`, and returns their paths. */

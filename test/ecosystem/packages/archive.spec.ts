@@ -17,7 +17,9 @@ const STEPS = `
 ! command -v node
 cd /root; sha256sum --check corral-*.sha256
 tar -xzf corral-*.tar.gz -C /opt; ln -sT /opt/corral-*-linux-* /opt/corral; ln -s /opt/corral/bin/corral /usr/local/bin/
-grep -h ExecStart= /opt/corral/config/systemd/corral-host.service
+# Installed units and links have the command's place in a clone.
+grep -h ExecStart=/opt/corral/node_modules/.bin/corral /opt/corral/config/systemd/corral-host.service
+/opt/corral/node_modules/.bin/corral version
 cat > /tmp/use.sh <<'END'
 cd "$(mktemp -d)"
 corral cluster init shop --hosts 127.0.0.11,127.0.0.12,127.0.0.13
@@ -63,8 +65,6 @@ describeWith('the archive', [needsDebootstrap], () => {
       },
     );
     expect({ status, stderr }).toMatchObject({ status: 0 });
-    expect(stdout).toMatch(
-      /ExecStart=\/opt\/corral\/bin\/corral serve[^]*leader +\d+\.\d+\.\d+[^]*^welcome\n3 still run/m,
-    );
+    expect(stdout).toMatch(/ExecStart=\S+ serve[^]*^corral \d[^]*leader +\d+\.\d+\.\d+[^]*^welcome\n3 still run/m);
   });
 });
