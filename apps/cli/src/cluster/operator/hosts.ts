@@ -1,5 +1,4 @@
 import { ConnectionLossError } from '@corral/client';
-import { lastKnownLookup } from '@corral/client/internal';
 import { readBackupRecord } from '@corral/platform/internal';
 import { Registry } from '@corral/registry';
 import { listPlatforms } from '@corral/registry/internal';
@@ -8,6 +7,7 @@ import { get, type RequestOptions } from 'node:https';
 import { json } from 'node:stream/consumers';
 import { checkServerIdentity, rootCertificates, type SecureContextOptions } from 'node:tls';
 import { readTextFile } from '../../config-import/read-text-file.js';
+import { lookUpFirst } from '../../host/look-up.js';
 import { askState, askVersion, changeMembers, isServing } from '../change-members.js';
 import { changeRecord, CLUSTER_PATH, loadCluster } from '../cluster-store.js';
 import { hostsOf, PORTS } from '../cluster.js';
@@ -17,7 +17,6 @@ import { readUnreached } from '../peer-ports.js';
 import type { OperatorDirectory } from './operator-directory.js';
 
 const ANSWER_MS_MAX = 5000;
-const lookup = lastKnownLookup();
 
 /** Invites a host, and returns the directory to copy to it. A host that is a member already gets one with which it copies the data again. */
 export function addHost(
@@ -99,10 +98,10 @@ export function readStatus(directory: OperatorDirectory): Promise<ClusterStatus>
     const unreached = await Promise.all(members.map((member) => readUnreached(client, member)));
     const voters = await Promise.all(
       members.map(async (member) => {
-        const state = await askHost(member.host, directory.tls());
+        const tls = directory.tls();
+        const [state, version] = await Promise.all([askHost(member.host, tls), askVersion(member.host, tls)]);
         const callers = members.filter((_, at) => unreached[at]!.includes(member.host)).map(({ host }) => host);
         const problem = `, but ${callers.join(', ')} cannot reach its ports ${PORTS.quorum} and ${PORTS.election}`;
-        const version = await askVersion(member.host, directory.tls());
         return { ...member, version, state: isServing(state) && callers.length > 0 ? state + problem : state };
       }),
     );
@@ -157,8 +156,7 @@ export async function acceptsToken(directory: OperatorDirectory, host: string, t
 
 /** Resolves with the body of a successful answer, and otherwise with `undefined`. */
 async function askPlatform(host: string, path: string, options: RequestOptions): Promise<unknown> {
-  // The first lookup ends before the time limit begins.
-  await new Promise((resolve) => lookup(host, {}, resolve));
+  const lookup = await lookUpFirst(host);
   const request = {
     ...options,
     host,

@@ -1,4 +1,6 @@
+import { placeOf } from '@corral/coordinator';
 import { connect } from 'node:http2';
+import { lookUpFirst } from '../../host/look-up.js';
 import type { StrangerAccess } from '../facts.js';
 import { ANY_CERTIFICATE } from './peer-certificate.js';
 
@@ -9,9 +11,10 @@ const MESSAGE = Buffer.from([0, 0, 0, 0, 8, 0x0a, 6, ...Buffer.from('doctor')]);
 const UNAUTHENTICATED = 16;
 
 /** Asks a platform for instances over gRPC, without a token. `undefined`: nothing there speaks gRPC. */
-export function askGrpc(place: string, hasTls: boolean): Promise<StrangerAccess | undefined> {
+export async function askGrpc(host: string, port: number, hasTls: boolean): Promise<StrangerAccess | undefined> {
+  const lookup = await lookUpFirst(host);
   return new Promise((resolve) => {
-    const session = connect(`${hasTls ? 'https' : 'http'}://${place}`, ANY_CERTIFICATE);
+    const session = connect(`${hasTls ? 'https' : 'http'}://${placeOf(host, port)}`, { ...ANY_CERTIFICATE, lookup });
     const end = (access?: StrangerAccess): void => {
       session.destroy();
       resolve(access);

@@ -1,5 +1,6 @@
 import { request } from 'node:http';
 import { request as requestTls } from 'node:https';
+import { lookUpFirst } from '../../host/look-up.js';
 import type { StrangerAccess } from '../facts.js';
 import { ANY_CERTIFICATE } from './peer-certificate.js';
 
@@ -20,14 +21,15 @@ export interface HttpAnswer {
 }
 
 /** Sends a GET without credentials. `undefined`: there is no such page. */
-export function askHttp(
+export async function askHttp(
   place: { readonly host: string; readonly port: number; readonly hasTls?: boolean },
   path: string,
 ): Promise<HttpAnswer | undefined> {
   const { hasTls = false, host, port } = place;
+  const lookup = await lookUpFirst(host);
   return new Promise((resolve) => {
     const beganAtMs = Date.now();
-    const options = { host, port, path, timeout: ANSWER_MS_MAX, agent: false };
+    const options = { host, port, path, lookup, timeout: ANSWER_MS_MAX, agent: false };
     const sent = hasTls ? requestTls({ ...options, ...ANY_CERTIFICATE }) : request(options);
     sent.once('response', (response) => {
       response.destroy();

@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { connect, type ConnectionOptions } from 'node:tls';
+import { lookUpFirst } from '../../host/look-up.js';
 import type { CertificateFacts } from '../facts.js';
 
 const ANSWER_MS_MAX = 3_000;
@@ -9,10 +10,11 @@ const ANSWER_MS_MAX = 3_000;
 export const ANY_CERTIFICATE: ConnectionOptions = { rejectUnauthorized: false };
 
 /** The certificate that a port shows; `undefined`: it does not use TLS, or does not answer. */
-export function peerCertificate(host: string, port: number): Promise<X509Certificate | undefined> {
+export async function peerCertificate(host: string, port: number): Promise<X509Certificate | undefined> {
+  const lookup = await lookUpFirst(host);
   return new Promise((resolve) => {
     const servername = isIP(host) === 0 ? host : '';
-    const socket = connect({ host, port, servername, ...ANY_CERTIFICATE });
+    const socket = connect({ host, port, servername, lookup, ...ANY_CERTIFICATE });
     const end = (certificate?: X509Certificate): void => {
       socket.destroy();
       resolve(certificate);

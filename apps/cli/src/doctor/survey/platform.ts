@@ -17,8 +17,7 @@ export async function surveyPlatform(config: PlatformConfig, file = 'defaults'):
   const { credentialFile, grpcAddress, grpcEnabled, grpcPort, httpAddress, httpPort, keyFile, tokenFile } = config;
   const http = async (host: string, hasTls: boolean): Promise<StrangerAccess | undefined> =>
     (await askHttp({ host, port: httpPort, hasTls }, PATH))?.access;
-  const grpc = (host: string, hasTls: boolean): Promise<StrangerAccess | undefined> =>
-    askGrpc(placeOf(host, grpcPort), hasTls);
+  const grpc = (host: string, hasTls: boolean): Promise<StrangerAccess | undefined> => askGrpc(host, grpcPort, hasTls);
   const access: StrangerAccess = tokenFile === undefined ? 'served' : 'rejected';
   const configured =
     config.tlsCertFile === undefined ? { plain: access, tls: undefined } : { plain: undefined, tls: access };
