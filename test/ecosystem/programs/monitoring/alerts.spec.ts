@@ -1,9 +1,10 @@
 /** The alerts for Prometheus, as its own tool checks and tests them. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { parse } from 'yaml';
 import { takeFreePorts, TestProcess } from '../../../harness/index.js';
 import { repositoryRoot } from '../../../harness/repository.js';
 import { describeWith, type Requirement } from '../../../harness/requirements.js';
@@ -29,6 +30,18 @@ describeWith('the alerts', [needsPromtool], () => {
   });
 });
 
+it('holds the warnings of a lost host back until its critical alert can mute them', () => {
+  const read = (file: string): unknown => parse(readFileSync(join(directory, file), 'utf8'));
+  const { groups } = read('alerts.yml') as { groups: { rules: { alert: string; for: string }[] }[] };
+  const { route } = read('alertmanager.yml') as { route: { routes?: { matchers: string[]; group_wait: string }[] } };
+  const minutesOf = (name: string): number => parseInt(groups[0]!.rules.find(({ alert }) => alert === name)!.for);
+  for (const name of ['CorralMemberDown', 'CorralPlatformDown']) {
+    const held = route.routes?.find(({ matchers }) => new RegExp(matchers[0]!.split('"')[1]!).test(name));
+    // By default, the scrapes of two targets are up to a minute apart.
+    expect(minutesOf(name) + parseInt(held?.group_wait ?? '0')).toBeGreaterThan(minutesOf('CorralQuorumAtRisk') + 1);
+  }
+});
+
 const ALERTMANAGER = 'prometheus-alertmanager';
 const needsAlertmanager: Requirement = () =>
   spawnSync(ALERTMANAGER, ['--version']).status === 0
@@ -37,7 +50,13 @@ const needsAlertmanager: Requirement = () =>
 
 describeWith('the inhibition rules', [needsAlertmanager], () => {
   it.each([
-    ['a full disk', 'DiskFull@a DiskFilling@a QuorumAtRisk PlatformWithoutEnsemble@a PlatformErrors@a', ['DiskFull']],
+    ['a full disk', 'DiskFull@a DiskFilling@a PlatformWithoutEnsemble@a PlatformErrors@a', ['DiskFull']],
+    [
+      'a full disk and a lost host',
+      'DiskFull@a MemberDown@b PlatformDown@b QuorumAtRisk',
+      ['DiskFull', 'QuorumAtRisk'],
+    ],
+    ['two clusters', 'NoLeader@@staging MemberDown@b@live QuorumAtRisk@@live', ['NoLeader', 'QuorumAtRisk']],
     ['one lost host', 'MemberDown@b PlatformDown@b QuorumAtRisk', ['QuorumAtRisk']],
     [
       'two lost hosts',
@@ -62,7 +81,7 @@ describeWith('the inhibition rules', [needsAlertmanager], () => {
     const alerts = firing
       .split(' ')
       .map((text) => text.split('@'))
-      .map(([name, instance]) => ({ labels: { alertname: `Corral${name}`, instance } }));
+      .map(([name, instance, cluster]) => ({ labels: { alertname: `Corral${name}`, instance, cluster } }));
     const send = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(alerts) };
     const paging = async (): Promise<string[]> => {
       const active = (await (await fetch(`${url}?inhibited=false`)).json()) as typeof alerts;
