@@ -68,3 +68,11 @@ it('counts the routes beyond its limit, and names that a platform would refuse, 
   const { routes = [] } = counter.answers![0]!;
   expect([routes.length, routes[0]]).toEqual([199, { route: 'other requests', counts: [103] }]);
 });
+
+it('takes a past without a failure for no excuse, although it is too short to prove the canary worse', () => {
+  const traffic: Traffic = (counter, isOn, second) => {
+    counter.count('served', second < 0 ? 4 : 9);
+    if (isOn && second % 4 === 0) counter.count('failed', 1);
+  };
+  expect(release(2, traffic).isStopped).toBe(true);
+});

@@ -105,9 +105,9 @@ function failsSums(counted: RequestComparison, periods: readonly Span[], past: P
   const losesInOutage = isLast && hasOutage(others) && servesFewer(evidence);
   const ratioMin = isLast ? LAST_RATIO_MIN : others.total === 0 ? RATIO_MIN : Infinity;
   if (resultOf(evidence) !== 'fail' && suspicionOfSums(counted) < ratioMin && !losesInOutage) return false;
-  // A past with an outage would excuse any release.
+  // A past with an outage would excuse any release, and one without a failure shows no fault of the host, however short it is.
   const before = sumsOf(past.own);
-  const hasPast = before.total >= REQUESTS_MIN && !hasOutage(sumsOf(past.others));
+  const hasPast = before.total >= REQUESTS_MIN && before.failed > 0 && !hasOutage(sumsOf(past.others));
   if (hasPast && suspicionOf(withWarmUp(counted), before) < LAST_RATIO_MIN) return false;
   if (servesNone(canaries)) return true;
   const alone = before.total > 0 ? before : ASSUMED;
