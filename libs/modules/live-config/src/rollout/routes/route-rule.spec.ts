@@ -1,5 +1,14 @@
 import { expect, it } from '@jest/globals';
-import { ALL_REQUESTS, CLASS_COUNT, FASTEST, OTHER_REQUESTS, REFUSED, type RouteHistograms } from './histogram.js';
+import {
+  addTo,
+  ALL_REQUESTS,
+  CLASS_COUNT,
+  FAILED,
+  FASTEST,
+  OTHER_REQUESTS,
+  REFUSED,
+  type RouteHistograms,
+} from './histogram.js';
 import type { Window } from './route-history.js';
 import { findWorseRoutes } from './route-rule.js';
 
@@ -25,4 +34,41 @@ it.each([
   const window = { ...whole, thirds: [third, third, third] } as unknown as Window;
   const rule = { symptoms: ['refused'], failureMs: 60_000, slowMs: 180_000, isLast: false } as const;
   expect(findWorseRoutes([window], counted(900, 3 * usual), rule).map(({ level }) => level)).toEqual(levels);
+});
+
+/** The number of requests of each route, and the class into which they fall. */
+type Traffic = readonly (readonly [route: string, index: number, count: number])[];
+
+function histogramsOf(traffic: Traffic, times: number): RouteHistograms {
+  const routes = new Map<string, number[]>();
+  for (const [route, index, count] of traffic)
+    for (const name of [route, ALL_REQUESTS])
+      addTo(routes, name, Object.assign(Array<number>(CLASS_COUNT).fill(0), { [index]: times * count }));
+  return routes;
+}
+
+const SLOW = FASTEST + 6;
+const quotes = (index: number, count = 50): Traffic => [
+  ['GET /items', FASTEST, 50],
+  ['GET /quote', index, count],
+];
+const rareRoutes = (index: number, first: number): Traffic =>
+  Array.from({ length: 20 }, (_, i) => [`GET /${first + i}`, index, 1]);
+
+it.each<[string, Traffic, Traffic, boolean]>([
+  ['repairs a route that failed at once', quotes(SLOW), quotes(FAILED), false],
+  ['opens a route that was refused', quotes(SLOW), quotes(REFUSED), false],
+  ['meets more requests for a route that was always slow', quotes(SLOW), quotes(SLOW, 2), false],
+  ['slows a route down', quotes(SLOW), quotes(FASTEST), true],
+  ['slows down routes that the others have not seen', rareRoutes(SLOW, 0), rareRoutes(FASTEST, 20), true],
+])('judges the durations of a release that %s', (_name, own, usual, isWorse) => {
+  const spanOf = (times: number) => ({
+    ms: times * 60_000,
+    canaries: histogramsOf(own, times),
+    others: histogramsOf(usual, times),
+  });
+  const window = { ...spanOf(3), thirds: [spanOf(1), spanOf(1), spanOf(1)] };
+  const rule = { symptoms: ['slow'], failureMs: 60_000, slowMs: 180_000, isLast: false } as const;
+  const levels = findWorseRoutes([window], window.others, rule).map(({ level }) => level);
+  expect(levels[0]).toBe(isWorse ? 'proven' : undefined);
 });

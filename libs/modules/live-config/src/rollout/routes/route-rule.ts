@@ -104,6 +104,24 @@ function sampleIn(routes: RouteHistograms, route: string, line: Line, shift = 0)
   return isEarlyRefusal(route, line) ? { ...sample, all: countFrom(routes.get(ALL_REQUESTS)) } : sample;
 }
 
+/**
+ * Returns the share of all the canaries' requests that would be slow if each route were as fast as in the reference. A release that repairs
+ * or opens a route with long requests changes only the mix of routes, and has slowed nothing down.
+ */
+function expectedShare(canaries: RouteHistograms, reference: RouteHistograms, line: Line): number {
+  const overall = sampleIn(reference, ALL_REQUESTS, line, SLOW_SHIFT);
+  if (overall.all === 0) return 0;
+  let expected = 0;
+  for (const route of [...canaries.keys()].filter((each) => each !== ALL_REQUESTS && isSummed(each))) {
+    const [own, usual] = [sampleIn(canaries, route, line), sampleIn(reference, route, line, SLOW_SHIFT)];
+    // A route with few requests may be missing from the reference by chance.
+    const isNew = usual.all === 0 && (reference.has(route) || own.all >= CLEARING_REQUESTS);
+    const { all, bad } = usual.all > 0 ? usual : overall;
+    expected += isNew ? own.bad : (own.all * bad) / all;
+  }
+  return expected / sampleIn(canaries, ALL_REQUESTS, line).all;
+}
+
 function compare(
   route: string,
   line: Line,
@@ -120,8 +138,10 @@ function compare(
     sampleIn(routes, routes.has(route) ? route : fallback, line, SLOW_SHIFT),
   ) as [Sample, Sample];
   const references = [peers, before].filter(({ all }) => all > 0);
+  const isMixed = route === ALL_REQUESTS && line.index >= FASTEST;
+  const expected = isMixed ? [window.others, past].map((routes) => expectedShare(window.canaries, routes, line)) : [];
   const limit =
-    2 * Math.max(...references.map(({ all, bad }) => bad / all)) +
+    2 * Math.max(...expected, ...references.map(({ all, bad }) => bad / all)) +
     (symptom === 'hung' || isEarlyRefusal(route, line) ? SMALL_MARGIN : MARGIN);
   const isWorse = ({ all, bad }: Sample): boolean => bad >= limit * all;
   if (references.length === 0 || !isWorse(own)) return undefined;
