@@ -32,6 +32,18 @@ it('names a route of a mounted router of Express alike for successes and errors,
   ]);
 });
 
+it.each([
+  ['/orgs/:org', ['/orgs/acme', '/orgs/globex'], '/orgs/:value/report'],
+  [['/api/v1/orgs', '/api/orgs'], ['/api/v1/orgs', '/api/orgs'], '/:value/orgs/report'],
+])('gives a router at %s the same name on every replica, whichever request came first', async (mount, bases, name) => {
+  for (const [first, second] of [bases, bases.toReversed()]) {
+    const router = express.Router().get('/report', (_request, response) => void response.end());
+    const paths = [first, second, first].map((base) => `${base}/report`);
+    const counted = await count(createServer(express().use(mount, router)), paths);
+    expect(counted.slice(1)).toEqual([`served GET ${name}`, `served GET ${name}`]);
+  }
+});
+
 it('names the routes of Fastify, and tells a missing order from an unknown path', async () => {
   const app = fastify();
   await app.register(async (orders) => orders.get('/:id', (_request, reply) => reply.code(404).send()), {

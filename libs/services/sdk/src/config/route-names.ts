@@ -1,10 +1,11 @@
-/** Finds the route template of a request, such as `GET /orders/:id`. Only the first request of a route allocates anything. */
+/** Finds the route template of a request, such as `GET /orders/:id`. Only a route of a mounted router allocates after its first request. */
 import { subscribe } from 'node:diagnostics_channel';
 import type { IncomingMessage } from 'node:http';
 
 const FASTIFY_ROUTE = Symbol('corral route');
 /** Other segments of a path are probably values, which differ between requests and may be secret. */
 const WORD = /^(?:[a-z][a-z_-]{0,29}|v\d{1,3})$/u;
+const VALUE = ':value';
 
 interface RoutedRequest extends IncomingMessage {
   [FASTIFY_ROUTE]?: Route;
@@ -23,7 +24,11 @@ export class Route {
   readonly isWildcard: boolean;
   readonly #names = new Map<string | undefined, string>();
 
-  constructor(private readonly template: string) {
+  /** `mount` has the segments of the path at which a router of Express is mounted, as far as the requests have shown them. */
+  constructor(
+    private readonly template: string,
+    readonly mount: readonly string[] = [],
+  ) {
     this.isWildcard = template.includes('*');
   }
 
@@ -39,7 +44,12 @@ export function routeOf(request: RoutedRequest): Route | undefined {
   if (known !== undefined) return known;
   const { route } = request;
   if (typeof route !== 'object' || route?.path === undefined) return undefined;
-  return expressRoutes.get(route) ?? expressRoutes.set(route, new Route(templateOf(request, route.path))).get(route);
+  const earlier = expressRoutes.get(route);
+  // A URL with a host, which clients send only to a proxy, would rename the route on this replica alone.
+  if (earlier?.mount.length === 0 || (earlier !== undefined && !request.url?.startsWith('/'))) return earlier;
+  const next = expressRouteOf(request, route.path, earlier);
+  if (next !== earlier) expressRoutes.set(route, next);
+  return next;
 }
 
 /** Whether Express has handled the request. It then has a router, even if no route has matched yet. */
@@ -47,14 +57,20 @@ export const isOfExpress = (request: object): boolean => 'baseUrl' in request;
 
 /**
  * Express does not keep the template at which a router is mounted, and forgets `baseUrl` when a handler passes an error on. So that part is
- * taken from the URL, as the segments before those of the route.
+ * taken from the URL, as the segments before those of the route. A word may be a value too, such as the name of a tenant. Replicas can be
+ * compared only if they agree on the name, so it keeps just what all requests have had in common, in whichever order they came.
  */
-function templateOf({ baseUrl = '', url = '' }: RoutedRequest, path: unknown): string {
-  if (typeof path !== 'string' || /[*?{(]/u.test(path)) return String(path);
+function expressRouteOf({ baseUrl = '', url = '' }: RoutedRequest, path: unknown, earlier: Route | undefined): Route {
+  if (typeof path !== 'string' || /[*?{(]/u.test(path)) return new Route(String(path));
   const segmentsOf = (text: string): string[] => text.split('/').filter((each) => each !== '');
   const [all, own] = [segmentsOf(baseUrl + url.split('?')[0]!), segmentsOf(path)];
-  const mount = all.slice(0, Math.max(0, all.length - own.length)).map((each) => each.toLowerCase());
-  return `/${[...mount.map((each) => (WORD.test(each) ? each : ':value')), ...own].join('/')}`;
+  const seen = all.slice(0, Math.max(0, all.length - own.length)).map((each) => each.toLowerCase());
+  const known = earlier?.mount ?? seen;
+  const mount = seen
+    .slice(Math.max(0, seen.length - known.length))
+    .map((each, i, { length }) => (each === known.at(i - length) && WORD.test(each) ? each : VALUE));
+  if (earlier?.mount.length === mount.length && mount.every((each, i) => each === known[i])) return earlier;
+  return new Route(`/${[...mount, ...own].join('/')}`, mount);
 }
 
 // Fastify keeps a request's route to itself, and takes no hook once it listens, which is when its server is registered. It announces each
