@@ -39,6 +39,12 @@ const OPTIONS: OptionNames<ConnectOptions> = {
  */
 export async function connect(options: ConnectOptions = {}): Promise<Corral> {
   const { http: _http, localCopy, ...connection } = checkOptionNames(options, OPTIONS);
+  // Nothing may be logged until Corral is unreachable, so an object such as `console` would crash every replica at the first outage.
+  if (typeof (options.logger ?? logWarnings) !== 'function') {
+    const remedy = 'pass a function, such as (level, message, fields) => console[level](message, fields)';
+    logWarnings('warn', 'ignored the option logger, because it is no function', { remedy });
+    return connect({ ...options, logger: logWarnings });
+  }
   // The values of the local mode must not be taken for those of a server later.
   const directory = process.env['CORRAL_LOCAL'] ? undefined : localCopy;
   const given: CorralOptions = {

@@ -146,3 +146,11 @@ it('runs without a server in the local mode, whatever CORRAL_URL says', async ()
   await local.close();
   await expect(connect({ logger })).rejects.toThrow(/CORRAL_LOCAL.*ENOENT/);
 });
+
+it('warns of a logger that is no function, instead of crashing at the first line that it would log', async () => {
+  const written = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const other = await kit.connect({ logger: console as never, roles: false });
+  await other.job('report', () => undefined, { hasSchedule: true, scope: 'cluster' })();
+  await other.close();
+  expect(written.mock.calls.join()).toMatch(/ignored the option logger.*skipped a call/su);
+});

@@ -31,8 +31,8 @@ export class TestCorral {
   readonly #rivals = new Map<string, RivalWorker>();
 
   /** Returns what `connect` of the SDK returns, on this member. */
-  connect({ http, logger, processName, shutdownTimeoutMs }: ConnectOptions = {}): Promise<Corral> {
-    return connect({ client: this.#server.connect(), http, logger, processName, shutdownTimeoutMs });
+  connect({ http, logger, processName, roles, shutdownTimeoutMs }: ConnectOptions = {}): Promise<Corral> {
+    return connect({ client: this.#server.connect(), http, logger, processName, roles, shutdownTimeoutMs });
   }
 
   /** Releases a document, as `publish` of @corral/live-config does. `acknowledgement` tells whether the applications have accepted it. */
@@ -122,6 +122,7 @@ export class TestCorral {
       registerService: registerService && { ...registerService, drainGraceMs: 0 },
       http,
       jobScope: uses.jobScope,
+      roles: uses.roles,
       processName,
       registry: registry && { ...registry, localCopy: undefined },
       shutdownTimeoutMs,
