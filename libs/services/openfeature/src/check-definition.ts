@@ -56,8 +56,13 @@ function* faultsOfRule(rule: unknown): Generator<string> {
 }
 
 function* faultsOfOperands(operator: string, operands: unknown[]): Generator<string> {
-  if (operator === 'fractional' && !bucketsOf(operands).every(isBucket))
-    yield 'fractional must list variants with whole numbers as weights, such as [[on, 10], [off, 90]]';
+  if (operator === 'fractional') {
+    const buckets = bucketsOf(operands);
+    if (buckets.length === 0 || !buckets.every(isBucket))
+      yield 'fractional must list variants with whole numbers as weights, such as [[on, 10], [off, 90]]';
+    else if (buckets.every((bucket) => Array.isArray(bucket) && bucket[1] === 0))
+      yield 'fractional needs a weight above 0; to select nobody, write [[on, 0], [off, 100]]';
+  }
   if (operator === 'sem_ver' && !(operands.length === 3 && VERSION_OPERATORS.includes(operands[1])))
     yield `sem_ver needs two versions, and between them one of ${VERSION_OPERATORS.join(' ')}`;
   if (COMPARISONS.includes(operator) && operands.length < 2) yield `${operator} needs two operands`;

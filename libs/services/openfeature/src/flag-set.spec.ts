@@ -32,6 +32,11 @@ describe('a definition', () => {
     [{ ...flag, targeting: share(-1) }, 'whole numbers'],
     [{ ...flag, targeting: share(0.5) }, 'whole numbers'],
     [{ ...flag, targeting: { fractional: ['on', 10] } }, 'whole numbers'],
+    [{ ...flag, targeting: { fractional: 50 } }, 'must list variants'],
+    [{ ...flag, targeting: { fractional: '[[on, 50], [off, 50]]' } }, 'must list variants'],
+    [{ ...flag, targeting: { fractional: [] } }, 'must list variants'],
+    [{ ...flag, targeting: { fractional: [{ var: 'tenant' }] } }, 'must list variants'],
+    [{ ...flag, targeting: { fractional: [{ var: 'tenant' }, ['on', 0], ['off', 0]] } }, 'above 0'],
     [{ ...flag, targeting: { if: [{ $ref: 'staff' }, 'on'] } }, 'staff is not among'],
   ])('is faulty as %j', (definition, fault) => {
     const flags = new FlagSet({ f: definition, other: { ...flag, defaultVariant: 'on' } });
