@@ -9,6 +9,17 @@ export type Histogram = readonly number[];
 /** The histograms of several routes, by their names. */
 export type RouteHistograms = ReadonlyMap<string, Histogram>;
 
+/** The requests of a group in some time, on the release and on the one before. */
+export interface Span {
+  readonly ms: number;
+  readonly canaries: RouteHistograms;
+  readonly others: RouteHistograms;
+}
+
+export interface Window extends Span {
+  readonly thirds: readonly Span[];
+}
+
 export const [FAILED, REFUSED, FASTEST, SLOWEST] = [0, 1, 2, 14];
 export const CLASS_COUNT = SLOWEST + 1;
 

@@ -8,23 +8,17 @@ import {
   ROUTE_LENGTH_MAX,
   type RouteHistograms,
   ROUTES_MAX,
+  type Span,
+  type Window,
 } from './histogram.js';
+import { attributeLostRequests } from './lost-requests.js';
 
 const PERIODS_MAX = 120;
 const PASTS_MAX = 100;
 /** Subscribers can report any count, and the work of a comparison grows with it. */
 const COUNT_MAX = 1e9;
 
-/** The requests of a group in some time, on the release and on the one before. */
-export interface Span {
-  readonly ms: number;
-  readonly canaries: RouteHistograms;
-  readonly others: RouteHistograms;
-}
-
-export interface Window extends Span {
-  readonly thirds: readonly Span[];
-}
+export type { Span, Window };
 
 /** The requests from before the release. `own` is the past of the canaries, or that of their peers where the canaries have none. */
 export interface Past {
@@ -77,7 +71,7 @@ export class RouteHistory {
 
   /** Returns the whole history, followed by its ends of these lengths, so that a fault which begins late is not diluted. */
   windows(lengthsMs: readonly number[]): Window[] {
-    const periods = this.#periods;
+    const [periods, past] = [this.#periods, this.past().own];
     const startOf = (lengthMs: number): number => {
       let start = periods.length;
       for (let ms = 0; start > 0 && (ms < lengthMs || periods.length - start < 3); ms += periods[start]!.ms) start -= 1;
@@ -86,7 +80,7 @@ export class RouteHistory {
     return [...new Set([0, ...lengthsMs.map(startOf)])].map((start) => {
       const cut = (third: number): number => start + Math.round((third * (periods.length - start)) / 3);
       const thirds = [0, 1, 2].map((third) => mergeSpans(periods.slice(cut(third), cut(third + 1))));
-      return { ...mergeSpans(thirds), thirds };
+      return attributeLostRequests({ ...mergeSpans(thirds), thirds }, past);
     });
   }
 }

@@ -1,0 +1,42 @@
+import { expect, it } from '@jest/globals';
+import { SimulatedStage } from '../requests/stage.fake.js';
+import { OTHER_REQUESTS, UNKNOWN_PATHS } from './histogram.js';
+
+const FILES = 'GET /files/*path';
+
+/** The requests per second of each route. Those of unknown paths are refused, and all others are served. */
+type Rates = Readonly<Record<string, number>>;
+
+function release(replicaCount: number, usual: Rates, onRelease: (second: number) => Rates) {
+  const stage = new SimulatedStage(replicaCount);
+  const serve = (second: number): void =>
+    stage.counters.forEach((counter, i) => {
+      const rates = { 'GET /items': 20, ...(i === 0 && second >= 0 ? onRelease(second) : usual) };
+      for (const [route, count] of Object.entries(rates))
+        counter.count(route === UNKNOWN_PATHS ? 'refused' : 'served', count, route);
+    });
+  for (stage.second = -60; stage.second < 0; stage.second += 1) serve(stage.second);
+  return { isStopped: stage.run(serve), objection: stage.comparison.objection };
+}
+
+it.each<[string, number, Rates, Rates, string]>([
+  ['a wildcard route', 3, { [FILES]: 2 }, { [UNKNOWN_PATHS]: 2 }, FILES],
+  ['a wildcard route of a single replica', 1, { [FILES]: 2 }, { [UNKNOWN_PATHS]: 2 }, FILES],
+  ['a mounted proxy', 2, { [OTHER_REQUESTS]: 2 }, { [UNKNOWN_PATHS]: 2 }, OTHER_REQUESTS],
+  ['a route beside a scanner', 2, { [FILES]: 2, [UNKNOWN_PATHS]: 5 }, { [UNKNOWN_PATHS]: 7 }, FILES],
+  ['several routes', 2, { 'GET /a': 3, 'GET /b': 1, 'GET /c': 1 }, { [UNKNOWN_PATHS]: 5 }, 'GET /a'],
+])('stops a release that brings 404 for %s', (_name, replicaCount, usual, rates, route) => {
+  expect(release(replicaCount, usual, () => rates)).toEqual({
+    isStopped: true,
+    objection: expect.stringContaining(`${route} refused`),
+  });
+});
+
+it.each<[string, (second: number) => Rates]>([
+  ['a scanner comes', () => ({ [FILES]: 2, [UNKNOWN_PATHS]: 2 })],
+  ['a route is no longer called', () => ({})],
+  ['a route is no longer called, and a far busier scanner comes', () => ({ [UNKNOWN_PATHS]: 10 })],
+  ['a route is no longer called, and a scanner passes', (at) => ({ [UNKNOWN_PATHS]: at > 25 && at < 35 ? 9 : 0 })],
+])('passes a release although %s', (_name, rates) => {
+  for (const replicaCount of [1, 2]) expect(release(replicaCount, { [FILES]: 2 }, rates).isStopped).toBe(false);
+});
