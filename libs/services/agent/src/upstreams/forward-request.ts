@@ -2,7 +2,7 @@ import { messageOf } from '@corral/primitives';
 import { NoInstanceError } from '@corral/registry';
 import http, { type ClientRequest, type IncomingMessage, type ServerResponse } from 'node:http';
 import https from 'node:https';
-import { isIP } from 'node:net';
+import { isIP, type Socket } from 'node:net';
 
 export interface Target {
   readonly host: string;
@@ -48,11 +48,13 @@ export class Forwarder {
       if (response.writableFinished && request.complete) return;
       gone.abort();
       sent?.destroy();
-      request.resume();
+      // The program may read its answer only when it has sent the whole body. A pipe would pause the body again when its attempt closes.
+      request.unpipe().resume();
     });
     const send = async (target: Target): Promise<{ status?: number; headers: object; answer: IncomingMessage }> => {
       sent?.destroy();
       const attempt = (sent = this.#open(target, request, body.isEmpty));
+      attempt.once('socket', (socket) => attempt.reusedSocket || keepReadingAfterClose(socket));
       try {
         const answer = await new Promise<IncomingMessage>((resolve, reject) => {
           body.sendTo(attempt.on('response', resolve).on('error', reject));
@@ -101,6 +103,21 @@ export class Forwarder {
     if (!isTls) return http.request({ ...options, agent: this.#agent });
     return https.request({ ...options, agent: this.#tlsAgent, servername: isIP(host) === 0 ? host : '' });
   }
+}
+
+/**
+ * A server may refuse an upload, as with 401 or 413, and close the connection without reading it. Node.js would destroy the socket at the
+ * next write, and lose the answer that has arrived. If there is no answer, reading reports the end of the connection.
+ */
+function keepReadingAfterClose(socket: Socket): void {
+  type Done = (error?: NodeJS.ErrnoException | null) => void;
+  const [write, writev] = [socket._write.bind(socket), socket._writev!.bind(socket)];
+  const unlessClosed =
+    (done: Done): Done =>
+    (error) =>
+      done(error?.code === 'EPIPE' || error?.code === 'ECONNRESET' ? null : error);
+  socket._write = (chunk, encoding, done) => write(chunk, encoding, unlessClosed(done));
+  socket._writev = (chunks, done) => writev(chunks, unlessClosed(done));
 }
 
 function endToEnd(rawHeaders: readonly string[], also?: string): string[] {

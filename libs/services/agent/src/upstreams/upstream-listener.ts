@@ -21,12 +21,15 @@ const SOCKET_OPTIONS = { allowHalfOpen: true, noDelay: true, keepAlive: true, ke
 /** The instance decides how large a request's headers may be, so this limit is far above the usual ones. */
 const HEADER_BYTES_MAX = 1024 * 1024;
 
-/** Java's client offers HTTP/2 with an ordinary request. Such an offer may be ignored, so it must not count as an upgrade. */
+/**
+ * Java's client offers HTTP/2 with an ordinary request, and Apache's offers TLS. Such an offer may be ignored. It must not count as an
+ * upgrade, because all later requests of the connection would then stay with one instance.
+ */
 class ProgramRequest extends IncomingMessage {
   declare private hasUpgradeHeaders: boolean;
 
   get upgrade(): boolean {
-    return this.hasUpgradeHeaders && this.headers.upgrade !== 'h2c';
+    return this.hasUpgradeHeaders && !/^(?:h2c|TLS\/)/i.test(this.headers.upgrade ?? '');
   }
 
   set upgrade(value: boolean) {

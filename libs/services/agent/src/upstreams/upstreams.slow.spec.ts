@@ -124,18 +124,36 @@ describe('an HTTP request through an upstream', () => {
     await expect(call(await upstreamOf(server))).rejects.toThrow();
   });
 
-  it("ignores an offer of HTTP/2, as Java's client makes it", async () => {
+  it.each([
+    ["HTTP/2, as Java's client", { Connection: 'Upgrade, HTTP2-Settings', Upgrade: 'h2c', 'HTTP2-Settings': 'AA' }],
+    ["TLS, as Apache's client", { Connection: 'Upgrade', Upgrade: 'TLS/1.2' }],
+  ])('ignores an offer of %s makes it', async (_name, headers) => {
     const port = await upstreamOf(echo('a'), echo('b'));
     const agent = new http.Agent({ keepAlive: true, maxSockets: 1 });
-    const options = {
-      agent,
-      method: 'POST',
-      headers: { Connection: 'Upgrade, HTTP2-Settings', Upgrade: 'h2c', 'HTTP2-Settings': 'AA' },
-    };
+    const options = { agent, method: 'POST', headers };
     expect([await call(port, options, 'tea'), await call(port, options, 'tea')].sort()).toEqual([
       '200 a POST / 3',
       '200 b POST / 3',
     ]);
+  });
+
+  it.each<[string, (socket: net.Socket) => unknown]>([
+    ['keeps', (socket) => socket.pause()],
+    ['closes', (socket) => socket.destroy()],
+  ])('gets the refusal of an instance that does not read the upload, and %s the connection', async (_name, end) => {
+    const refusal = 'HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n';
+    const port = await upstreamOf(
+      net.createServer((socket) => socket.once('data', () => (socket.write(refusal), end(socket)))),
+    );
+    const body = Buffer.alloc(20_000_000);
+    for (let i = 0; i < 5; i += 1) {
+      const client = net.connect(port, '127.0.0.1');
+      client.write(`POST / HTTP/1.1\r\nHost: pricing\r\nContent-Length: ${body.length}\r\n\r\n`);
+      // Python's clients read the answer only when they have sent the whole body.
+      await new Promise((resolve) => client.write(body, resolve));
+      expect(String(await once(client, 'data'))).toMatch(/^HTTP\/1.1 413 /);
+      client.destroy();
+    }
   });
 
   it('follows the active of a group after a status of 421, with its body', async () => {
