@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ExitCode } from '../command.js';
 import { monotonicMs } from './machine-clock.js';
 
@@ -34,18 +35,20 @@ it('starts the command once, at the first confirmation that still holds', async 
 const WORKER = `trap 'echo asked; left=3' TERM; left=40; echo started; while [ $((left -= 1)) -ge 0 ]; do sleep 0.1; done; echo ended >> "$0"`;
 
 /** Runs the worker from a script. Resolves with whether the worker had ended when the guard did, which releases the grant. */
-async function wrapped(script: string, signal?: NodeJS.Signals) {
+async function wrapped(script: string, signal?: NodeJS.Signals, mode = 'group') {
   const directory = mkdtempSync(join(tmpdir(), 'corral-'));
   const file = join(directory, 'ended');
   const env = { ...process.env, WORKER, FILE: file };
   const command = ['sh', '-c', script.replace('WORKER', 'sh -c "$WORKER" "$FILE"')];
-  const guard = fork(GUARD_FILE, ['group', ...command], { silent: true, execArgv: [], env });
+  const guard = fork(GUARD_FILE, [mode, ...command], { silent: true, execArgv: [], env, detached: true });
   const [exited, closed] = [once(guard, 'exit'), once(guard.stdout!, 'close')];
   let output = '';
   guard.stdout!.on('data', (text) => (output += String(text)));
   guard.send({ heldUntilMs: monotonicMs() + 600_000, killDelayMs: 60_000 });
   await once(guard.stdout!, 'data');
-  if (signal !== undefined) guard.kill(signal);
+  // A person needs a moment to press a key, and the terminal then signals the whole group.
+  if (mode === 'terminal') await sleep(1500).then(() => process.kill(-guard.pid!, signal));
+  else if (signal !== undefined) guard.kill(signal);
   const [code] = await exited;
   const hasEnded = existsSync(file);
   await closed;
@@ -59,6 +62,11 @@ it.each([
   ['WORKER & wait', 'SIGINT', 130],
 ] as const)('outlasts the worker of `%s` after %s, which gets one SIGTERM', async (script, signal, code) => {
   expect(await wrapped(script, signal)).toEqual({ code, hasEnded: true, output: 'started\nasked\n' });
+});
+
+it('outlasts a worker in the background after Ctrl-C, which ends only the script', async () => {
+  const result = await wrapped('WORKER & wait', 'SIGINT', 'terminal');
+  expect(result).toEqual({ code: 130, hasEnded: true, output: 'started\nasked\n' });
 });
 
 it('leaves a daemon alone that a command has started before it ended by itself', async () => {

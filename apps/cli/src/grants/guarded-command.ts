@@ -46,6 +46,11 @@ export class GuardedCommand {
     this.#child?.signalAll(signal);
   }
 
+  /** Records a signal that the terminal has already sent to the command and its children. */
+  noteSignal(signal: NodeJS.Signals): void {
+    this.#signals.add(signal);
+  }
+
   /** Sends SIGTERM, and SIGKILL after the delay. No command starts after this. */
   stop(): void {
     if (this.#isStopped) return;
@@ -59,6 +64,8 @@ export class GuardedCommand {
     void child.exited.then(async ({ code }) => {
       const hasEndedIt = (signal: NodeJS.Signals): boolean =>
         STOP_SIGNALS.includes(signal) || code === ExitCode.signalled + constants.signals[signal];
+      // If a signal has gone to the guard and the command together, the command's exit may be reported first.
+      if (child.isAnyAlive) await this.#pause();
       // A command that has ended by itself may have started a daemon on purpose.
       if ([...this.#signals].some(hasEndedIt)) await this.#outlast(child);
       if (this.#isStopped) child.signalAll('SIGKILL');
@@ -72,6 +79,10 @@ export class GuardedCommand {
     const isLeft = (): boolean => !this.#isStopped && child.isAnyAlive;
     // A second SIGTERM would end many programs in their cleanup.
     if (isLeft() && !this.#signals.has('SIGTERM')) this.signal('SIGTERM');
-    while (isLeft()) await new Promise<void>((resolve) => this.#parts.timers.setTimeout(resolve, POLL_MS));
+    while (isLeft()) await this.#pause();
+  }
+
+  #pause(): Promise<void> {
+    return new Promise((resolve) => this.#parts.timers.setTimeout(resolve, POLL_MS));
   }
 }
