@@ -7,7 +7,7 @@ export type { ProcessExit } from './process/supervised-process.js';
 export { systemProcesses } from './process/system-processes.js';
 export { RunFailedError } from './run/errors.js';
 export { httpGet, httpPost, HttpStatusError } from './run/http-requests.js';
-export { programNameOf, RELOAD_SIGNALS } from './run/known-programs.js';
+export { isStalledByReload, programNameOf, RELOAD_SIGNALS } from './run/known-programs.js';
 export type * from './run/options.js';
 export { formatValues } from './run/output/formats.js';
 export { runProcess } from './run/run-process.js';

@@ -66,6 +66,14 @@ export function stallingReloadsSuite(stage: CliStage): void {
       expect(await listed()).toHaveLength(4);
     });
 
+    it.each([
+      ['gunicorn', true],
+      ['server', false],
+    ])('warns only for gunicorn that a TCP check cannot see it load: %s', async (name, warns) => {
+      const { app } = await start(via, name, 1, 500);
+      expect(app.commands[0]!.stderr.includes('pass --check /PATH')).toBe(warns);
+    });
+
     it('does not drain a lone replica for a reload', async () => {
       const { app, isLoading, listed } = await start(via, 'gunicorn', 1);
       await app.release({ state: 'two' });

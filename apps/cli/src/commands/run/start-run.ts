@@ -1,4 +1,4 @@
-import { RunFailedError, runProcess, type RunSettings } from '@corral/agent/internal';
+import { isStalledByReload, RunFailedError, runProcess, type RunSettings } from '@corral/agent/internal';
 import { type Api, directApi, type RemoteApi, remoteApi } from '@corral/api';
 import type { Client } from '@corral/client';
 import type { KeyRing } from '@corral/live-config';
@@ -16,6 +16,8 @@ import { runOptionsOf } from './run-options.js';
 import type { RunFlags } from './run-flags.js';
 
 const CREDENTIALS = ['CORRAL_TOKEN', 'CORRAL_TOKEN_FILE', 'CORRAL_AUTH', 'CORRAL_CONFIG_KEYS'];
+const BLIND_CHECK_WARNING =
+  'a TCP check passes while gunicorn loads, so a release stalls all replicas at once; pass --check /PATH to let slow ones take turns';
 
 /** Resolves with the exit code. */
 export async function startRun(flags: RunFlags, command: readonly string[]): Promise<number> {
@@ -38,6 +40,8 @@ async function runWith(flags: RunFlags, urls: readonly string[] | undefined, set
   const upstreams = upstreamsOf(flags);
   const host = hostOf(flags);
   const logger = hostLogger(host, 'run');
+  const isCheckedByTcp = flags.port !== undefined && (flags.checkCommand ?? flags.check ?? 'tcp') === 'tcp';
+  if (isCheckedByTcp && isStalledByReload(settings)) logger('warn', BLIND_CHECK_WARNING);
   const isDirect = urls === undefined;
   // A platform has its own keys, but a local copy may have come from the ensemble.
   const usesKeys = settings.config !== undefined && (isDirect || settings.localCopy !== undefined);
