@@ -59,6 +59,18 @@ describe('required approval', () => {
     idOf(store.publish({ scope: SCOPE, changes: [{ name: 'main', format: 'yaml', content }], ...as(by) }));
   const approve = (id: string, by: string | null) => stage.run(store.approvals.approve('shop', id, as(by)));
 
+  it('outdates the proposal of a plain value once its key has become a secret', async () => {
+    const keyed = stage.store(client, { keys: new KeyRing([{ id: 'k', key: Buffer.alloc(32, 1) }]) });
+    await stage.publish(keyed, 'password: old\npool: 1');
+    await stage.run(store.setPolicy('shop', { requireApproval: true }));
+    const set = (name: string, text: string, more: object) =>
+      keyed.publish({ scope: SCOPE, changes: [], edits: [{ name, text }], ...more });
+    const [password, pool] = [await idOf(set('password', 'new', as('ada'))), await idOf(set('pool', '2', as('ada')))];
+    await stage.run(set('password', '{encrypt}old', { emergency: 'viewers can read it' }));
+    await expect(stage.run(keyed.approvals.approve('shop', password, as('bob')))).rejects.toThrow('is outdated');
+    await stage.run(keyed.approvals.approve('shop', pool, as('bob')));
+  });
+
   it('merges proposals of different keys, and outdates one whose key has changed, for good', async () => {
     await begin();
     const ids = [await propose('a: 1\nb: 1 # why'), await propose('a: 2'), await propose('a: 1\nb: { c: 1 }')];

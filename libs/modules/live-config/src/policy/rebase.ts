@@ -48,12 +48,14 @@ export async function areUntouched(
   { base, current }: Readonly<Record<'base' | 'current', number>>,
   context: SecretsContext,
 ): Promise<boolean> {
-  const history = new KeyReader(context);
+  const [history, stored] = [new KeyReader(context), new KeyReader({ ...context, keys: undefined })];
   let release = current;
   while (release > base) {
     const record = await context.reader.intactRecord(context.scope, release, context.signal);
     if (record === undefined) return false;
-    const changed = await history.changedBy(record);
+    // A key that has only been encrypted counts too, because the proposal would store it in plain text again, or with a retired key.
+    const encrypted = (await stored.changedBy(record)).filter(({ name }) => name !== WHOLE_DOCUMENT);
+    const changed = [...(await history.changedBy(record)), ...encrypted];
     const isTouched = ({ document, name }: DocumentKeyName): boolean =>
       name === WHOLE_DOCUMENT
         ? record.changes.some((each) => documentId(each) === document)
