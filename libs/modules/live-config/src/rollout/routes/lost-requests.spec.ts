@@ -24,6 +24,7 @@ it.each<[string, number, Rates, Rates, string]>([
   ['a wildcard route of a single replica', 1, { [FILES]: 2 }, { [UNKNOWN_PATHS]: 2 }, FILES],
   ['a mounted proxy', 2, { [OTHER_REQUESTS]: 2 }, { [UNKNOWN_PATHS]: 2 }, OTHER_REQUESTS],
   ['a route beside a scanner', 2, { [FILES]: 2, [UNKNOWN_PATHS]: 5 }, { [UNKNOWN_PATHS]: 7 }, FILES],
+  ['a part of the only route', 3, {}, { 'GET /items': 16, [UNKNOWN_PATHS]: 4 }, 'GET /items'],
   ['several routes', 2, { 'GET /a': 3, 'GET /b': 1, 'GET /c': 1 }, { [UNKNOWN_PATHS]: 5 }, 'GET /a'],
 ])('stops a release that brings 404 for %s', (_name, replicaCount, usual, rates, route) => {
   expect(release(replicaCount, usual, () => rates)).toEqual({
@@ -34,6 +35,7 @@ it.each<[string, number, Rates, Rates, string]>([
 
 it.each<[string, (second: number) => Rates]>([
   ['a scanner comes', () => ({ [FILES]: 2, [UNKNOWN_PATHS]: 2 })],
+  ['the canary gets less traffic', () => ({ 'GET /items': 10, [FILES]: 1 })],
   ['a route is no longer called', () => ({})],
   ['a route is no longer called, and a far busier scanner comes', () => ({ [UNKNOWN_PATHS]: 10 })],
   ['a route is no longer called, and a scanner passes', (at) => ({ [UNKNOWN_PATHS]: at > 25 && at < 35 ? 9 : 0 })],

@@ -23,28 +23,53 @@ const MISMATCH_MAX = 2;
 
 const countOf = (routes: RouteHistograms, route: string): number => countFrom(routes.get(route));
 
-/** Returns the window with the canaries' unknown paths moved to the routes that have lost them. */
-export function attributeLostRequests(window: Window, past: RouteHistograms): Window {
+/** The routes that have lost requests. The canaries have had `scale` times the traffic of the reference. */
+interface Loss {
+  readonly routes: readonly string[];
+  readonly reference: RouteHistograms;
+  readonly scale: number;
+}
+
+/** Moves the canaries' unknown paths to the routes that have lost them. `replicaRatio` is the number of canaries for each peer. */
+export function attributeLostRequests(window: Window, past: RouteHistograms, replicaRatio: number): Window {
   const { canaries, others, thirds } = window;
   const unknown = countOf(canaries, UNKNOWN_PATHS);
-  const references = [others, past].filter((routes) => routes.has(ALL_REQUESTS));
-  const [reference] = references;
   // A scanner's burst leaves a third of the time with hardly any unknown path.
   const isSteady = thirds.every((third) => countOf(third.canaries, UNKNOWN_PATHS) > unknown / 9);
-  if (reference === undefined || !isSteady) return window;
+  if (!isSteady || !canaries.has(ALL_REQUESTS)) return window;
+  const loss = findLossInMix(canaries, [others, past]) ?? findLossInLoad(window, replicaRatio);
+  if (loss === undefined) return window;
 
-  const lost = [...reference.keys()].filter((route) => isSummed(route) && isLost(route, canaries, references));
-  const restOf = (routes: RouteHistograms): number =>
-    lost.reduce((rest, route) => rest - countOf(routes, route), countOf(routes, ALL_REQUESTS));
-  // The remaining routes tell how much traffic the canaries have had, compared with the reference.
-  const scale = restOf(canaries) / restOf(reference);
-  const gainOf = (route: string): number => countOf(canaries, route) - scale * countOf(reference, route);
+  const gainOf = (route: string): number => countOf(canaries, route) - loss.scale * countOf(loss.reference, route);
+  const lost = loss.routes.filter((route) => gainOf(route) < 0);
   const [gained, missing] = [gainOf(UNKNOWN_PATHS), lost.reduce((sum, route) => sum - gainOf(route), 0)];
   const isMatch = gained > missing / MISMATCH_MAX && gained < missing * MISMATCH_MAX;
   if (!isMatch) return window;
 
-  const shares = new Map(lost.map((route) => [route, (gained / unknown) * (Math.max(0, -gainOf(route)) / missing)]));
+  const shares = new Map(lost.map((route) => [route, (gained / unknown) * (-gainOf(route) / missing)]));
   return { ...withRefusals(window, shares), thirds: thirds.map((third) => withRefusals(third, shares)) };
+}
+
+const routesOf = (routes: RouteHistograms): string[] =>
+  [...routes.keys()].filter((route) => route !== ALL_REQUESTS && isSummed(route));
+
+/** The remaining routes tell how much traffic the canaries have had, so this needs neither peers nor an even load. */
+function findLossInMix(canaries: RouteHistograms, candidates: readonly RouteHistograms[]): Loss | undefined {
+  const references = candidates.filter((routes) => routes.has(ALL_REQUESTS));
+  const [reference] = references;
+  if (reference === undefined) return undefined;
+  const routes = routesOf(reference).filter((route) => isLost(route, canaries, references));
+  const restOf = (side: RouteHistograms): number =>
+    routes.reduce((rest, route) => rest - countOf(side, route), countOf(side, ALL_REQUESTS));
+  return routes.length === 0 ? undefined : { routes, reference, scale: restOf(canaries) / restOf(reference) };
+}
+
+/** A gateway with one wildcard has no mix of routes, but its canaries then find a route for fewer requests than as many peers do. */
+function findLossInLoad({ canaries, others }: Span, scale: number): Loss | undefined {
+  const [found, expected] = [countOf(canaries, ALL_REQUESTS), scale * countOf(others, ALL_REQUESTS)];
+  // A count of random arrivals varies by its square root, so a smaller difference may be chance.
+  const isFewer = expected - found > Math.sqrt(found + scale * expected);
+  return isFewer ? { routes: routesOf(others), reference: others, scale } : undefined;
 }
 
 /** Whether a route's share of all requests has halved, compared with the peers and with the past. */

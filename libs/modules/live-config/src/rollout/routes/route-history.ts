@@ -39,6 +39,7 @@ export class RouteHistory {
   /** The pasts are kept by the names of the subscribers, because a process that restarts for the release loses its own. */
   readonly #pasts = new Map<string, RouteHistograms>();
   readonly #canaries = new Set<string>();
+  readonly #answerCounts = { canaries: 0, others: 0 };
 
   get periods(): readonly Span[] {
     return this.#periods;
@@ -55,6 +56,8 @@ export class RouteHistory {
       if (read.size > 0 && (this.#pasts.size < PASTS_MAX || this.#pasts.has(name))) this.#pasts.set(name, read);
     }
     if (canaries.length === 0) return;
+    this.#answerCounts.canaries += canaries.length;
+    this.#answerCounts.others += others.length;
     for (const { name } of canaries) if (this.#pasts.has(name)) this.#canaries.add(name);
     const merge = (answers: readonly NamedAnswer[]): RouteHistograms =>
       mergeRoutes(answers.map(({ routes }) => readRoutes(routes)));
@@ -72,6 +75,7 @@ export class RouteHistory {
   /** Returns the whole history, followed by its ends of these lengths, so that a fault which begins late is not diluted. */
   windows(lengthsMs: readonly number[]): Window[] {
     const [periods, past] = [this.#periods, this.past().own];
+    const replicaRatio = this.#answerCounts.canaries / (this.#answerCounts.others || 1);
     const startOf = (lengthMs: number): number => {
       let start = periods.length;
       for (let ms = 0; start > 0 && (ms < lengthMs || periods.length - start < 3); ms += periods[start]!.ms) start -= 1;
@@ -80,7 +84,7 @@ export class RouteHistory {
     return [...new Set([0, ...lengthsMs.map(startOf)])].map((start) => {
       const cut = (third: number): number => start + Math.round((third * (periods.length - start)) / 3);
       const thirds = [0, 1, 2].map((third) => mergeSpans(periods.slice(cut(third), cut(third + 1))));
-      return attributeLostRequests({ ...mergeSpans(thirds), thirds }, past);
+      return attributeLostRequests({ ...mergeSpans(thirds), thirds }, past, replicaRatio);
     });
   }
 }
