@@ -22,6 +22,7 @@ export interface Route {
 /** These headers describe one connection. Node.js has already answered `Expect`. */
 const HOP_BY_HOP = /^(?:connection|keep-alive|proxy-connection|upgrade|http2-settings|te|trailer|expect)$/i;
 const IDEMPOTENT = /^(?:GET|HEAD|OPTIONS|PUT|DELETE)$/;
+const EVENT_STREAM = /^text\/event-stream\s*(?:;|$)/i;
 /** Servers close idle connections, gunicorn after 2 s. Closing them sooner keeps a request from meeting that, and lets a drain end. */
 const IDLE_MS_MAX = 1000;
 /** This much of a body is remembered while it streams, so that the request can go to another instance. */
@@ -42,6 +43,7 @@ export class Forwarder {
     const gone = new AbortController();
     const body = new ReplayableBody(request);
     let sent: ClientRequest | undefined;
+    let replaced: Promise<boolean> | undefined;
     this.openCount += 1;
     response.once('close', () => {
       this.openCount -= 1;
@@ -55,6 +57,8 @@ export class Forwarder {
       sent?.destroy();
       const attempt = (sent = this.#open(target, request, body.isEmpty));
       attempt.once('socket', (socket) => attempt.reusedSocket || keepReadingAfterClose(socket));
+      // The watch begins before the answer, because the headers of a stream may wait for its first event.
+      if (request.method === 'GET') replaced = this.#isReplacedDuring(attempt);
       try {
         const answer = await new Promise<IncomingMessage>((resolve, reject) => {
           body.sendTo(attempt.on('response', resolve).on('error', reject));
@@ -71,7 +75,11 @@ export class Forwarder {
       }
     };
     try {
-      relay((await this.#route.call(gone.signal, send)).answer, response);
+      const { answer } = await this.#route.call(gone.signal, send);
+      relay(answer, response);
+      // An event stream has no end, and its client reconnects. Any other answer would be lost, so it may finish.
+      if (EVENT_STREAM.test(answer.headers['content-type'] ?? ''))
+        void replaced?.then((isReplaced) => isReplaced && response.destroy());
     } catch (error) {
       const attempt = sent;
       sent = undefined;
@@ -87,6 +95,15 @@ export class Forwarder {
   close(): void {
     this.#agent.destroy();
     this.#tlsAgent.destroy();
+  }
+
+  /** Resolves with whether another active takes over before the attempt has closed. */
+  async #isReplacedDuring(attempt: ClientRequest): Promise<boolean> {
+    if (this.#route.untilReplaced === undefined) return false;
+    const closed = new AbortController();
+    attempt.once('close', () => closed.abort());
+    await this.#route.untilReplaced(closed.signal);
+    return !closed.signal.aborted;
   }
 
   /** `Host` stays as the program has sent it, so that a redirect leads back through the listener. */

@@ -178,6 +178,37 @@ describe('an HTTP request through an upstream', () => {
     );
     expect(stopFirst.signal.aborted).toBe(true);
   });
+
+  it('ends with the term of the active if it is a GET of an event stream, and otherwise finishes', async () => {
+    const served = new Map<string | undefined, http.ServerResponse>();
+    const former = http.createServer(({ url }, response) => {
+      served.set(url, response);
+      response.setHeader('Content-Type', url === '/file' ? 'text/csv' : 'text/event-stream; charset=utf-8');
+      if (url !== '/late') response.write('first ');
+    });
+    const stops: (() => Promise<unknown>)[] = [];
+    for (const server of [former, echo('b')]) {
+      const [address, stop] = [`127.0.0.1:${await listen(server)}`, new AbortController()];
+      const running = new FailoverGroup(corral.client, 'orders', { id: `n${stops.length}`, address })
+        .run((term) => once(term.signal, 'abort').then(() => undefined), { signal: stop.signal })
+        .catch(() => undefined);
+      stops.push(() => (stop.abort(), running));
+      await corral.settle();
+    }
+    ends.push(...stops);
+    const port = await unusedPort();
+    await upstreams.add({ name: 'orders', isActive: true, port });
+    const outcomeOf = (method: string, path: string) => call(port, { method, path }).catch(() => 'ended');
+    const [events, late] = [outcomeOf('GET', '/events'), outcomeOf('GET', '/late')];
+    const others = [outcomeOf('GET', '/file'), outcomeOf('POST', '/completion')];
+    while (served.size < 4) await once(former, 'request');
+    await stops[0]!();
+    expect(await events).toBe('ended');
+    served.get('/late')!.write('first ');
+    expect(await late).toBe('ended');
+    for (const response of served.values()) response.end('last');
+    expect(await Promise.all(others)).toEqual(['200 first last', '200 first last']);
+  }, 10_000);
 });
 
 it.each([
