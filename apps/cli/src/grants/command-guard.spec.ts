@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { fork } from 'node:child_process';
+import { execSync, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -68,6 +68,19 @@ it('outlasts a worker in the background after Ctrl-C, which ends only the script
   const result = await wrapped('WORKER & wait', 'SIGINT', 'terminal');
   expect(result).toEqual({ code: 130, hasEnded: true, output: 'started\nasked\n' });
 });
+
+it('names the command that ends a child which ignores SIGTERM', async () => {
+  const script = `(trap '' TERM; echo started; sleep 12) & wait`;
+  const guard = fork(GUARD_FILE, ['group', 'sh', '-c', script], { silent: true, execArgv: [] });
+  const exited = once(guard, 'exit');
+  guard.send({ heldUntilMs: monotonicMs() + 600_000, killDelayMs: 60_000 });
+  await once(guard.stdout!, 'data');
+  guard.kill('SIGTERM');
+  const message = String(await Promise.race([once(guard.stderr!, 'data'), exited]));
+  expect(message).toMatch(/^corral: still holding .* kill -s KILL -- -\d+\n$/);
+  execSync(message.slice(message.indexOf('kill -s')));
+  expect(await exited).toEqual([143, null]);
+}, 30_000);
 
 it('leaves a daemon alone that a command has started before it ended by itself', async () => {
   expect(await wrapped('WORKER & exit 141')).toEqual({ code: 141, hasEnded: false, output: 'started\n' });

@@ -14,6 +14,7 @@ const sharesTerminal = mode === 'terminal';
 const guarded = new GuardedCommand({
   timers: { nowMs: monotonicMs, setTimeout, clearTimeout: (timer) => clearTimeout(timer as NodeJS.Timeout) },
   start: startCommand,
+  warn: (message) => console.error(`corral: ${message}`),
   onExit: (code) => process.exit(code),
 });
 

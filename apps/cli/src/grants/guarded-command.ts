@@ -6,10 +6,12 @@ import type { GuardMessage } from './guard-message.js';
 
 const STOP_SIGNALS: readonly NodeJS.Signals[] = ['SIGTERM', 'SIGINT', 'SIGQUIT'];
 const POLL_MS = 100;
+const WARN_AFTER_MS = 5000;
 
 export interface GuardedCommandParts {
   readonly timers: Omit<Timers, 'defer'>;
   readonly start: () => StartedProcess;
+  readonly warn: (message: string) => void;
   /** Called with the guard's exit code when the command has ended. */
   readonly onExit: (code: number) => void;
 }
@@ -79,7 +81,14 @@ export class GuardedCommand {
     const isLeft = (): boolean => !this.#isStopped && child.isAnyAlive;
     // A second SIGTERM would end many programs in their cleanup.
     if (isLeft() && !this.#signals.has('SIGTERM')) this.signal('SIGTERM');
+    const { timers, warn } = this.#parts;
+    const warning = timers.setTimeout(() => {
+      if (!isLeft()) return;
+      const remedy = `to end them now, run: kill -s KILL -- ${child.signalTargets.join(' ')}`;
+      warn(`still holding until the command's children have ended, which have had SIGTERM; ${remedy}`);
+    }, WARN_AFTER_MS);
     while (isLeft()) await this.#pause();
+    timers.clearTimeout(warning);
   }
 
   #pause(): Promise<void> {

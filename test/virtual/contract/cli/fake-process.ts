@@ -38,6 +38,10 @@ export class FakeProcess implements StartedProcess {
     this.exited = new Promise((resolve) => (this.#resolve = resolve));
   }
 
+  get signalTargets(): readonly number[] {
+    return this.pid === undefined ? [] : [-this.pid];
+  }
+
   get isAnyAlive(): boolean {
     return this.exit === undefined;
   }

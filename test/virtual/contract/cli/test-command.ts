@@ -114,7 +114,8 @@ export class TestCommand {
     let onExit!: (code: number) => void;
     const exited = new Promise<number>((resolve) => (onExit = (code) => host.deliver(() => resolve(code))));
     const start = (): FakeProcess => (child = this.#start(command, env));
-    const guarded = new GuardedCommand({ timers: guardHost.clock, start, onExit });
+    const warn = (message: string): void => void (this.stderr += `corral: ${message}\n`);
+    const guarded = new GuardedCommand({ timers: guardHost.clock, start, warn, onExit });
     return {
       exited,
       send: (message) => guardHost.deliver(() => guarded.confirm(message)),

@@ -75,6 +75,11 @@ export class SupervisedProcess {
     return this.#tree?.isAlive === true;
   }
 
+  /** What `signalAll` would signal now: process ids, or the negative id of a group. */
+  get signalTargets(): readonly number[] {
+    return this.#tree?.scan() ?? [];
+  }
+
   /** Signals the process alone: its workers may give the signal another meaning. */
   signal(signal: NodeJS.Signals): void {
     if (this.pid !== undefined) this.#child?.kill(signal);
