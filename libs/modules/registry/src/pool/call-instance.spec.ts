@@ -43,6 +43,16 @@ describe('a call of a pool', () => {
     expect(await stage.result(pool.call(({ instance, url }) => `${instance.id} ${url}`))).toBe('a http://10.0.0.1:80');
   });
 
+  it.each([
+    ['https', { https: 8443 }],
+    ['http', { https: 9443 }],
+    ['http', { http: 8443, https: 8443 }],
+  ])('calls the main port 8443 by %s if the named ports are %j', async (scheme, ports) => {
+    const { registry } = await stage.actor();
+    await stage.result(registry.register({ service: 'api', id: 'a', address: '10.0.0.1', port: 8443, ports }));
+    expect(await stage.result(registry.pool('api').call(({ url }) => url))).toBe(`${scheme}://10.0.0.1:8443`);
+  });
+
   it('passes on a thrown 4xx unchanged, without a retry or an ejection', async () => {
     const notFound = Object.assign(new Error('status code 404'), { response: { status: 404 } });
     await expect(stage.result(pool.call(script(fail(notFound)), { idempotent: true }))).rejects.toBe(notFound);

@@ -8,7 +8,11 @@ export function urlOf(instance: ServiceInstance, portName?: string): string {
   if (portName !== undefined) {
     return `${isHttpsPort(instance, portName) ? 'https' : 'http'}://${host}:${namedPort(instance, portName)}`;
   }
-  if (port !== undefined) return `http://${host}:${port}`;
+  if (port !== undefined) {
+    // The SDK registers a server with TLS as the main port, and only the name of that port tells its protocol.
+    const isTls = namedPort(instance, 'https') === port && namedPort(instance, 'http') !== port;
+    return `${isTls ? 'https' : 'http'}://${host}:${port}`;
+  }
   return sslPort === undefined ? `http://${host}` : `https://${host}:${sslPort}`;
 }
 
