@@ -52,6 +52,7 @@ const quotes = (index: number, count = 50): Traffic => [
   ['GET /items', FASTEST, 50],
   ['GET /quote', index, count],
 ];
+const cached = [OTHER_REQUESTS, FASTEST, 48] as const;
 const rareRoutes = (index: number, first: number): Traffic =>
   Array.from({ length: 20 }, (_, i) => [`GET /${first + i}`, index, 1]);
 
@@ -60,6 +61,8 @@ it.each<[string, Traffic, Traffic, boolean]>([
   ['opens a route that was refused', quotes(SLOW), quotes(REFUSED), false],
   ['meets more requests for a route that was always slow', quotes(SLOW), quotes(SLOW, 2), false],
   ['slows a route down', quotes(SLOW), quotes(FASTEST), true],
+  ['turns off a cache in front of a slow route', quotes(SLOW), [...quotes(SLOW, 2), cached], true],
+  ['repairs a route beside a cache', [...quotes(SLOW), cached], [...quotes(FAILED), cached], false],
   ['slows down routes that the others have not seen', rareRoutes(SLOW, 0), rareRoutes(FASTEST, 20), true],
 ])('judges the durations of a release that %s', (_name, own, usual, isWorse) => {
   const spanOf = (times: number) => ({

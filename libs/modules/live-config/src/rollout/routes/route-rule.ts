@@ -119,7 +119,11 @@ function expectedShare(canaries: RouteHistograms, reference: RouteHistograms, li
     const { all, bad } = usual.all > 0 ? usual : overall;
     expected += isNew ? own.bad : (own.all * bad) / all;
   }
-  return expected / sampleIn(canaries, ALL_REQUESTS, line).all;
+  // What a middleware no longer answers, as when its cache is off, has moved to the routes, and has really become slower.
+  const [ownEarly, usualEarly] = [canaries, reference].map(
+    (routes) => sampleIn(routes, OTHER_REQUESTS, line).all / sampleIn(routes, ALL_REQUESTS, line).all,
+  ) as [number, number];
+  return expected / sampleIn(canaries, ALL_REQUESTS, line).all - Math.max(0, usualEarly - ownEarly);
 }
 
 function compare(
