@@ -186,6 +186,15 @@ export class RouteCountsDto {
     example: [1, 0, 40, 2],
   })
   readonly counts!: number[];
+
+  @IntegerField({
+    description:
+      'In a past, how many requests came in a recent time that is the same for all routes. Default: the sum of counts',
+    optional: true,
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+  })
+  readonly recent?: number;
 }
 
 /** The requests that a subscriber has served between two rounds of the gate `requests`. */

@@ -16,6 +16,8 @@ export interface RouteCounts {
   readonly route: string;
   /** The counts of a `Histogram`, without its trailing zeros. */
   readonly counts: readonly number[];
+  /** In a past, how many requests came in a recent time that is the same for all routes. The `counts` of a rare route go further back. */
+  readonly recent?: number | undefined;
 }
 
 /** The requests that a subscriber has served in the period that ended with this round. */

@@ -42,3 +42,24 @@ it.each<[string, (second: number) => Rates]>([
 ])('passes a release although %s', (_name, rates) => {
   for (const replicaCount of [1, 2]) expect(release(replicaCount, { [FILES]: 2 }, rates).isStopped).toBe(false);
 });
+
+it.each<[string, Rates, Rates, boolean]>([
+  ['a scanner comes', { [FILES]: 0.02 }, { [FILES]: 0.02, [UNKNOWN_PATHS]: 1 }, false],
+  ['a route begins to answer 404', { [FILES]: 1, [UNKNOWN_PATHS]: 0.02 }, { [UNKNOWN_PATHS]: 1.02 }, true],
+])('is not misled by the long past of a rare route if %s', (_name, usual, rates, isStopped) => {
+  const stage = new SimulatedStage(1);
+  const serve = (second: number, seconds = 1): void => {
+    for (const [route, rate] of Object.entries({ 'GET /items': 5, ...(second < 0 ? usual : rates) })) {
+      const count = Math.floor((second + seconds) * rate) - Math.floor(second * rate);
+      stage.counters[0]!.count(route === UNKNOWN_PATHS ? 'refused' : 'served', count, route);
+    }
+  };
+  for (stage.second = -24_000; stage.second < 0; stage.second += 50) serve(stage.second, 50);
+  expect(stage.run(serve)).toBe(isStopped);
+});
+
+it('passes a release although a gateway, which always answers many 404, has a few more by chance', () => {
+  const usual = { 'GET /items': 0, [OTHER_REQUESTS]: 8, [UNKNOWN_PATHS]: 8 };
+  const onRelease = (at: number): Rates => (at % 5 < 4 ? { ...usual, [OTHER_REQUESTS]: 7, [UNKNOWN_PATHS]: 9 } : usual);
+  expect(release(2, usual, onRelease).isStopped).toBe(false);
+});

@@ -16,7 +16,7 @@ import {
   type Window,
 } from './histogram.js';
 
-/** A route has lost its requests only if the drop of its share has at most this chance. */
+/** A share of the requests has changed only if the difference has at most this chance. */
 const LOST_CHANCE = 0.01;
 /** The lost and the gained requests may differ by this factor. */
 const MISMATCH_MAX = 2;
@@ -50,6 +50,11 @@ export function attributeLostRequests(window: Window, past: RouteHistograms, rep
   return { ...withRefusals(window, shares), thirds: thirds.map((third) => withRefusals(third, shares)) };
 }
 
+function unknownIn(routes: RouteHistograms): Sample {
+  const bad = countOf(routes, UNKNOWN_PATHS);
+  return { bad, all: bad + countOf(routes, ALL_REQUESTS) };
+}
+
 const routesOf = (routes: RouteHistograms): string[] =>
   [...routes.keys()].filter((route) => route !== ALL_REQUESTS && isSummed(route));
 
@@ -69,7 +74,9 @@ function findLossInLoad({ canaries, others }: Span, scale: number): Loss | undef
   const [found, expected] = [countOf(canaries, ALL_REQUESTS), scale * countOf(others, ALL_REQUESTS)];
   // A count of random arrivals varies by its square root, so a smaller difference may be chance.
   const isFewer = expected - found > Math.sqrt(found + scale * expected);
-  return isFewer ? { routes: routesOf(others), reference: others, scale } : undefined;
+  // That is weak evidence, so the unknown paths must have gained beyond chance.
+  const isUnknown = chanceOf(unknownIn(canaries), unknownIn(others)) <= LOST_CHANCE;
+  return isFewer && isUnknown ? { routes: routesOf(others), reference: others, scale } : undefined;
 }
 
 /** Whether a route's share of all requests has halved, compared with the peers and with the past. */

@@ -1,6 +1,14 @@
 import type { HostClock } from '@corral/client/internal';
 import type { RouteCounts } from '../requests/records.js';
-import { CLASS_COUNT, countFrom, type Histogram, OTHER_REQUESTS, ROUTE_LENGTH_MAX, ROUTES_MAX } from './histogram.js';
+import {
+  CLASS_COUNT,
+  countFrom,
+  type Histogram,
+  OTHER_REQUESTS,
+  ROUTE_LENGTH_MAX,
+  type RouteHistograms,
+  ROUTES_MAX,
+} from './histogram.js';
 
 /** A route forgets old requests in steps of this many, and this long, so that a rare route has a past and a busy one has a recent past. */
 const STEP_REQUESTS = 256;
@@ -22,10 +30,13 @@ interface Route {
 export class RouteCounter {
   readonly #clock: HostClock;
   readonly #routes = new Map<string, Route>();
+  /** Marks of all routes at once, because only counts of the same time show the mix of routes. */
+  #mix: { readonly older?: RouteHistograms | undefined; readonly newer?: RouteHistograms; readonly atMs: number };
 
   /** The routes of `earlier` keep their places, so that the same ones are counted together if there are too many. */
   constructor(clock: HostClock, earlier?: RouteCounter) {
     this.#clock = clock;
+    this.#mix = { atMs: clock.nowMs() };
     if (earlier === undefined) return;
     for (const [name, { totals }] of earlier.#routes) if (countFrom(totals) > 0) this.#add(name);
   }
@@ -38,6 +49,7 @@ export class RouteCounter {
     const nowMs = this.#clock.nowMs();
     if (nowMs - route.newerAtMs >= STEP_MS)
       [route.older, route.newer, route.newerAtMs] = [route.newer, [...route.totals], nowMs];
+    if (nowMs - this.#mix.atMs >= STEP_MS) this.#mix = { older: this.#mix.newer, newer: this.mark(), atMs: nowMs };
   }
 
   /** Returns a copy of the totals, for `since`. */
@@ -50,7 +62,10 @@ export class RouteCounter {
   }
 
   recent(): RouteCounts[] {
-    return this.#differences((name) => this.#routes.get(name)!.older);
+    return this.#differences((name) => this.#routes.get(name)!.older).map((each) => ({
+      ...each,
+      recent: countFrom(this.#routes.get(each.route)!.totals) - countFrom(this.#mix.older?.get(each.route)),
+    }));
   }
 
   #differences(startOf: (name: string) => Histogram): RouteCounts[] {

@@ -37,7 +37,7 @@ export interface NamedAnswer extends CountAnswer {
 export class RouteHistory {
   #periods: Span[] = [];
   /** The pasts are kept by the names of the subscribers, because a process that restarts for the release loses its own. */
-  readonly #pasts = new Map<string, RouteHistograms>();
+  readonly #pasts = new Map<string, Readonly<Record<'routes' | 'mix', RouteHistograms>>>();
   readonly #canaries = new Set<string>();
   readonly #answerCounts = { canaries: 0, others: 0 };
 
@@ -52,8 +52,11 @@ export class RouteHistory {
   /** Adds the answers for one period. One in which no canary has answered has nothing to compare, and only its pasts are kept. */
   add(ms: number, canaries: readonly NamedAnswer[], others: readonly NamedAnswer[]): void {
     for (const { name, past } of [...canaries, ...others]) {
-      const read = readRoutes(past);
-      if (read.size > 0 && (this.#pasts.size < PASTS_MAX || this.#pasts.has(name))) this.#pasts.set(name, read);
+      const read = {
+        routes: readRoutes(past),
+        mix: readRoutes(past, ({ counts, recent }) => (recent == null ? counts : [recent])),
+      };
+      if (read.routes.size > 0 && (this.#pasts.size < PASTS_MAX || this.#pasts.has(name))) this.#pasts.set(name, read);
     }
     if (canaries.length === 0) return;
     this.#answerCounts.canaries += canaries.length;
@@ -65,16 +68,14 @@ export class RouteHistory {
   }
 
   past(): Past {
-    const merge = (isCanary: boolean): Map<string, number[]> =>
-      mergeRoutes([...this.#pasts].flatMap(([name, past]) => (this.#canaries.has(name) === isCanary ? [past] : [])));
-    const [own, others] = [merge(true), merge(false)];
+    const [own, others] = [this.#merge('routes', true), this.#merge('routes', false)];
     for (const [route, counts] of others) if (!own.has(route)) own.set(route, counts);
     return { own, others };
   }
 
   /** Returns the whole history, followed by its ends of these lengths, so that a fault which begins late is not diluted. */
   windows(lengthsMs: readonly number[]): Window[] {
-    const [periods, past] = [this.#periods, this.past().own];
+    const [periods, past] = [this.#periods, this.#merge('mix', this.#canaries.size > 0)];
     const replicaRatio = this.#answerCounts.canaries / (this.#answerCounts.others || 1);
     const startOf = (lengthMs: number): number => {
       let start = periods.length;
@@ -87,6 +88,12 @@ export class RouteHistory {
       return attributeLostRequests({ ...mergeSpans(thirds), thirds }, past, replicaRatio);
     });
   }
+
+  #merge(part: 'routes' | 'mix', isCanary: boolean): Map<string, number[]> {
+    return mergeRoutes(
+      [...this.#pasts].flatMap(([name, past]) => (this.#canaries.has(name) === isCanary ? [past[part]] : [])),
+    );
+  }
 }
 
 const mergeSpans = (spans: readonly Span[]): Span => ({
@@ -96,10 +103,14 @@ const mergeSpans = (spans: readonly Span[]): Span => ({
 });
 
 /** Reads the routes of an answer, and adds their sum. A subscriber with a session writes its answer itself, so it may hold anything. */
-function readRoutes(routes: readonly RouteCounts[] | undefined): RouteHistograms {
+function readRoutes(
+  routes: readonly RouteCounts[] | undefined,
+  countsOf = ({ counts }: RouteCounts): readonly number[] => counts,
+): RouteHistograms {
   const read = new Map<string, number[]>();
   for (const each of Array.isArray(routes) ? (routes as unknown[]).slice(0, ROUTES_MAX) : []) {
-    const { counts, route } = Object(each) as RouteCounts;
+    const entry = Object(each) as RouteCounts;
+    const [{ route }, counts] = [entry, countsOf(entry)];
     if (typeof route !== 'string' || route.length > ROUTE_LENGTH_MAX || !isHistogram(counts)) continue;
     if (route !== ALL_REQUESTS) addTo(read, route, counts);
     if (isSummed(route)) addTo(read, ALL_REQUESTS, counts);
