@@ -3,6 +3,7 @@ import { NoInstanceError } from '@corral/registry';
 import http, { type ClientRequest, type IncomingMessage, type ServerResponse } from 'node:http';
 import https from 'node:https';
 import { isIP, type Socket } from 'node:net';
+import { Readable } from 'node:stream';
 
 export interface Target {
   readonly host: string;
@@ -76,7 +77,8 @@ export class Forwarder {
     };
     try {
       const { answer } = await this.#route.call(gone.signal, send);
-      relay(answer, response);
+      const isAcceptedEarly = answer.statusCode! < 300 && !body.isEmpty && !sent!.writableFinished;
+      relay(answer, response, isAcceptedEarly ? Readable.from(afterUpload(answer, uploadOf(sent!))) : answer);
       // An event stream has no end, and its client reconnects. Any other answer would be lost, so it may finish.
       if (EVENT_STREAM.test(answer.headers['content-type'] ?? ''))
         void replaced?.then((isReplaced) => isReplaced && response.destroy());
@@ -146,12 +148,34 @@ function endToEnd(rawHeaders: readonly string[], also?: string): string[] {
   return passed;
 }
 
-function relay(answer: IncomingMessage, response: ServerResponse): void {
+/** Resolves when the attempt has sent its whole body, or has closed. */
+function uploadOf(attempt: ClientRequest): Promise<void> {
+  const { socket } = attempt;
+  // Node.js stops passing this event on when the answer is complete, which would stall the body.
+  const onDrain = (): void => void attempt.emit('drain');
+  socket?.on('drain', onDrain);
+  onDrain();
+  return new Promise<void>((resolve) => {
+    if (attempt.destroyed) resolve();
+    attempt.once('finish', resolve).once('close', resolve);
+  }).finally(() => socket?.off('drain', onDrain));
+}
+
+/** An instance may accept a request before it has read the body. The end of its answer waits, or the program would see a cut upload succeed. */
+async function* afterUpload(answer: IncomingMessage, uploaded: Promise<void>): AsyncGenerator<Buffer> {
+  for await (const chunk of answer) {
+    if (answer.complete) await uploaded;
+    yield chunk as Buffer;
+  }
+  await uploaded;
+}
+
+function relay(answer: IncomingMessage, response: ServerResponse, content: Readable): void {
   response.writeHead(answer.statusCode!, answer.statusMessage, endToEnd(answer.rawHeaders, 'transfer-encoding'));
   // The first event of a stream may take long, and the program waits for the headers.
   if (!answer.complete && answer.readableLength === 0) response.flushHeaders();
   // An answer that breaks off must not look complete.
-  answer.on('error', () => response.destroy()).pipe(response);
+  content.on('error', () => response.destroy()).pipe(response);
 }
 
 /** The body of a request, which is read once but may be sent several times. */

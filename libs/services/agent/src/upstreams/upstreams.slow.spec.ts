@@ -156,6 +156,29 @@ describe('an HTTP request through an upstream', () => {
     }
   });
 
+  it.each<[string, (response: http.ServerResponse) => unknown]>([
+    ['with a length', (response) => response.end('ok')],
+    ['in chunks', (response) => (response.write('ok'), response.end())],
+    ['without a body', (response) => response.end()],
+  ])('delivers the whole upload to an instance that has accepted it early, %s', async (_name, answer) => {
+    let received!: Promise<string>;
+    const port = await upstreamOf(
+      http.createServer((request, response) => {
+        received = text(request);
+        response.statusCode = 202;
+        answer(response);
+      }),
+    );
+    const body = Buffer.alloc(20_000_000, 'x');
+    const client = net.connect(port, '127.0.0.1');
+    client.write(`POST / HTTP/1.1\r\nHost: pricing\r\nConnection: close\r\nContent-Length: ${body.length}\r\n\r\n`);
+    await new Promise((resolve) => client.write(body, resolve));
+    expect(await text(client)).toMatch(/^HTTP\/1.1 202 /);
+    expect(await Promise.race([received.then(({ length }) => length), sleep(10_000, 'cut', { ref: false })])).toBe(
+      body.length,
+    );
+  });
+
   it('follows the active of a group after a status of 421, with its body', async () => {
     const stopFirst = new AbortController();
     const former = http.createServer((_request, response) => (response.writeHead(421).end(), stopFirst.abort()));
