@@ -25,6 +25,7 @@ it.each<[string, number, Rates, Rates, string]>([
   ['a mounted proxy', 2, { [OTHER_REQUESTS]: 2 }, { [UNKNOWN_PATHS]: 2 }, OTHER_REQUESTS],
   ['a route beside a scanner', 2, { [FILES]: 2, [UNKNOWN_PATHS]: 5 }, { [UNKNOWN_PATHS]: 7 }, FILES],
   ['a part of the only route', 3, {}, { 'GET /items': 16, [UNKNOWN_PATHS]: 4 }, 'GET /items'],
+  ['a route that is busier than on its peers', 2, { [FILES]: 1 }, { [UNKNOWN_PATHS]: 3 }, FILES],
   ['several routes', 2, { 'GET /a': 3, 'GET /b': 1, 'GET /c': 1 }, { [UNKNOWN_PATHS]: 5 }, 'GET /a'],
 ])('stops a release that brings 404 for %s', (_name, replicaCount, usual, rates, route) => {
   expect(release(replicaCount, usual, () => rates)).toEqual({
@@ -62,4 +63,9 @@ it('passes a release although a gateway, which always answers many 404, has a fe
   const usual = { 'GET /items': 0, [OTHER_REQUESTS]: 8, [UNKNOWN_PATHS]: 8 };
   const onRelease = (at: number): Rates => (at % 5 < 4 ? { ...usual, [OTHER_REQUESTS]: 7, [UNKNOWN_PATHS]: 9 } : usual);
   expect(release(2, usual, onRelease).isStopped).toBe(false);
+});
+
+it('passes a release although a route is no longer called, and the usual answers of 404 are a few more by chance', () => {
+  const onRelease = (at: number): Rates => ({ [UNKNOWN_PATHS]: at % 5 < 3 ? 16 : 15 });
+  expect(release(2, { [FILES]: 1, [UNKNOWN_PATHS]: 15 }, onRelease).isStopped).toBe(false);
 });

@@ -18,8 +18,8 @@ import {
 
 /** A share of the requests has changed only if the difference has at most this chance. */
 const LOST_CHANCE = 0.01;
-/** The lost and the gained requests may differ by this factor. */
-const MISMATCH_MAX = 2;
+/** The gained requests must be between these multiples of the lost ones, whose number is only an estimate. */
+const [GAIN_MIN, GAIN_MAX] = [0.5, 4];
 
 const countOf = (routes: RouteHistograms, route: string): number => countFrom(routes.get(route));
 
@@ -38,12 +38,13 @@ export function attributeLostRequests(window: Window, past: RouteHistograms, rep
   const isSteady = thirds.every((third) => countOf(third.canaries, UNKNOWN_PATHS) > unknown / 9);
   if (!isSteady || !canaries.has(ALL_REQUESTS)) return window;
   const loss = findLossInMix(canaries, [others, past]) ?? findLossInLoad(window, replicaRatio);
-  if (loss === undefined) return window;
+  // The number of the usual unknown paths varies, so a small gain may match a loss by chance.
+  if (loss === undefined || chanceOf(unknownIn(canaries), unknownIn(loss.reference)) > LOST_CHANCE) return window;
 
   const gainOf = (route: string): number => countOf(canaries, route) - loss.scale * countOf(loss.reference, route);
   const lost = loss.routes.filter((route) => gainOf(route) < 0);
   const [gained, missing] = [gainOf(UNKNOWN_PATHS), lost.reduce((sum, route) => sum - gainOf(route), 0)];
-  const isMatch = gained > missing / MISMATCH_MAX && gained < missing * MISMATCH_MAX;
+  const isMatch = gained > GAIN_MIN * missing && gained < GAIN_MAX * missing;
   if (!isMatch) return window;
 
   const shares = new Map(lost.map((route) => [route, (gained / unknown) * (-gainOf(route) / missing)]));
@@ -74,9 +75,7 @@ function findLossInLoad({ canaries, others }: Span, scale: number): Loss | undef
   const [found, expected] = [countOf(canaries, ALL_REQUESTS), scale * countOf(others, ALL_REQUESTS)];
   // A count of random arrivals varies by its square root, so a smaller difference may be chance.
   const isFewer = expected - found > Math.sqrt(found + scale * expected);
-  // That is weak evidence, so the unknown paths must have gained beyond chance.
-  const isUnknown = chanceOf(unknownIn(canaries), unknownIn(others)) <= LOST_CHANCE;
-  return isFewer && isUnknown ? { routes: routesOf(others), reference: others, scale } : undefined;
+  return isFewer ? { routes: routesOf(others), reference: others, scale } : undefined;
 }
 
 /** Whether a route's share of all requests has halved, compared with the peers and with the past. */
