@@ -43,14 +43,18 @@ it('remembers the past of a canary that is replaced by a process of the same nam
   expect(stage.run(serve)).toBe(false);
 });
 
-it("ignores a scanner's unknown paths, but not a release after which no path is known", () => {
+it("only names a scanner's unknown paths, but stops a release after which no path is known", () => {
   const traffic =
     (areRoutesLost: boolean): Traffic =>
     (counter, isOn) => {
       if (isOn) counter.count('refused', 10, UNKNOWN_PATHS);
       if (!isOn || !areRoutesLost) counter.count('served', 10, 'GET /items');
     };
-  expect(release(2, traffic(false))).toMatchObject({ isStopped: false, second: 61, result: 'pass' });
+  expect(release(2, traffic(false))).toMatchObject({
+    isStopped: false,
+    result: 'unknown',
+    objection: expect.stringContaining('because of a scanner or of the release'),
+  });
   expect(release(2, traffic(true))).toMatchObject({
     isStopped: true,
     objection: expect.stringContaining('found a route'),

@@ -1,5 +1,6 @@
+import { seeded } from '@corral/client/testing';
 import { expect, it } from '@jest/globals';
-import { SimulatedStage } from '../requests/stage.fake.js';
+import { poisson, SimulatedStage } from '../requests/stage.fake.js';
 import { OTHER_REQUESTS, UNKNOWN_PATHS } from './histogram.js';
 
 const FILES = 'GET /files/*path';
@@ -44,6 +45,19 @@ it.each<[string, (second: number) => Rates]>([
   for (const replicaCount of [1, 2]) expect(release(replicaCount, { [FILES]: 2 }, rates).isStopped).toBe(false);
 });
 
+it('names new answers of 404 that it cannot tell from those of a scanner', () => {
+  const gateway = (served: number): Rates => ({
+    'GET /items': 0,
+    [OTHER_REQUESTS]: served,
+    [UNKNOWN_PATHS]: 5 - served,
+  });
+  expect(release(1, gateway(5), () => gateway(4))).toEqual({
+    isStopped: false,
+    objection: expect.stringMatching(/^\d+ of \d+ requests found no route, before the release 0 of \d+, /),
+  });
+  expect(release(1, gateway(4), () => gateway(4))).toEqual({ isStopped: false, objection: undefined });
+});
+
 it.each<[string, Rates, Rates, boolean]>([
   ['a scanner comes', { [FILES]: 0.02 }, { [FILES]: 0.02, [UNKNOWN_PATHS]: 1 }, false],
   ['a route begins to answer 404', { [FILES]: 1, [UNKNOWN_PATHS]: 0.02 }, { [UNKNOWN_PATHS]: 1.02 }, true],
@@ -68,4 +82,26 @@ it('passes a release although a gateway, which always answers many 404, has a fe
 it('passes a release although a route is no longer called, and the usual answers of 404 are a few more by chance', () => {
   const onRelease = (at: number): Rates => ({ [UNKNOWN_PATHS]: at % 5 < 3 ? 16 : 15 });
   expect(release(2, { [FILES]: 1, [UNKNOWN_PATHS]: 15 }, onRelease).isStopped).toBe(false);
+});
+
+it.each<[string, Rates, Rates]>([
+  ['a scanner comes to the canary alone', { 'GET /items': 5 }, { 'GET /items': 5, [UNKNOWN_PATHS]: 0.5 }],
+  [
+    'the canary always had less load, and a client of unknown paths',
+    { 'GET /items': 4, [UNKNOWN_PATHS]: 1 },
+    { 'GET /items': 4, [UNKNOWN_PATHS]: 1 },
+  ],
+])('passes nearly every release with random arrivals if %s', (_name, before, after) => {
+  const random = seeded(1);
+  const isStopped = (): boolean => {
+    const stage = new SimulatedStage(2);
+    const serve = (second: number): void =>
+      stage.counters.forEach((counter, i) => {
+        for (const [route, rate] of Object.entries(i > 0 ? { 'GET /items': 5 } : second < 0 ? before : after))
+          counter.count(route === UNKNOWN_PATHS ? 'refused' : 'served', poisson(rate, random), route);
+      });
+    for (stage.second = -200; stage.second < 0; stage.second += 1) serve(stage.second);
+    return stage.run(serve);
+  };
+  expect(Array.from({ length: 40 }, isStopped).filter(Boolean).length).toBeLessThanOrEqual(2);
 });

@@ -37,9 +37,12 @@ export function attributeLostRequests(window: Window, past: RouteHistograms, rep
   // A scanner's burst leaves a third of the time with hardly any unknown path.
   const isSteady = thirds.every((third) => countOf(third.canaries, UNKNOWN_PATHS) > unknown / 9);
   if (!isSteady || !canaries.has(ALL_REQUESTS)) return window;
+  // A client that keeps its connection may have asked the canaries for unknown paths before the release too.
+  const [own, before] = [unknownIn(canaries), unknownIn(past)];
+  if (before.bad > 0 && chanceOf(own, before) > LOST_CHANCE) return window;
   const loss = findLossInMix(canaries, [others, past]) ?? findLossInLoad(window, replicaRatio);
   // The number of the usual unknown paths varies, so a small gain may match a loss by chance.
-  if (loss === undefined || chanceOf(unknownIn(canaries), unknownIn(loss.reference)) > LOST_CHANCE) return window;
+  if (loss === undefined || chanceOf(own, unknownIn(loss.reference)) > LOST_CHANCE) return window;
 
   const gainOf = (route: string): number => countOf(canaries, route) - loss.scale * countOf(loss.reference, route);
   const lost = loss.routes.filter((route) => gainOf(route) < 0);
@@ -51,7 +54,7 @@ export function attributeLostRequests(window: Window, past: RouteHistograms, rep
   return { ...withRefusals(window, shares), thirds: thirds.map((third) => withRefusals(third, shares)) };
 }
 
-function unknownIn(routes: RouteHistograms): Sample {
+export function unknownIn(routes: RouteHistograms): Sample {
   const bad = countOf(routes, UNKNOWN_PATHS);
   return { bad, all: bad + countOf(routes, ALL_REQUESTS) };
 }
@@ -73,8 +76,8 @@ function findLossInMix(canaries: RouteHistograms, candidates: readonly RouteHist
 /** A gateway with one wildcard has no mix of routes, but its canaries then find a route for fewer requests than as many peers do. */
 function findLossInLoad({ canaries, others }: Span, scale: number): Loss | undefined {
   const [found, expected] = [countOf(canaries, ALL_REQUESTS), scale * countOf(others, ALL_REQUESTS)];
-  // A count of random arrivals varies by its square root, so a smaller difference may be chance.
-  const isFewer = expected - found > Math.sqrt(found + scale * expected);
+  // A count of random arrivals varies by its square root, and the gate looks many times, so a smaller difference may be chance.
+  const isFewer = expected - found > 3 * Math.sqrt(found + scale * expected);
   return isFewer ? { routes: routesOf(others), reference: others, scale } : undefined;
 }
 

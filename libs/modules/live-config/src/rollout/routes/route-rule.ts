@@ -23,6 +23,7 @@ import {
   startMsOf,
   UNKNOWN_PATHS,
 } from './histogram.js';
+import { unknownIn } from './lost-requests.js';
 import type { Window } from './route-history.js';
 
 /** Durations are compared from 100 ms up, and with the others' requests beyond a third of the duration, which is two classes less. */
@@ -81,7 +82,7 @@ export function findWorseRoutes(windows: readonly Window[], past: RouteHistogram
     const routes = [...window.canaries.keys()].filter((route) => route !== OTHER_REQUESTS || !hasOneRoute);
     return routes.flatMap((route) =>
       route === UNKNOWN_PATHS
-        ? (findLostRoutes(window, past, own) ?? [])
+        ? (findLostRoutes(window, past, own) ?? doubtUnknownPaths(window, past, own) ?? [])
         : lines.flatMap((line) => compare(route, line, window, past, own) ?? []),
     );
   });
@@ -183,6 +184,23 @@ function findLostRoutes(window: Window, past: RouteHistograms, rule: RouteRule):
   const text = `none of ${count} requests found a route, ${reference === past ? 'before the release' : 'on the others'} ${found} of ${found + unknown} did`;
   const level = isProven ? 'proven' : 'suspected';
   return { route: UNKNOWN_PATHS, symptom: 'refused', level, hasPeers: reference !== past, chance: 0, text };
+}
+
+/**
+ * New unknown paths that match no loss of a route may be a scanner's or the release's. They prove nothing, but the gate waits for more
+ * requests, which may show the loss, and its outcome names them.
+ */
+function doubtUnknownPaths(window: Window, past: RouteHistograms, rule: RouteRule): Finding | undefined {
+  const [own, peers, before] = [window.canaries, window.others, past].map(unknownIn) as [Sample, Sample, Sample];
+  const references = [peers, before].filter(({ all }) => all > 0);
+  if (references.length === 0 || !rule.symptoms.includes('refused')) return undefined;
+  const limit = 2 * Math.max(...references.map(({ all, bad }) => bad / all)) + SMALL_MARGIN;
+  const isLasting = window.thirds.map(({ canaries }) => unknownIn(canaries)).every(({ all, bad }) => bad > limit * all);
+  const chance = Math.min(...references.map((reference) => chanceOf(own, reference)));
+  if (!isLasting || chance > LAST_CHANCE) return undefined;
+  const [name, other] = peers.all > 0 ? ['the others', peers] : ['before the release', before];
+  const text = `${own.bad} of ${own.all} requests found no route, ${name} ${other.bad} of ${other.all}, because of a scanner or of the release`;
+  return { route: UNKNOWN_PATHS, symptom: 'refused', level: 'suspected', hasPeers: peers.all > 0, chance, text };
 }
 
 export const durationInWords = (ms: number): string =>
