@@ -130,8 +130,8 @@ describeWith('with Prometheus,', [...requirements, needsPrometheus], () => {
       .shell('corral doctor shop/hosts/127.0.0.11 > findings.txt')
       .shell(`test "$(grep -c 'role admin' findings.txt)" = 0`)
       .shell("echo 'const { now } = Date; Date.now = () => now() + 600_000;' > ahead.cjs")
-      .shell("NODE_OPTIONS='-r ./ahead.cjs' corral doctor shop/hosts/127.0.0.11 | grep -A1 127.0.0.12", [
-        'Its clock is',
+      .shell("NODE_OPTIONS='-r ./ahead.cjs' corral doctor shop/hosts/127.0.0.11 | grep -A1 'this machine'", [
+        "ahead of the other hosts'",
       ])
       .shell('corral cluster init idle --hosts 127.0.0.21,127.0.0.22,127.0.0.23')
       .shell('corral doctor idle/hosts/127.0.0.21 || true', ['no host has run in'])
