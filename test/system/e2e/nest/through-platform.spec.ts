@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { type RunningServer, startCorral, TestProcess } from '../../../harness/index.js';
 import { repositoryRoot } from '../../../harness/repository.js';
@@ -15,6 +16,7 @@ const services: TestProcess[] = [];
 let server: RunningServer;
 let platform: SecuredPlatform;
 let connect: string;
+let settled: Promise<void>;
 
 async function start(name: string, environment: Readonly<Record<string, string>>) {
   const program = new TestProcess(process.execPath, [SERVICE, name], { environment });
@@ -28,6 +30,8 @@ beforeAll(async () => {
   server = await startCorral();
   connect = `127.0.0.1:${server.clientPort}`;
   platform = await startSecuredPlatform(connect, folder);
+  // For 5 s after a platform has started, its callers may be reconnecting, so a drain takes its fixed time.
+  settled = delay(5500);
 });
 
 afterAll(async () => {
@@ -52,6 +56,7 @@ it('follows releases across a rotation of its token, is named by doctor if its j
   expect(doctor.stdout).toContain('the job cleanup is used by the services pricing and users');
   await until('the job runs with the new token', async () => (await pricing.get('job')) === 'ran', Boolean);
 
+  await settled;
   await pricing.program.stop();
   expect(pricing.program.output).toContain('all callers confirmed the drain');
   expect(pricing.program.output).not.toMatch(/failed to (remove|end)/);
