@@ -241,6 +241,13 @@ describeWith('an administrator of PostgreSQL', [postgres.whyMissing], () => {
     await expect(run([...CORRAL, 'may-stop', standby.id, '--server', cluster.servers])).rejects.toMatchObject({
       stdout: expect.stringContaining('synchronous standby'),
     });
+    // A standby reports once a second, so its last report may still name a failed login to the member that has just stopped.
+    await until(
+      'the new copy is ready',
+      () => cluster.status(),
+      ({ candidates }) =>
+        candidates.some(({ id, replication }) => id === standby.id && replication?.condition?.unready === undefined),
+    );
     await cluster.switchover(primary, standby);
     expect(await cluster.writer.missingAt((await cluster.writer.progress()).port)).toEqual([]);
   });
