@@ -1,4 +1,1 @@
-import './active.suite.js';
-import './life-cycle.suite.js';
-import './outages.suite.js';
 import './roles.suite.js';

@@ -1,0 +1,3 @@
+import './active.suite.js';
+import './life-cycle.suite.js';
+import './outages.suite.js';
