@@ -19,7 +19,8 @@ const DNS_SEED = 96;
 export function itKeepsThePromises(half: 'first' | 'second'): void {
   const firstSeeds = Array.from({ length: SEED_COUNT }, (_, index) => index + 1);
   const seeds = [...new Set([...firstSeeds, ...NEST_SEEDS, DNS_SEED, ...RARE_SEEDS])];
-  const middle = Math.floor(seeds.length / 2);
+  // CI runs only the first half, so the count of seeds must limit its cost.
+  const middle = Math.min(Math.floor(seeds.length / 2), SEED_COUNT);
   const limits = new LimitCounts();
   afterAll(() => void process.stdout.write(`${limits.summary()}\n`));
   it.each(half === 'first' ? seeds.slice(0, middle) : seeds.slice(middle))('holds under the seed %d', async (seed) => {
