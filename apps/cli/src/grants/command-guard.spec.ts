@@ -38,7 +38,7 @@ const WORKER = `trap 'echo asked; left=3' TERM; left=40; echo started; while [ $
 async function wrapped(script: string, signal?: NodeJS.Signals, mode = 'group') {
   const directory = mkdtempSync(join(tmpdir(), 'corral-'));
   const file = join(directory, 'ended');
-  const env = { ...process.env, WORKER, FILE: file };
+  const env = { ...process.env, WORKER, JOB: WORKER, FILE: file };
   const command = ['sh', '-c', script.replace('WORKER', 'sh -c "$WORKER" "$FILE"')];
   const guard = fork(GUARD_FILE, [mode, ...command], { silent: true, execArgv: [], env, detached: true });
   const [exited, closed] = [once(guard, 'exit'), once(guard.stdout!, 'close')];
@@ -69,6 +69,35 @@ it('outlasts a worker in the background after Ctrl-C, which ends only the script
   expect(result).toEqual({ code: 130, hasEnded: true, output: 'started\nasked\n' });
 });
 
+// Elsewhere, the process table does not tell sessions.
+if (process.platform === 'linux') {
+  it('outlasts a worker in a process group of its own, as `timeout` and job control make one', async () => {
+    const result = await wrapped(`bash -c 'set -m; sh -c "$0" "$1" & wait' "$JOB" "$FILE"`, 'SIGTERM');
+    expect(result).toEqual({ code: 143, hasEnded: true, output: 'started\nasked\n' });
+  });
+
+  it('kills a worker in a process group of its own when the grant is lost', async () => {
+    const guard = fork(GUARD_FILE, ['group', 'sh', '-c', `timeout 9 sh -c 'echo started; sleep 3; echo alive'; exit`], {
+      silent: true,
+      execArgv: [],
+    });
+    guard.send({ heldUntilMs: monotonicMs() + 600_000, killDelayMs: 60_000 });
+    await once(guard.stdout!, 'readable');
+    guard.disconnect();
+    expect((await guard.stdout!.toArray()).join('')).toBe('started\n');
+  });
+
+  it('leaves a daemon in a session of its own alone after Ctrl-C', async () => {
+    const result = await wrapped('setsid WORKER & wait', 'SIGINT', 'terminal');
+    expect(result).toEqual({ code: 130, hasEnded: false, output: 'started\n' });
+  });
+}
+
+it('leaves a program alone that the command has started after the signal', async () => {
+  const result = await wrapped(`trap 'WORKER & exit 0' TERM; echo waiting; sleep 9 & wait`, 'SIGTERM');
+  expect(result).toEqual({ code: 0, hasEnded: false, output: 'waiting\nstarted\n' });
+});
+
 it('names the command that ends a child which ignores SIGTERM', async () => {
   const script = `(trap '' TERM; echo started; sleep 12) & wait`;
   const guard = fork(GUARD_FILE, ['group', 'sh', '-c', script], { silent: true, execArgv: [] });
@@ -77,7 +106,7 @@ it('names the command that ends a child which ignores SIGTERM', async () => {
   await once(guard.stdout!, 'data');
   guard.kill('SIGTERM');
   const message = String(await Promise.race([once(guard.stderr!, 'data'), exited]));
-  expect(message).toMatch(/^corral: still holding .* kill -s KILL -- -\d+\n$/);
+  expect(message).toMatch(/^corral: still holding .* kill -s KILL --( \d+)+\n$/);
   execSync(message.slice(message.indexOf('kill -s')));
   expect(await exited).toEqual([143, null]);
 }, 30_000);

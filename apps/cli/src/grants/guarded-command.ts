@@ -44,13 +44,14 @@ export class GuardedCommand {
 
   /** Passes a signal on to the command and its children. */
   signal(signal: NodeJS.Signals): void {
-    this.#signals.add(signal);
+    this.noteSignal(signal);
     this.#child?.signalAll(signal);
   }
 
   /** Records a signal that the terminal has already sent to the command and its children. */
   noteSignal(signal: NodeJS.Signals): void {
     this.#signals.add(signal);
+    this.#child?.noteProcesses();
   }
 
   /** Sends SIGTERM, and SIGKILL after the delay. No command starts after this. */
@@ -67,7 +68,7 @@ export class GuardedCommand {
       const hasEndedIt = (signal: NodeJS.Signals): boolean =>
         STOP_SIGNALS.includes(signal) || code === ExitCode.signalled + constants.signals[signal];
       // If a signal has gone to the guard and the command together, the command's exit may be reported first.
-      if (child.isAnyAlive) await this.#pause();
+      if (child.isAnyAlive || child.survivors.length > 0) await this.#pause();
       // A command that has ended by itself may have started a daemon on purpose.
       if ([...this.#signals].some(hasEndedIt)) await this.#outlast(child);
       if (this.#isStopped) child.signalAll('SIGKILL');
@@ -78,13 +79,12 @@ export class GuardedCommand {
 
   /** A signal ends a start script at once, while the program that it has started still works, and still needs the grant. */
   async #outlast(child: StartedProcess): Promise<void> {
-    const isLeft = (): boolean => !this.#isStopped && child.isAnyAlive;
-    // A second SIGTERM would end many programs in their cleanup.
-    if (isLeft() && !this.#signals.has('SIGTERM')) this.signal('SIGTERM');
+    const isLeft = (): boolean => !this.#isStopped && child.survivors.length > 0;
+    child.terminateSurvivors();
     const { timers, warn } = this.#parts;
     const warning = timers.setTimeout(() => {
       if (!isLeft()) return;
-      const remedy = `to end them now, run: kill -s KILL -- ${child.signalTargets.join(' ')}`;
+      const remedy = `to end them now, run: kill -s KILL -- ${child.survivors.join(' ')}`;
       warn(`still holding until the command's children have ended, which have had SIGTERM; ${remedy}`);
     }, WARN_AFTER_MS);
     while (isLeft()) await this.#pause();

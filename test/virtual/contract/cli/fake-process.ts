@@ -38,9 +38,10 @@ export class FakeProcess implements StartedProcess {
     this.exited = new Promise((resolve) => (this.#resolve = resolve));
   }
 
-  get signalTargets(): readonly number[] {
-    return this.pid === undefined ? [] : [-this.pid];
-  }
+  // A fake process has no children.
+  readonly survivors = [];
+  readonly noteProcesses = (): void => undefined;
+  readonly terminateSurvivors = (): void => undefined;
 
   get isAnyAlive(): boolean {
     return this.exit === undefined;

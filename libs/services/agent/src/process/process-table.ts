@@ -6,6 +6,8 @@ export interface ProcessEntry {
   readonly pid: number;
   readonly parent: number;
   readonly group: number;
+  /** `ps` does not tell the session on macOS, so the group stands in for it there. */
+  readonly session: number;
   /** The foreground process group of its terminal. */
   readonly foreground: number;
   readonly isZombie: boolean;
@@ -13,11 +15,12 @@ export interface ProcessEntry {
 
 /** Parses `/proc/PID/stat`. The name in parentheses may contain any character. */
 export function parseStat(text: string): ProcessEntry {
-  const [state, parent, group, , , foreground] = text.slice(text.lastIndexOf(')') + 2).split(' ');
+  const [state, parent, group, session, , foreground] = text.slice(text.lastIndexOf(')') + 2).split(' ');
   return {
     pid: Number.parseInt(text, 10),
     parent: Number(parent),
     group: Number(group),
+    session: Number(session),
     foreground: Number(foreground),
     isZombie: state === 'Z' || state === 'X',
   };
@@ -52,6 +55,6 @@ function fromPs(): ProcessEntry[] {
     .map((line) => {
       const words = line.trim().split(/\s+/);
       const [pid = 0, parent = 0, group = 0, foreground = 0] = words.map(Number);
-      return { pid, parent, group, foreground, isZombie: words[4]?.startsWith('Z') === true };
+      return { pid, parent, group, session: group, foreground, isZombie: words[4]?.startsWith('Z') === true };
     });
 }

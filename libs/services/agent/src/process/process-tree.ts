@@ -1,4 +1,4 @@
-import { liveProcesses, type ProcessEntry } from './process-table.js';
+import { liveProcesses, ownProcess, type ProcessEntry } from './process-table.js';
 
 /** Signals a process, or a group if `pid` is negative. Returns whether there was one to signal. */
 export function trySignal(pid: number, signal: NodeJS.Signals | 0): boolean {
@@ -22,11 +22,15 @@ export class ProcessTree {
   readonly #isGroup: boolean;
   /** A descendant whose parent has exited can be found only by having been seen before. */
   #seen: readonly number[];
+  #noted: readonly number[];
+  /** The processes and groups that have had SIGTERM. */
+  readonly #terminated = new Set<number>();
 
   constructor(root: number, isGroup: boolean) {
     this.#root = root;
     this.#isGroup = isGroup;
     this.#seen = [root];
+    this.#noted = [root];
   }
 
   get isAlive(): boolean {
@@ -35,8 +39,34 @@ export class ProcessTree {
     return trySignal(-this.#root, 0) && (liveProcesses()?.some(({ group }) => group === this.#root) ?? true);
   }
 
+  /** The noted processes that still run, and their descendants. A daemon, which has a session of its own, is not among them. */
+  get survivors(): readonly number[] {
+    return (this.#noted = withDescendants(this.#noted, this.#session()));
+  }
+
+  /** Notes the processes that run now, so that they are survivors also when their parents have exited. */
+  note(): void {
+    this.#noted = this.#isGroup ? this.#session().map(({ pid }) => pid) : this.survivors;
+  }
+
+  /** A child in another group, as under `timeout`, gets only SIGKILL, because its parent may pass other signals on. */
   signal(signal: NodeJS.Signals): void {
-    for (const pid of this.scan()) trySignal(pid, signal);
+    const targets = [...this.scan()];
+    if (signal === 'SIGKILL')
+      targets.push(...(this.#isGroup ? this.#session().map(({ group }) => -group) : this.survivors));
+    for (const target of new Set(targets)) {
+      trySignal(target, signal);
+      if (signal === 'SIGTERM') this.#terminated.add(target);
+    }
+  }
+
+  /** Sends SIGTERM to the survivors that have had none, because a second one would end many programs in their cleanup. */
+  terminateSurvivors(): void {
+    const { survivors } = this;
+    for (const { group, pid } of this.#session()) {
+      const isAsked = this.#terminated.has(pid) || this.#terminated.has(-group);
+      if (survivors.includes(pid) && !isAsked) trySignal(pid, 'SIGTERM');
+    }
   }
 
   /** Returns what to signal now. */
@@ -45,6 +75,12 @@ export class ProcessTree {
     const table = liveProcesses();
     this.#seen = table ? withDescendants(this.#seen, table) : this.#seen.filter((pid) => trySignal(pid, 0));
     return this.#seen;
+  }
+
+  /** The root of a group leads a session too. Any other root is in that of this process. */
+  #session(): ProcessEntry[] {
+    const id = this.#isGroup ? this.#root : ownProcess()?.session;
+    return liveProcesses()?.filter(({ session }) => session === id) ?? [];
   }
 }
 

@@ -5,7 +5,17 @@ import type { ProcessOptions, SupervisedProcess } from './supervised-process.js'
 
 export type StartedProcess = Pick<
   SupervisedProcess,
-  'exit' | 'exited' | 'isAnyAlive' | 'output' | 'pid' | 'signal' | 'signalAll' | 'signalTargets' | 'stop'
+  | 'exit'
+  | 'exited'
+  | 'isAnyAlive'
+  | 'noteProcesses'
+  | 'output'
+  | 'pid'
+  | 'signal'
+  | 'signalAll'
+  | 'stop'
+  | 'survivors'
+  | 'terminateSurvivors'
 >;
 
 /** The processes and signals of a host: the operating system's, or a simulator's. */

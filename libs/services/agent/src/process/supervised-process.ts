@@ -75,9 +75,17 @@ export class SupervisedProcess {
     return this.#tree?.isAlive === true;
   }
 
-  /** What `signalAll` would signal now: process ids, or the negative id of a group. */
-  get signalTargets(): readonly number[] {
-    return this.#tree?.scan() ?? [];
+  /** The ids of the processes that `noteProcesses` has seen and that still run, and of their descendants. */
+  get survivors(): readonly number[] {
+    return this.#tree?.survivors ?? [];
+  }
+
+  noteProcesses(): void {
+    this.#tree?.note();
+  }
+
+  terminateSurvivors(): void {
+    this.#tree?.terminateSurvivors();
   }
 
   /** Signals the process alone: its workers may give the signal another meaning. */
