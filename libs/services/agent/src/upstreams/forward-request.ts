@@ -43,6 +43,8 @@ export class Forwarder {
   async forward(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const gone = new AbortController();
     const body = new ReplayableBody(request);
+    // An EventSource reconnects after a broken connection, but gives up for good after a status of 502 or 503.
+    const wantsEvents = request.method === 'GET' && EVENT_STREAM.test(request.headers.accept ?? '');
     let sent: ClientRequest | undefined;
     let replaced: Promise<boolean> | undefined;
     this.openCount += 1;
@@ -54,12 +56,14 @@ export class Forwarder {
       // The program may read its answer only when it has sent the whole body. A pipe would pause the body again when its attempt closes.
       request.unpipe().resume();
     });
+    const endIfReplaced = (): void => void replaced?.then((isReplaced) => isReplaced && response.destroy());
     const send = async (target: Target): Promise<{ status?: number; headers: object; answer: IncomingMessage }> => {
       sent?.destroy();
       const attempt = (sent = this.#open(target, request, body.isEmpty));
       attempt.once('socket', (socket) => attempt.reusedSocket || keepReadingAfterClose(socket));
       // The watch begins before the answer, because the headers of a stream may wait for its first event.
       if (request.method === 'GET') replaced = this.#isReplacedDuring(attempt);
+      if (wantsEvents) endIfReplaced();
       try {
         const answer = await new Promise<IncomingMessage>((resolve, reject) => {
           body.sendTo(attempt.on('response', resolve).on('error', reject));
@@ -77,17 +81,18 @@ export class Forwarder {
     };
     try {
       const { answer } = await this.#route.call(gone.signal, send);
-      const isAcceptedEarly = answer.statusCode! < 300 && !body.isEmpty && !sent!.writableFinished;
+      const isAcceptedEarly =
+        (answer.statusCode! < 300 || answer.statusCode === 303) && !body.isEmpty && !sent!.writableFinished;
       relay(answer, response, isAcceptedEarly ? Readable.from(afterUpload(answer, uploadOf(sent!))) : answer);
       // An event stream has no end, and its client reconnects. Any other answer would be lost, so it may finish.
-      if (EVENT_STREAM.test(answer.headers['content-type'] ?? ''))
-        void replaced?.then((isReplaced) => isReplaced && response.destroy());
+      if (EVENT_STREAM.test(answer.headers['content-type'] ?? '')) endIfReplaced();
     } catch (error) {
       const attempt = sent;
       sent = undefined;
       attempt?.destroy();
       if (gone.signal.aborted) return;
       this.#route.onFailure(error);
+      if (wantsEvents) return void response.destroy();
       const status = error instanceof NoInstanceError ? 503 : 502;
       response.writeHead(status, http.STATUS_CODES[status], { 'Content-Type': 'text/plain; charset=utf-8' });
       response.end(`corral run: ${messageOf(error)}\n`);

@@ -105,6 +105,11 @@ describe('an HTTP request through an upstream', () => {
     expect(await call(await upstreamOf())).toMatch(/^503 corral run: .*pricing/);
   });
 
+  it('gets no status if it asks for events, because an EventSource would give up', async () => {
+    const asked = call(await upstreamOf(), { headers: { Accept: 'text/event-stream' } });
+    await expect(asked).rejects.toMatchObject({ code: 'ECONNRESET' });
+  });
+
   it('streams both bodies, keeps repeated headers, and ends at the instance when the program leaves', async () => {
     const server = http.createServer((request, response) =>
       request.pipe(response.writeHead(200, { 'Set-Cookie': ['a=1', 'b=2'] })),
@@ -160,6 +165,7 @@ describe('an HTTP request through an upstream', () => {
     ['with a length', (response) => response.end('ok')],
     ['in chunks', (response) => (response.write('ok'), response.end())],
     ['without a body', (response) => response.end()],
+    ['by naming where its result will be', (response) => response.writeHead(303).end()],
   ])('delivers the whole upload to an instance that has accepted it early, %s', async (_name, answer) => {
     let received!: Promise<string>;
     const port = await upstreamOf(
@@ -173,7 +179,7 @@ describe('an HTTP request through an upstream', () => {
     const client = net.connect(port, '127.0.0.1');
     client.write(`POST / HTTP/1.1\r\nHost: pricing\r\nConnection: close\r\nContent-Length: ${body.length}\r\n\r\n`);
     await new Promise((resolve) => client.write(body, resolve));
-    expect(await text(client)).toMatch(/^HTTP\/1.1 202 /);
+    expect(await text(client)).toMatch(/^HTTP\/1.1 (202|303) /);
     expect(await Promise.race([received.then(({ length }) => length), sleep(10_000, 'cut', { ref: false })])).toBe(
       body.length,
     );
@@ -207,7 +213,7 @@ describe('an HTTP request through an upstream', () => {
     const former = http.createServer(({ url }, response) => {
       served.set(url, response);
       response.setHeader('Content-Type', url === '/file' ? 'text/csv' : 'text/event-stream; charset=utf-8');
-      if (url !== '/late') response.write('first ');
+      if (url !== '/late' && url !== '/silent') response.write('first ');
     });
     const stops: (() => Promise<unknown>)[] = [];
     for (const server of [former, echo('b')]) {
@@ -224,9 +230,10 @@ describe('an HTTP request through an upstream', () => {
     const outcomeOf = (method: string, path: string) => call(port, { method, path }).catch(() => 'ended');
     const [events, late] = [outcomeOf('GET', '/events'), outcomeOf('GET', '/late')];
     const others = [outcomeOf('GET', '/file'), outcomeOf('POST', '/completion')];
-    while (served.size < 4) await once(former, 'request');
+    const silent = call(port, { path: '/silent', headers: { Accept: 'text/event-stream' } }).catch(() => 'ended');
+    while (served.size < 5) await once(former, 'request');
     await stops[0]!();
-    expect(await events).toBe('ended');
+    expect([await events, await silent]).toEqual(['ended', 'ended']);
     served.get('/late')!.write('first ');
     expect(await late).toBe('ended');
     for (const response of served.values()) response.end('last');
