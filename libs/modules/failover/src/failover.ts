@@ -18,6 +18,7 @@ import { activeIn, type Reseed, STOPPING, type SwitchRequest, type Transition } 
 import type { HandBackPlan } from './decision/hand-back.js';
 import { ended, NEW_GROUP } from './decision/transitions.js';
 import { DataLossError, NoHealthyStandbyError, SwitchoverRejectedError } from './errors.js';
+import { awaitWarmUp } from './group/await-warm-up.js';
 import { deleteOwn } from './group/delete-own.js';
 import { type Active, type GroupStatus, statusOf, watchStatus } from './group/group-status.js';
 import { GroupView } from './group/group-view.js';
@@ -278,6 +279,8 @@ export class Failover {
     const { acceptDataLoss, askedBy = hostname(), to, ...call } = options;
     return this.#withView(`switchover of failover group ${group}`, group, call, async (view, signal) => {
       const token = lastTokenIn(view);
+      if (!isForced) await awaitWarmUp(view, this.#client.lifetime.timers, { signal, timeoutMs: call.timeoutMs, to });
+      if (lastTokenIn(view) !== token) throw new SwitchoverRejectedError(group, 'the active has changed meanwhile');
       const status = statusOf(group, view);
       checkTarget(status, to, isForced);
       checkData(status, { to, isForced, acceptDataLoss });

@@ -359,6 +359,19 @@ describe('a failover group of a service', () => {
     expect([active.id, readiness.state]).toEqual(['a', 'not-ready']);
   });
 
+  it('waits with a switch for a standby that is warming up', async () => {
+    const service = new Service('active', 'platform');
+    const [first] = [await service.start('0'), await service.start('a')];
+    await first.close();
+    const b = await service.start('b', { isFailing: true });
+    await sleep(6000);
+    service.take();
+    const switched = two.apis[0].send('POST', `${route}/switchover`, {});
+    expect((await Promise.all([switched, sleep(8000).then(() => b.setPassing(true))]))[0].status).toBe(200);
+    await sleep(1000);
+    expect(service.take()).toEqual(['a ended', 'b began']);
+  });
+
   it('switches to a standby whose check passes only while it is active, and stays there', async () => {
     const service = new Service('active', 'platform');
     const [a, b] = [await service.start('a'), await service.start('b', { isFailing: true })];
