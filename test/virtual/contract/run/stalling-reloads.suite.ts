@@ -8,7 +8,7 @@ const LOAD_MS = 12_000;
 
 /** The program answers nothing while it loads, as gunicorn does. The state `poison` breaks it until it is restarted. */
 export function stallingReloadsSuite(stage: CliStage): void {
-  async function start(via: Via, name: string, count: number, loadMs = LOAD_MS) {
+  async function start(via: Via, name: string, count: number, loadMs = LOAD_MS, flags = '--max-unavailable 25%') {
     const app = new Replicas(stage);
     const loadsUntilMs = new Map<string, number>();
     stage.programs.set(name, (program) => {
@@ -32,7 +32,7 @@ export function stallingReloadsSuite(stage: CliStage): void {
     for (let i = 0; i < count; i += 1) {
       const [port, file] = [10_000 + i, stage.file(`${app.name}-${i}.json`)];
       const options = `--service ${app.name} --id r${i} --address 127.0.0.1 --port ${port} --config ${app.scope} --file ${file}`;
-      app.commands.push(stage.start(via, `run ${options} --reload SIGHUP -- ${name} ${port} ${file}`));
+      app.commands.push(stage.start(via, `run ${options} --reload SIGHUP ${flags} -- ${name} ${port} ${file}`));
     }
     await app.allRun(1);
     const registry = new Registry(stage.client);
@@ -64,6 +64,14 @@ export function stallingReloadsSuite(stage: CliStage): void {
       await stage.pass(3000);
       expect(app.commands.map(({ process }) => process.signals.length)).toEqual([1, 1, 1, 1]);
       expect(await listed()).toHaveLength(4);
+    });
+
+    it('reloads all replicas of a slow gunicorn at once if no flag asks for turns, and names the flag', async () => {
+      const { app } = await start(via, 'gunicorn', 4, LOAD_MS, '--stop-signal SIGTERM');
+      await app.release({ state: 'two' });
+      await stage.pass(3000);
+      expect(app.commands.map(({ process }) => process.signals.length)).toEqual([1, 1, 1, 1]);
+      expect(app.commands[0]!.stderr).toContain('pass --confirm gunicorn');
     });
 
     it.each([

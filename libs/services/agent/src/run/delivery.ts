@@ -18,6 +18,8 @@ import { Reloader } from './reload/reloader.js';
 const SIDECAR_POLL_MS = 250;
 /** Calls outlast a shorter stall in the listen queue, so taking turns would only delay the release. */
 const STALL_MS_MIN = 2000;
+const STALL_WARNING =
+  'all replicas reload at once, and calls wait while gunicorn loads; to reload them in turn, pass --confirm gunicorn';
 /**
  * nginx and HAProxy keep serving their old configuration after a failed reload, and say so only in their logs. HAProxy also prints
  * `[ALERT]` for a backend without servers, so its alerts count only if they name a failed start.
@@ -37,6 +39,7 @@ export interface DeliveryParts {
     | 'maxUnavailable'
     | 'once'
     | 'reload'
+    | 'reloadsInTurn'
     | 'timing'
   >;
   readonly outputs: Outputs;
@@ -295,7 +298,9 @@ export class Delivery implements ReleaseTarget {
     } else if (outputs.differ(output)) {
       // An outdated list of instances fails more calls than a stall does, so only a release waits for a turn.
       const isUnlimited = 'percent' in options.maxUnavailable && options.maxUnavailable.percent >= 100;
-      if (superseded === undefined || isUnlimited || !this.#isSlowToReload)
+      const needsTurn = superseded !== undefined && !isUnlimited && this.#isSlowToReload;
+      if (needsTurn && options.reloadsInTurn !== true) options.logger('warn', STALL_WARNING);
+      if (!needsTurn || options.reloadsInTurn !== true)
         await program.changing(() => this.#reload(output, signal, superseded));
       else await inTurn('takeTurn', () => this.#reloadOutOfService(output, signal, superseded));
     }
