@@ -1,5 +1,6 @@
 import { autoResultOfSums } from '../../legacy/summed-verdict.js';
 import type { GateAnswer } from '../gate-watch.js';
+import { UNKNOWN_PATHS } from '../routes/histogram.js';
 import type { RolloutState } from '../state.js';
 import { AUTO } from '../spec.js';
 import type { RequestCounts } from './comparison.js';
@@ -41,7 +42,11 @@ function sumsInWords(comparison: Omit<RequestComparison, 'evidence'>): string {
   const why = countProblem === undefined ? '' : `: ${countProblem}`;
   if (isUncounted === true && canaries.total === 0) return `${group} does not count its requests${why}`;
   if (result === 'idle' && canaries.total === 0) return `${group} has no traffic`;
-  if (canaries.total === 0) return `the canaries of ${group} have reported no requests, the others ${others.total}`;
+  const which = comparison.routes?.some(({ canaries: own, route }) => route === UNKNOWN_PATHS && own.total > 0)
+    ? ' that found a route'
+    : '';
+  if (canaries.total === 0)
+    return `the canaries of ${group} have reported no requests${which}, the others ${others.total}`;
   const peers =
     before === undefined ? `the others ${shareInWords(others)}` : `before the release ${shareInWords(before)}`;
   const compared = others.total === 0 && before === undefined ? 'with no others to compare' : peers;

@@ -1,13 +1,15 @@
 /**
  * The rule of the gates `requests` and `auto`. A group has *failed* if one of three witnesses shows that its canaries do worse: a route
- * (`../routes/route-rule.ts`), the sums of all requests, which find a few failures everywhere (`comparison.ts`), or a caller that keeps
- * setting a canary aside. It has *passed* if enough requests show that the canaries do no worse, and no witness objects. Otherwise it is
+ * (`../routes/route-rule.ts`), the sums of all requests, which find a few failures or refusals everywhere (`comparison.ts`,
+ * `../routes/summed-refusals.ts`), or a caller that keeps setting a canary aside.
+ * It has *passed* if enough requests show that the canaries do no worse, and no witness objects. Otherwise it is
  * *unproven*, because silence is no evidence. While a witness has a doubt, the gate waits for more requests, up to its last look.
  */
 import { ALL_REQUESTS, countFrom, FAILED, type RouteHistograms } from '../routes/histogram.js';
 import type { Past, RouteHistory, Span } from '../routes/route-history.js';
 import { compareRoutes } from '../routes/route-comparison.js';
-import { findWorseRoutes, type Symptom } from '../routes/route-rule.js';
+import { byWeight, findWorseRoutes, type Symptom } from '../routes/route-rule.js';
+import { findMoreRefusals } from '../routes/summed-refusals.js';
 import { AUTO, GATE_TIMEOUT_MS_DEFAULT } from '../spec.js';
 import { type RolloutState, stageOf } from '../state.js';
 import type { JudgingOptions } from '../watch/release-watch.js';
@@ -64,7 +66,8 @@ export function judgeGroup(counted: RequestComparison, witnesses: Witnesses, sta
   const isLast = isOver && lookedAtMs < lastMs;
   const [windows, past] = [history.windows([FAILURE_MS, SLOW_MS]), history.past()];
   const symptoms = symptomsOf({ ...state, allowSlower: state.allowSlower === true || gate !== AUTO });
-  const found = findWorseRoutes(windows, past.own, { symptoms, failureMs: FAILURE_MS, slowMs: SLOW_MS, isLast });
+  const rule = { symptoms, failureMs: FAILURE_MS, slowMs: SLOW_MS, isLast };
+  const found = [...findWorseRoutes(windows, past.own, rule), ...findMoreRefusals(windows, past, rule)].sort(byWeight);
   // Without peers, a slow dependency looks like the release, and waiting would not tell them apart.
   const findings = found.filter(({ hasPeers, symptom }) => symptom !== 'slow' || hasPeers);
   const slowAlone = found.find((each) => !findings.includes(each) && each.level !== 'suspected');

@@ -18,6 +18,8 @@ export interface Span {
 
 export interface Window extends Span {
   readonly thirds: readonly Span[];
+  /** The routes whose refusals include answers of 404 without a route. */
+  readonly estimated?: readonly string[];
 }
 
 export const [FAILED, REFUSED, FASTEST, SLOWEST] = [0, 1, 2, 14];

@@ -35,6 +35,12 @@ it.each<[string, number, Rates, Rates, string]>([
   });
 });
 
+it('says that the refusals of a lost route are an estimate', () => {
+  expect(release(1, { [FILES]: 1 }, () => ({ [UNKNOWN_PATHS]: 1 })).objection).toMatch(
+    /^GET .*, which is an estimate /,
+  );
+});
+
 it.each<[string, (second: number) => Rates]>([
   ['a scanner comes', () => ({ [FILES]: 2, [UNKNOWN_PATHS]: 2 })],
   ['the canary gets less traffic', () => ({ 'GET /items': 10, [FILES]: 1 })],
@@ -45,15 +51,15 @@ it.each<[string, (second: number) => Rates]>([
   for (const replicaCount of [1, 2]) expect(release(replicaCount, { [FILES]: 2 }, rates).isStopped).toBe(false);
 });
 
-it('names new answers of 404 that it cannot tell from those of a scanner', () => {
+it('stops new answers of 404 on a single gateway, where they cannot be told from those of a scanner', () => {
   const gateway = (served: number): Rates => ({
     'GET /items': 0,
     [OTHER_REQUESTS]: served,
     [UNKNOWN_PATHS]: 5 - served,
   });
   expect(release(1, gateway(5), () => gateway(4))).toEqual({
-    isStopped: false,
-    objection: expect.stringMatching(/^\d+ of \d+ requests found no route, before the release 0 of \d+, /),
+    isStopped: true,
+    objection: expect.stringMatching(/^all routes and unknown paths together refused \d+ of \d+ requests, before the/),
   });
   expect(release(1, gateway(4), () => gateway(4))).toEqual({ isStopped: false, objection: undefined });
 });

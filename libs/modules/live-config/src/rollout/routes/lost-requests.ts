@@ -51,7 +51,8 @@ export function attributeLostRequests(window: Window, past: RouteHistograms, rep
   if (!isMatch) return window;
 
   const shares = new Map(lost.map((route) => [route, (gained / unknown) * (-gainOf(route) / missing)]));
-  return { ...withRefusals(window, shares), thirds: thirds.map((third) => withRefusals(third, shares)) };
+  const estimated = [...lost, ALL_REQUESTS];
+  return { ...withRefusals(window, shares), estimated, thirds: thirds.map((third) => withRefusals(third, shares)) };
 }
 
 export function unknownIn(routes: RouteHistograms): Sample {
@@ -77,7 +78,7 @@ function findLossInMix(canaries: RouteHistograms, candidates: readonly RouteHist
 function findLossInLoad({ canaries, others }: Span, scale: number): Loss | undefined {
   const [found, expected] = [countOf(canaries, ALL_REQUESTS), scale * countOf(others, ALL_REQUESTS)];
   // A count of random arrivals varies by its square root, and the gate looks many times, so a smaller difference may be chance.
-  const isFewer = expected - found > 3 * Math.sqrt(found + scale * expected);
+  const isFewer = expected - found > 4 * Math.sqrt(found + scale * expected);
   return isFewer ? { routes: routesOf(others), reference: others, scale } : undefined;
 }
 

@@ -24,6 +24,8 @@ export type { Span, Window };
 export interface Past {
   readonly own: RouteHistograms;
   readonly others: RouteHistograms;
+  /** How many requests each route of `own` has had in one and the same time. */
+  readonly mix: RouteHistograms;
 }
 
 export interface NamedAnswer extends CountAnswer {
@@ -70,7 +72,7 @@ export class RouteHistory {
   past(): Past {
     const [own, others] = [this.#merge('routes', true), this.#merge('routes', false)];
     for (const [route, counts] of others) if (!own.has(route)) own.set(route, counts);
-    return { own, others };
+    return { own, others, mix: this.#merge('mix', this.#canaries.size > 0) };
   }
 
   /** Returns the whole history, followed by its ends of these lengths, so that a fault which begins late is not diluted. */

@@ -29,13 +29,13 @@ import type { Window } from './route-history.js';
 /** Durations are compared from 100 ms up, and with the others' requests beyond a third of the duration, which is two classes less. */
 const FIRST_SLOW = FASTEST + 3;
 const SLOW_SHIFT = 2;
-const MARGIN = 0.05;
+export const MARGIN = 0.05;
 /** Hardly any request hangs by chance, and early refusals are a share of all requests, so a smaller margin is enough for those. */
 const SMALL_MARGIN = 0.01;
 /** The chance below which a route is suspected, proven, and proven at the last look, which is taken only once. */
-const [SUSPECT_CHANCE, PROVEN_CHANCE, LAST_CHANCE] = [0.1, 0.001, 0.02];
+export const [SUSPECT_CHANCE, PROVEN_CHANCE, LAST_CHANCE] = [0.1, 0.001, 0.02];
 /** A suspicion ends when the last third has this many requests, and is not worse. */
-const CLEARING_REQUESTS = 20;
+export const CLEARING_REQUESTS = 20;
 
 export type Symptom = 'failed' | 'refused' | 'hung' | 'slow';
 
@@ -73,7 +73,7 @@ const LINES: readonly Line[] = [
 const LEVELS = ['proven', 'lasting', 'suspected'];
 const SYMPTOMS = ['failed', 'refused', 'hung', 'slow'];
 
-/** Returns the findings, with the one first that says most. The first of the `windows` is the whole time. */
+/** Returns the findings in the order of `byWeight`. The first of the `windows` is the whole time. */
 export function findWorseRoutes(windows: readonly Window[], past: RouteHistograms, rule: RouteRule): Finding[] {
   const findings = windows.flatMap((window, i) => {
     const own = { ...rule, isLast: rule.isLast && i === 0 };
@@ -86,10 +86,14 @@ export function findWorseRoutes(windows: readonly Window[], past: RouteHistogram
         : lines.flatMap((line) => compare(route, line, window, past, own) ?? []),
     );
   });
-  const rankOf = ({ level, route, symptom }: Finding): number =>
-    100 * LEVELS.indexOf(level) + 10 * SYMPTOMS.indexOf(symptom) + Number(route === ALL_REQUESTS);
-  return findings.sort((a, b) => rankOf(a) - rankOf(b) || a.chance - b.chance);
+  return findings.sort(byWeight);
 }
+
+const rankOf = ({ level, route, symptom }: Finding): number =>
+  100 * LEVELS.indexOf(level) + 10 * SYMPTOMS.indexOf(symptom) + Number(route === ALL_REQUESTS);
+
+/** Puts the finding first that says most. */
+export const byWeight = (a: Finding, b: Finding): number => rankOf(a) - rankOf(b) || a.chance - b.chance;
 
 function sampleOf(histogram: Histogram | undefined, { index }: Line, shift = 0): Sample {
   return index < FASTEST
@@ -145,8 +149,10 @@ function compare(
   const references = [peers, before].filter(({ all }) => all > 0);
   const isMixed = route === ALL_REQUESTS && line.index >= FASTEST;
   const expected = isMixed ? [window.others, past].map((routes) => expectedShare(window.canaries, routes, line)) : [];
+  const usual = Math.max(...expected, ...references.map(({ all, bad }) => bad / all));
+  // A route that usually refuses many requests, as a lookup does, is also worse if it serves only half as many.
   const limit =
-    2 * Math.max(...expected, ...references.map(({ all, bad }) => bad / all)) +
+    Math.min(2 * usual, symptom === 'refused' ? (1 + usual) / 2 : Infinity) +
     (symptom === 'hung' || isEarlyRefusal(route, line) ? SMALL_MARGIN : MARGIN);
   const isWorse = ({ all, bad }: Sample): boolean => bad >= limit * all;
   if (references.length === 0 || !isWorse(own)) return undefined;
@@ -169,9 +175,14 @@ function compare(
   const verb = line.index < FASTEST ? symptom : `took over ${durationInWords(startMsOf(line.index))} for`;
   const figures = `${own.bad} of ${own.all} ${route.startsWith(JOB_PREFIX) ? 'runs' : 'requests'}`;
   const subject = route === ALL_REQUESTS ? 'all routes together' : route;
-  const text = `${subject} ${verb} ${figures}, ${name} ${other.bad} of ${other.all}`;
+  const text = `${subject} ${verb} ${figures}, ${name} ${other.bad} of ${other.all}${caveatFor(route, symptom, window)}`;
   return { route, symptom, level, hasPeers: peers.all > 0, chance, text };
 }
+
+export const caveatFor = (route: string, symptom: Symptom, { estimated }: Window): string =>
+  symptom === 'refused' && estimated?.includes(route) === true
+    ? ', which is an estimate from its lost requests and from new answers of 404 without a route'
+    : '';
 
 /** Unknown paths are mostly a scanner's. They show a fault only if no request finds its route any more, as after a wrong prefix. */
 function findLostRoutes(window: Window, past: RouteHistograms, rule: RouteRule): Finding | undefined {
@@ -179,8 +190,9 @@ function findLostRoutes(window: Window, past: RouteHistograms, rule: RouteRule):
   const count = countFrom(window.canaries.get(UNKNOWN_PATHS));
   const reference = window.others.size > 0 ? window.others : past;
   const [found, unknown] = [countFrom(reference.get(ALL_REQUESTS)), countFrom(reference.get(UNKNOWN_PATHS))];
-  if (found < CLEARING_REQUESTS || unknown > found / 2) return undefined;
-  const isProven = count >= CLEARING_REQUESTS && window.ms >= rule.slowMs;
+  if (found < CLEARING_REQUESTS || (unknown / (found + unknown)) ** count > SUSPECT_CHANCE) return undefined;
+  const isUnusual = chanceOf({ bad: count, all: count }, unknownIn(reference)) <= PROVEN_CHANCE;
+  const isProven = isUnusual && count >= CLEARING_REQUESTS && window.ms >= rule.slowMs;
   const text = `none of ${count} requests found a route, ${reference === past ? 'before the release' : 'on the others'} ${found} of ${found + unknown} did`;
   const level = isProven ? 'proven' : 'suspected';
   return { route: UNKNOWN_PATHS, symptom: 'refused', level, hasPeers: reference !== past, chance: 0, text };
@@ -194,7 +206,7 @@ function doubtUnknownPaths(window: Window, past: RouteHistograms, rule: RouteRul
   const [own, peers, before] = [window.canaries, window.others, past].map(unknownIn) as [Sample, Sample, Sample];
   const references = [peers, before].filter(({ all }) => all > 0);
   if (references.length === 0 || !rule.symptoms.includes('refused')) return undefined;
-  const limit = 2 * Math.max(...references.map(({ all, bad }) => bad / all)) + SMALL_MARGIN;
+  const limit = 2 * Math.max(...references.map(({ all, bad }) => bad / all)) + MARGIN;
   const isLasting = window.thirds.map(({ canaries }) => unknownIn(canaries)).every(({ all, bad }) => bad > limit * all);
   const chance = Math.min(...references.map((reference) => chanceOf(own, reference)));
   if (!isLasting || chance > LAST_CHANCE) return undefined;

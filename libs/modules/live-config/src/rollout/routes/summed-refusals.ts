@@ -1,0 +1,104 @@
+/**
+ * Many services refuse a large share of their requests by design, so no release can double it, as the rule for routes requires. The gate
+ * therefore also compares the refusals of all requests, where five points more are enough. The watch does not, because it has no peers, and
+ * that share changes by itself over the day.
+ */
+import { chanceOf, type Sample } from './chance.js';
+import {
+  ALL_REQUESTS,
+  countFrom,
+  isSummed,
+  OTHER_REQUESTS,
+  REFUSED,
+  type RouteHistograms,
+  UNKNOWN_PATHS,
+  type Window,
+} from './histogram.js';
+import { unknownIn } from './lost-requests.js';
+import type { Past } from './route-history.js';
+import {
+  caveatFor,
+  CLEARING_REQUESTS,
+  type Finding,
+  LAST_CHANCE,
+  MARGIN,
+  PROVEN_CHANCE,
+  type RouteRule,
+  SUSPECT_CHANCE,
+} from './route-rule.js';
+
+/** A shorter past raises the limit, but need not prove anything if there are peers. */
+const PAST_REQUESTS_MIN = 200;
+
+const shareOf = ({ all, bad }: Sample): number => bad / all;
+
+export function findMoreRefusals(windows: readonly Window[], past: Past, rule: RouteRule): Finding[] {
+  const [whole] = windows;
+  if (whole === undefined || !rule.symptoms.includes('refused')) return [];
+  const choices = mayHaveLost(whole.canaries, whole.others.size > 0 ? whole.others : past.mix)
+    ? [false, true]
+    : [false];
+  return windows.flatMap((window, i) =>
+    choices.flatMap((each) => compare(window, past, each, { ...rule, isLast: rule.isLast && i === 0 }) ?? []),
+  );
+}
+
+function compare(window: Window, past: Past, countsUnknown: boolean, rule: RouteRule): Finding | undefined {
+  const sampleOf = (routes: RouteHistograms): Sample => refusalsIn(routes, routes, countsUnknown);
+  const [own, peers] = [sampleOf(window.canaries), sampleOf(window.others)];
+  const before = refusalsIn(past.own, past.mix, countsUnknown);
+  const references = [peers, before].filter(({ all }) => all > 0);
+  const usual = Math.max(...references.map(shareOf));
+  if (references.length === 0 || own.bad <= (usual + MARGIN) * own.all) return undefined;
+  const thirds = window.thirds.map(({ canaries }) => sampleOf(canaries));
+  const isRaised = ({ all, bad }: Sample): boolean => bad >= (usual + (shareOf(own) - usual) / 3) * all;
+  const isCleared = thirds[2]!.all >= CLEARING_REQUESTS && !isRaised(thirds[2]!);
+  const judges = references.filter(({ all }, i) => i === 0 || all >= PAST_REQUESTS_MIN);
+  const chanceAbove = (margin: number): number =>
+    Math.max(
+      ...judges.map(({ all, bad }) => chanceOf(own, { all, bad: Math.min(all, Math.round(bad + margin * all)) })),
+    );
+  if (isCleared || chanceAbove(0) > SUSPECT_CHANCE) return undefined;
+
+  const chance = chanceAbove(MARGIN);
+  const isSignificant = chance <= (rule.isLast ? LAST_CHANCE : PROVEN_CHANCE);
+  const level =
+    isSignificant && thirds.every(isRaised) ? (window.ms >= rule.failureMs ? 'proven' : 'lasting') : 'suspected';
+  const [name, other] = peers.all > 0 ? ['the others', peers] : ['before the release', before];
+  const subject = countsUnknown ? 'all routes and unknown paths' : 'all routes';
+  const text = window.canaries.has(ALL_REQUESTS)
+    ? `${subject} together refused ${own.bad} of ${own.all} requests, ${name} ${other.bad} of ${other.all}`
+    : `none of ${own.all} requests found a route; refused ${peers.all > 0 ? 'by the others' : name}: ${other.bad} of ${other.all}`;
+  const caveat = countsUnknown ? '' : caveatFor(ALL_REQUESTS, 'refused', window);
+  return { route: ALL_REQUESTS, symptom: 'refused', level, hasPeers: peers.all > 0, chance, text: text + caveat };
+}
+
+/** `weights` has the number of requests of each route, because the past of a rare route covers more time than that of a busy one. */
+function refusalsIn(routes: RouteHistograms, weights: RouteHistograms, countsUnknown: boolean): Sample {
+  let [all, bad] = [0, 0];
+  for (const [route, histogram] of routes) {
+    if (route === UNKNOWN_PATHS ? !countsUnknown : route === ALL_REQUESTS || !isSummed(route)) continue;
+    const weight = countFrom(weights.get(route));
+    all += weight;
+    bad += weight === 0 ? 0 : (weight * histogram[REFUSED]!) / countFrom(histogram);
+  }
+  return { all, bad: Math.round(bad) };
+}
+
+/**
+ * Whether new answers of 404 may be the requests of a wildcard route, a mounted proxy, or a route that is gone. The other routes would then
+ * have a larger share of the requests that find one, whereas a scanner leaves that share as it is. A gateway has no other routes, so nothing
+ * speaks for a scanner there.
+ */
+function mayHaveLost(canaries: RouteHistograms, reference: RouteHistograms): boolean {
+  if (countFrom(canaries.get(ALL_REQUESTS)) === 0) return true;
+  const intact = [...canaries.keys()].filter(
+    (route) => isSummed(route) && route !== ALL_REQUESTS && route !== OTHER_REQUESTS && !route.includes('*'),
+  );
+  const [own, usual] = [canaries, reference].map(
+    (routes) =>
+      intact.reduce((sum, route) => sum + countFrom(routes.get(route)), 0) / countFrom(routes.get(ALL_REQUESTS)),
+  ) as [number, number];
+  const growth = (1 - shareOf(unknownIn(reference))) / (1 - shareOf(unknownIn(canaries)));
+  return own >= (usual + usual * growth) / 2;
+}
