@@ -87,6 +87,19 @@ if (process.platform === 'linux') {
     expect((await guard.stdout!.toArray()).join('')).toBe('started\n');
   });
 
+  it('leaves it to a supervisor to stop its workers', async () => {
+    const supervisor = `set -m; trap "sleep 0.3; sleep 0.3; echo stopping; kill %1" TERM; sh -c "$0" "$1" & until wait; do :; done`;
+    const result = await wrapped(`bash -c '${supervisor}' "$JOB" "$FILE"; exit`, 'SIGTERM');
+    expect(result).toEqual({ code: 143, hasEnded: true, output: 'started\nstopping\nasked\n' });
+  });
+
+  it('outlasts a worker for which `su` has made a session', async () => {
+    // The real su needs root. Like it, this link to a shell leaves its child in a session of its own.
+    const script = `ln -s /bin/sh "$FILE.d/su"; "$FILE.d/su" -c 'setsid sh -c "$JOB" "$FILE" & wait'; exit`;
+    const result = await wrapped(`mkdir "$FILE.d"; ${script}`, 'SIGTERM');
+    expect(result).toEqual({ code: 143, hasEnded: true, output: 'started\nasked\n' });
+  });
+
   it('leaves a daemon in a session of its own alone after Ctrl-C', async () => {
     const result = await wrapped('setsid WORKER & wait', 'SIGINT', 'terminal');
     expect(result).toEqual({ code: 130, hasEnded: false, output: 'started\n' });

@@ -58,6 +58,7 @@ export class GuardedCommand {
   stop(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
+    this.#child?.noteProcesses();
     this.#child?.signalAll('SIGTERM');
     this.#parts.timers.setTimeout(() => this.#child?.signalAll('SIGKILL'), this.#killDelayMs);
   }
@@ -80,14 +81,16 @@ export class GuardedCommand {
   /** A signal ends a start script at once, while the program that it has started still works, and still needs the grant. */
   async #outlast(child: StartedProcess): Promise<void> {
     const isLeft = (): boolean => !this.#isStopped && child.survivors.length > 0;
-    child.terminateSurvivors();
     const { timers, warn } = this.#parts;
     const warning = timers.setTimeout(() => {
       if (!isLeft()) return;
       const remedy = `to end them now, run: kill -s KILL -- ${child.survivors.join(' ')}`;
-      warn(`still holding until the command's children have ended, which have had SIGTERM; ${remedy}`);
+      warn(`still holding until the command's children have ended; ${remedy}`);
     }, WARN_AFTER_MS);
-    while (isLeft()) await this.#pause();
+    while (isLeft()) {
+      child.terminateSurvivors();
+      await this.#pause();
+    }
     timers.clearTimeout(warning);
   }
 

@@ -4,6 +4,8 @@ import { unlessUnreadable } from './unless-unreadable.js';
 
 export interface ProcessEntry {
   readonly pid: number;
+  /** The name of its program, on Linux. */
+  readonly name?: string;
   readonly parent: number;
   readonly group: number;
   /** `ps` does not tell the session on macOS, so the group stands in for it there. */
@@ -18,6 +20,7 @@ export function parseStat(text: string): ProcessEntry {
   const [state, parent, group, session, , foreground] = text.slice(text.lastIndexOf(')') + 2).split(' ');
   return {
     pid: Number.parseInt(text, 10),
+    name: text.slice(text.indexOf('(') + 1, text.lastIndexOf(')')),
     parent: Number(parent),
     group: Number(group),
     session: Number(session),

@@ -1,5 +1,8 @@
 import { liveProcesses, ownProcess, type ProcessEntry } from './process-table.js';
 
+/** These programs give their command a session of its own, although it is no daemon. */
+const CHANGES_USER = /^(?:su|sudo|runuser)$/;
+
 /** Signals a process, or a group if `pid` is negative. Returns whether there was one to signal. */
 export function trySignal(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
@@ -23,6 +26,7 @@ export class ProcessTree {
   /** A descendant whose parent has exited can be found only by having been seen before. */
   #seen: readonly number[];
   #noted: readonly number[];
+  #sessions: Set<number | undefined> | undefined;
   /** The processes and groups that have had SIGTERM. */
   readonly #terminated = new Set<number>();
 
@@ -41,31 +45,36 @@ export class ProcessTree {
 
   /** The noted processes that still run, and their descendants. A daemon, which has a session of its own, is not among them. */
   get survivors(): readonly number[] {
-    return (this.#noted = withDescendants(this.#noted, this.#session()));
+    return (this.#noted = withDescendants(this.#noted, this.#inSessions()));
   }
 
   /** Notes the processes that run now, so that they are survivors also when their parents have exited. */
   note(): void {
-    this.#noted = this.#isGroup ? this.#session().map(({ pid }) => pid) : this.survivors;
+    this.#noted = this.#isGroup ? this.#inSessions().map(({ pid }) => pid) : this.survivors;
   }
 
   /** A child in another group, as under `timeout`, gets only SIGKILL, because its parent may pass other signals on. */
   signal(signal: NodeJS.Signals): void {
     const targets = [...this.scan()];
     if (signal === 'SIGKILL')
-      targets.push(...(this.#isGroup ? this.#session().map(({ group }) => -group) : this.survivors));
+      targets.push(...(this.#isGroup ? this.#inSessions().map(({ group }) => -group) : this.survivors));
     for (const target of new Set(targets)) {
       trySignal(target, signal);
       if (signal === 'SIGTERM') this.#terminated.add(target);
     }
   }
 
-  /** Sends SIGTERM to the survivors that have had none, because a second one would end many programs in their cleanup. */
+  /**
+   * Sends SIGTERM to the survivors that have had none and whose parent has ended. A parent, such as supervisord, stops its own children, and
+   * a second SIGTERM would end many programs in their cleanup.
+   */
   terminateSurvivors(): void {
     const { survivors } = this;
-    for (const { group, pid } of this.#session()) {
+    for (const { group, parent, pid } of this.#inSessions()) {
       const isAsked = this.#terminated.has(pid) || this.#terminated.has(-group);
-      if (survivors.includes(pid) && !isAsked) trySignal(pid, 'SIGTERM');
+      if (isAsked || !survivors.includes(pid) || survivors.includes(parent)) continue;
+      trySignal(pid, 'SIGTERM');
+      this.#terminated.add(pid);
     }
   }
 
@@ -77,10 +86,15 @@ export class ProcessTree {
     return this.#seen;
   }
 
-  /** The root of a group leads a session too. Any other root is in that of this process. */
-  #session(): ProcessEntry[] {
-    const id = this.#isGroup ? this.#root : ownProcess()?.session;
-    return liveProcesses()?.filter(({ session }) => session === id) ?? [];
+  #inSessions(): ProcessEntry[] {
+    const table = liveProcesses() ?? [];
+    // The root of a group leads a session too. Any other root is in that of this process.
+    const sessions = (this.#sessions ??= new Set([this.#isGroup ? this.#root : ownProcess()?.session]));
+    for (const { name = '', pid, session } of table) {
+      if (!sessions.has(session) || !CHANGES_USER.test(name)) continue;
+      for (const child of table) if (child.parent === pid) sessions.add(child.session);
+    }
+    return table.filter(({ session }) => sessions.has(session));
   }
 }
 

@@ -6,7 +6,15 @@ import { withDescendants } from './process-tree.js';
 describe('the process table', () => {
   it('reads a process whose name looks like other fields', () => {
     const entry = parseStat('42 (a) Z 1 (b) S 7 40 40 34816 41 4194304');
-    expect(entry).toEqual({ pid: 42, parent: 7, group: 40, session: 40, foreground: 41, isZombie: false });
+    expect(entry).toEqual({
+      pid: 42,
+      name: 'a) Z 1 (b',
+      parent: 7,
+      group: 40,
+      session: 40,
+      foreground: 41,
+      isZombie: false,
+    });
   });
 
   it('finds descendants, also of a process whose parent has exited', () => {
