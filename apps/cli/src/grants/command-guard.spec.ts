@@ -73,7 +73,7 @@ it('outlasts a worker in the background after Ctrl-C, which ends only the script
 if (process.platform === 'linux') {
   it('outlasts a worker in a process group of its own, as `timeout` and job control make one', async () => {
     const result = await wrapped(`bash -c 'set -m; sh -c "$0" "$1" & wait' "$JOB" "$FILE"`, 'SIGTERM');
-    expect(result).toEqual({ code: 143, hasEnded: true, output: 'started\nasked\n' });
+    expect(result).toEqual({ code: 143, hasEnded: true, output: 'started\n' });
   });
 
   it('kills a worker in a process group of its own when the grant is lost', async () => {
@@ -97,7 +97,13 @@ if (process.platform === 'linux') {
     // The real su needs root. Like it, this link to a shell leaves its child in a session of its own.
     const script = `ln -s /bin/sh "$FILE.d/su"; "$FILE.d/su" -c 'setsid sh -c "$JOB" "$FILE" & wait'; exit`;
     const result = await wrapped(`mkdir "$FILE.d"; ${script}`, 'SIGTERM');
-    expect(result).toEqual({ code: 143, hasEnded: true, output: 'started\nasked\n' });
+    expect(result).toEqual({ code: 143, hasEnded: true, output: 'started\n' });
+  });
+
+  it('leaves a daemon alone after Ctrl-C that `su` has started earlier', async () => {
+    const su = `mkdir "$FILE.d"; ln -s /bin/sh "$FILE.d/su"; "$FILE.d/su"`;
+    const script = `${su} -c 'setsid sh -c "$JOB" "$FILE" & sleep 1'; sleep 9`;
+    expect(await wrapped(script, 'SIGINT', 'terminal')).toEqual({ code: 130, hasEnded: false, output: 'started\n' });
   });
 
   it('leaves a daemon in a session of its own alone after Ctrl-C', async () => {

@@ -36,7 +36,7 @@ function startCommand(): StartedProcess {
   systemProcesses.onSignals(['SIGTSTP', 'SIGTTIN', 'SIGTTOU'], () => undefined);
   const started = systemProcesses.start(command, { sharesTerminal });
   // In a terminal the command has no group of its own, so a child that Ctrl-C orphans is found only if a scan has seen it before.
-  if (sharesTerminal) setInterval(() => started.noteProcesses(), SCAN_MS).unref();
+  if (sharesTerminal) setInterval(() => started.observeProcesses(), SCAN_MS).unref();
   if (started.pid !== undefined) process.send?.(started.pid, () => undefined);
   void started.exited.then(({ description, hasStarted }) => {
     if (!hasStarted) console.error(`corral: ${description}`);

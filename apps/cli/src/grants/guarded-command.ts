@@ -81,16 +81,15 @@ export class GuardedCommand {
   /** A signal ends a start script at once, while the program that it has started still works, and still needs the grant. */
   async #outlast(child: StartedProcess): Promise<void> {
     const isLeft = (): boolean => !this.#isStopped && child.survivors.length > 0;
+    // A second SIGTERM would end many programs in their cleanup.
+    if (isLeft() && !this.#signals.has('SIGTERM')) child.terminateSurvivors();
     const { timers, warn } = this.#parts;
     const warning = timers.setTimeout(() => {
       if (!isLeft()) return;
       const remedy = `to end them now, run: kill -s KILL -- ${child.survivors.join(' ')}`;
       warn(`still holding until the command's children have ended; ${remedy}`);
     }, WARN_AFTER_MS);
-    while (isLeft()) {
-      child.terminateSurvivors();
-      await this.#pause();
-    }
+    while (isLeft()) await this.#pause();
     timers.clearTimeout(warning);
   }
 

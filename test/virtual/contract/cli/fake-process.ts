@@ -40,6 +40,7 @@ export class FakeProcess implements StartedProcess {
 
   // A fake process has no children.
   readonly survivors = [];
+  readonly observeProcesses = (): void => undefined;
   readonly noteProcesses = (): void => undefined;
   readonly terminateSurvivors = (): void => undefined;
 

@@ -26,9 +26,9 @@ export class ProcessTree {
   /** A descendant whose parent has exited can be found only by having been seen before. */
   #seen: readonly number[];
   #noted: readonly number[];
-  #sessions: Set<number | undefined> | undefined;
-  /** The processes and groups that have had SIGTERM. */
-  readonly #terminated = new Set<number>();
+  /** The sessions of the commands that `su` and the like were running at a call of `note`. */
+  readonly #userSessions = new Set<number>();
+  readonly #sessionsBySwitcher = new Map<number, number>();
 
   constructor(root: number, isGroup: boolean) {
     this.#root = root;
@@ -48,9 +48,25 @@ export class ProcessTree {
     return (this.#noted = withDescendants(this.#noted, this.#inSessions()));
   }
 
+  /** Looks at the processes before any signal, because Ctrl-C can end a parent before `note` is called. */
+  observe(): void {
+    const [table, { survivors }] = [liveProcesses() ?? [], this];
+    const switchers = table.flatMap(({ name = '', pid }) =>
+      survivors.includes(pid) && CHANGES_USER.test(name) ? pid : [],
+    );
+    for (const { parent, session } of table)
+      if (switchers.includes(parent) && session !== this.#ownSession) this.#sessionsBySwitcher.set(parent, session);
+  }
+
   /** Notes the processes that run now, so that they are survivors also when their parents have exited. */
   note(): void {
-    this.#noted = this.#isGroup ? this.#inSessions().map(({ pid }) => pid) : this.survivors;
+    if (this.#isGroup) this.#noted = this.#inSessions().map(({ pid }) => pid);
+    this.observe();
+    // What a finished `su` has left behind is a daemon.
+    for (const [pid, session] of this.#sessionsBySwitcher)
+      if (this.#noted.includes(pid)) this.#userSessions.add(session);
+    const ofUsers = this.#inSessions().flatMap(({ pid, session }) => (this.#userSessions.has(session) ? pid : []));
+    this.#noted = [...this.#noted, ...ofUsers];
   }
 
   /** A child in another group, as under `timeout`, gets only SIGKILL, because its parent may pass other signals on. */
@@ -58,24 +74,14 @@ export class ProcessTree {
     const targets = [...this.scan()];
     if (signal === 'SIGKILL')
       targets.push(...(this.#isGroup ? this.#inSessions().map(({ group }) => -group) : this.survivors));
-    for (const target of new Set(targets)) {
-      trySignal(target, signal);
-      if (signal === 'SIGTERM') this.#terminated.add(target);
-    }
+    for (const target of new Set(targets)) trySignal(target, signal);
   }
 
-  /**
-   * Sends SIGTERM to the survivors that have had none and whose parent has ended. A parent, such as supervisord, stops its own children, and
-   * a second SIGTERM would end many programs in their cleanup.
-   */
+  /** Sends SIGTERM to the survivors in the root's group. Any other may have had one from its parent, and a second would end its cleanup. */
   terminateSurvivors(): void {
-    const { survivors } = this;
-    for (const { group, parent, pid } of this.#inSessions()) {
-      const isAsked = this.#terminated.has(pid) || this.#terminated.has(-group);
-      if (isAsked || !survivors.includes(pid) || survivors.includes(parent)) continue;
-      trySignal(pid, 'SIGTERM');
-      this.#terminated.add(pid);
-    }
+    const [{ survivors }, own] = [this, this.#isGroup ? this.#root : ownProcess()?.group];
+    for (const { group, pid } of this.#inSessions())
+      if (group === own && survivors.includes(pid)) trySignal(pid, 'SIGTERM');
   }
 
   /** Returns what to signal now. */
@@ -86,15 +92,14 @@ export class ProcessTree {
     return this.#seen;
   }
 
+  /** The root of a group leads a session too. Any other root is in that of this process. */
+  get #ownSession(): number | undefined {
+    return this.#isGroup ? this.#root : ownProcess()?.session;
+  }
+
   #inSessions(): ProcessEntry[] {
-    const table = liveProcesses() ?? [];
-    // The root of a group leads a session too. Any other root is in that of this process.
-    const sessions = (this.#sessions ??= new Set([this.#isGroup ? this.#root : ownProcess()?.session]));
-    for (const { name = '', pid, session } of table) {
-      if (!sessions.has(session) || !CHANGES_USER.test(name)) continue;
-      for (const child of table) if (child.parent === pid) sessions.add(child.session);
-    }
-    return table.filter(({ session }) => sessions.has(session));
+    const own = this.#ownSession;
+    return liveProcesses()?.filter(({ session }) => session === own || this.#userSessions.has(session)) ?? [];
   }
 }
 

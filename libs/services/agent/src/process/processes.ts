@@ -9,6 +9,7 @@ export type StartedProcess = Pick<
   | 'exited'
   | 'isAnyAlive'
   | 'noteProcesses'
+  | 'observeProcesses'
   | 'output'
   | 'pid'
   | 'signal'

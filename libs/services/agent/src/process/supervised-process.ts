@@ -80,6 +80,10 @@ export class SupervisedProcess {
     return this.#tree?.survivors ?? [];
   }
 
+  observeProcesses(): void {
+    this.#tree?.observe();
+  }
+
   noteProcesses(): void {
     this.#tree?.note();
   }
