@@ -18,6 +18,8 @@ export interface Span {
 
 export interface Window extends Span {
   readonly thirds: readonly Span[];
+  /** The share of the canaries' requests with a route that were unknown paths before. Refusing those is no change for their callers. */
+  readonly formerlyUnknown?: number;
   /** The routes whose refusals include answers of 404 without a route. */
   readonly estimated?: readonly string[];
 }

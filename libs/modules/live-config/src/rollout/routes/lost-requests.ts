@@ -21,7 +21,7 @@ const LOST_CHANCE = 0.01;
 /** The gained requests must be between these multiples of the lost ones, whose number is only an estimate. */
 const [GAIN_MIN, GAIN_MAX] = [0.5, 4];
 
-const countOf = (routes: RouteHistograms, route: string): number => countFrom(routes.get(route));
+export const countOf = (routes: RouteHistograms, route: string): number => countFrom(routes.get(route));
 
 /** The routes that have lost requests. The canaries have had `scale` times the traffic of the reference. */
 interface Loss {
@@ -52,7 +52,20 @@ export function attributeLostRequests(window: Window, past: RouteHistograms, rep
 
   const shares = new Map(lost.map((route) => [route, (gained / unknown) * (-gainOf(route) / missing)]));
   const estimated = [...lost, ALL_REQUESTS];
-  return { ...withRefusals(window, shares), estimated, thirds: thirds.map((third) => withRefusals(third, shares)) };
+  return {
+    ...window,
+    ...withRefusals(window, shares),
+    estimated,
+    thirds: thirds.map((third) => withRefusals(third, shares)),
+  };
+}
+
+/** Returns `formerlyUnknown`. Peers and past must agree, because a scanner may keep to one replica. */
+export function formerlyUnknownShare({ canaries, others }: Span, past: RouteHistograms): number {
+  const [own, ...references] = [canaries, others, past].map(unknownIn) as [Sample, ...Sample[]];
+  const shares = references.flatMap(({ all, bad }) => (all > 0 ? bad / all : []));
+  if (shares.length === 0 || own.bad === own.all) return 0;
+  return Math.max(0, Math.min(...shares) * own.all - own.bad) / (own.all - own.bad);
 }
 
 export function unknownIn(routes: RouteHistograms): Sample {

@@ -11,7 +11,7 @@ import {
   type Span,
   type Window,
 } from './histogram.js';
-import { attributeLostRequests } from './lost-requests.js';
+import { attributeLostRequests, formerlyUnknownShare } from './lost-requests.js';
 
 const PERIODS_MAX = 120;
 const PASTS_MAX = 100;
@@ -87,7 +87,9 @@ export class RouteHistory {
     return [...new Set([0, ...lengthsMs.map(startOf)])].map((start) => {
       const cut = (third: number): number => start + Math.round((third * (periods.length - start)) / 3);
       const thirds = [0, 1, 2].map((third) => mergeSpans(periods.slice(cut(third), cut(third + 1))));
-      return attributeLostRequests({ ...mergeSpans(thirds), thirds }, past, replicaRatio);
+      const whole = mergeSpans(thirds);
+      const formerlyUnknown = formerlyUnknownShare(whole, past);
+      return attributeLostRequests({ ...whole, formerlyUnknown, thirds }, past, replicaRatio);
     });
   }
 

@@ -110,8 +110,8 @@ function sampleIn(routes: RouteHistograms, route: string, line: Line, shift = 0)
 }
 
 /**
- * Returns the share of all the canaries' requests that would be slow if each route were as fast as in the reference. A release that repairs
- * or opens a route with long requests changes only the mix of routes, and has slowed nothing down.
+ * Returns the share of all the canaries' requests that would be slow, or refused, if each route did as in the reference. A release that
+ * repairs or opens a route with long requests changes only the mix of routes, and has slowed nothing down.
  */
 function expectedShare(canaries: RouteHistograms, reference: RouteHistograms, line: Line): number {
   const overall = sampleIn(reference, ALL_REQUESTS, line, SLOW_SHIFT);
@@ -147,9 +147,11 @@ function compare(
     sampleIn(routes, routes.has(route) ? route : fallback, line, SLOW_SHIFT),
   ) as [Sample, Sample];
   const references = [peers, before].filter(({ all }) => all > 0);
-  const isMixed = route === ALL_REQUESTS && line.index >= FASTEST;
+  const isMixed = route === ALL_REQUESTS && symptom !== 'failed';
   const expected = isMixed ? [window.others, past].map((routes) => expectedShare(window.canaries, routes, line)) : [];
-  const usual = Math.max(...expected, ...references.map(({ all, bad }) => bad / all));
+  const isSum = route === ALL_REQUESTS || route === OTHER_REQUESTS;
+  const moved = isSum && symptom === 'refused' ? (window.formerlyUnknown ?? 0) : 0;
+  const usual = moved + Math.max(...expected, ...references.map(({ all, bad }) => bad / all));
   // A route that usually refuses many requests, as a lookup does, is also worse if it serves only half as many.
   const limit =
     Math.min(2 * usual, symptom === 'refused' ? (1 + usual) / 2 : Infinity) +

@@ -49,6 +49,18 @@ it.each<[string, number, Rates, Rates, number?]>([
     { [ITEM]: [1.5], [PROXY]: [3.5] },
     { [ITEM]: [1.5], [PROXY]: [2.1], ...unknown(1.4) },
   ],
+  [
+    'a proxy beside a small route has 55 % of 404 instead of 25 %',
+    1,
+    { [ITEM]: [0.15], [PROXY]: [3.6], ...unknown(1.2) },
+    { [ITEM]: [0.15], [PROXY]: [2.2], ...unknown(2.6) },
+  ],
+  [
+    'a middleware refuses 50 % instead of 25 %',
+    1,
+    { [ITEM]: [3], [OTHER_REQUESTS]: [0, 1] },
+    { [ITEM]: [2], [OTHER_REQUESTS]: [0, 2] },
+  ],
 ])('stops a release after which %s', (_name, replicaCount, usual, onRelease, load = 1) => {
   expect(releases(replicaCount, usual, onRelease, load).stopped).toBeGreaterThanOrEqual(19);
 });
@@ -67,6 +79,24 @@ it.each<[string, number, Rates, Rates]>([
   ['a single gateway always answers many 404', 1, { [PROXY]: [3], ...unknown(2) }, { [PROXY]: [3], ...unknown(2) }],
   ['a small scanner comes', 3, { [ITEM]: [7] }, { [ITEM]: [7], ...unknown(0.25) }],
   ['a small scanner comes to a gateway', 3, { [PROXY]: [7] }, { [PROXY]: [7], ...unknown(0.25) }],
+  [
+    'a middleware now refuses the scanners',
+    3,
+    { [ITEM]: [4], ...unknown(1) },
+    { [ITEM]: [4], [OTHER_REQUESTS]: [0, 1] },
+  ],
+  [
+    'a lookup that clients already call gets a route',
+    3,
+    { 'GET /': [2], ...unknown(2) },
+    { 'GET /': [2], [ITEM]: [1.2, 0.8] },
+  ],
+  [
+    'a lookup that often misses gets more of the traffic',
+    1,
+    { 'GET /': [7], [ITEM]: [1.5, 1.5] },
+    { 'GET /': [4], [ITEM]: [3, 3] },
+  ],
 ])('passes a release after about a minute although %s', (_name, count, usual, onRelease) => {
   const { medianS, stopped } = releases(count, usual, onRelease);
   expect([stopped, medianS < 70]).toEqual([0, true]);

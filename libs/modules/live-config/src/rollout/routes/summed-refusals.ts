@@ -14,7 +14,7 @@ import {
   UNKNOWN_PATHS,
   type Window,
 } from './histogram.js';
-import { unknownIn } from './lost-requests.js';
+import { countOf, unknownIn } from './lost-requests.js';
 import type { Past } from './route-history.js';
 import {
   caveatFor,
@@ -29,7 +29,13 @@ import {
 
 /** A shorter past raises the limit, but need not prove anything if there are peers. */
 const PAST_REQUESTS_MIN = 200;
+const SCANNER_CHANCE = 0.01;
 
+type Weights = (route: string) => number;
+
+const isRoute = (name: string): boolean => isSummed(name) && name !== ALL_REQUESTS && name !== OTHER_REQUESTS;
+const sumOf = (routes: RouteHistograms, names: readonly string[]): number =>
+  names.reduce((sum, name) => sum + countOf(routes, name), 0);
 const shareOf = ({ all, bad }: Sample): number => bad / all;
 
 export function findMoreRefusals(windows: readonly Window[], past: Past, rule: RouteRule): Finding[] {
@@ -44,11 +50,13 @@ export function findMoreRefusals(windows: readonly Window[], past: Past, rule: R
 }
 
 function compare(window: Window, past: Past, countsUnknown: boolean, rule: RouteRule): Finding | undefined {
-  const sampleOf = (routes: RouteHistograms): Sample => refusalsIn(routes, routes, countsUnknown);
+  const sampleOf = (routes: RouteHistograms): Sample =>
+    refusalsIn(routes, (route) => countOf(routes, route), countsUnknown);
   const [own, peers] = [sampleOf(window.canaries), sampleOf(window.others)];
-  const before = refusalsIn(past.own, past.mix, countsUnknown);
+  const before = refusalsIn(past.own, presentMixOf(past.mix, window.canaries), countsUnknown);
   const references = [peers, before].filter(({ all }) => all > 0);
-  const usual = Math.max(...references.map(shareOf));
+  const moved = countsUnknown ? 0 : (window.formerlyUnknown ?? 0);
+  const usual = Math.max(...references.map(shareOf)) + moved;
   if (references.length === 0 || own.bad <= (usual + MARGIN) * own.all) return undefined;
   const thirds = window.thirds.map(({ canaries }) => sampleOf(canaries));
   const isRaised = ({ all, bad }: Sample): boolean => bad >= (usual + (shareOf(own) - usual) / 3) * all;
@@ -56,7 +64,9 @@ function compare(window: Window, past: Past, countsUnknown: boolean, rule: Route
   const judges = references.filter(({ all }, i) => i === 0 || all >= PAST_REQUESTS_MIN);
   const chanceAbove = (margin: number): number =>
     Math.max(
-      ...judges.map(({ all, bad }) => chanceOf(own, { all, bad: Math.min(all, Math.round(bad + margin * all)) })),
+      ...judges.map(({ all, bad }) =>
+        chanceOf(own, { all, bad: Math.min(all, Math.round(bad + (moved + margin) * all)) }),
+      ),
     );
   if (isCleared || chanceAbove(0) > SUSPECT_CHANCE) return undefined;
 
@@ -73,32 +83,38 @@ function compare(window: Window, past: Past, countsUnknown: boolean, rule: Route
   return { route: ALL_REQUESTS, symptom: 'refused', level, hasPeers: peers.all > 0, chance, text: text + caveat };
 }
 
-/** `weights` has the number of requests of each route, because the past of a rare route covers more time than that of a busy one. */
-function refusalsIn(routes: RouteHistograms, weights: RouteHistograms, countsUnknown: boolean): Sample {
+/** `weightOf` gives the number of requests of each route, because the past of a rare route covers more time than that of a busy one. */
+function refusalsIn(routes: RouteHistograms, weightOf: Weights, countsUnknown: boolean): Sample {
   let [all, bad] = [0, 0];
   for (const [route, histogram] of routes) {
     if (route === UNKNOWN_PATHS ? !countsUnknown : route === ALL_REQUESTS || !isSummed(route)) continue;
-    const weight = countFrom(weights.get(route));
+    const weight = weightOf(route);
     all += weight;
     bad += weight === 0 ? 0 : (weight * histogram[REFUSED]!) / countFrom(histogram);
   }
-  return { all, bad: Math.round(bad) };
+  return { all: Math.round(all), bad: Math.round(bad) };
+}
+
+/** Spreads the past's requests over its routes as the canaries' are spread, because more calls of a lookup bring more refusals. */
+function presentMixOf(mix: RouteHistograms, canaries: RouteHistograms): Weights {
+  const routes = [...mix.keys()].filter((route) => isRoute(route) && countOf(mix, route) > 0);
+  const scale = sumOf(mix, routes) / sumOf(canaries, routes);
+  return (route) =>
+    routes.includes(route) && scale < Infinity ? scale * countOf(canaries, route) : countOf(mix, route);
 }
 
 /**
  * Whether new answers of 404 may be the requests of a wildcard route, a mounted proxy, or a route that is gone. The other routes would then
- * have a larger share of the requests that find one, whereas a scanner leaves that share as it is. A gateway has no other routes, so nothing
- * speaks for a scanner there.
+ * keep their share of all requests, whereas a scanner adds requests, and lowers that share. A gateway has no other routes, so nothing speaks
+ * for a scanner there.
  */
 function mayHaveLost(canaries: RouteHistograms, reference: RouteHistograms): boolean {
-  if (countFrom(canaries.get(ALL_REQUESTS)) === 0) return true;
-  const intact = [...canaries.keys()].filter(
-    (route) => isSummed(route) && route !== ALL_REQUESTS && route !== OTHER_REQUESTS && !route.includes('*'),
-  );
-  const [own, usual] = [canaries, reference].map(
-    (routes) =>
-      intact.reduce((sum, route) => sum + countFrom(routes.get(route)), 0) / countFrom(routes.get(ALL_REQUESTS)),
-  ) as [number, number];
-  const growth = (1 - shareOf(unknownIn(reference))) / (1 - shareOf(unknownIn(canaries)));
-  return own >= (usual + usual * growth) / 2;
+  const intact = [...canaries.keys()].filter((route) => isRoute(route) && !route.includes('*'));
+  const [own, usual] = [canaries, reference].map((routes) => ({
+    bad: sumOf(routes, intact),
+    all: unknownIn(routes).all,
+  })) as [Sample, Sample];
+  const withScanner = (shareOf(usual) * (1 - shareOf(unknownIn(canaries)))) / (1 - shareOf(unknownIn(reference)));
+  const isLower = shareOf(own) < (shareOf(usual) + withScanner) / 2;
+  return !isLower || chanceOf(usual, own) > SCANNER_CHANCE;
 }
