@@ -59,14 +59,13 @@ async function wrapped(script: string, signal?: NodeJS.Signals, mode = 'group') 
 it.each([
   ['WORKER; exit 1', 'SIGTERM', 143],
   [`trap 'exit 0' TERM; WORKER & wait`, 'SIGTERM', 0],
-  ['WORKER & wait', 'SIGINT', 130],
 ] as const)('outlasts the worker of `%s` after %s, which gets one SIGTERM', async (script, signal, code) => {
   expect(await wrapped(script, signal)).toEqual({ code, hasEnded: true, output: 'started\nasked\n' });
 });
 
-it('outlasts a worker in the background after Ctrl-C, which ends only the script', async () => {
-  const result = await wrapped('WORKER & wait', 'SIGINT', 'terminal');
-  expect(result).toEqual({ code: 130, hasEnded: true, output: 'started\nasked\n' });
+it.each(['group', 'terminal'])('outlasts a worker after SIGINT, and sends it no second signal: %s', async (mode) => {
+  const result = await wrapped('WORKER & wait', 'SIGINT', mode);
+  expect(result).toEqual({ code: 130, hasEnded: true, output: 'started\n' });
 });
 
 // Elsewhere, the process table does not tell sessions.

@@ -78,15 +78,17 @@ export class GuardedCommand {
     return child;
   }
 
-  /** A signal ends a start script at once, while the program that it has started still works, and still needs the grant. */
+  /**
+   * A signal ends a start script at once, while the program that it has started still works, and still needs the grant. The guard only
+   * waits, because it cannot know who has had the signal, and a second one would end many programs in their cleanup.
+   */
   async #outlast(child: StartedProcess): Promise<void> {
     const isLeft = (): boolean => !this.#isStopped && child.survivors.length > 0;
-    // A second SIGTERM would end many programs in their cleanup.
-    if (isLeft() && !this.#signals.has('SIGTERM')) child.terminateSurvivors();
     const { timers, warn } = this.#parts;
     const warning = timers.setTimeout(() => {
       if (!isLeft()) return;
-      const remedy = `to end them now, run: kill -s KILL -- ${child.survivors.join(' ')}`;
+      const pids = child.survivors.join(' ');
+      const remedy = `to ask them to stop, run: kill ${pids}; to end them now, run: kill -s KILL -- ${pids}`;
       warn(`still holding until the command's children have ended; ${remedy}`);
     }, WARN_AFTER_MS);
     while (isLeft()) await this.#pause();

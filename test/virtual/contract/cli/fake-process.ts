@@ -42,7 +42,6 @@ export class FakeProcess implements StartedProcess {
   readonly survivors = [];
   readonly observeProcesses = (): void => undefined;
   readonly noteProcesses = (): void => undefined;
-  readonly terminateSurvivors = (): void => undefined;
 
   get isAnyAlive(): boolean {
     return this.exit === undefined;

@@ -77,13 +77,6 @@ export class ProcessTree {
     for (const target of new Set(targets)) trySignal(target, signal);
   }
 
-  /** Sends SIGTERM to the survivors in the root's group. Any other may have had one from its parent, and a second would end its cleanup. */
-  terminateSurvivors(): void {
-    const [{ survivors }, own] = [this, this.#isGroup ? this.#root : ownProcess()?.group];
-    for (const { group, pid } of this.#inSessions())
-      if (group === own && survivors.includes(pid)) trySignal(pid, 'SIGTERM');
-  }
-
   /** Returns what to signal now. */
   scan(): readonly number[] {
     if (this.#isGroup) return [-this.#root];

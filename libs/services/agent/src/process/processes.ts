@@ -16,7 +16,6 @@ export type StartedProcess = Pick<
   | 'signalAll'
   | 'stop'
   | 'survivors'
-  | 'terminateSurvivors'
 >;
 
 /** The processes and signals of a host: the operating system's, or a simulator's. */

@@ -88,10 +88,6 @@ export class SupervisedProcess {
     this.#tree?.note();
   }
 
-  terminateSurvivors(): void {
-    this.#tree?.terminateSurvivors();
-  }
-
   /** Signals the process alone: its workers may give the signal another meaning. */
   signal(signal: NodeJS.Signals): void {
     if (this.pid !== undefined) this.#child?.kill(signal);
