@@ -20,6 +20,7 @@ import {
 const LOST_CHANCE = 0.01;
 /** The gained requests must be between these multiples of the lost ones, whose number is only an estimate. */
 const [GAIN_MIN, GAIN_MAX] = [0.5, 4];
+const BUSY_REQUESTS = 20;
 
 export const countOf = (routes: RouteHistograms, route: string): number => countFrom(routes.get(route));
 
@@ -66,6 +67,15 @@ export function formerlyUnknownShare({ canaries, others }: Span, past: RouteHist
   const shares = references.flatMap(({ all, bad }) => (all > 0 ? bad / all : []));
   if (shares.length === 0 || own.bad === own.all) return 0;
   return Math.max(0, Math.min(...shares) * own.all - own.bad) / (own.all - own.bad);
+}
+
+/**
+ * Whether the callers may have changed the mix of routes, instead of the release. Peers would have had the same change, and callers hardly
+ * leave a busy route altogether.
+ */
+export function mayCallersHaveChanged({ canaries, others }: Span, past: RouteHistograms): boolean {
+  const isGone = (route: string): boolean => countOf(past, route) >= BUSY_REQUESTS && !canaries.has(route);
+  return others.size === 0 && !routesOf(past).some(isGone);
 }
 
 export function unknownIn(routes: RouteHistograms): Sample {

@@ -23,7 +23,7 @@ import {
   startMsOf,
   UNKNOWN_PATHS,
 } from './histogram.js';
-import { unknownIn } from './lost-requests.js';
+import { mayCallersHaveChanged, unknownIn } from './lost-requests.js';
 import type { Window } from './route-history.js';
 
 /** Durations are compared from 100 ms up, and with the others' requests beyond a third of the duration, which is two classes less. */
@@ -147,7 +147,8 @@ function compare(
     sampleIn(routes, routes.has(route) ? route : fallback, line, SLOW_SHIFT),
   ) as [Sample, Sample];
   const references = [peers, before].filter(({ all }) => all > 0);
-  const isMixed = route === ALL_REQUESTS && symptom !== 'failed';
+  const isMixed =
+    route === ALL_REQUESTS && (line.index >= FASTEST || (symptom === 'refused' && mayCallersHaveChanged(window, past)));
   const expected = isMixed ? [window.others, past].map((routes) => expectedShare(window.canaries, routes, line)) : [];
   const isSum = route === ALL_REQUESTS || route === OTHER_REQUESTS;
   const moved = isSum && symptom === 'refused' ? (window.formerlyUnknown ?? 0) : 0;

@@ -61,6 +61,24 @@ it.each<[string, number, Rates, Rates, number?]>([
     { [ITEM]: [3], [OTHER_REQUESTS]: [0, 1] },
     { [ITEM]: [2], [OTHER_REQUESTS]: [0, 2] },
   ],
+  [
+    'a router is off, and a catch-all refuses its requests',
+    1,
+    { [ITEM]: [4], [PROXY]: [0, 0.2] },
+    { [PROXY]: [0, 4.2] },
+  ],
+  [
+    'a catch-all refuses a part of a route',
+    3,
+    { [ITEM]: [4], [PROXY]: [0, 0.2] },
+    { [ITEM]: [2.5], [PROXY]: [0, 1.7] },
+  ],
+  [
+    'a catch-all refuses a part of the route of a single replica',
+    1,
+    { [ITEM]: [4], [PROXY]: [0, 0.2] },
+    { [ITEM]: [2.5], [PROXY]: [0, 1.7] },
+  ],
 ])('stops a release after which %s', (_name, replicaCount, usual, onRelease, load = 1) => {
   expect(releases(replicaCount, usual, onRelease, load).stopped).toBeGreaterThanOrEqual(19);
 });
@@ -96,6 +114,12 @@ it.each<[string, number, Rates, Rates]>([
     1,
     { 'GET /': [7], [ITEM]: [1.5, 1.5] },
     { 'GET /': [4], [ITEM]: [3, 3] },
+  ],
+  [
+    'a lookup moves to another route',
+    1,
+    { 'GET /': [2], [ITEM]: [1.5, 1.5] },
+    { 'GET /': [2], 'GET /v2/:id': [1.5, 1.5] },
   ],
 ])('passes a release after about a minute although %s', (_name, count, usual, onRelease) => {
   const { medianS, stopped } = releases(count, usual, onRelease);

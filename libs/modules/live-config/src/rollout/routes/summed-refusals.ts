@@ -14,7 +14,7 @@ import {
   UNKNOWN_PATHS,
   type Window,
 } from './histogram.js';
-import { countOf, unknownIn } from './lost-requests.js';
+import { countOf, mayCallersHaveChanged, unknownIn } from './lost-requests.js';
 import type { Past } from './route-history.js';
 import {
   caveatFor,
@@ -30,6 +30,8 @@ import {
 /** A shorter past raises the limit, but need not prove anything if there are peers. */
 const PAST_REQUESTS_MIN = 200;
 const SCANNER_CHANCE = 0.01;
+/** A new mix of routes excuses at most this share, because a release can also send requests to a route that refuses them. */
+const MIX_MARGIN = 0.12;
 
 type Weights = (route: string) => number;
 
@@ -53,8 +55,10 @@ function compare(window: Window, past: Past, countsUnknown: boolean, rule: Route
   const sampleOf = (routes: RouteHistograms): Sample =>
     refusalsIn(routes, (route) => countOf(routes, route), countsUnknown);
   const [own, peers] = [sampleOf(window.canaries), sampleOf(window.others)];
-  const before = refusalsIn(past.own, presentMixOf(past.mix, window.canaries), countsUnknown);
-  const references = [peers, before].filter(({ all }) => all > 0);
+  const before = refusalsIn(past.own, weightsOf(past.mix, window), countsUnknown);
+  const unweighted = refusalsIn(past.own, (route) => countOf(past.mix, route), countsUnknown);
+  const expected = { ...before, bad: Math.min(before.bad, Math.round(unweighted.bad + MIX_MARGIN * before.all)) };
+  const references = [peers, expected].filter(({ all }) => all > 0);
   const moved = countsUnknown ? 0 : (window.formerlyUnknown ?? 0);
   const usual = Math.max(...references.map(shareOf)) + moved;
   if (references.length === 0 || own.bad <= (usual + MARGIN) * own.all) return undefined;
@@ -74,7 +78,7 @@ function compare(window: Window, past: Past, countsUnknown: boolean, rule: Route
   const isSignificant = chance <= (rule.isLast ? LAST_CHANCE : PROVEN_CHANCE);
   const level =
     isSignificant && thirds.every(isRaised) ? (window.ms >= rule.failureMs ? 'proven' : 'lasting') : 'suspected';
-  const [name, other] = peers.all > 0 ? ['the others', peers] : ['before the release', before];
+  const [name, other] = peers.all > 0 ? ['the others', peers] : ['before the release', unweighted];
   const subject = countsUnknown ? 'all routes and unknown paths' : 'all routes';
   const text = window.canaries.has(ALL_REQUESTS)
     ? `${subject} together refused ${own.bad} of ${own.all} requests, ${name} ${other.bad} of ${other.all}`
@@ -95,8 +99,10 @@ function refusalsIn(routes: RouteHistograms, weightOf: Weights, countsUnknown: b
   return { all: Math.round(all), bad: Math.round(bad) };
 }
 
-/** Spreads the past's requests over its routes as the canaries' are spread, because more calls of a lookup bring more refusals. */
-function presentMixOf(mix: RouteHistograms, canaries: RouteHistograms): Weights {
+/** More calls of a lookup bring more refusals, so the past gets the canaries' mix of routes if the callers may have changed that. */
+function weightsOf(mix: RouteHistograms, window: Window): Weights {
+  if (!mayCallersHaveChanged(window, mix)) return (route) => countOf(mix, route);
+  const { canaries } = window;
   const routes = [...mix.keys()].filter((route) => isRoute(route) && countOf(mix, route) > 0);
   const scale = sumOf(mix, routes) / sumOf(canaries, routes);
   return (route) =>
