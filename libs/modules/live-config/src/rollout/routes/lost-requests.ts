@@ -10,6 +10,8 @@ import {
   countFrom,
   isSummed,
   mergeRoutes,
+  OTHER_REQUESTS,
+  REFUSED,
   type RouteHistograms,
   type Span,
   UNKNOWN_PATHS,
@@ -21,6 +23,7 @@ const LOST_CHANCE = 0.01;
 /** The gained requests must be between these multiples of the lost ones, whose number is only an estimate. */
 const [GAIN_MIN, GAIN_MAX] = [0.5, 4];
 const BUSY_REQUESTS = 20;
+const DEAD_END_SHARE = 0.9;
 
 export const countOf = (routes: RouteHistograms, route: string): number => countFrom(routes.get(route));
 
@@ -71,11 +74,15 @@ export function formerlyUnknownShare({ canaries, others }: Span, past: RouteHist
 
 /**
  * Whether the callers may have changed the mix of routes, instead of the release. Peers would have had the same change, and callers hardly
- * leave a busy route altogether.
+ * leave a busy route altogether, or move to one that refuses nearly everything, as a catch-all does.
  */
 export function mayCallersHaveChanged({ canaries, others }: Span, past: RouteHistograms): boolean {
   const isGone = (route: string): boolean => countOf(past, route) >= BUSY_REQUESTS && !canaries.has(route);
-  return others.size === 0 && !routesOf(past).some(isGone);
+  const isDeadEnd = (route: string): boolean =>
+    route !== OTHER_REQUESTS &&
+    countOf(canaries, route) >= BUSY_REQUESTS &&
+    canaries.get(route)![REFUSED]! >= DEAD_END_SHARE * countOf(canaries, route);
+  return others.size === 0 && !routesOf(past).some(isGone) && !routesOf(canaries).some(isDeadEnd);
 }
 
 export function unknownIn(routes: RouteHistograms): Sample {

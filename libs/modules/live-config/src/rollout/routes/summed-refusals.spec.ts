@@ -79,6 +79,12 @@ it.each<[string, number, Rates, Rates, number?]>([
     { [ITEM]: [4], [PROXY]: [0, 0.2] },
     { [ITEM]: [2.5], [PROXY]: [0, 1.7] },
   ],
+  [
+    'a catch-all refuses a small part of the route of a single replica',
+    1,
+    { [ITEM]: [8], [PROXY]: [0, 0.25] },
+    { [ITEM]: [6.7], [PROXY]: [0, 1.55] },
+  ],
 ])('stops a release after which %s', (_name, replicaCount, usual, onRelease, load = 1) => {
   expect(releases(replicaCount, usual, onRelease, load).stopped).toBeGreaterThanOrEqual(19);
 });
