@@ -74,13 +74,19 @@ export const failsOnZooKeeper: readonly string[] = [
   'TestSharedCount#testDisconnectReconnectEventDoesNotFireValueWatcher',
 ];
 
-/**
- * Whether a test has lost a race inside the client, which then counts as skipped. The last assertion of these tests compares the ensemble's
- * configuration with the copy that a background thread of Curator keeps, without waiting for that thread. The assertions before it, which
- * check the configuration that the server has returned, still count.
- */
+/** The assertions that can lose a race inside the client, by the name of their class. */
+const racesInClient: Readonly<Record<string, RegExp>> = {
+  // The last assertion of these tests compares the ensemble's configuration with the copy that a background thread of Curator keeps, without
+  // waiting for that thread. The assertions before it, which check the configuration that the server has returned, still count.
+  TestReconfiguration: /expected: <([\d.]+:\d+,?)+(\/[\w-]+)?> but was:/,
+  // `injectSessionExpiration` queues its event before it marks the client as closed. If Curator reacts in between, it closes the session
+  // properly, so the ephemeral node of `testKilledSession` goes earlier than the test expects. ZooKeeper 3.9.4 then fails in the same way.
+  TestTreeCache: /path='\/test\/me'.* expected: <NODE_REMOVED> but was: <INITIALIZED>/,
+};
+
+/** Whether a test has lost a race inside the client, which then counts as skipped. */
 export function hasLostRaceInClient(className: string, remark: string): boolean {
-  return className.endsWith('.TestReconfiguration') && /expected: <([\d.]+:\d+,?)+(\/[\w-]+)?> but was:/.test(remark);
+  return racesInClient[className.slice(className.lastIndexOf('.') + 1)]?.test(remark) ?? false;
 }
 
 /** Started first, longest first, so that the whole run ends sooner. */
