@@ -142,7 +142,7 @@ async function stageCommand(name, staging) {
   manifest.files = ['bin', 'dist'];
   delete manifest.exports['./internal'];
   const folder = join(staging, name);
-  const types = ['index', 'run', 'deprecated', 'command'].map((file) => `dist/${file}.d.ts`);
+  const types = ['index', 'run', 'command'].map((file) => `dist/${file}.d.ts`);
   for (const part of ['README.md', 'bin', ...types]) {
     cpSync(join(ROOT, home, part), join(folder, part), { recursive: true });
   }

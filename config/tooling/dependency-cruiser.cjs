@@ -19,8 +19,7 @@ const bytesHomes = anyOf(homesWhere((layer) => layer.floor === 'bytes'));
 const testCode = '(\\.(spec|fake)\\.ts$|^(libs/[^/]+|apps)/[^/]+/testing/|^test/)';
 const ENTRY_POINT =
   '^(libs/[^/]+|apps)/[^/]+/(src/(index|internal|env|restart)|testing/index)\\.ts$|^libs/modules/live-config/src/server\\.ts$';
-// The public entry point is among these files, because its deprecated export `HostedSubscribers` extends a class of server/.
-const LOADS_CONFIG_SERVER = '^libs/modules/live-config/src/(server/|(server|index|deprecated)\\.ts$)';
+const LOADS_CONFIG_SERVER = '^libs/modules/live-config/src/(server/|server\\.ts$)';
 const NEST_USERS = [
   '^(apps/|libs/api/api/src/contract/input/|libs/adapters/consul/|libs/services/nest/|libs/common/server-kit/|test/system/e2e/nest/|test/virtual/quick/|test/bench/peers/)',
   // These tests run Nest applications that take part in rollouts and evacuations.

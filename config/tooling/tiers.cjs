@@ -68,7 +68,6 @@ const suites = [
         'libs/modules/sharding/src/znodes',
         'libs/services/agent/src/upstreams/upstreams',
         'libs/services/nest/src/clients/like-nest',
-        'libs/services/nest/src/legacy/with-live-values',
         'libs/services/nest/src/lifecycle/serving',
         'libs/services/nest/src/lifecycle/track-grpc',
       ],

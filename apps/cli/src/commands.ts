@@ -158,7 +158,6 @@ const HIDDEN: readonly Row[] = [
     'answer the scripts of corral completion',
     async () => (await import('./commands/tools/complete.js')).complete,
   ],
-  ['tokens', 'the former name of corral token', async () => (await import('./commands/security/token.js')).token],
 ];
 
 const HEADINGS: readonly (readonly [heading: string | undefined, rows: readonly Row[]])[] = [

@@ -38,7 +38,7 @@ export async function measureOverload(
   try {
     const connect = members.ports.map((port) => `127.0.0.1:${port}`).join(',');
     const platform = await PlatformProcess.start({
-      commandLine: ['platform', '--connect', connect],
+      commandLine: ['platform', '--server', connect],
       nodeArguments: options.nodeArguments,
       // One address stands for all callers, so its rate limits are off.
       environment: {

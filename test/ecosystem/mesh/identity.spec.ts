@@ -160,7 +160,7 @@ describeWith('mutual TLS', [needsCorral, needsMeshTools, needsGoCaller, needsOpe
     };
     startPlatform = async (index) => {
       const environment = { ...settings, CORRAL_PLATFORM_GRPC_PORT: String(ports[5 + index]) };
-      platforms[index] = await PlatformProcess.start({ commandLine: ['platform', '--connect', servers], environment });
+      platforms[index] = await PlatformProcess.start({ commandLine: ['platform', '--server', servers], environment });
     };
     await Promise.all([0, 1].map(startPlatform));
     api = new HttpApi(platforms[1]!.url);

@@ -111,7 +111,7 @@ describeWith('policies', [needsCorral, needsMeshTools, needsGoCaller, needsOpens
     const hosts = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
     const start = async () => {
       const platform = await PlatformProcess.start({
-        commandLine: ['platform', '--connect', hosts],
+        commandLine: ['platform', '--server', hosts],
         environment: ANY_PORTS,
       });
       ends.push(() => platform.stop('SIGKILL'));

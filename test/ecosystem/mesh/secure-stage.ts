@@ -56,7 +56,7 @@ export class SecureStage {
       CORRAL_PLATFORM_CONFIG_KEY_FILE: keyFile,
     };
     while (this.platforms.length < 2) {
-      const platform = await PlatformProcess.start({ commandLine: ['platform', '--connect', connect], environment });
+      const platform = await PlatformProcess.start({ commandLine: ['platform', '--server', connect], environment });
       this.platforms.push(platform);
       this.ends.push(() => platform.stop('SIGKILL'));
     }

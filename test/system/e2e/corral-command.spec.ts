@@ -91,7 +91,6 @@ describe('the corral command', () => {
     [['get'], 2, "corral: missing required argument 'path'; write: corral get <path>\n"],
     [['set', '/a', 'x', '--version', 'two'], 2, "'two' is invalid. It must be a whole number from 0 on"],
     [['create', '/a', '--container', '--sequential'], 2, 'corral: --container cannot be combined'],
-    [['ls', '--auth', 'secret'], 2, 'such as digest:user:password'],
     [['ls', '--auth-file', '/dev/null'], 2, 'corral: /dev/null: must have lines of a scheme and its data'],
   ])('says what is wrong with %j', async (args, code, sentence) => {
     const ended = await run([...args, '--server', `127.0.0.1:${server.clientPort}`]);

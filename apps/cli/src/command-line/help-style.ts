@@ -6,7 +6,6 @@ import { durationText } from './parsers.js';
 export const helpStyle: Partial<Help> = {
   commandDescription: (command) => paragraphs(command.description() || sentence(command.summary())),
   optionDescription: describeOption,
-  commandUsage: (command) => new Help().commandUsage(command).replace(`|${command.alias()}`, ''),
   subcommandTerm: (command) => command.name(),
   groupItems: withConnectionLast,
   formatHelp: withCommandsFirst,

@@ -10,14 +10,6 @@ beforeAll(async () => {
   for (const command of program.commands) await load(line, command);
 }, 120_000);
 
-const commandAt = (path: string): CommandUnknownOpts =>
-  path
-    .split(' ')
-    .reduce(
-      (parent, name) => parent.commands.find((each) => [each.name(), ...each.aliases()].includes(name))!,
-      program,
-    );
-
 const optionsOf = (command: CommandUnknownOpts, path: string): [string, Option][] => [
   ...command.options.map((option): [string, Option] => [`${path} ${option.flags}`, option]),
   ...command.commands.flatMap((child) => optionsOf(child, `${path} ${child.name()}`)),
@@ -75,38 +67,7 @@ describe('durations', () => {
       ...ofTokens('token'),
       ['corral backup --keep <duration>', 'rejected'],
       ['corral backup --every <duration>', 'rejected'],
-      ...ofTokens('tokens'),
     ]);
-  });
-});
-
-describe('former spellings', () => {
-  it.each([
-    ['shard undrain', 'shard enable'],
-    ['service undrain', 'service enable'],
-    ['members remove', 'members delete'],
-  ])('%s is %s', (former, current) => {
-    expect(commandAt(former)).toBe(commandAt(current));
-  });
-
-  it.each([
-    ['platform', '--connect', 'zk1:2181', { server: 'zk1:2181' }],
-    ['shard create', '--tags', 'a,b', { tag: ['a', 'b'] }],
-  ])('%s takes %s', (path, flag, value, options) => {
-    commandAt(path).parseOptions([flag, value]);
-    expect(commandAt(path).opts()).toMatchObject(options);
-  });
-
-  it('members plan takes remove', () => {
-    expect(commandAt('members plan').registeredArguments[0]!.parseArg!('remove', undefined)).toBe('delete');
-  });
-
-  it('are in no help', () => {
-    const helpsOf = (command: CommandUnknownOpts): string[] => [
-      command.helpInformation(),
-      ...command.createHelp().visibleCommands(command).flatMap(helpsOf),
-    ];
-    expect(helpsOf(program).join('\n')).not.toMatch(/(?:^ {2}|\|)(?:tokens|remove|undrain|--connect|--tags) /m);
   });
 });
 

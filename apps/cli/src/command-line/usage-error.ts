@@ -1,5 +1,4 @@
 import type { CommanderError, CommandUnknownOpts } from '@commander-js/extra-typings';
-import { isNamed } from './is-named.js';
 
 /** Matches commander's message for an argument that its parser has rejected. The last group is the parser's reason. */
 const INVALID_ARGUMENT = /^command-argument value '(.*)' is invalid for argument '(.*)'\. (.*)\.$/s;
@@ -31,7 +30,7 @@ export function usageErrorInWords(program: CommandUnknownOpts, { code, message }
 
 /** The innermost command that the command line names. */
 function usedCommand(program: CommandUnknownOpts): CommandUnknownOpts {
-  const next = program.commands.find((command) => isNamed(command, program.args[0]));
+  const next = program.commands.find((command) => command.name() === program.args[0]);
   return next === undefined ? program : usedCommand(next);
 }
 

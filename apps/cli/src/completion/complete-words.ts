@@ -1,6 +1,5 @@
 import type { CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import type { CommandLine } from '../command-line/command-table.js';
-import { isNamed } from '../command-line/is-named.js';
 import { load, programOf } from '../command-line/program.js';
 import type { ConnectionOptions } from '../ensemble/connection-options.js';
 
@@ -103,7 +102,7 @@ async function walk(line: CommandLine, words: readonly string[]): Promise<Parsed
       const option = command.options.find(({ long, short }) => word === long || word === short);
       open = option?.isBoolean() === false ? option : undefined;
     } else {
-      const next = command.commands.find((each) => isNamed(each, word));
+      const next = command.commands.find((each) => each.name() === word);
       if (next === undefined) operands.push(word);
       else if (command === program) await load(line, next);
       command = next ?? command;

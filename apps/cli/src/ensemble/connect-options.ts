@@ -1,4 +1,4 @@
-import { type AuthInfo, type ClientOptions, connectOptionsFromEnvironment, InvalidOptionError } from '@corral/client';
+import { type ClientOptions, connectOptionsFromEnvironment, InvalidOptionError } from '@corral/client';
 import { parseCredentials } from '@corral/client/internal';
 import { silentLogger } from '@corral/primitives';
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
@@ -9,15 +9,11 @@ import { type ConnectionOptions, variablesOf } from './connection-options.js';
 
 /** What the options say, or the environment where they are silent. @throws UsageError, CommandFailedError if a file cannot be read */
 export function connectOptionsOf(options: ConnectionOptions): ClientOptions {
-  const { auth, authFile, readOnly = false } = options;
+  const { authFile, readOnly = false } = options;
   const { clock, random, transport } = hostOf(options);
-  const credentials = (): AuthInfo[] => [
-    ...(authFile === undefined ? [] : parseCredentials(authFile, readTextFile(authFile))),
-    ...(auth ?? []).flatMap((text) => parseCredentials('--auth', text)),
-  ];
   return withUsageErrors(() => ({
     ...connectOptionsFromEnvironment(environmentOf(options)),
-    ...((authFile ?? auth) !== undefined && { auth: credentials() }),
+    ...(authFile !== undefined && { auth: parseCredentials(authFile, readTextFile(authFile)) }),
     ...(transport && { transport }),
     timers: clock,
     random,

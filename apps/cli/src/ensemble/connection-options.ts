@@ -1,4 +1,4 @@
-/** How commands reach and authenticate to the ensemble. `--auth` is deprecated, because every user of the machine can see a command line. */
+/** How commands reach and authenticate to the ensemble. Credentials come from a file, because every user of the machine can see a command line. */
 import { type Command, Option, type OptionValues } from '@commander-js/extra-typings';
 import type { CommandHost } from '../host/command-host.js';
 
@@ -19,8 +19,6 @@ export type ConnectionOptions = {
   readonly context?: string | undefined;
   /** This is no flag, but the result of `chooseContext`. Read it with `variablesOf`. */
   readonly chosenContext?: ChosenContext | undefined;
-  /** Of the deprecated `--auth`. */
-  readonly auth?: readonly string[] | undefined;
   readonly authFile?: string | undefined;
   readonly caFile?: string | undefined;
   readonly certFile?: string | undefined;
@@ -56,7 +54,5 @@ export function connected<Args extends unknown[], Own extends OptionValues, Glob
   for (const [flags, description] of OPTIONS) {
     command.addOption(new Option(flags, description).helpGroup(CONNECTION_HEADING));
   }
-  const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
-  command.addOption(new Option('--auth <credentials>', 'deprecated: use --auth-file').argParser(collect).hideHelp());
   return command;
 }

@@ -12,9 +12,9 @@ const VARIABLES = ['URL', 'SERVER', 'AUTH', 'CA_FILE', 'CERT_FILE', 'CONFIG_KEYS
  * The platform has the encryption keys and the gates, which a command that talks to the member would bypass.
  */
 export async function localPlatformUrl(options: PlatformOptions): Promise<string | undefined> {
-  const { auth, authFile, caFile, certFile, chosenContext, readOnly, server, tokenFile, url } = options;
+  const { authFile, caFile, certFile, chosenContext, readOnly, server, tokenFile, url } = options;
   const variables = variablesOf(options);
-  const given = [auth?.[0], authFile, caFile, certFile, chosenContext, readOnly, server, tokenFile, url];
+  const given = [authFile, caFile, certFile, chosenContext, readOnly, server, tokenFile, url];
   if (given.some((each) => each !== undefined) || VARIABLES.some((name) => variables[`CORRAL_${name}`]))
     return undefined;
   const { clock, httpGet } = hostOf(options);

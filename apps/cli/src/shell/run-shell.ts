@@ -80,11 +80,10 @@ async function completeLine(commandLine: CommandLine, line: string): Promise<[st
   return [found.candidates.map(({ value }) => (found.isPart === true ? value : `${value} `)), last];
 }
 
-const flagsOf = ({ auth = [], authFile, caFile, certFile, context, readOnly, server }: ConnectionOptions): string[] => [
+const flagsOf = ({ authFile, caFile, certFile, context, readOnly, server }: ConnectionOptions): string[] => [
   ...(context === undefined ? [] : ['--context', context]),
   ...(server === undefined ? [] : ['--server', server]),
   ...(authFile === undefined ? [] : ['--auth-file', authFile]),
-  ...auth.flatMap((credentials) => ['--auth', credentials]),
   ...(caFile === undefined ? [] : ['--ca-file', caFile]),
   ...(certFile === undefined ? [] : ['--cert-file', certFile]),
   ...(readOnly === true ? ['--read-only'] : []),

@@ -5,7 +5,7 @@ it.each([
   [['serve'], 'platform'],
   [['serve', 'corral.yaml'], 'platform'],
   [['serve', '/etc/zookeeper/zoo.cfg'], 'member'],
-  [['platform', '--connect', 'zk1:2181'], 'platform'],
+  [['platform', '--server', 'zk1:2181'], 'platform'],
   [['run', '--', 'serve'], 'supervisor'],
   [['get', 'serve'], 'command'],
   [[], 'command'],

@@ -1,5 +1,5 @@
-import type { Clock } from './legacy/clock-option.js';
-import type { Client, ClientOptions } from '@corral/client';
+import { type Client, type ClientOptions, systemTimers } from '@corral/client';
+import { HostClock } from '@corral/client/internal';
 import { TestEnsemble, type TestEnsembleOptions } from '@corral/client/testing';
 import { silentLogger } from '@corral/primitives';
 import type { ConfigClient } from './ensemble/client-port.js';
@@ -15,11 +15,16 @@ export const SCOPE = { namespace: 'shop', application: 'cart' };
 /** A store and subscribers on an ensemble whose time the spec moves. */
 export class ConfigStage {
   readonly ensemble: TestEnsemble;
-  readonly clock: Clock;
+  readonly clock: HostClock;
 
   constructor(options: TestEnsembleOptions = {}) {
     this.ensemble = new TestEnsemble({}, options);
-    this.clock = virtualClock(this.ensemble);
+    this.clock = this.clockAhead(0);
+  }
+
+  /** Returns a clock whose time of day is ahead of the ensemble's. */
+  clockAhead(aheadMs: number): HostClock {
+    return virtualClock(this.ensemble, aheadMs);
   }
 
   /** Returns a new connected client. */
@@ -66,14 +71,15 @@ export class ConfigStage {
 /** A member's wall clock is ahead of its virtual time by this much. */
 const WALL_CLOCK_OFFSET_MS = 1_600_000_000_000;
 
-function virtualClock({ timers }: TestEnsemble): Clock {
-  return {
-    nowMs: () => WALL_CLOCK_OFFSET_MS + timers.nowMs(),
-    after: (ms, callback) => {
-      const timer = timers.setTimeout(callback, ms);
-      return () => timers.clearTimeout(timer);
-    },
-  };
+function virtualClock({ timers }: TestEnsemble, aheadMs: number): HostClock {
+  return new HostClock({
+    nowMs: () => timers.nowMs(),
+    wallClockMs: () => WALL_CLOCK_OFFSET_MS + aheadMs + timers.nowMs(),
+    setTimeout: (run, delayMs) => timers.setTimeout(run, delayMs),
+    clearTimeout: (timer) => timers.clearTimeout(timer as never),
+    defer: (run) => systemTimers.defer(run),
+    unref: () => undefined,
+  });
 }
 
 /** A local copy in memory. */

@@ -52,7 +52,7 @@ export class CorralCluster implements Cluster {
           port,
           directory: join(directory, `platform${index + 1}`),
           program: node,
-          programArguments: [...nodeArguments, program, 'platform', '--connect', this.connect],
+          programArguments: [...nodeArguments, program, 'platform', '--server', this.connect],
           environment: platformSettings(port, sessionTimeoutMs),
           isReady: async () => (await fetch(`http://127.0.0.1:${port}/v1/locks`)).ok,
         }),

@@ -90,7 +90,7 @@ export class Fleet {
 
   async #startPlatform(index: number): Promise<void> {
     this.platforms[index] = await PlatformProcess.start({
-      commandLine: ['platform', '--connect', this.#connect],
+      commandLine: ['platform', '--server', this.#connect],
       environment: {
         CORRAL_PLATFORM_HTTP_PORT: String(this.#platformPorts[index]),
         CORRAL_PLATFORM_GRPC_PORT: '0',

@@ -121,7 +121,7 @@ describeWith('programs with and without Corral code', requirements, () => {
     directory = mkdtempSync(join(tmpdir(), 'corral-any-process-'));
     ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
     connect = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join();
-    platform = await PlatformProcess.start({ commandLine: ['platform', '--connect', connect], environment: ANY_PORTS });
+    platform = await PlatformProcess.start({ commandLine: ['platform', '--server', connect], environment: ANY_PORTS });
     client = await Client.connect({ connect, sessionTimeoutMs: 30_000 });
     for (const program of PROGRAMS) await publish(client, `shop/${program.name}`, valuesOf(program, 'one', 512));
     prometheus = new Prometheus(directory, platform.url);

@@ -62,7 +62,7 @@ describeWith('resolvers', [needsCorral, needs('dnsmasq'), needs('unbound'), need
     ends.push(() => server.stop());
     const hosts = `127.0.0.1:${server.clientPort}`;
     const platform = await PlatformProcess.start({
-      commandLine: ['platform', '--connect', hosts],
+      commandLine: ['platform', '--server', hosts],
       environment: { ...ANY_PORTS, CORRAL_PLATFORM_DNS_RESOLVERS: `127.0.0.1:${upstream.address().port}` },
     });
     ends.push(() => platform.stop('SIGKILL'));

@@ -51,7 +51,7 @@ export function accessSuite(stage: () => ConsoleStage): void {
   it('offers what the role of a token allows, also below a path of a proxy', async () => {
     const { browser, connect } = stage();
     const platform = await PlatformProcess.start({
-      commandLine: ['platform', '--connect', connect],
+      commandLine: ['platform', '--server', connect],
       environment: { ...ANY_PORTS, CORRAL_PLATFORM_AUTH_TOKEN_FILE: tokenFile() },
     });
     const proxy = await startProxy(platform.url);

@@ -32,7 +32,7 @@ export class ConsoleStage {
     const mesh = new DemoMesh(ensemble.clientPort(follower));
     for (const name of DEMO) mesh.start(name);
     const platform = await PlatformProcess.start({
-      commandLine: ['platform', '--connect', connect],
+      commandLine: ['platform', '--server', connect],
       environment: {
         ...ANY_PORTS,
         CORRAL_PLATFORM_IDENTITY_ENABLED: 'true',

@@ -26,7 +26,7 @@ export function signInSuite(stage: () => ConsoleStage): void {
       writeFileSync(tokenFile, GROUPS);
       provider = await OpenIdProvider.start();
       platform = await PlatformProcess.start({
-        commandLine: ['platform', '--connect', stage().connect],
+        commandLine: ['platform', '--server', stage().connect],
         environment: {
           ...ANY_PORTS,
           CORRAL_PLATFORM_AUTH_TOKEN_FILE: tokenFile,

@@ -14,7 +14,7 @@ const FIGURES_MS = 60_000;
 const ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'] });
 const connect = ensemble.ids.map((id) => `127.0.0.1:${ensemble.clientPort(id)}`).join(',');
 const platform = await PlatformProcess.start({
-  commandLine: ['platform', '--connect', connect],
+  commandLine: ['platform', '--server', connect],
   environment: ANY_PORTS,
 });
 const mesh = new DemoMesh(ensemble.clientPort(ensemble.ids[0]!));

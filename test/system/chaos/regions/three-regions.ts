@@ -89,7 +89,7 @@ export class ThreeRegions {
       CORRAL_PLATFORM_GRPC_PORT: grpc!,
       CORRAL_PLATFORM_DNS_PORT: dns!,
     };
-    const commandLine = ['platform', '--connect', this.connect(region)];
+    const commandLine = ['platform', '--server', this.connect(region)];
     this.#platforms.set(region, await PlatformProcess.start({ commandLine, environment }));
   }
 

@@ -123,7 +123,7 @@ describe('a restore into a data directory', () => {
   it('gives a reader of the timeline a gap and every new event, whatever its cursor was before', async () => {
     /** Records some registrations, and returns the log. */
     async function record(at: Client, port: number, service: string, count: number): Promise<EventLog> {
-      const commandLine = ['platform', '--connect', `127.0.0.1:${port}`];
+      const commandLine = ['platform', '--server', `127.0.0.1:${port}`];
       const platform = await PlatformProcess.start({ commandLine, environment: ANY_PORTS });
       const [log, registry] = [new EventLog(at), new Registry(at)];
       try {
@@ -158,7 +158,7 @@ describe('a restore into a data directory', () => {
   }, 120_000);
 
   it('shows a restore of a path on the timeline of its application', async () => {
-    const commandLine = ['platform', '--connect', `127.0.0.1:${server.clientPort}`];
+    const commandLine = ['platform', '--server', `127.0.0.1:${server.clientPort}`];
     const platform = await PlatformProcess.start({ commandLine, environment: ANY_PORTS });
     try {
       await releaseAt(client, 'shop/cart', 'a mistake');

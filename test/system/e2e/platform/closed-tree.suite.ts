@@ -137,7 +137,7 @@ export function describeClosedTree(kind: ServerKind): void {
     ensemble = await ProcessEnsemble.start({ kinds: [kind, kind, kind] });
     const connect = ensemble.clientPorts.map((port) => `127.0.0.1:${port}`).join(',');
     platform = await PlatformProcess.start({
-      commandLine: ['platform', '--connect', connect],
+      commandLine: ['platform', '--server', connect],
       environment: { ...ANY_PORTS, CORRAL_PLATFORM_AUTH_CREDENTIAL_FILE: 'platform.auth' },
       directory,
     });
@@ -255,7 +255,7 @@ export function describeClosedTree(kind: ServerKind): void {
       }));
       writeFileSync(join(directory, 'tokens.yaml'), JSON.stringify({ tokens }));
       const secured = await PlatformProcess.start({
-        commandLine: ['platform', '--connect', `127.0.0.1:${ensemble.clientPorts[0]}`],
+        commandLine: ['platform', '--server', `127.0.0.1:${ensemble.clientPorts[0]}`],
         environment: {
           ...ANY_PORTS,
           CORRAL_PLATFORM_AUTH_CREDENTIAL_FILE: 'platform.auth',

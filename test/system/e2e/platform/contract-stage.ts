@@ -66,7 +66,7 @@ export class ContractStage {
 
   #startPlatform(member: string, more: Readonly<Record<string, string>>): Promise<PlatformProcess> {
     return PlatformProcess.start({
-      commandLine: ['platform', '--connect', member],
+      commandLine: ['platform', '--server', member],
       environment: {
         ...ANY_PORTS,
         CORRAL_PLATFORM_AUTH_TOKEN_FILE: this.#file('tokens.yaml'),

@@ -28,7 +28,7 @@ export function describeEnsembleApi(stage: ThreeMembers): void {
   beforeAll(async () => {
     const { ensemble, platforms } = stage;
     const connect = ensemble.ids.map((id) => `127.0.0.1:${ensemble.clientPort(id)}`).join();
-    const commandLine = ['platform', '--connect', connect];
+    const commandLine = ['platform', '--server', connect];
     const platform = await PlatformProcess.start({ commandLine, environment: ANY_PORTS });
     platforms.push(platform);
     api = new HttpApi(platform.url);

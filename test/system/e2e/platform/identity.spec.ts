@@ -54,7 +54,7 @@ describeWith('identities', [needsOpenssl], () => {
   it('require a key for the CA', async () => {
     const environment = { ...ANY_PORTS, CORRAL_PLATFORM_IDENTITY_ENABLED: 'true', CORRAL_CONFIG_KEYS: '' };
     const { code, output } = await PlatformProcess.run({
-      commandLine: ['platform', '--connect', stage.connect],
+      commandLine: ['platform', '--server', stage.connect],
       environment,
     });
     expect([code === 0, output]).toEqual([false, expect.stringContaining('set platform.config.keyFile')]);

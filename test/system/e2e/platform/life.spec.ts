@@ -71,7 +71,7 @@ describe("a platform's life", () => {
     const { clientPort, directory } = server;
     await server.stop();
     const platform = await PlatformProcess.start({
-      commandLine: ['platform', '--connect', `127.0.0.1:${clientPort}`],
+      commandLine: ['platform', '--server', `127.0.0.1:${clientPort}`],
       environment: ANY_PORTS,
     });
     cleanups.push(() => platform.stop('SIGKILL'));

@@ -73,7 +73,7 @@ it('does not start beyond loopback without tokens, and says what to do', async (
 it('says which port is taken', async () => {
   const environment = { CORRAL_PLATFORM_HTTP_PORT: new URL(platform.url).port, CORRAL_PLATFORM_GRPC_PORT: '0' };
   const { code, output } = await PlatformProcess.run({
-    commandLine: ['platform', '--connect', stage.connect],
+    commandLine: ['platform', '--server', stage.connect],
     environment,
   });
   expect(code).toBe(1);

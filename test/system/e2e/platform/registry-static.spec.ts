@@ -20,7 +20,7 @@ let api: HttpApi;
 let grpc: GrpcApi;
 
 async function startPlatforms(count: number): Promise<void> {
-  const start = { commandLine: ['platform', '--connect', hosts], environment: ANY_PORTS };
+  const start = { commandLine: ['platform', '--server', hosts], environment: ANY_PORTS };
   platforms = await Promise.all(Array.from({ length: count }, () => PlatformProcess.start(start)));
   api = new HttpApi(platforms[0]!.url);
 }

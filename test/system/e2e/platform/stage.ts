@@ -33,7 +33,7 @@ export class Stage extends PlatformStage {
   /** Starts a platform, with a configuration file if one is given. The environment overrides the file. */
   startPlatform(environment: Readonly<Record<string, string>> = {}, file: string[] = []): Promise<PlatformProcess> {
     const platform = PlatformProcess.start({
-      commandLine: ['platform', ...file, '--connect', this.connectOfPlatform(this.#platforms.length)],
+      commandLine: ['platform', ...file, '--server', this.connectOfPlatform(this.#platforms.length)],
       environment: { ...ANY_PORTS, ...environment },
     });
     this.#platforms.push(platform);

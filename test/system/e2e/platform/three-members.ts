@@ -33,7 +33,7 @@ export class ThreeMembers {
 
   async startPlatform(member: number): Promise<PlatformProcess> {
     const platform = await PlatformProcess.start({
-      commandLine: ['platform', '--connect', `127.0.0.1:${this.ensemble.clientPort(member)}`],
+      commandLine: ['platform', '--server', `127.0.0.1:${this.ensemble.clientPort(member)}`],
       environment: ANY_PORTS,
     });
     this.platforms.push(platform);

@@ -78,7 +78,7 @@ beforeAll(async () => {
   writeFileSync(file, 'platform:\n  gates:\n    healthy: { kind: registry, service: web }\n');
   for (const _ of [1, 2])
     platforms.push(
-      await PlatformProcess.start({ commandLine: ['platform', file, '--connect', connect], environment: ANY_PORTS }),
+      await PlatformProcess.start({ commandLine: ['platform', file, '--server', connect], environment: ANY_PORTS }),
     );
   client = await Client.connect(connect);
   store = new ConfigStore(client);

@@ -1,5 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
-import { type ConfigApi, isProblem } from '@corral/api';
+import { type ConfigApi } from '@corral/api';
 import { localAuthor } from '@corral/api/internal';
 import type { ReleaseInfo, ReleasePlan, ReleaseResult, ScopeStatus } from '@corral/live-config';
 import { checkScope } from '@corral/live-config/internal';
@@ -98,11 +98,7 @@ async function planRollback(
 ): Promise<ReleasePlan> {
   const { emergency, withSchemas } = flags;
   const request = { ...checkScope(name), rollback: { release, withSchemas }, ...stagesOf(flags) };
-  return store.planRelease({ ...request, emergency }).catch((error: unknown) => {
-    // A platform of 0.5.0 cannot plan an emergency rollback.
-    if (emergency === undefined || !isProblem(error, 'invalid-input')) throw error;
-    return store.planRelease(request);
-  });
+  return store.planRelease({ ...request, emergency });
 }
 
 /** The plan goes to standard error, because scripts read the release from standard output. @throws CommandFailedError if the user declines */

@@ -53,17 +53,6 @@ it('does not report a revocation in a file that platforms would ignore', async (
   expect(readFileSync(file, 'utf8')).toBe(before);
 });
 
-it('the spellings of earlier releases work, even for a token with the name of a subcommand', async () => {
-  writeFileSync(file, 'tokens:\n');
-  for (const args of [['ann'], ['list'], ['--role', 'writer', 'create']]) {
-    appendFileSync(file, (await corral('token', ...args, '--namespace', 'shop')).out);
-  }
-  await corral('tokens', 'revoke', file, 'ann');
-  expect((await corral('tokens', 'list', file)).out).toMatch(
-    /grants\nlist +never +reader .*\ncreate +never +writer .*\n$/i,
-  );
-});
-
 it.each(['namespace', 'services', 'locks', 'failover', 'sharding'])('grants each repeated --%s', async (part) => {
   const { out } = await corral('token', 'create', 'd', `--${part}`, 'a', `--${part}`, 'b', '-o', 'json');
   expect(JSON.parse(out)).toMatchObject({

@@ -23,7 +23,6 @@ const STATES = [
 export function defineAvailability(group: Command): void {
   for (const [name, status, summary, effect] of STATES) {
     viaPlatform(group.command(name))
-      .aliases(name === 'enable' ? ['undrain'] : [])
       .summary(summary)
       .description(effect)
       .argument('<service>', 'its name')

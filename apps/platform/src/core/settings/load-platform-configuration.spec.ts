@@ -43,19 +43,6 @@ describe("a platform's configuration", () => {
     expect(config.gates.get('up')).toEqual({ kind: 'registry', service: 'web' });
   });
 
-  it('accepts registry.guard, the deprecated name of registry.selfPreservation, which wins over it', async () => {
-    const yaml =
-      'platform:\n  registry:\n    selfPreservation: { failures: 5 }\n    guard: { intervalMs: 700, failures: 4 }\n';
-    expect(await load(yaml, { CORRAL_PLATFORM_REGISTRY_GUARD_TIMEOUT_MS: '300' })).toMatchObject({
-      preservationIntervalMs: 700,
-      preservationTimeoutMs: 300,
-      preservationFailures: 5,
-    });
-    expect(await complaintOf(() => load('platform: { registry: { guard: { failures: 0 } } }'))).toMatch(
-      /platform\.registry\.guard\.failures.*an integer from 1/,
-    );
-  });
-
   it('takes the endpoint for spans from the variable of OpenTelemetry, too', async () => {
     const environment = { OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:4318' };
     expect((await load(undefined, environment)).tracingEndpoint).toBe('http://127.0.0.1:4318');

@@ -1,6 +1,6 @@
 import type { ConfigurationProblem } from '@corral/primitives';
 import type { WrittenValue } from '@corral/server-kit';
-import { findSetting, settings } from './setting.js';
+import { settings } from './setting.js';
 
 const PREFIX = 'CORRAL_PLATFORM_';
 const PLACE = 'environment';
@@ -24,10 +24,9 @@ export function readEnvironment(environment: NodeJS.ProcessEnv): {
   for (const [key, text] of Object.entries(environment)) {
     if (!key.startsWith(PREFIX) || text === undefined) continue;
     if (SERVICE_LINK_NAME.test(key) || SERVICE_LINK_VALUE.test(text)) continue;
-    const [setting, isDeprecated] = findSetting(key);
+    const setting = settings.find(({ variable }) => variable === key);
     if (setting !== undefined) {
-      // The last value wins.
-      values[isDeprecated ? 'unshift' : 'push']({
+      values.push({
         property: setting.property,
         value: setting.fromText(text),
         key,

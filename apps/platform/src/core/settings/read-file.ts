@@ -21,15 +21,13 @@ export function readPlatformFile(file: string): FileReading {
   const source = new YamlSettings(yaml, readSettingsFile(file, 'a corral.yaml'));
   const current = settings.map(({ path }) => `platform.${path}`);
   const { problems, values } = source.read(
-    new Map(settings.flatMap((each) => [each, ...each.deprecated].map(({ path }) => [`platform.${path}`, each]))),
+    new Map(settings.map((each) => [`platform.${each.path}`, each])),
     (path, pair) =>
       path === 'platform'
         ? !yaml.isMap(pair.value) && !yaml.isScalar(pair.value)
         : path === source.keyOf(pair) || OPEN_GROUPS.includes(path),
     [...current, ...OPEN_GROUPS],
   );
-  // The last value wins, so deprecated names go first.
-  values.sort((a, b) => Number(current.includes(a.key)) - Number(current.includes(b.key)));
   // This key applies to both the coordinator and the platform.
   if (source.document.get('insecure') === true)
     values.unshift({ property: 'isInsecure', value: true, key: 'insecure' });

@@ -8,8 +8,7 @@ import type { Scope } from '../names.js';
 import type { Removal, ScopeStatus } from '../store/types.js';
 import type { EncodedContent } from './content.js';
 import type { ReleaseRef } from './record.js';
-import { decodeStages, encodeStages } from './stored-stages.js';
-import { hideCountedShares, showCountedShares } from '../legacy/hashed-stages.js';
+import { decodeStages } from './stored-stages.js';
 
 /** What the one mutable znode of a scope says. Every change of it is a write with its version, so two who change it cannot both win. */
 export interface CurrentRelease {
@@ -41,11 +40,7 @@ const FORMAT = 1;
 
 /** The current release as bytes. */
 export function encodeCurrentRelease(current: CurrentRelease): Buffer {
-  const rollout = current.rollout && {
-    ...current.rollout,
-    state: encodeStages(hideCountedShares(current.rollout.state)),
-  };
-  return Buffer.from(JSON.stringify({ format: FORMAT, ...current, rollout }), 'utf8');
+  return Buffer.from(JSON.stringify({ format: FORMAT, ...current }), 'utf8');
 }
 
 /** The current release without the contents that ride along: what its backup holds. */
@@ -75,7 +70,7 @@ function parseCurrentRelease(data: Buffer, where: string): CurrentRelease {
   if (read?.format !== FORMAT || !isReleaseNumber(read.lastRelease) || !isRef(read.stable)) {
     throw new IntegrityError(where, 'is not the current release of a configuration');
   }
-  const rollout = read.rollout && { ...read.rollout, state: showCountedShares(decodeStages(read.rollout.state)) };
+  const rollout = read.rollout && { ...read.rollout, state: decodeStages(read.rollout.state) };
   return { ...NEVER_RELEASED, ...read, rollout };
 }
 

@@ -60,11 +60,6 @@ export function controllerElectionPath(root: string): string {
   return `${root}/_controllers`;
 }
 
-/** The active rollout controller holds this znode. */
-export function controllerPath(root: string): string {
-  return `${root}/_controller`;
-}
-
 /** The list of the processes that host subscribers without being platforms. */
 export function libraryHostsPath(root: string): string {
   return `${root}/_library-hosts`;
@@ -82,12 +77,7 @@ export function springWritersPath(root: string): string {
 
 /** The writers of Spring's layout below a root stand for election below this znode. An encoded root has no `@`. */
 export function springElectionPath(root: string, springRoot: string): string {
-  return `${springWriterPath(root, springRoot)}@writers`;
-}
-
-/** The platform that writes Spring's layout below `springRoot` holds this znode. */
-export function springWriterPath(root: string, springRoot: string): string {
-  return `${springWritersPath(root)}/${encodeURIComponent(springRoot)}`;
+  return `${springWritersPath(root)}/${encodeURIComponent(springRoot)}@writers`;
 }
 
 /** The znode of a release. Its name has ten digits, so that names sort in numeric order. */

@@ -1,27 +1,23 @@
-/**
- * The stored form of a selector with both labels and a percentage. Earlier versions ignore the labels of a selector that has
- * `percent`, and would give the release to that share of the whole fleet. So the percentage is stored as one more label, which no
- * instance has: earlier versions select no instance with it, and preserve it when they copy a stage.
- */
-import { PERCENT_LABEL, type RolloutSpec, type StageSelector } from '../rollout/spec.js';
+/** Reads the forms in which releases up to 0.6.0 store stages. A damaged record is passed through, for its reader to report. */
+import { PERCENT_LABEL, type RolloutSpec, type StageSelector, type StageSpec } from '../rollout/spec.js';
 
-export function encodeStages<Spec extends RolloutSpec>(spec: Spec): Spec {
-  return withSelectors(spec, (select) => {
-    const { labels, percent } = select as { labels?: object; percent?: number };
-    if (labels === undefined || percent === undefined) return select;
-    return { labels: { ...labels, [PERCENT_LABEL]: `${percent}` } };
-  });
-}
+/** A stage that counts its seats was stored as one of 0 %, with its percentage in `seatPercent`. */
+type StoredStage = StageSpec & { readonly seatPercent?: number };
 
-/** Passes a damaged record through, for its reader to report. */
 export function decodeStages<Spec extends RolloutSpec>(spec: Spec): Spec {
-  if (!Array.isArray(spec?.stages)) return spec;
-  return withSelectors(spec, (select) => {
-    const { [PERCENT_LABEL]: percent, ...labels } = (select as { labels?: Record<string, string> })?.labels ?? {};
-    return percent === undefined ? select : { labels, percent: Number(percent) };
-  });
+  return Array.isArray(spec?.stages) ? { ...spec, stages: spec.stages.map(decodeStage) } : spec;
 }
 
-function withSelectors<Spec extends RolloutSpec>(spec: Spec, convert: (select: StageSelector) => StageSelector): Spec {
-  return { ...spec, stages: spec.stages.map((stage) => ({ ...stage, select: convert(stage?.select) })) };
+function decodeStage(stored: StoredStage): StageSpec {
+  const { seatPercent, ...stage } = { ...stored, select: decodeSelector(stored?.select) };
+  if (seatPercent === undefined) return stage;
+  // A percentage above 0 was raised to reach a canary, so the stage selects by hash.
+  if ('percent' in stage.select && stage.select.percent > 0) return { ...stage, requestedPercent: seatPercent };
+  return { ...stage, select: { ...stage.select, percent: seatPercent } };
+}
+
+/** The percentage of a selector with labels was stored as one more label. */
+function decodeSelector(select: StageSelector): StageSelector {
+  const { [PERCENT_LABEL]: percent, ...labels } = (select as { labels?: Record<string, string> })?.labels ?? {};
+  return percent === undefined ? select : { labels, percent: Number(percent) };
 }

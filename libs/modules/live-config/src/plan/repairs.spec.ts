@@ -1,7 +1,6 @@
 import { beforeEach, expect, it } from '@jest/globals';
 import type { DocumentWrite } from '../documents.js';
 import { KeyRing } from '../encryption/key-ring.js';
-import { withoutHoldMark } from '../legacy/held-plan.js';
 import type { ConfigStore } from '../store/config-store.js';
 import type { ReleaseRequest } from '../store/types.js';
 import { client, stage } from '../store-stage.fake.js';
@@ -34,7 +33,7 @@ async function apply(
 ): Promise<string[]> {
   const desired = { application: 'web', documents: [documents].flat() };
   const { scopes } = await stage.run(store.plan({ namespace: 'shop', scopes: [desired], prune }));
-  const plan = scopes.map(withoutHoldMark).find((each) => each.scope.application === 'web');
+  const plan = scopes.find((each) => each.scope.application === 'web');
   if (plan !== undefined && (hasChanges(plan) || plan.adopted))
     await stage.run(
       store.publish({ ...plannedRelease(plan, desired), source: { plan: 'p', kept: plan.kept }, ...more }),
@@ -271,14 +270,6 @@ it('keeps an emergency if the key moves to the defaults', async () => {
   const scopes = [{ documents: [main('pw: "{encrypt}leak"')] }, { application: 'web', documents: [main('n: 1')] }];
   const plan = await stage.run(store.plan({ namespace: 'shop', scopes }));
   expect(plan.scopes.at(-1)).toMatchObject({ kept: [{ name: 'pw' }] });
-});
-
-it('shows the apply of 0.4.0 a change, because it holds back only scopes that have one', async () => {
-  await apply(main('a: 1'));
-  await set('a', '2');
-  const scopes = [{ application: 'web', documents: [main('a: 1')] }];
-  const [plan] = (await stage.run(store.plan({ namespace: 'shop', scopes }))).scopes;
-  expect([hasChanges(plan!), plan!.held]).toEqual([true, expect.stringContaining('--reapply')]);
 });
 
 it('releases no half of a change to two files', async () => {

@@ -63,7 +63,7 @@ function whySkipped(change: StagedChange, stages: readonly StageSpec[], groups: 
   const { changesDocuments, goesBack, isFromFolder, rollout, scope, strategy } = change;
   if (goesBack && (rollout ?? strategy) === undefined) return 'the release goes back to the previous one';
   if (!changesDocuments && rollout === undefined) return 'the release changes no document';
-  // Programs of earlier releases pass stages, and only then start a canary or promote by hand.
+  // A caller that passes stages itself may start a canary, or promote by hand, only afterwards.
   const awaitsCanary = rollout !== undefined && (!isFromFolder || stages.some(({ promote }) => promote === 'manual'));
   if (groups.length > 0 || awaitsCanary) return undefined;
   return `no process of ${scope.application === undefined ? scope.namespace : describeScope(scope)} is present`;

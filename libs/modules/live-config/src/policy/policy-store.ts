@@ -3,16 +3,13 @@ import { decodeRecord, encodeRecord, newerRecordError } from '@corral/primitives
 import { type ConfigClient, withSignal } from '../ensemble/client-port.js';
 import { createIfAbsent, ensureZnode } from '../ensemble/ensure-znodes.js';
 import { IntegrityError, LiveConfigError } from '../errors.js';
-import { decodeStages, encodeStages } from '../layout/stored-stages.js';
-import type { RolloutSpec } from '../rollout/spec.js';
+import { decodeStages } from '../layout/stored-stages.js';
 import { checkPolicy, type NamespacePolicy, NO_POLICY } from './policy.js';
 
-/** A znode below the policy stands for `emergencyRequiresAdmin`, because a direct client of 0.2.0 takes a policy with an unknown field for damaged. */
-const EMERGENCY_MARK = 'emergency-requires-admin';
-/** `environmentKeys` and `watchMs` have znodes of their own for the same reason. */
-const [ENVIRONMENT_KEYS, WATCH] = ['environment-keys', 'watch'];
+/** `emergencyRequiresAdmin`, `environmentKeys` and `watchMs` are stored in these znodes below the policy. */
+const [EMERGENCY_MARK, ENVIRONMENT_KEYS, WATCH] = ['emergency-requires-admin', 'environment-keys', 'watch'];
 
-/** Keeps policies outside their namespaces, where earlier releases would take them for applications. */
+/** Keeps policies outside their namespaces, whose children are applications. */
 export class PolicyStore {
   readonly #client: ConfigClient;
   readonly #home: string;
@@ -79,10 +76,8 @@ export class PolicyStore {
 
   async #writeRecord(namespace: string, policy: NamespacePolicy, signal: AbortSignal | undefined): Promise<void> {
     const path = `${this.#home}/${namespace}`;
-    const data = Buffer.from(encodeRecord(withStrategies(policy, encodeStages)));
+    const data = Buffer.from(encodeRecord(policy));
     await ensureZnode(this.#client, this.#home, signal);
-    // Publishers of 0.4.0 check the version of the parent, because a policy that was deleted by hand starts at version 0 again.
-    await this.#client.set(this.#home, Buffer.alloc(0), withSignal(signal));
     if (await createIfAbsent(this.#client, path, data, signal)) return;
     const there = await this.#client.getOrUndefined(path, withSignal(signal));
     const newer = there && newerRecordError(path, there.data.toString());
@@ -91,9 +86,9 @@ export class PolicyStore {
   }
 }
 
-/** Converts the strategies of a policy. A damaged record is passed through, so that `checkPolicy` can report it. */
-function withStrategies(policy: NamespacePolicy, convert: (spec: RolloutSpec) => RolloutSpec): NamespacePolicy {
-  const entries = Object.entries(policy?.strategies ?? {}).map(([name, spec]) => [name, convert(spec)] as const);
+/** A damaged record is passed through, so that `checkPolicy` can report it. */
+function decodeStrategies(policy: NamespacePolicy): NamespacePolicy {
+  const entries = Object.entries(policy?.strategies ?? {}).map(([name, spec]) => [name, decodeStages(spec)] as const);
   return entries.length === 0 ? policy : { ...policy, strategies: Object.fromEntries(entries) };
 }
 
@@ -101,7 +96,7 @@ function policyIn(znode: Znode | undefined, path: string): NamespacePolicy {
   if (znode === undefined) return NO_POLICY;
   const text = znode.data.toString();
   try {
-    return checkPolicy(withStrategies(decodeRecord<NamespacePolicy>(text)!, decodeStages));
+    return checkPolicy(decodeStrategies(decodeRecord<NamespacePolicy>(text)!));
   } catch (cause) {
     if (!(cause instanceof LiveConfigError)) throw cause;
     throw newerRecordError(path, text) ?? new IntegrityError(path, 'is not a policy; set it again', { cause });

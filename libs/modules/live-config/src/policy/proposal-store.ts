@@ -10,7 +10,7 @@ import type { ScopeReader } from '../ensemble/scope-reader.js';
 import { ApprovalRequiredError, ForbiddenError, IntegrityError, NotFoundError, TooLargeError } from '../errors.js';
 import { type ContentRef, sha256 } from '../layout/content.js';
 import type { ReleaseRecord } from '../layout/record.js';
-import { decodeStages, encodeStages } from '../layout/stored-stages.js';
+import { decodeStages } from '../layout/stored-stages.js';
 import { limits } from '../limits.js';
 import { describeScope, type Scope } from '../names.js';
 import { judgingOf } from '../rollout/watch/release-watch.js';
@@ -250,6 +250,5 @@ export class ProposalStore {
 
 function encodeChange({ draft, ...others }: ProposedChange): Buffer {
   const contents = draft?.contents.map(({ bytes, ref }) => ({ ref, base64: bytes.toString('base64') }));
-  const rollout = others.rollout && encodeStages(others.rollout);
-  return Buffer.from(encodeRecord({ ...others, rollout, draft: draft && { ...draft, contents } }));
+  return Buffer.from(encodeRecord({ ...others, draft: draft && { ...draft, contents } }));
 }

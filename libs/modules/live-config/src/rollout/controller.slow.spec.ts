@@ -1,5 +1,5 @@
 import { client, stage, store } from '../store-stage.fake.js';
-import { beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
 import { SCOPE } from '../config-stage.fake.js';
 import { ConflictError, NotFoundError, ParseError, RolloutActiveError } from '../errors.js';
@@ -32,20 +32,6 @@ beforeEach(async () => {
 });
 
 describe('a gradual release', () => {
-  it('gets a new controller although the former one could not give up its claim at first', async () => {
-    const own = await stage.client();
-    const [former, next] = [controller(own), controller(client)];
-    former.start();
-    await stage.pass(100);
-    next.start();
-    const refusal = jest.spyOn(own, 'exists').mockRejectedValue(new Error('throttled'));
-    await stage.runFor(3000, former.stop());
-    refusal.mockRestore();
-    await stage.pass(3000);
-    expect(next.isActive).toBe(true);
-    await stage.runFor(100, next.stop());
-  });
-
   it('is not rolled back by a controller that has been replaced while it asked a gate', async () => {
     let answer: (verdict: Awaited<ReturnType<Gate>>) => void = () => undefined;
     const slow: Gate = () => new Promise((resolve) => (answer = resolve));

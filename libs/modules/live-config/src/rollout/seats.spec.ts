@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import type { Ack } from '../layout/ack.js';
-import { hideCountedShares, showCountedShares } from '../legacy/hashed-stages.js';
+import { decodeStages } from '../layout/stored-stages.js';
 import { groupsOf } from './groups.js';
 import { beginStage, selectedOf } from './seats.js';
 import { type RolloutState, startRollout } from './state.js';
@@ -50,11 +50,11 @@ it('a later stage keeps the canaries of the one before', () => {
   expect([canaries![0], seats!.length]).toEqual([first.canaries![0], 5]);
 });
 
-it('a subscriber of 0.3.0, which knows no seats, selects the same canaries', () => {
-  const group = groupOf(20);
-  const state = beginStage(rolloutOf([50]), [group]);
-  expect(selectedOf({ ...hideCountedShares(state), seats: undefined }, group)).toEqual(selectedOf(state, group));
-  expect(showCountedShares(hideCountedShares(state))).toEqual(state);
+it('reads a counted stage that 0.6.0 has stored', () => {
+  const stored = { select: { labels: { zone: 'a', 'corral.stage-percent': '0' } }, seatPercent: 50, soakMs: 0 };
+  expect(decodeStages({ stages: [stored] })).toEqual({
+    stages: [{ select: { labels: { zone: 'a' }, percent: 50 }, soakMs: 0 }],
+  });
 });
 
 it.each([20, 3000])('a rollout that 0.3.0 has begun among %i replicas keeps its canaries, and stays small', (size) => {

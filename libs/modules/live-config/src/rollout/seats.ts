@@ -1,6 +1,5 @@
 /** Chooses the canaries of a stage. The choice is stored as seats, so that plans, controllers and subscribers all know the same ones. */
 import type { Ack } from '../layout/ack.js';
-import { knowsCanaries, selectingByHash, untracedSeatsOf } from '../legacy/hashed-stages.js';
 import { DUTY_RANKS, type Group, isRegistered } from './groups.js';
 import { bucketOf, hasLabels, seesCandidate } from './select.js';
 import { awaitsRestart, isRunning } from './soak-evidence.js';
@@ -64,6 +63,25 @@ export function beginStage(state: RolloutState, groups: readonly Group[]): Rollo
     for (const one of [...kept, ...added].slice(0, countMax)) next = withSeat(next, group, one);
   }
   return fillSeats(next, groups);
+}
+
+/** Makes the current stage compare a hash with its percentage, instead of naming each canary. */
+function selectingByHash(state: RolloutState): RolloutState {
+  const stage = stageOf(state);
+  if (!('percent' in stage.select)) return state;
+  const requestedPercent = stage.requestedPercent ?? stage.select.percent;
+  return { ...state, stages: state.stages.with(state.stage, { ...stage, requestedPercent }) };
+}
+
+/** A rollout that was stored without seats names only the groups that have had a canary without a recorded ending. */
+function untracedSeatsOf({ untraced = [], untracedGroups = untraced }: RolloutState): Seat[] {
+  return [...new Set(untracedGroups)].map((group) => ({
+    group,
+    name: '',
+    state: 'left',
+    handovers: 0,
+    isUntraced: true,
+  }));
 }
 
 /** Returns the group's share of the stage, rounded up. Below 100 %, one of several working members stays on the old release. */
@@ -146,7 +164,7 @@ function bestOf({ release }: RolloutState, group: Group, some: readonly Ack[]): 
   return some
     .map((one) => ({
       one,
-      rank: 2 * rankOf(group, one) + Number(!knowsCanaries(one)),
+      rank: rankOf(group, one),
       bucket: bucketOf(release, one.instanceId),
     }))
     .sort((a, b) => a.rank - b.rank || a.bucket - b.bucket)
@@ -158,8 +176,7 @@ function withSeat(state: RolloutState, group: Group, one: Ack, handovers = 0): R
   const { canaries = [], requests, seats = [] } = state;
   if (seatsOf(state, group).some((seat) => seat.name === name)) return state;
   const named = { ...state, canaries: [...canaries, name], requests: requests && { ...requests, namedCount: 0 } };
-  const next = seesCandidate(state, one) ? state : knowsCanaries(one) ? named : selectingByHash(state, one);
-  if (!seesCandidate(next, one)) return state;
+  const next = seesCandidate(state, one) ? state : named;
   const wasRegistered = isRegistered(group.members.get(one)!) || undefined;
   const isUntraced = incarnation === undefined || details?.isUntraced;
   const seat: Seat = { group: group.key, name, state: 'offered', handovers, wasRegistered, isUntraced };

@@ -17,9 +17,7 @@ interface ByPercent {
 /** The instances of a stage: those with the labels, a percentage of all, or a percentage of those with the labels. @overlapping */
 export type StageSelector = ByLabels | ByPercent | (ByLabels & ByPercent);
 
-/**
- * This label is reserved for the stored form of a selector. It must be a valid name, or earlier releases would report a policy as damaged.
- */
+/** This label is reserved, because `decodeStages` reads a percentage from it. */
 export const PERCENT_LABEL = 'corral.stage-percent';
 
 /** One step of a rollout. Stages are cumulative. */

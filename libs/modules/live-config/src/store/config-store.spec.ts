@@ -31,7 +31,7 @@ describe('a release', () => {
       parent: 0,
       author: 'ann',
       comment: 'first',
-      createdAtMs: stage.clock.nowMs(),
+      createdAtMs: stage.clock.wallClockMs(),
     });
     expect(release.changes.map(({ profile, name, kind }) => [profile, name, kind])).toEqual([
       ['dev', 'main', 'added'],
@@ -293,7 +293,7 @@ describe('history', () => {
 
   it('is kept as long as the retention says, and unused contents are collected', async () => {
     const short = stage.store(client, { releasesRetained: 2 });
-    const hoursLater = { ...stage.clock, nowMs: () => stage.clock.nowMs() + 7_200_000 };
+    const hoursLater = stage.clockAhead(7_200_000);
     const later = stage.store(client, { releasesRetained: 2, clock: hoursLater });
     await stage.publish(short, 'a: 4\n');
     expect(await stage.run(short.collect(SCOPE))).toEqual({ releases: 2, contents: 0 });

@@ -319,7 +319,7 @@ describe('without the ensemble', () => {
     await stage.run(first.ready());
     await stage.pass(100);
     await stage.run(first.close());
-    const savedAtMs = stage.clock.nowMs() - 100;
+    const savedAtMs = stage.clock.wallClockMs() - 100;
 
     const late = await stage.client();
     stage.ensemble.cut(late);

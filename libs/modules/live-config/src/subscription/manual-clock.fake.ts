@@ -1,9 +1,22 @@
-import type { Clock } from '../legacy/clock-option.js';
+import { systemTimers } from '@corral/client';
+import { HostClock } from '@corral/client/internal';
 
 /** A clock that a test moves. */
-export class ManualClock implements Clock {
+export class ManualClock {
   #nowMs = 1_700_000_000_000;
   readonly #timers = new Set<{ readonly atMs: number; readonly callback: () => void }>();
+
+  /** Returns this clock as a host's, whose time of day the test may set apart. */
+  host(wallClockMs = (): number => this.#nowMs): HostClock {
+    return new HostClock({
+      nowMs: () => this.#nowMs,
+      wallClockMs,
+      setTimeout: (run, delayMs) => this.after(delayMs, run),
+      clearTimeout: (cancel) => (cancel as (() => void) | undefined)?.(),
+      defer: (run) => systemTimers.defer(run),
+      unref: () => undefined,
+    });
+  }
 
   nowMs(): number {
     return this.#nowMs;

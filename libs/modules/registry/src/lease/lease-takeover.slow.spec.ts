@@ -87,31 +87,6 @@ describe('a leased instance whose keeper is gone', () => {
     return { stage, earlier, heir, leaseId, data };
   }
 
-  it('is taken over from an earlier release, whose keeper held it as an ephemeral', async () => {
-    const { stage, earlier, heir, leaseId, data } = await keptByEarlierRelease();
-    await stage.result(earlier.client.delete('/corral/registry/platforms/earlier'));
-    await stage.ensemble.settle();
-    expect(await keeperOf(stage, heir, leaseId)).toBe(heir.registry.membership.id);
-    expect(await stage.result(heir.client.get(INSTANCE))).toMatchObject({ data, stat: { ephemeralOwner: 0n } });
-  });
-
-  it.each([1, 2])('is back after a takeover if that ephemeral goes before write %i of it', async (write) => {
-    const { stage, earlier, heir, data } = await keptByEarlierRelease();
-    const multi = heir.client.multi.bind(heir.client);
-    let writes = 0;
-    jest.spyOn(heir.client, 'multi').mockImplementation(async (...args) => {
-      if ((writes += 1) === write) await earlier.client.delete(INSTANCE);
-      return multi(...args);
-    });
-    const afterTakeover = async () => {
-      await earlier.client.delete('/corral/registry/platforms/earlier');
-      await heir.client.sync('/');
-      await heir.leases.takenOver(spec);
-      return heir.client.getOrUndefined(INSTANCE);
-    };
-    expect(await stage.result(afterTakeover())).toMatchObject({ data, stat: { ephemeralOwner: 0n } });
-  });
-
   it.each(['was running', 'starts afterwards', 'has looked for it before'])(
     'is restored by a platform that %s',
     async (when) => {

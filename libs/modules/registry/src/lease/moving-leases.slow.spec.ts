@@ -379,53 +379,6 @@ describe('the lease of a revoked token', () => {
   });
 });
 
-describe('beside a platform of release 263d0b71', () => {
-  async function keptByEarlierPlatform(ttlMs: number) {
-    const stage = new CountingStage();
-    const [platform, earlier] = [await platformOn(stage), await stage.actor()];
-    const leaseIds = await stage.grant(platform, 1, ttlMs);
-    await listAsEarlierPlatform(stage, earlier.client);
-    const path = `${LEASES}/${leaseIds[0]}`;
-    const read = async () => {
-      const { data, stat } = await stage.result(platform.client.get(path));
-      return { ...(JSON.parse(String(data)) as { keeper: string }), writes: stat.version - 1 };
-    };
-    await stage.result(earlier.client.set(path, JSON.stringify({ ...(await read()), keeper: 'earlier' })));
-    return { earlier, leaseIds, platform, read, stage };
-  }
-
-  it('a lease that it keeps is left to it, and gets its full time when it dies', async () => {
-    const { earlier, platform, stage } = await keptByEarlierPlatform(TTL_MS);
-    await stage.ensemble.pass(3 * TTL_MS);
-    kill(stage, earlier);
-    await stage.ensemble.pass(TTL_MS - 500);
-    expect(await stage.running(platform)).toBe(1);
-    await stage.ensemble.pass(1500);
-    expect(await stage.running(platform)).toBe(0);
-  });
-
-  it('a lease that no other platform has heard of gets its full time when it stops', async () => {
-    const { earlier, platform, stage } = await keptByEarlierPlatform(TTL_MS);
-    await platformOn(stage);
-    await stage.ensemble.pass(TTL_MS - 2000);
-    await stage.result(earlier.client.close());
-    await stage.ensemble.pass(TTL_MS - 500);
-    expect(await stage.running(platform)).toBe(1);
-  });
-
-  it('a renewal takes the lease from it with one write', async () => {
-    const { leaseIds, platform, read, stage } = await keptByEarlierPlatform(TTL_MS);
-    await stage.beat(leaseIds, 6, () => platform);
-    expect(await read()).toMatchObject({ keeper: platform.registry.membership.id, writes: 1 });
-  });
-
-  it('every renewal is written if the lease is shorter than a session', async () => {
-    const { leaseIds, platform, read, stage } = await keptByEarlierPlatform(3000);
-    await stage.beat(leaseIds, 6, () => platform, 1000);
-    expect(await read()).toMatchObject({ keeper: 'earlier', writes: 6 });
-  });
-});
-
 describe('a platform', () => {
   it('stays stopped although renewals were waiting', async () => {
     const stage = new CountingStage();

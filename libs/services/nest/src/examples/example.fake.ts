@@ -1,9 +1,10 @@
 /** Starts the examples: a Nest application on an ensemble in memory, whose configuration the example releases. */
+import { systemTimers, type Timers } from '@corral/client';
+import { HostClock } from '@corral/client/internal';
 import 'reflect-metadata';
 import type { Client } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
 import { type AcknowledgementReport, ConfigStore, type ConfigTree } from '@corral/live-config';
-import type { Clock } from '@corral/live-config/internal';
 import type { CorralUses } from '@corral/sdk/internal';
 import { type INestApplicationContext, Module, type ModuleMetadata } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
@@ -70,7 +71,7 @@ export async function startExample(example: ExampleParts): Promise<Example> {
     imports: [
       CorralModule.forRoot({
         client,
-        config: { ...CONFIG, clock: clockOf(ensemble), ...(localCopy === undefined ? {} : { localCopy }) },
+        config: { ...CONFIG, clock: clockOf(ensemble.timers), ...(localCopy === undefined ? {} : { localCopy }) },
         ...corral,
       }),
       ...(parts.imports ?? []),
@@ -88,23 +89,21 @@ export async function startExample(example: ExampleParts): Promise<Example> {
 }
 
 /** The publisher polls for acknowledgements while the ensemble's time stands still, and never gives up. */
-const POLLING_CLOCK: Clock = {
+const POLLING_CLOCK = clockOf({
+  ...systemTimers,
   nowMs: () => 0,
-  after: (_ms, callback) => {
-    const timer = setTimeout(callback, 1);
-    return () => clearTimeout(timer);
-  },
-};
+  setTimeout: (run) => systemTimers.setTimeout(run, 1),
+});
 
-/** The time of the ensemble, which passes when an example says so. */
-function clockOf({ timers }: TestEnsemble): Clock {
-  return {
+function clockOf(timers: Timers): HostClock {
+  return new HostClock({
     nowMs: () => timers.nowMs(),
-    after: (ms, callback) => {
-      const timer = timers.setTimeout(callback, ms);
-      return () => timers.clearTimeout(timer);
-    },
-  };
+    wallClockMs: () => timers.nowMs(),
+    setTimeout: (run, delayMs) => timers.setTimeout(run, delayMs),
+    clearTimeout: (timer) => timers.clearTimeout(timer),
+    defer: (run) => systemTimers.defer(run),
+    unref: () => undefined,
+  });
 }
 
 /** Stops everything that the examples of a file have started. */

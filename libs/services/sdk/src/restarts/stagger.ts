@@ -33,7 +33,7 @@ export interface StaggerOptions {
  * Limits how many replicas restart at once. Replicas are the instances of the service, or else the subscribers of the application.
  *
  * Each restarting replica holds either the lock `restart.GROUP` or a permit of the semaphore with that name, which has one permit less
- * than the limit. Agents of release 0.1.0 hold that lock for their whole restart, so they count towards the limit too.
+ * than the limit. The lock admits one replica at a time, so a restart begins even while the limit is still being counted.
  */
 export class Stagger {
   readonly #options: StaggerOptions;
@@ -218,5 +218,4 @@ export class Stagger {
 }
 
 /** A lease can end before its first renewal, if its platform stops in between. */
-const hasLeaseEnded = (error: unknown): boolean =>
-  isProblem(error, 'fenced', 'not-found') && error.extras.members?.reason !== 'no-route';
+const hasLeaseEnded = (error: unknown): boolean => isProblem(error, 'fenced', 'not-found');

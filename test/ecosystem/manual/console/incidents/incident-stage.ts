@@ -26,7 +26,7 @@ export class IncidentStage {
     this.#stops.push(() => server.stop());
     const connect = `127.0.0.1:${server.clientPort}`;
     const platform = await PlatformProcess.start({
-      commandLine: ['platform', '--connect', connect],
+      commandLine: ['platform', '--server', connect],
       environment: { ...ANY_PORTS, CORRAL_HOST_NAME: 'control-1' },
     });
     this.#stops.push(() => platform.stop('SIGKILL'));

@@ -126,7 +126,7 @@ async function warnOfEmergencies(store: ConfigApi, request: PlanRequest): Promis
   if (keys.length > 0) printWarnings([`--reapply replaces what an emergency has set: ${keys.join(', ')}`]);
 }
 
-/** The releases have been made, and a platform of 0.5.0 lacks this operation, so a failure must not fail the command. */
+/** The releases have been made, so a failure must not fail the command. */
 async function claim(store: ConfigApi, { namespace, prune, scopes }: PlanRequest, plan: NamespacePlan): Promise<void> {
   const matched = new Map(plan.matched?.map(({ application, release }) => [application, release]));
   const claimed = scopes.map(({ application, documents }) => ({

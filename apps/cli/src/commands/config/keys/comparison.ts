@@ -1,5 +1,5 @@
 /** Compares two scopes, each of which may lie in a context of its own. The target decides what differs and what is held back. */
-import { type ConfigApi, isProblem } from '@corral/api';
+import { type ConfigApi } from '@corral/api';
 import type { KeyComparison, KeyDifference, KeyTable } from '@corral/live-config';
 import { checkScope, portableKeyOf } from '@corral/live-config/internal';
 import { UsageError } from '../../../command.js';
@@ -9,7 +9,7 @@ import { printWarnings } from '../document-options.js';
 import { requireReleases, type StoreOptions, withStore } from '../with-store.js';
 
 const CELL_LENGTH_MAX = 60;
-const CONNECTION_FLAGS = ['url', 'server', 'tokenFile', 'auth', 'authFile', 'caFile', 'certFile', 'keyFile'] as const;
+const CONNECTION_FLAGS = ['url', 'server', 'tokenFile', 'authFile', 'caFile', 'certFile', 'keyFile'] as const;
 
 export const HELD_BACK: Readonly<Record<NonNullable<KeyDifference['heldBack']>, string>> = {
   environment: 'belongs to its environment',
@@ -74,21 +74,7 @@ export async function compareWith(
   { keys }: KeyTable,
   profiles: readonly string[] | undefined,
 ): Promise<KeyComparison> {
-  const request = { ...checkScope(scope), profiles, source: keys.map(portableKeyOf) };
-  try {
-    return await store.compareKeys(request);
-  } catch (error) {
-    // A platform of 0.4.0 rejects the fields that it does not know.
-    if (
-      !isProblem(error, 'invalid-input') ||
-      !error.extras.errors?.some(({ field }) => /\.(?:path|isString)$/u.test(field))
-    )
-      throw error;
-    return store.compareKeys({
-      ...request,
-      source: request.source.map(({ isString: _isString, path: _path, ...key }) => key),
-    });
-  }
+  return store.compareKeys({ ...checkScope(scope), profiles, source: keys.map(portableKeyOf) });
 }
 
 /** Shortens a long value. With `other`, it keeps the part in which the two begin to differ. */

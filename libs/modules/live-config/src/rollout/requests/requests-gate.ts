@@ -1,4 +1,4 @@
-import { autoResultOfSums } from '../../legacy/summed-verdict.js';
+import { autoResultOfSums } from './summed-verdict.js';
 import type { GateAnswer } from '../gate-watch.js';
 import { UNKNOWN_PATHS } from '../routes/histogram.js';
 import type { RolloutState } from '../state.js';

@@ -1,6 +1,6 @@
 /** Collects the counts of the gates `requests` and `auto`, round by round, in the state of the rollout. */
 import type { Ack } from '../../layout/ack.js';
-import { judgeSums } from '../../legacy/summed-verdict.js';
+import { judgeSums } from './summed-verdict.js';
 import { type Group, registryIdOf } from '../groups.js';
 import type { SetAsideReport } from '../registered-process.js';
 import { type NamedAnswer, RouteHistory } from '../routes/route-history.js';

@@ -89,7 +89,7 @@ describe.each(cases)('%s', (_what, oldRelease, prepare, publish) => {
       expect(subscription.lastFailure).toBeUndefined();
 
       // Another publisher goes on, and what was left is collected.
-      const hoursLater = { ...stage.clock, nowMs: () => stage.clock.nowMs() + 7_200_000 };
+      const hoursLater = stage.clockAhead(7_200_000);
       const next = stage.store(await stage.client(), { releasesRetained: 1, clock: hoursLater });
       if (isNew && (await stage.run(next.status(SCOPE))).rollout !== undefined) await stage.run(next.promote(SCOPE));
       await stage.run(next.publish({ scope: SCOPE, changes: [{ name: 'one', format: 'yaml', content: 'a: 3\n' }] }));
@@ -218,7 +218,7 @@ describe('the collector', () => {
       await store.publish(one(1));
       return multi();
     });
-    const clock = { ...stage.clock, nowMs: () => stage.clock.nowMs() + 7_200_000 };
+    const clock = stage.clockAhead(7_200_000);
     const collected = await stage.run(stage.store(untimely, { releasesRetained: 1, clock }).collect(SCOPE));
     expect(collected).toEqual({ releases: 0, contents: 0 });
     expect(await stage.run(client.exists(`/corral/config/shop/cart/contents/${hash}`))).toBeDefined();
@@ -231,7 +231,7 @@ describe('the collector', () => {
     const big = { scope: SCOPE, changes: [{ name: 'big', format: 'text', content: NOISE }] } as const;
     await stage.run(store.publish(big));
     await stage.run(store.publish({ scope: SCOPE, changes: [{ name: 'big', delete: true }] }));
-    const clock = { ...stage.clock, nowMs: () => stage.clock.nowMs() + 7_200_000 };
+    const clock = stage.clockAhead(7_200_000);
     let creates = 0;
     const overtaken = intercept(client, 'create', async (create) => {
       creates += 1;

@@ -17,7 +17,7 @@ beforeEach(async () => {
 describe('a removed application', () => {
   it('is gone from the list, and says who removed it and why', async () => {
     const status = await stage.run(store.remove(SCOPE, { author: 'ann', comment: 'closed', expectedRelease: 2 }));
-    const atMs = stage.clock.nowMs();
+    const atMs = stage.clock.wallClockMs();
     const removal = { release: 2, author: 'ann', comment: 'closed', atMs };
     expect(status).toMatchObject({ release: 0, lastRelease: 2, removal });
     expect(await stage.run(store.listApplications('shop'))).toEqual([]);
@@ -37,8 +37,7 @@ describe('a removed application', () => {
 
   it('is forgotten after 30 days', async () => {
     await stage.run(store.remove(SCOPE));
-    const after = (days: number): ConfigStore =>
-      stage.store(client, { clock: { ...stage.clock, nowMs: () => stage.clock.nowMs() + days * DAY_MS } });
+    const after = (days: number): ConfigStore => stage.store(client, { clock: stage.clockAhead(days * DAY_MS) });
     expect(await stage.run(after(29).collect(SCOPE))).toEqual({ releases: 0, contents: 0 });
     expect(await stage.run(after(31).collect(SCOPE))).toEqual({ releases: 2, contents: 2 });
     await expect(stage.run(store.rollback(SCOPE, 1))).rejects.toThrow(NotFoundError);

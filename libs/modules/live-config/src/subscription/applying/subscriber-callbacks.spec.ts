@@ -2,13 +2,12 @@ import { describe, expect, it } from '@jest/globals';
 import { SubscriberCallbacks } from './subscriber-callbacks.js';
 import { ManualClock } from '../manual-clock.fake.js';
 import type { ConfigSnapshot } from '../types.js';
-import { toHostClock } from '../../legacy/clock-option.js';
 
 const snapshot = { release: 1 } as ConfigSnapshot;
 
 describe('handlers', () => {
   it('are all told, in order, one after another, and every error is collected', async () => {
-    const listeners = new SubscriberCallbacks([], toHostClock(new ManualClock()));
+    const listeners = new SubscriberCallbacks([], new ManualClock().host());
     const told: string[] = [];
     listeners.addHandler(async () => {
       await Promise.resolve();
@@ -28,7 +27,7 @@ describe('handlers', () => {
 
   it('that never finish do not hold the next release up for good', async () => {
     const clock = new ManualClock();
-    const listeners = new SubscriberCallbacks([], toHostClock(clock));
+    const listeners = new SubscriberCallbacks([], clock.host());
     listeners.addHandler(() => new Promise(() => undefined));
     let outcome: string | undefined;
     void listeners.tell(snapshot, undefined).then((error) => (outcome = error));
@@ -46,12 +45,12 @@ describe('validators', () => {
       { path: '/a', message: 'no' },
       { path: '/b', message: 'never' },
     ];
-    expect(await new SubscriberCallbacks([() => undefined, () => issues], toHostClock(clock)).refusal(snapshot)).toBe(
+    expect(await new SubscriberCallbacks([() => undefined, () => issues], clock.host()).refusal(snapshot)).toBe(
       '/a: no; /b: never',
     );
     expect(
-      await new SubscriberCallbacks([() => Promise.reject(new Error('bad'))], toHostClock(clock)).refusal(snapshot),
+      await new SubscriberCallbacks([() => Promise.reject(new Error('bad'))], clock.host()).refusal(snapshot),
     ).toBe('bad');
-    expect(await new SubscriberCallbacks([() => []], toHostClock(clock)).refusal(snapshot)).toBeUndefined();
+    expect(await new SubscriberCallbacks([() => []], clock.host()).refusal(snapshot)).toBeUndefined();
   });
 });

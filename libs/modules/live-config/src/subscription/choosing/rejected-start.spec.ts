@@ -64,7 +64,7 @@ describe('a subscriber that starts while its validators reject the current relea
   });
 
   it('keeps the defaults that were published first by a clock that is ahead', async () => {
-    const ahead = stage.store(writer, { clock: { nowMs: () => Date.UTC(2100, 0), wait: async () => undefined } });
+    const ahead = stage.store(writer, { clock: stage.clockAhead(Date.UTC(2050, 0)) });
     const changes = [{ name: 'base', format: 'yaml', content: 'region: eu\n' } as const];
     await stage.run(ahead.publish({ scope: { namespace: 'shop' }, changes }));
     for (const port of [1, 0]) await stage.publish(store, `port: ${port}\n`);

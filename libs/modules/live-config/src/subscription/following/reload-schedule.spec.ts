@@ -1,11 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { ManualClock } from '../manual-clock.fake.js';
 import { ReloadSchedule } from './reload-schedule.js';
-import { toHostClock } from '../../legacy/clock-option.js';
 
 const stage = (reload: () => Promise<void>) => {
   const clock = new ManualClock();
-  return { clock, schedule: new ReloadSchedule(reload, 50, toHostClock(clock)) };
+  return { clock, schedule: new ReloadSchedule(reload, 50, clock.host()) };
 };
 
 describe('reloading', () => {
@@ -86,18 +85,15 @@ describe('reloading', () => {
     let reloads = 0;
     let setBackMs = 0;
     const clock = new ManualClock();
-    const askew = {
-      nowMs: () => clock.nowMs() - setBackMs,
-      after: (ms: number, run: () => void) => clock.after(ms, run),
-    };
-    const schedule = new ReloadSchedule(async () => void (reloads += 1), 50, toHostClock(askew));
+    const askew = clock.host(() => clock.nowMs() - setBackMs);
+    const schedule = new ReloadSchedule(async () => void (reloads += 1), 50, askew);
     schedule.want();
     await clock.pass(10);
     setBackMs = 3_600_000;
     schedule.want();
-    await clock.pass(49);
+    await clock.pass(39);
     expect(reloads).toBe(1);
-    await clock.pass(51);
+    await clock.pass(1);
     expect(reloads).toBe(2);
   });
 

@@ -31,8 +31,7 @@ export class ReloadSchedule {
   want(): void {
     this.#isWanted = true;
     if (this.#isReloading || this.#isClosed) return;
-    // A clock that is set back must not prolong the wait.
-    const leftMs = Math.min(this.#quietFromMs - this.#clock.nowMs(), this.#debounceMs);
+    const leftMs = this.#quietFromMs - this.#clock.nowMs();
     if (leftMs > 0) this.#wantAfter(leftMs);
     else this.#start();
   }

@@ -1,6 +1,6 @@
 import { FileCopy } from '@corral/recipes/internal';
 import { join } from 'node:path';
-import { withJsonCopy } from '../../legacy/json-copy.js';
+import { withJsonCopy } from './json-copy.js';
 import type { ProfiledScope } from '../../names.js';
 import type { LocalCopyStore } from '../types.js';
 

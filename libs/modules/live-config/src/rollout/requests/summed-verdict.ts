@@ -1,25 +1,11 @@
 /**
- * How the gates `requests` and `auto` judge subscribers that report only the sums of their requests, as those up to 0.5.0 and those over
+ * How the gates `requests` and `auto` judge subscribers that report only the sums of their requests, as those over
  * gRPC do. Such a group has *failed* if its canaries do significantly worse than their peers, or lose most of a few requests that their
  * peers would have served.
  */
-import {
-  RATIO_MIN,
-  type RequestCounts,
-  REQUESTS_MIN,
-  resultOf,
-  servesFewer,
-  suspicionOf,
-} from '../rollout/requests/comparison.js';
-import type { RequestComparison } from '../rollout/requests/records.js';
-import {
-  ASSUMED,
-  hasOutage,
-  LAST_RATIO_MIN,
-  OBSERVED_MS_MIN,
-  servesNone,
-  withWarmUp,
-} from '../rollout/requests/verdict.js';
+import { RATIO_MIN, type RequestCounts, REQUESTS_MIN, resultOf, servesFewer, suspicionOf } from './comparison.js';
+import type { RequestComparison } from './records.js';
+import { ASSUMED, hasOutage, LAST_RATIO_MIN, OBSERVED_MS_MIN, servesNone, withWarmUp } from './verdict.js';
 
 type Counted = Omit<RequestComparison, 'result'>;
 

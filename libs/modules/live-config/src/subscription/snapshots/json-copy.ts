@@ -1,26 +1,26 @@
 import { offLoop } from '@corral/client/internal';
 import { decodeRecord } from '@corral/primitives';
 import { readFile, rm, stat } from 'node:fs/promises';
-import { IntegrityError } from '../errors.js';
-import type { ProfiledScope } from '../names.js';
-import type { EffectiveState } from '../subscription/snapshots/effective-snapshot.js';
-import { encodeCopy } from '../subscription/snapshots/local-copy.js';
-import type { LocalCopyStore } from '../subscription/types.js';
-import type { ConfigTree } from '../values/tree.js';
+import { IntegrityError } from '../../errors.js';
+import type { ProfiledScope } from '../../names.js';
+import type { EffectiveState } from './effective-snapshot.js';
+import { encodeCopy } from './local-copy.js';
+import type { LocalCopyStore } from '../types.js';
+import type { ConfigTree } from '../../values/tree.js';
 
 /** Release 0.1.0 saved what came from a platform in a JSON file. The returned store reads that file while it is newer than `file`. */
-export function withJsonCopy(file: LocalCopyStore, legacy: string, scope: ProfiledScope): LocalCopyStore {
+export function withJsonCopy(file: LocalCopyStore, jsonPath: string, scope: ProfiledScope): LocalCopyStore {
   return {
     name: file.name,
     read: async () => {
-      const savedAtMs = await changedAtMs(legacy);
+      const savedAtMs = await changedAtMs(jsonPath);
       if (savedAtMs <= (await changedAtMs(file.name))) return file.read();
-      return encodeCopy({ state: await readLegacy(legacy), savedAtMs }, scope, undefined);
+      return encodeCopy({ state: await readJsonCopy(jsonPath), savedAtMs }, scope, undefined);
     },
     write: async (bytes) => {
       await file.write(bytes);
       // The old file is deleted, because it holds decrypted secrets and nothing would update it.
-      await rm(legacy, { force: true });
+      await rm(jsonPath, { force: true });
     },
   };
 }
@@ -28,9 +28,9 @@ export function withJsonCopy(file: LocalCopyStore, legacy: string, scope: Profil
 const changedAtMs = async (path: string): Promise<number> =>
   (await stat(path).catch(() => undefined))?.mtimeMs ?? -Infinity;
 
-async function readLegacy(path: string): Promise<EffectiveState> {
-  type Legacy = { value?: { revision?: unknown; values?: ConfigTree; documents?: ConfigTree } };
-  const { documents, revision, values } = decodeRecord<Legacy>(await offLoop(readFile(path, 'utf8')))?.value ?? {};
+async function readJsonCopy(path: string): Promise<EffectiveState> {
+  type JsonCopy = { value?: { revision?: unknown; values?: ConfigTree; documents?: ConfigTree } };
+  const { documents, revision, values } = decodeRecord<JsonCopy>(await offLoop(readFile(path, 'utf8')))?.value ?? {};
   if (typeof revision !== 'string' || !values || !documents) throw new IntegrityError(path, 'is damaged');
   const [release = 0, defaultsRelease = 0] = revision.split('.').map(Number);
   return {
