@@ -42,6 +42,8 @@ export class MemberMetrics implements Metrics, ActivityFigures {
   /** How often this member has found its own tree corrupt, and when last; 0 if never. */
   treeCorruptions = 0;
   treeCorruptedAtMs = 0;
+  /** The age of the oldest read transaction at the last flush of the tree. */
+  oldestReaderAgeMs = 0;
   /** Those of the ports with TLS. */
   readonly certificates: CertificateFigures[] = [];
   /** From losing or not finding a leader to leading or following one. */
@@ -92,6 +94,10 @@ export class MemberMetrics implements Metrics, ActivityFigures {
   treeScrubbed(): void {
     this.treeScrubs += 1;
   }
+
+  readonly readerObserved = (ageMs: number): void => {
+    this.oldestReaderAgeMs = ageMs;
+  };
 
   treeCorrupted(): void {
     this.treeCorruptions += 1;

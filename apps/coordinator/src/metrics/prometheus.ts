@@ -107,6 +107,12 @@ const FIGURES: readonly Figure[] = [
     (_, { treeCorruptedAtMs }) => treeCorruptedAtMs / 1000,
   ],
   [
+    'gauge',
+    'corral_tree_oldest_reader_seconds',
+    'Age of the oldest open read of the tree, such as that of a backup, at the last flush; the file grows while one lasts',
+    (_, { oldestReaderAgeMs }) => oldestReaderAgeMs / 1000,
+  ],
+  [
     'counter',
     'corral_commits_total',
     'Transactions committed as leader or standalone server',

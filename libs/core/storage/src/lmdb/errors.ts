@@ -1,18 +1,33 @@
 import { messageOf } from '@corral/primitives';
 import { statfsSync } from 'node:fs';
+import { constants } from 'node:os';
 import { dirname } from 'node:path';
 
 /** A flush of the tree failed. Its changes can still be read from memory; nothing more is written. */
 export class TreeStoreFailedError extends Error {
   override readonly name = 'TreeStoreFailedError';
+  /** Whether the disk had hardly any free space when the flush failed. */
+  readonly wasDiskFull: boolean;
 
   constructor(
     readonly file: string,
     cause: unknown,
   ) {
     const why = messageOf(cause);
-    super(`the tree could not be written to ${file}: ${why}${spaceHint(file)}`, { cause });
+    const hint = spaceHint(file);
+    super(`the tree could not be written to ${file}: ${why}${hint}`, { cause });
+    this.wasDiskFull = hint !== '';
   }
+}
+
+/** Whether a write of the tree, the log or another file failed for lack of space, which passes without a repair of the disk. */
+export function isDiskFullError(error: unknown): boolean {
+  if (error instanceof TreeStoreFailedError && error.wasDiskFull) return true;
+  // LMDB gives the system's number as the code. Node.js gives it negated, and has no name for an exceeded quota.
+  const { cause, code, errno } = Object(error) as { cause?: unknown; code?: unknown; errno?: number };
+  const { EDQUOT, ENOSPC } = constants.errno;
+  if (code === 'ENOSPC' || code === ENOSPC || code === EDQUOT || errno === -EDQUOT) return true;
+  return cause !== undefined && isDiskFullError(cause);
 }
 
 /** The tree's file has the format of a newer version of Corral. */

@@ -17,6 +17,7 @@ import { TreeStoreFailedError } from './errors.js';
 import { writeChanges } from './flush.js';
 import { KnownPaths } from './known-paths.js';
 import { loadRecord } from './load-record.js';
+import { OldestReader } from './oldest-reader.js';
 import { currentChildren } from './read-children.js';
 import { entriesOf } from './read-entries.js';
 import { RecordCache } from './record-cache.js';
@@ -49,6 +50,7 @@ export class LmdbTreeStore implements TreeStore {
   readonly #dirtyBytesMax: number;
   readonly #unflushedTransactionsMax: number;
   readonly #cache: RecordCache;
+  readonly #oldestReader: OldestReader;
   /** Undefined until a path was looked up that no znode has. */
   #known: KnownPaths | undefined;
   #changes = new Changes(new ValueSlab());
@@ -71,6 +73,7 @@ export class LmdbTreeStore implements TreeStore {
     this.#unflushedTransactionsMax = options.unflushedTransactionsMax ?? UNFLUSHED_TRANSACTIONS_MAX;
     this.#cache = new RecordCache(options.cacheBytesMax ?? CACHE_BYTES_MAX);
     this.#environment = openEnvironment(options.file, options.mode, options.logger);
+    this.#oldestReader = new OldestReader(this.#environment.root);
     this.#environment.verifier.onDamaged = (error) => {
       // A transaction may be half applied.
       this.#isAbandoned = true;
@@ -84,7 +87,7 @@ export class LmdbTreeStore implements TreeStore {
   }
 
   /**
-   * Opens or creates the tree. Takes milliseconds, whatever its size, unless it migrates a file of an older format.
+   * Opens or creates the tree. Takes milliseconds, whatever its size, unless it migrates or compacts the file.
    * @throws TreeFileDamagedError, TreeStoreFormatError if a newer version of Corral has written it.
    */
   static open(options: LmdbTreeStoreOptions): LmdbTreeStore {
@@ -277,6 +280,8 @@ export class LmdbTreeStore implements TreeStore {
     this.#spareSlab = changes.slab.clear();
     this.#flushedZxid = state.appliedZxid;
     this.#isFileFuzzy = state.isFuzzy;
+    const readerAgeMs = this.#oldestReader.observe(performance.now());
+    this.#options.onReaderAge?.(readerAgeMs);
     this.#options.onFlushed?.(performance.now() - startedAtMs, changes.records.size);
     this.#flushWhenDue();
   }

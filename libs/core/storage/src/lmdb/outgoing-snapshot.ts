@@ -1,6 +1,6 @@
 import type { Transaction } from 'lmdb';
 import type { Acl } from '@corral/model';
-import { readInt32, type SessionId, sessionIdOf, type Zxid } from '@corral/primitives';
+import { assert, readInt32, type SessionId, sessionIdOf, type Zxid } from '@corral/primitives';
 import {
   type ByteRange,
   decodeAcl,
@@ -50,6 +50,8 @@ export class OutgoingSnapshot {
   readonly #writer = new RecordWriter(2 * PIECE_BYTES);
   /** The number of each ACL, by its bytes as Latin-1 text. */
   readonly #aclKeys = new Map<string, number>();
+  /** An open cursor keeps the transaction alive, and a reader may stop at any piece, so `close` ends these. */
+  readonly #cursors = new Set<Iterator<unknown>>();
   #isClosed = false;
 
   constructor(environment: Environment) {
@@ -73,12 +75,13 @@ export class OutgoingSnapshot {
     this.#writeSessions();
     const acls: Uint8Array[] = [];
     let records = 0;
-    for (const _ of scan.steps(this.#transaction)) {
+    for (const _ of this.#steps()) {
       const start = isLongKey(scan.key, scan.keyStart) ? longValueHeadBytes(scan.value) : 0;
       if (hasAcl(scan.value, start, scan.valueEnd)) this.#noteAcl(scan.value, start, acls);
       records += 1;
       if (records % RECORDS_PER_PIECE === 0) yield NOTHING;
     }
+    this.#assertOpen();
     const { znodeCount } = readState(this.#environment, this.#transaction);
     if (verifier.hasChecksums && records !== znodeCount)
       verifier.damaged(`has ${String(records)} records for ${String(znodeCount)} znodes`);
@@ -99,7 +102,7 @@ export class OutgoingSnapshot {
     const late: LongValue[] = [];
     const path = { bytes: FIRST_KEY as Uint8Array, start: 0, end: 0 };
     const { scan } = this.#environment;
-    for (const _ of scan.steps(this.#transaction)) {
+    for (const _ of this.#steps()) {
       if (isLongKey(scan.key, scan.keyStart)) {
         late.push(longValueOf(scan.value, scan.valueEnd));
         continue;
@@ -111,12 +114,24 @@ export class OutgoingSnapshot {
       this.#writeZnode(path, scan.value, unpackParts(scan.value, 0, scan.valueEnd), scan.valueEnd);
       if (this.#writer.length >= PIECE_BYTES) yield this.#written();
     }
+    this.#assertOpen();
     late.sort((a, b) => a.head - b.head);
     for (const { bytes, head } of late) {
       const longPath = { bytes, start: 4, end: head };
       this.#writeZnode(longPath, bytes, unpackParts(bytes, head, bytes.length), bytes.length);
       if (this.#writer.length >= PIECE_BYTES) yield this.#written();
     }
+  }
+
+  #steps(): Iterable<unknown> {
+    const cursor = this.#environment.scan.steps(this.#transaction)[Symbol.iterator]();
+    this.#cursors.add(cursor);
+    return { [Symbol.iterator]: () => cursor };
+  }
+
+  /** A cursor that `close` has ended looks like one that has reached the end of the tree. */
+  #assertOpen(): void {
+    assert(!this.#isClosed, 'a closed snapshot is not read');
   }
 
   #written(): Buffer {
@@ -158,6 +173,7 @@ export class OutgoingSnapshot {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#environment.readers.delete(this);
+    for (const cursor of this.#cursors) cursor.return?.();
     this.#transaction.done();
   }
 }

@@ -19,6 +19,8 @@ export interface LmdbTreeStoreOptions {
   readonly unflushedTransactionsMax?: number;
   /** Called after each flush. The log may then be purged up to `flushedZxid`. */
   readonly onFlushed?: (durationMs: number, records: number) => void;
+  /** Called after each flush with the age of the oldest read transaction, or 0. The file grows for as long as one stays open. */
+  readonly onReaderAge?: (ageMs: number) => void;
   /** Called once, when a flush has failed. Reads still work; the owner must reject writes. */
   readonly onFailed?: (error: TreeStoreFailedError) => void;
   /** Called once, when a read or `scrub` finds damage, before it throws. Nothing is flushed afterwards; the owner must stop serving. */

@@ -1,5 +1,4 @@
 import { rmSync } from 'node:fs';
-import type { Logger } from '@corral/primitives';
 import { renameDurably, syncFile } from '../file-system.js';
 import { CHECKSUM_BYTES } from '../integrity/record-checksum.js';
 import { closeEnvironment, type Environment, openFile, readState } from './environment.js';
@@ -12,14 +11,16 @@ import { ValueSlab } from './value-slab.js';
 const TRANSACTION_BYTES = 8 * 1024 * 1024;
 const APPEND = { append: true };
 
-/** Replaces the file by a copy in the current format, and closes it. A crash before the rename leaves the old file as it was. */
-export function migrate(old: Environment, logger: Logger): void {
+/**
+ * Replaces the file by a copy that has the current format and no free pages, and closes it. That migrates the formats 1 and 2, which lack
+ * checksums, and it shrinks a file. A crash before the rename leaves the old file as it was.
+ */
+export function rewriteTree(old: Environment): void {
   const draft = `${old.file}.migrating`;
   const removeDraft = (): void => {
     for (const path of [draft, `${draft}-lock`]) rmSync(path, { force: true });
   };
   const state = readState(old);
-  logger('info', 'migrating tree to add checksums', { file: old.file, format: FORMAT, znodes: state.znodeCount });
   let copy: Environment | undefined;
   try {
     removeDraft();
@@ -43,6 +44,8 @@ export function migrate(old: Environment, logger: Logger): void {
 function copyWithChecksums(from: Environment, to: Environment, state: StoredState): void {
   while (!from.verifier.isComplete) from.verifier.coverMore();
   const znodeCount = copyDatabase(from, to, 'tree');
+  if (from.verifier.hasChecksums && znodeCount !== state.znodeCount)
+    from.verifier.damaged(`has ${String(znodeCount)} records for ${String(state.znodeCount)} znodes`);
   copyDatabase(from, to, 'owned');
   copyDatabase(from, to, 'sessions');
   // The count was only a statistic in older formats. From now on a wrong one means that records are missing.
@@ -64,6 +67,10 @@ function copyDatabase(from: Environment, to: Environment, name: 'tree' | 'owned'
     }
     return true;
   };
-  while (to.root.transactionSync(copySome));
+  try {
+    while (to.root.transactionSync(copySome));
+  } finally {
+    entries.return?.();
+  }
   return count;
 }
