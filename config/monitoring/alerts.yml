@@ -93,7 +93,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'the {{ $labels.directory }} disk of {{ $labels.instance }} is almost full'
-          action: 'Free space or enlarge the disk. Restart the member if "corral status" says that it has stopped writing.'
+          action: 'Free space or enlarge the disk. A member that has stopped writing then continues by itself.'
       - alert: CorralSnapshotFailed
         expr: 'increase(corral_snapshots_failed_total[30m]) > 0'
         labels: { severity: critical }

@@ -77,7 +77,7 @@ describeWith('a member', [needsCorral], () => {
 });
 
 describeWith('a member with a full disk', [needsCorral, needsMount], () => {
-  it('says so, also after space was freed; and so does its file while it is stopped', async () => {
+  it('says so, as does its file while it is stopped, and takes writes again when space is freed', async () => {
     const directory = temporaryDirectory();
     const disk = new SmallFileSystem(join(directory, 'data'), { sizeMb: 48, ballastMb: 24 });
     cleanUps.push(() => disk.unmount());
@@ -103,9 +103,11 @@ describeWith('a member with a full disk', [needsCorral, needsMount], () => {
     expect(await output('doctor', stopped)).toContain('disk of its data directory is full');
 
     disk.makeRoom();
-    const status = await output('status', place);
-    expect(status).toMatch(/^1 [^]*It has stopped writing.*\n.*restart it/);
-    expect(status).not.toContain('is full');
+    const later = await Client.connect(place, { timeoutMs: 30_000 });
+    cleanUps.push(() => later.close());
+    await later.create('/again', 'written');
+    expect(await later.exists('/n0')).toBeTruthy();
+    expect(await output('status', place)).not.toContain('to do');
   });
 });
 

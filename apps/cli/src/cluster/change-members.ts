@@ -2,13 +2,18 @@ import type { Client } from '@corral/client';
 import { sendFourLetterWord } from '@corral/net';
 import type { ConnectionOptions } from 'node:tls';
 import { CommandFailedError } from '../command.js';
-import { memberStateOf } from '../ensemble/member-state.js';
+import { type MemberState, memberStateOf } from '../ensemble/member-state.js';
 import type { StoredCluster } from './cluster-store.js';
 import { type ClusterHost, peerAddressOf, PORTS } from './cluster.js';
 
+/** Asks a host for its state, and for the problems that it knows of, such as a full disk. */
+export async function askMember(host: string, tls: ConnectionOptions): Promise<MemberState> {
+  return memberStateOf(await sendFourLetterWord(host, PORTS.clients, 'srvr', tls));
+}
+
 /** Asks a host whether it is the `leader`, a `follower` or `looking` for a leader. One that gives no answer is `silent`. */
 export async function askState(host: string, tls: ConnectionOptions): Promise<string> {
-  return memberStateOf(await sendFourLetterWord(host, PORTS.clients, 'srvr', tls)).state;
+  return (await askMember(host, tls)).state;
 }
 
 export async function askVersion(host: string, tls: ConnectionOptions): Promise<string | undefined> {

@@ -23,6 +23,7 @@ import { type PreparedDirectories, prepareDirectories } from './files/prepare-di
 import { serverFactsOf } from './server-facts.js';
 import type { ServedMember } from './member/served-member.js';
 import { memberFilesOf, type StorageLayout } from './files/storage-layout.js';
+import { FullDiskRecovery, hasRoom } from './repair/full-disk-recovery.js';
 import type { TreeCare } from './repair/tree-care.js';
 import { type MemberTracing, startWriteTracing } from '../tracing/start-write-tracing.js';
 import { StartFailedError } from './start-failure.js';
@@ -37,6 +38,7 @@ const TURN_MS_MAX = 25;
 interface Running {
   readonly directories: PreparedDirectories;
   readonly member: ServedMember;
+  readonly recovery: FullDiskRecovery;
   readonly timer: NodeJS.Timeout;
   readonly audit: AuditLog | undefined;
   readonly tracing: MemberTracing | undefined;
@@ -197,16 +199,23 @@ export class CoordinatorServer implements Coordinator {
             moveClients: this.#clients.move,
             stopping: this.#stopAsked.signal,
           });
+    const recovery = new FullDiskRecovery({
+      member,
+      hasRoom: () => hasRoom(layout),
+      fatal: care.fatal,
+      logger: storageLogger,
+    });
     // After the process has stalled, the clients' pings are waiting in the sockets. The tick runs in `setImmediate`, so that those pings
     // are read before sessions are checked for expiry.
     const idleMemory = new IdleMemory();
     const tick = (): void => {
       member.tick();
+      if (this.#phase === 'serving') recovery.tick(performance.now());
       idleMemory.tick(member.requestsReceived, performance.now(), performance.eventLoopUtilization().active);
     };
     const turnMs = Math.min(TURN_MS_MAX, this.#config.containerCheckIntervalMs);
     const timer = setInterval(() => setImmediate(tick), turnMs);
-    return { directories, member, timer, audit, tracing };
+    return { directories, member, recovery, timer, audit, tracing };
   }
 
   #treeCare(): TreeCare {
@@ -224,9 +233,10 @@ export class CoordinatorServer implements Coordinator {
     const running = this.#running;
     this.#phase = 'stopping';
     if (running !== undefined) {
-      const { audit, directories, member, timer, tracing } = running;
+      const { audit, directories, member, recovery, timer, tracing } = running;
       this.#clients.listener.stopAccepting();
       clearInterval(timer);
+      await recovery.idle();
       // The member stops first, so that connections get their pending responses before the files close.
       await member.stop();
       await this.#clients.listener.close();

@@ -82,7 +82,8 @@ describeWith('a full disk in an ensemble', [needsCorral, needsMount], () => {
     ensemble = await ProcessEnsemble.start({ kinds: ['corral', 'corral', 'corral'], ports: PORTS, configLines });
     const { log, mode } = { log: ensemble.log.bind(ensemble), mode: ensemble.mode.bind(ensemble) };
     await ensemble.stopMember(FULL);
-    disk = new SmallFileSystem(join(ensemble.dataDirectory(FULL), '..', folder), SIZES);
+    // A member continues once 16 MiB are free.
+    disk = new SmallFileSystem(join(ensemble.dataDirectory(FULL), '..', folder), { sizeMb: 32, ballastMb: 20 });
     await ensemble.startMember(FULL);
 
     const writer = new PatientWriter(ensemble.clientPort(1));
@@ -95,8 +96,6 @@ describeWith('a full disk in an ensemble', [needsCorral, needsMount], () => {
     writer.close();
 
     disk.makeRoom();
-    await ensemble.stopMember(FULL);
-    await ensemble.startMember(FULL);
     await eventually('it follows', async () => (await mode(FULL)) === 'follower', 30_000);
     const [one, full] = await bothTrees(ensemble);
     expect(one.has('/while-it-is-out')).toBe(true);

@@ -7,8 +7,9 @@ import { get, type RequestOptions } from 'node:https';
 import { json } from 'node:stream/consumers';
 import { checkServerIdentity, rootCertificates, type SecureContextOptions } from 'node:tls';
 import { readTextFile } from '../../config-import/read-text-file.js';
+import type { MemberState } from '../../ensemble/member-state.js';
 import { lookUpFirst } from '../../host/look-up.js';
-import { askState, askVersion, changeMembers, isServing } from '../change-members.js';
+import { askMember, askVersion, changeMembers, isServing } from '../change-members.js';
 import { changeRecord, CLUSTER_PATH, loadCluster } from '../cluster-store.js';
 import { hostsOf, PORTS } from '../cluster.js';
 import { findHost, invite } from '../invitations.js';
@@ -70,6 +71,8 @@ export interface ClusterStatus {
     readonly host: string;
     readonly id: number;
     readonly state: string;
+    /** What the host says that an operator must repair, such as a full disk. */
+    readonly problems?: MemberState['problems'];
     readonly replaces?: string | undefined;
     /** The release that the host runs, if it answers. */
     readonly version?: string | undefined;
@@ -85,10 +88,10 @@ export interface ClusterStatus {
 }
 
 /** Asks the hosts that the directory knows. It resolves with the first that serves, or else with all. */
-export async function askKnownHosts(directory: OperatorDirectory): Promise<{ host: string; state: string }[]> {
+export async function askKnownHosts(directory: OperatorDirectory): Promise<(MemberState & { host: string })[]> {
   const known = directory.readCluster();
   await directory.update(known);
-  const answers = hostsOf(known).map(async (host) => ({ host, state: await askState(host, directory.tls()) }));
+  const answers = hostsOf(known).map(async (host) => ({ host, ...(await askMember(host, directory.tls())) }));
   const all = Promise.all(answers);
   return Promise.race([all, ...answers.map((answer) => answer.then((one) => (isServing(one.state) ? [one] : all)))]);
 }
@@ -99,10 +102,18 @@ export function readStatus(directory: OperatorDirectory): Promise<ClusterStatus>
     const voters = await Promise.all(
       members.map(async (member) => {
         const tls = directory.tls();
-        const [state, version] = await Promise.all([askHost(member.host, tls), askVersion(member.host, tls)]);
+        const [{ problems, state }, version] = await Promise.all([
+          askHost(member.host, tls),
+          askVersion(member.host, tls),
+        ]);
         const callers = members.filter((_, at) => unreached[at]!.includes(member.host)).map(({ host }) => host);
         const problem = `, but ${callers.join(', ')} cannot reach its ports ${PORTS.quorum} and ${PORTS.election}`;
-        return { ...member, version, state: isServing(state) && callers.length > 0 ? state + problem : state };
+        return {
+          ...member,
+          version,
+          problems,
+          state: isServing(state) && callers.length > 0 ? state + problem : state,
+        };
       }),
     );
     const joining = record.invitations.map(({ host, id, replaces }) => ({
@@ -129,12 +140,12 @@ export function readStatus(directory: OperatorDirectory): Promise<ClusterStatus>
 }
 
 /** A host's API opens some seconds after its member serves, and a rolling restart has to wait for both. */
-async function askHost(host: string, tls: SecureContextOptions): Promise<string> {
-  const state = await askState(host, tls);
-  if (!isServing(state)) return state;
+async function askHost(host: string, tls: SecureContextOptions): Promise<MemberState> {
+  const member = await askMember(host, tls);
+  if (!isServing(member.state)) return member;
   // The port may have a company's certificate. The request has no secret, and the member's port has just proved which host this is.
   const answer = await askPlatform(host, '/health/ready', { ...tls, rejectUnauthorized: false });
-  return answer !== undefined ? state : `${state}, but port ${PORTS.http} is not ready`;
+  return answer !== undefined ? member : { ...member, state: `${member.state}, but port ${PORTS.http} is not ready` };
 }
 
 /** Whether the host takes the token for the operator's. Its port may have a company's certificate, whose CA is named as for any command. */

@@ -71,12 +71,14 @@ function defineHosts(group: Command): void {
       const known = await operator.askKnownHosts(directory);
       // A host that answers has the directory's CA, so the cluster has no quorum. Otherwise the attempt to connect finds the cause.
       if (known.some(({ state }) => state !== 'silent') && !known.some(({ state }) => operator.isServing(state))) {
-        await show(options, { isHealthy: false, hosts: known }, () =>
-          tableOf([['host', 'state'], ...known.map(({ host, state }) => [host, state])]),
-        );
-        throw new CommandFailedError(
-          'the cluster has no quorum; start a majority of its hosts, and let them reach each other on ports 2888 and 3888',
-        );
+        await show(options, { isHealthy: false, hosts: known }, () => [
+          ...tableOf([['host', 'state'], ...known.map(({ host, state }) => [host, state])]),
+          ...problemLines(known),
+        ]);
+        const remedy = known.some(({ problems }) => problems.length > 0)
+          ? 'solve the problems that its hosts report'
+          : 'start a majority of its hosts, and let them reach each other on ports 2888 and 3888';
+        throw new CommandFailedError(`the cluster has no quorum; ${remedy}`);
       }
       const status = await operator.readStatus(directory);
       await show(options, status, () => statusLines(status));
@@ -199,6 +201,12 @@ const startLines = (directories: readonly string[]): string[] => [
   ...directories.map((path) => `  ${path}`),
 ];
 
+function problemLines(hosts: readonly Pick<Operator.ClusterStatus['hosts'][number], 'host' | 'problems'>[]): string[] {
+  return hosts.flatMap(({ host, problems = [] }) =>
+    problems.map(({ cause, remedy }) => `${host}: ${cause}; ${remedy}`),
+  );
+}
+
 function statusLines({
   caGeneration,
   clients,
@@ -219,6 +227,7 @@ function statusLines({
       ...rows,
       ...removedHosts.map((host) => [host, 'removed, but still running; stop it']),
     ]),
+    ...problemLines(hosts),
     '',
     ...(isMixed ? ['the hosts run different versions; finish the upgrade'] : []),
     `CA: number ${caGeneration}${isRotatingCa ? '; the one before is trusted until "corral cluster rotate-ca --finish"' : ''}`,

@@ -1,6 +1,9 @@
 import { statfsSync } from 'node:fs';
 import type { ConfigurationFacts } from '@corral/net';
 
+/** A disk with less free space counts as full, because one flush of the tree can take this much. */
+export const FREE_BYTES_MIN = 16 * 1024 * 1024;
+
 /** The file system of one of a member's directories. */
 export interface DiskSpace {
   readonly directory: 'data' | 'log';

@@ -20,6 +20,7 @@ export interface FileReplicaStorageOptions {
   readonly layout: StorageLayout;
   readonly logger: Logger;
   readonly onFlushed: (durationMs: number, records: number) => void;
+  readonly onReaderAge: (ageMs: number) => void;
   readonly onFailed: (error: Error) => void;
   readonly onDamaged: (error: TreeFileDamagedError) => void;
   /** A member without data has synchronized with a leader. */
@@ -133,8 +134,9 @@ export class FileReplicaStorage implements ReplicaStorage {
   }
 }
 
-function openStore({ layout, logger, onFlushed, onFailed, onDamaged }: FileReplicaStorageOptions): LmdbTreeStore {
-  return LmdbTreeStore.open({ file: layout.treeFile, logger, onFlushed, onFailed, onDamaged });
+function openStore(options: FileReplicaStorageOptions): LmdbTreeStore {
+  const { layout, logger, onDamaged, onFailed, onFlushed, onReaderAge } = options;
+  return LmdbTreeStore.open({ file: layout.treeFile, logger, onFlushed, onReaderAge, onFailed, onDamaged });
 }
 
 function openLog({ layout, logger }: FileReplicaStorageOptions, store: LmdbTreeStore): FileTransactionLog {

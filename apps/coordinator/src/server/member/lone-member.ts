@@ -6,18 +6,66 @@ import { SessionIdFile } from '../sessions/session-id-file.js';
 import { HmacSessionPasswords } from '../sessions/session-passwords.js';
 import type { StorageLayout } from '../files/storage-layout.js';
 import { refuseToServe, scrubberOf, type TreeCare, verifyAtStart } from '../repair/tree-care.js';
+import type { TreeScrubber } from '../repair/tree-scrubber.js';
 
 /** What a member works with that is the same whether it is alone or not. */
 export type SharedPorts = Omit<MemberPorts, 'log' | 'store' | 'passwords' | 'sessionIds'>;
 
+/** A lone member with its open files. */
+interface OpenedFiles {
+  readonly member: StandaloneMember;
+  readonly log: FileTransactionLog;
+  readonly store: LmdbTreeStore;
+  readonly scrubber: TreeScrubber;
+}
+
 /** Opens a member that stands alone over its files. */
-export async function openLoneMember(
+export async function openLoneMember(...parts: Parameters<typeof openFiles>): Promise<ServedMember> {
+  let opened = await openFiles(...parts);
+  let isReopening = false;
+  const stop = async (): Promise<void> => {
+    const { log, member, store } = opened;
+    await member.stop();
+    log.close();
+    // The log has every acknowledged write, so a tree that cannot be written is no reason to fail the stop.
+    await (member.failure === undefined ? store.close() : store.abandon());
+  };
+  return {
+    get status() {
+      return opened.member.status;
+    },
+    get isServing() {
+      return !isReopening;
+    },
+    get requestsReceived() {
+      return opened.member.requestsReceived;
+    },
+    get failure() {
+      return opened.member.failure;
+    },
+    open: (channel) => opened.member.open(channel),
+    tick: () => {
+      if (isReopening) return;
+      opened.member.tick();
+      opened.scrubber.tick();
+    },
+    reopen: async () => {
+      isReopening = true;
+      await stop();
+      opened = await openFiles(...parts);
+      isReopening = false;
+    },
+    stop,
+  };
+}
+
+async function openFiles(
   options: MemberOptions,
   layout: StorageLayout,
   ports: SharedPorts,
   storageLogger: Logger,
   care: TreeCare,
-): Promise<ServedMember> {
+): Promise<OpenedFiles> {
   let member: StandaloneMember | undefined = undefined as StandaloneMember | undefined;
   checkTreeExists(layout);
   const store = LmdbTreeStore.open({
@@ -25,6 +73,7 @@ export async function openLoneMember(
     logger: storageLogger,
     // Flushes end in a later turn of the loop, when the member is there.
     onFlushed: (durationMs, records) => member?.treeFlushed(durationMs, records),
+    onReaderAge: care.metrics.readerObserved,
     onFailed: (error) => member?.treeFailed(error),
     // Until then the error fails the start.
     onDamaged: (error) => {
@@ -38,7 +87,7 @@ export async function openLoneMember(
     appliedZxid: store.flushedZxid,
     logger: storageLogger,
   });
-  const opened = new StandaloneMember(options, {
+  member = new StandaloneMember(options, {
     ...ports,
     log,
     store,
@@ -46,24 +95,7 @@ export async function openLoneMember(
     passwords: HmacSessionPasswords.open(layout.homeDirectory),
     sessionIds: new SessionIds(options.serverId, ports.clock.wallClockMs(), new SessionIdFile(layout.homeDirectory)),
   });
-  member = opened;
   // The first start leaves a whole tree on disk, for operators who look into the directory.
   if (store.flushedZxid === 0) await store.flushAll();
-  return {
-    status: opened.status,
-    isServing: true,
-    get requestsReceived() {
-      return opened.requestsReceived;
-    },
-    open: (channel) => opened.open(channel),
-    tick: () => {
-      opened.tick();
-      scrubber.tick();
-    },
-    stop: async () => {
-      await opened.stop();
-      log.close();
-      await store.close();
-    },
-  };
+  return { member, log, store, scrubber };
 }

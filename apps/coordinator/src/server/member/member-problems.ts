@@ -1,13 +1,11 @@
 /** What a member tells `corral status` and `corral doctor` about itself. */
 import type { MemberStatus } from '@corral/member';
 import type { MemberProblem } from '@corral/net';
-import { systemCodeIn } from '@corral/primitives';
+import { isDiskFullError } from '@corral/storage';
 import type { CertificateFigures } from '../../metrics/member-metrics.js';
-import type { DiskSpace } from '../files/disk-space.js';
+import { type DiskSpace, FREE_BYTES_MIN } from '../files/disk-space.js';
 
 const MIB = 1_048_576;
-/** One flush of the tree can take this much. */
-const FREE_BYTES_MIN = 16 * MIB;
 /** Twice the longest pause between two attempts at a snapshot. */
 const SNAPSHOT_RETRY_MS_MAX = 120_000;
 
@@ -47,8 +45,10 @@ function certificateProblems({ certificates, nowMs }: MemberCondition): MemberPr
 
 function reasonsNotToServe({ nowMs, snapshotFailedAtMs, status }: MemberCondition): MemberProblem[] {
   if (status?.failure !== undefined) {
-    const reason = systemCodeIn(status.failure) === 'ENOSPC' ? 'its disk was full' : 'of an error';
-    return [{ cause: `It has stopped writing because ${reason}`, remedy: 'repair what its log names, and restart it' }];
+    const [reason, remedy] = isDiskFullError(status.failure)
+      ? ['its disk was full', 'free some space; it then continues by itself']
+      : ['of an error', 'repair what its log names, and restart it'];
+    return [{ cause: `It has stopped writing because ${reason}`, remedy }];
   }
   if (status?.ensemble === undefined || (status.mode !== 'looking' && status.mode !== 'read-only')) return [];
   if (nowMs - snapshotFailedAtMs < SNAPSHOT_RETRY_MS_MAX) {

@@ -7,12 +7,14 @@ import type { DamageGuard } from '../repair/damage-guard.js';
 import { FileReplicaStorage } from '../files/file-replica-storage.js';
 import type { SharedPorts } from './lone-member.js';
 import type { OpenedMember } from '../repair/self-healing-member.js';
+import type { TreeCare } from '../repair/tree-care.js';
 import { SessionIdFile } from '../sessions/session-id-file.js';
 import { SessionKeyFile } from '../sessions/session-key-file.js';
 import { DerivedSessionPasswords } from '../sessions/session-passwords.js';
 import type { StorageLayout } from '../files/storage-layout.js';
 
 interface ServerParts {
+  readonly care: TreeCare;
   readonly config: CoordinatorConfig;
   readonly layout: StorageLayout;
   readonly ports: SharedPorts;
@@ -38,6 +40,7 @@ export async function openMemberFiles(server: ServerParts, parts: MemberParts): 
     layout,
     logger,
     onFlushed: (durationMs, records) => guard.run(() => member?.treeFlushed(durationMs, records)),
+    onReaderAge: server.care.metrics.readerObserved,
     onFailed: (error) => member?.fail(error),
     onDamaged: damaged,
     onFirstEpoch: () => quarantine.end(),

@@ -6,6 +6,10 @@ export interface ServedMember {
   /** Whether clients are served at the moment. */
   readonly isServing: boolean;
   readonly requestsReceived: number;
+  /** Why the member has stopped writing, if it has. */
+  readonly failure: Error | undefined;
+  /** Closes the files of a member that has failed, without another write, and starts from what they hold. */
+  reopen(): Promise<void>;
   open(channel: ClientChannel): ClientHandler;
   /** Lets time pass; every fifth of a second or so. */
   tick(): void;

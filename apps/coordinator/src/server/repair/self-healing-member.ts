@@ -156,6 +156,22 @@ export class SelfHealingMember implements ServedMember {
     this.#join();
   }
 
+  get failure(): Error | undefined {
+    const { guard, member } = this.#current!;
+    return guard.isDamaged ? undefined : member.failure;
+  }
+
+  async reopen(): Promise<void> {
+    const { guard, member, storage } = this.#current!;
+    // The member must get no more events, because its files close.
+    guard.isDamaged = true;
+    this.#in.care.dropClients();
+    await member.stop();
+    await storage.abandon();
+    await this.openFiles();
+    this.#join();
+  }
+
   #report({ file, problem }: TreeFileDamagedError): void {
     this.#in.care.metrics.treeCorrupted();
     this.#in.logger('error', 'found a corrupt tree; this member stops serving and resynchronizes', { file, problem });
@@ -199,7 +215,8 @@ export class SelfHealingMember implements ServedMember {
       const { guard, member, storage } = this.#current!;
       await member.stop();
       this.#closePorts?.();
-      await (guard.isDamaged ? this.#repair?.then(() => storage.abandon()) : storage.close());
+      await this.#repair;
+      await (guard.isDamaged || member.failure !== undefined ? storage.abandon() : storage.close());
     } finally {
       clearInterval(this.#timer);
     }

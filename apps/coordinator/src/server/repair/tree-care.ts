@@ -6,7 +6,7 @@ import { TreeScrubber } from './tree-scrubber.js';
 /** What a member needs from its server to find damage in its tree, and to react to it. */
 export interface TreeCare {
   readonly scrubIntervalMs: number;
-  readonly metrics: Pick<MemberMetrics, 'treeCorrupted' | 'treeScrubbed'>;
+  readonly metrics: Pick<MemberMetrics, 'readerObserved' | 'treeCorrupted' | 'treeScrubbed'>;
   /** Closes all client connections without sending their output, which may end in half a reply. */
   readonly dropClients: () => void;
   /** The server cannot continue. */

@@ -265,12 +265,16 @@ export class EnsembleMember {
     this.#applier.resume();
   }
 
-  /** Leaves the ensemble because of a failed disk. An operator must repair it and restart this member. */
+  /** Leaves the ensemble because of a failed disk. Only a new member on reopened files can join it again. */
   fail(error: Error): void {
     if (this.#failure !== undefined) return;
     this.leave(error);
     const cause = error.message;
-    this.#ports.logger('error', 'left the ensemble; repair the cause and restart this member', { cause });
+    this.#ports.logger(
+      'error',
+      'left the ensemble until a full disk has room, or until a restart for any other cause',
+      { cause },
+    );
   }
 
   /** Leaves the ensemble at once and for good: closes all connections, and writes nothing more. */

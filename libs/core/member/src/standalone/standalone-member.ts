@@ -214,7 +214,7 @@ export class StandaloneMember {
   #becomeReadOnly(error: Error): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
-    const message = 'became read-only: the disk failed; repair it and restart';
+    const message = 'became read-only until a full disk has room, or until a restart for any other cause';
     this.#ports.logger('error', message, { cause: error.message });
     this.#commit.resume();
   }
