@@ -2,7 +2,7 @@ import { AgentReads } from './agent/agent-reads.js';
 import { AgentWrites } from './agent/agent-writes.js';
 import { CriticalReaper } from './agent/critical-reaper.js';
 import { HostEvidence } from './agent/host-evidence.js';
-import { IgnoredFieldsLog } from './agent/legacy/ignored-fields-log.js';
+import { IgnoredFieldsLog } from './agent/ignored-fields-log.js';
 import { OwnServices } from './agent/own-services.js';
 import { Predecessors } from './agent/predecessors.js';
 import { ReusedAddresses } from './agent/reused-addresses.js';

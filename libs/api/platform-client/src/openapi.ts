@@ -1952,13 +1952,11 @@ export interface components {
       readonly serviceType: 'DYNAMIC' | 'STATIC' | 'PERMANENT' | 'DYNAMIC_SEQUENTIAL';
       readonly lease?: components['schemas']['InstanceLease'];
       readonly preserved?: true;
-      readonly guarded?: true;
     };
     readonly InstanceChanges: {
       readonly service: string;
       readonly revision: string;
       readonly preserved: boolean;
-      readonly guarded: boolean;
       readonly added: readonly components['schemas']['Instance'][];
       readonly updated: readonly components['schemas']['Instance'][];
       readonly removed: readonly string[];
@@ -1975,7 +1973,6 @@ export interface components {
       readonly service: string;
       readonly revision: string;
       readonly preserved: boolean;
-      readonly guarded: boolean;
       readonly instances: readonly components['schemas']['Instance'][];
     };
     readonly IssuedCertificate: {

@@ -41,7 +41,7 @@ export function selectionOf(service: string, state: ServiceState, filter: Instan
   if (selection === undefined) {
     const { preserved, revision } = state;
     const instances = [...state.instances.values()].filter((instance) => fits(instance, filter));
-    selection = new InstanceSelection({ service, revision, preserved, guarded: preserved, instances });
+    selection = new InstanceSelection({ service, revision, preserved, instances });
     if (known.size < SELECTIONS_MAX) known.set(key, selection);
   }
   return selection;

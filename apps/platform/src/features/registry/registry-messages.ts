@@ -72,7 +72,6 @@ function encodeList({ list: { instances, preserved, revision } }: InstanceSelect
   return encodeAnswer('/corral.registry.v1.Registry/List', {
     revision,
     preserved,
-    guarded: preserved,
     instances: instances.map(instanceMessage),
     stale,
   } satisfies proto.ListResponse);
@@ -97,12 +96,10 @@ function watchResponse({ kind, text }: FeedEvent): proto.WatchResponse {
     updated = [],
     removed = [],
   } = JSON.parse(text) as ServiceEvent;
-  if (kind === 'full')
-    return { revision, preserved, guarded: preserved, full: { instances: instances.map(instanceMessage) } };
+  if (kind === 'full') return { revision, preserved, full: { instances: instances.map(instanceMessage) } };
   return {
     revision,
     preserved,
-    guarded: preserved,
     delta: { added: added.map(instanceMessage), updated: updated.map(instanceMessage), removed },
   };
 }

@@ -8,7 +8,7 @@ import { ServiceFeed } from './service-feed.js';
 const contract = loadSync([...PROTO_FILES], PROTO_OPTIONS)['corral.registry.v1.Registry'] as ServiceDefinition;
 const decodeWatchResponse = contract['Watch']!.responseDeserialize;
 
-const base = { service: 'web', preserved: false, guarded: false, stale: false };
+const base = { service: 'web', preserved: false, stale: false };
 const instance = (id: string): ServiceInstance => ({
   service: 'web',
   id,
@@ -86,11 +86,11 @@ describe("a service's feed", () => {
     expect(feed.since('1')).toHaveLength(1);
   });
 
-  it('repeats `preserved` under its deprecated name `guarded`', () => {
+  it('says in both protocols that instances are preserved', () => {
     const feed = feedWith(full('1', 'a'), delta('1', { preserved: true }));
     for (const event of [feed.since('1')[0]!, feed.full!]) {
-      expect(JSON.parse(event.text)).toMatchObject({ preserved: true, guarded: true });
-      expect(decodeWatchResponse(watchResponseOf(event))).toMatchObject({ preserved: true, guarded: true });
+      expect(JSON.parse(event.text)).toMatchObject({ preserved: true });
+      expect(decodeWatchResponse(watchResponseOf(event))).toMatchObject({ preserved: true });
     }
   });
 

@@ -75,7 +75,6 @@ export class ServiceFeed extends DeltaFeed {
       service: this.#service,
       revision,
       preserved,
-      guarded: preserved,
       added,
       updated,
       removed,
@@ -101,7 +100,7 @@ export class ServiceFeed extends DeltaFeed {
   protected textOf(revision: string): string {
     const instances = [...this.#instances.values()];
     const preserved = this.#state?.preserved ?? false;
-    const list: InstanceList = { service: this.#service, revision, preserved, guarded: preserved, instances };
+    const list: InstanceList = { service: this.#service, revision, preserved, instances };
     return JSON.stringify(list);
   }
 }

@@ -5,7 +5,7 @@ import type { CheckReport, HealthCheckSpec, NamedCheckSpec } from '@corral/regis
 import { CHECK_METHODS, checkHeaders, escapeConsulId, limits } from '@corral/registry/internal';
 import type { AgentCheck } from './agent-record.js';
 import type { Fields } from './fields.js';
-import type { IgnoredFields } from './legacy/ignored-fields.js';
+import type { IgnoredFields } from './ignored-fields.js';
 
 const TIMEOUT_MS_DEFAULT = 10_000;
 const SCRIPT_FIELDS = ['Args', 'ScriptArgs', 'Script', 'DockerContainerID'];

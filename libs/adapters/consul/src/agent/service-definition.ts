@@ -18,7 +18,7 @@ import type { AgentService } from './agent-index.js';
 import type { AgentRecord } from './agent-record.js';
 import { type CheckDefinition, readCheck } from './check-definition.js';
 import { Fields } from './fields.js';
-import type { IgnoredFields } from './legacy/ignored-fields.js';
+import type { IgnoredFields } from './ignored-fields.js';
 
 const HONOURED_FIELDS = [
   ...['ID', 'Name', 'Tags', 'Address', 'TaggedAddresses', 'Port', 'Meta', 'Weights', 'EnableTagOverride', 'Locality'],

@@ -38,9 +38,8 @@ export function remoteRegistry(connection: Connection): RegistryApi {
 }
 
 export function updateOf({ data, isRepeated, stale }: Watched<ServiceEvent>): ServiceUpdate {
-  const { guarded, preserved, revision, service } = data;
-  if (isRepeated)
-    return { kind: 'delta', service, revision, preserved, guarded, stale, added: [], updated: [], removed: [] };
+  const { preserved, revision, service } = data;
+  if (isRepeated) return { kind: 'delta', service, revision, preserved, stale, added: [], updated: [], removed: [] };
   return 'instances' in data ? { kind: 'full', ...data, stale } : { kind: 'delta', ...data, stale };
 }
 

@@ -54,7 +54,7 @@ export function describeActivity(activity: InstanceActivity, mayReuseConnections
 
 /**
  * Returns whether an instance has reported open connections, but no call on them. Only the text of `describeActivity` tells, because
- * instances of release 0.3.0 report nothing else.
+ * services of 0.6.0 report nothing else, and platforms of 0.6.0 refuse a further field.
  */
 export function hasOnlyConnections({ detail = '' }: InstanceDrain): boolean {
   return /^\d+ open connection/.test(detail);

@@ -43,10 +43,7 @@ const PORT_MAX = 65_535;
  * The fields that a registration writes. In an instance that was read from a znode, `checkResults` holds the reports that its session has
  * made.
  */
-export type RegisteredInstance = Omit<
-  ServiceInstance,
-  'health' | 'healthReason' | 'hostProblem' | 'preserved' | 'guarded'
->;
+export type RegisteredInstance = Omit<ServiceInstance, 'health' | 'healthReason' | 'hostProblem' | 'preserved'>;
 
 /**
  * The instance as consumers see it. A spread with a further property would give each object a hidden class of its own in V8, which costs

@@ -211,8 +211,6 @@ export interface ServiceInstance extends InstanceSpec {
   readonly lease?: InstanceLease;
   /** Set if the registration vanished together with many others, and self-preservation keeps the instance as it was last known. */
   readonly preserved?: true;
-  /** @deprecated Use `preserved`. */
-  readonly guarded?: true;
 }
 
 /** The fields that `Registration.update` can change. */

@@ -62,7 +62,7 @@ export async function changeAvailability(
 
 /**
  * Derives the status of an instance anew after the evacuations have changed. An evacuation stores nothing for each instance, so its undo
- * also holds for an instance that is not registered at that moment. With `endsLegacyDrain`, a drain that names no writer counts as the
+ * also holds for an instance that is not registered at that moment. With `endsUnattributed`, a drain that names no writer counts as the
  * evacuation's.
  * @returns whether there is such an instance
  */
@@ -70,13 +70,13 @@ export function applyEvacuations(
   client: Client,
   registry: Registry,
   key: InstanceKey,
-  { endsLegacyDrain = false }: { readonly endsLegacyDrain?: boolean } = {},
+  { endsUnattributed = false }: { readonly endsUnattributed?: boolean } = {},
 ): Promise<boolean> {
   const recordOf: OverrideChange['recordOf'] = (instance, before) => {
-    const isLegacyDrain = changeFor(instance, before)?.status === 'DRAINING' && before?.isOperators !== true;
-    return endsLegacyDrain && isLegacyDrain ? changedAvailability(instance, before, { status: 'UP' }) : before;
+    const isUnattributed = changeFor(instance, before)?.status === 'DRAINING' && before?.isOperators !== true;
+    return endsUnattributed && isUnattributed ? changedAvailability(instance, before, { status: 'UP' }) : before;
   };
-  return write(client, registry, key, { recordOf, derivesStatus: true, endsUnattributed: endsLegacyDrain });
+  return write(client, registry, key, { recordOf, derivesStatus: true, endsUnattributed });
 }
 
 async function write(

@@ -12,7 +12,7 @@ import { encodeInstance, instanceFrom, type RegisteredInstance, withHealth } fro
 export interface LeaseRecord {
   readonly instance: RegisteredInstance;
   readonly ttlMs: number;
-  /** The platform that has granted or renewed the lease. Only release 0.2.0 and earlier ones read it; see `legacy/earlier-keepers.ts`. */
+  /** The platform that has granted or renewed the lease. A record without it is invalid. */
   readonly keeper: string;
   /** The grace of a drain in progress. The lease ends this long after a platform first sees the field. */
   readonly drainGraceMs?: number | undefined;
@@ -26,8 +26,6 @@ export interface LeaseRecord {
   readonly source?: string | undefined;
   /** Set if a request that named the lease has set the single status. An enable then leaves it alone, because the process has spoken. */
   readonly isStatusFromHolder?: true | undefined;
-  /** Release 0.2.0 sets this when half of the time has passed without a renewal. The next renewal removes it. */
-  readonly isSilent?: true | undefined;
 }
 
 const LEASE_ID = /^[\w-]{1,64}$/u;
@@ -72,8 +70,7 @@ function patched(instance: RegisteredInstance, patch: InstancePatch): Registered
 
 /** `instanceJson` is the result of `encodeInstance`. A caller that already has it can pass it in. */
 export function encodeLeaseRecord(record: LeaseRecord, instanceJson = encodeInstance(record.instance)): string {
-  const { instance, ttlMs, keeper, drainGraceMs, owner, isOwnerListed, replaced, isSilent, isStatusFromHolder } =
-    record;
+  const { instance, ttlMs, keeper, drainGraceMs, owner, isOwnerListed, replaced, isStatusFromHolder } = record;
   const { service, id } = instance;
   const lease = encodeRecord({
     service,
@@ -85,7 +82,6 @@ export function encodeLeaseRecord(record: LeaseRecord, instanceJson = encodeInst
     isOwnerListed,
     replaced,
     source: record.source,
-    isSilent,
     isStatusFromHolder,
   });
   return `${lease.slice(0, -1)},"instance":${instanceJson}}`;
@@ -108,7 +104,6 @@ export function decodeLeaseRecord(data: Buffer): LeaseRecord | undefined {
       isOwnerListed: record['isOwnerListed'] === true || undefined,
       replaced: typeof replaced === 'string' ? replaced : undefined,
       source: typeof source === 'string' ? source : undefined,
-      isSilent: record['isSilent'] === true || undefined,
       isStatusFromHolder: record['isStatusFromHolder'] === true || undefined,
     };
   } catch {

@@ -1,47 +1,34 @@
-/** Writes the records of platforms about instances. Each has a copy where the libraries of release 0.1.0a read it. */
-import { type Client, MultiError, NoNodeError, ops } from '@corral/client';
+/** Writes the records of platforms about instances. */
+import { type Client, NoNodeError } from '@corral/client';
+import { parentPath } from '@corral/model';
 import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
 import type { Layout, RecordKey } from '../layout.js';
 
 const TRIES_MAX = 16;
 
-const pathsOf = (layout: Layout, { service, kind, id }: RecordKey): string[] => [
-  layout.record(service, kind, id),
-  layout.legacyRecord(service, kind, id),
-];
-
-/** Changes a record and its copy in one transaction, and tries again when another platform has written either meanwhile. `change` may decline. */
+/** Changes a record, and tries again when another platform has written it meanwhile. `change` may decline. */
 export async function writeRecord(
   client: Client,
   layout: Layout,
-  key: RecordKey,
+  { service, kind, id }: RecordKey,
   change: (present: Buffer | undefined) => string | undefined,
 ): Promise<void> {
-  const paths = pathsOf(layout, key);
+  const path = layout.record(service, kind, id);
   const shouldRetry = async (error: unknown): Promise<boolean> => {
-    if (error instanceof MultiError && error.cause instanceof NoNodeError)
-      await Promise.all(paths.map((path) => client.ensurePath(path.slice(0, path.lastIndexOf('/')))));
+    if (error instanceof NoNodeError) await client.ensurePath(parentPath(path));
     return isOvertaken(error);
   };
   const attempt = async (): Promise<void> => {
-    const znodes = await Promise.all(paths.map((path) => client.getOrUndefined(path)));
-    const [record, copy] = znodes;
-    // Earlier releases have stored only one of the two.
-    const isCopyNewer = copy !== undefined && (record === undefined || copy.stat.mzxid > record.stat.mzxid);
-    const data = change((isCopyNewer ? copy : record)?.data);
-    if (data === undefined || znodes.every((znode) => znode?.data.toString('utf8') === data)) return;
-    await client.multi(
-      paths.map((path, index) => {
-        const znode = znodes[index];
-        return znode === undefined ? ops.create(path, data) : ops.set(path, data, znode.stat.version);
-      }),
-    );
+    const znode = await client.getOrUndefined(path);
+    const data = change(znode?.data);
+    if (data === undefined || znode?.data.toString('utf8') === data) return;
+    await (znode === undefined ? client.create(path, data) : client.set(path, data, { version: znode.stat.version }));
   };
   await compareAndSet(attempt, { triesMax: TRIES_MAX, shouldRetry });
 }
 
-/** Deletes a record and its copy, if they exist. */
-export async function removeRecord(client: Client, layout: Layout, key: RecordKey): Promise<void> {
+/** Deletes a record, if it exists. Its copy goes too, because a reader of 0.6.0 would otherwise take that for the record. */
+export async function removeRecord(client: Client, layout: Layout, { service, kind, id }: RecordKey): Promise<void> {
   const remove = async (path: string): Promise<void> => {
     try {
       await client.delete(path);
@@ -49,5 +36,5 @@ export async function removeRecord(client: Client, layout: Layout, key: RecordKe
       if (!(error instanceof NoNodeError)) throw error;
     }
   };
-  await Promise.all(pathsOf(layout, key).map(remove));
+  await Promise.all([layout.record(service, kind, id), layout.recordCopy(service, kind, id)].map(remove));
 }

@@ -198,10 +198,7 @@ export class VanishedInstanceProber {
   }
 
   /** Adds this platform's vote to those of the other living platforms, and updates the verdict. */
-  async #vote(
-    { preserved: _preserved, guarded: _guarded, ...instance }: ServiceInstance,
-    vote: 'alive' | 'dead',
-  ): Promise<void> {
+  async #vote({ preserved: _preserved, ...instance }: ServiceInstance, vote: 'alive' | 'dead'): Promise<void> {
     const { membership, layout } = this.#registry;
     const { service, id } = instance;
     await writeRecord(this.#client, layout, { service, kind: 'vanished', id }, (present) => {

@@ -8,10 +8,9 @@ import { decodeVanishedRecord } from '../self-preservation/vanished-record.js';
 import { type HealthRecord, healthRecordIn } from '../health/health-record.js';
 import { decodeInstance, type RegisteredInstance } from '../instance/curator-json.js';
 import type { ServiceInstance } from '../instance/instance.js';
-import type { Layout, RecordKind } from '../layout.js';
+import type { Layout } from '../layout.js';
 import type { InstanceCopies } from '../local-copy/instance-copies.js';
 import type { ServiceChange } from './history.js';
-import { RecordCache } from './record-cache.js';
 import { ServiceState } from './service-state.js';
 import type { BadInstance, Revision } from './service-update.js';
 import type { SessionRenewals } from './session-renewals.js';
@@ -49,7 +48,7 @@ export class ServiceCache {
   readonly service: string;
   readonly #parts: CacheParts;
   readonly #instances: TreeCache;
-  readonly #records: RecordCache;
+  readonly #records: TreeCache;
   readonly #state: ServiceState;
   readonly #listeners = new Listeners<[ServiceChange]>((error) =>
     this.#parts.logger('error', 'listener of a service failed', { service: this.service, cause: String(error) }),
@@ -76,10 +75,9 @@ export class ServiceCache {
     this.#state = new ServiceState(parts.selfPreservation);
     const { client, layout, logger } = parts;
     this.#instances = new TreeCache(client, layout.service(service), { maxDepth: 1, keepsData: false, logger });
-    this.#records = new RecordCache(service, parts, {
-      onRecord: (kind, id, data) => this.#recordChanged(kind, id, data),
-      onState: () => this.#flushLater(),
-    });
+    this.#records = new TreeCache(client, layout.records(service), { maxDepth: 2, keepsData: false, logger });
+    this.#records.onChange((change) => this.#recordChanged(change));
+    this.#records.onState(() => this.#flushLater());
     this.#instances.onChange((change) => {
       this.#instanceChanged(change);
     });
@@ -105,7 +103,7 @@ export class ServiceCache {
   }
 
   get vanishedIds(): readonly string[] {
-    return this.#records.ids('vanished');
+    return this.#records.children(`${this.#records.root}/vanished`);
   }
 
   get unlistedSuspects(): readonly ServiceInstance[] {
@@ -285,7 +283,10 @@ export class ServiceCache {
     }
   }
 
-  #recordChanged(kind: RecordKind, id: string, data: Buffer | undefined): void {
+  #recordChanged(change: TreeChange): void {
+    const [kind, id] = change.path.slice(this.#records.root.length + 1).split('/');
+    if (id === undefined || (kind !== 'health' && kind !== 'vanished')) return;
+    const data = change.type === 'removed' ? undefined : change.node.data;
     if (kind === 'health') {
       this.#state.health(id, data === undefined ? undefined : healthRecordIn(data));
     } else if (data === undefined) {
@@ -339,7 +340,7 @@ export class ServiceCache {
 
   #flush(): void {
     if (this.#end.signal.aborted) return;
-    const states = [this.#instances.state, ...this.#records.states];
+    const states = [this.#instances.state, this.#records.state];
     if (states.includes('filling') || (this.#state.showsCopy && states.includes('closed'))) return;
     this.#parts.timers.clearTimeout(this.#copyTimer);
     this.#filled.abort(NO_COPY_NEEDED);

@@ -188,7 +188,7 @@ export class ServiceState {
       return isDoubted ? withRecord(registered, undefined) : this.#withHealthRecord(registered);
     }
     const kept = graced ?? this.#preservation.kept.get(id)?.instance;
-    return kept === undefined ? undefined : { ...kept, preserved: true, guarded: true };
+    return kept === undefined ? undefined : { ...kept, preserved: true };
   }
 
   /** Consumers see these instances until `dropCopy`. */

@@ -12,8 +12,6 @@ interface UpdateBase {
   readonly revision: Revision;
   /** Whether self-preservation keeps instances that vanished; they are marked `preserved`. */
   readonly preserved: boolean;
-  /** @deprecated Use `preserved`. */
-  readonly guarded: boolean;
   /** Whether the ensemble is unreachable, so that this is the last known state. */
   readonly stale: boolean;
 }

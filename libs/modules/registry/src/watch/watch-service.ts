@@ -52,5 +52,5 @@ export function watchService(
 
 function deltaOf(view: ServiceView, change: ServiceChange): ServiceUpdate {
   const { service, revision, preserved, isStale: stale } = view;
-  return { kind: 'delta', service, revision, ...change, preserved, guarded: preserved, stale };
+  return { kind: 'delta', service, revision, ...change, preserved, stale };
 }

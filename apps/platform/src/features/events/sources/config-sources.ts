@@ -9,8 +9,10 @@ import {
   scopePaths,
 } from '@corral/live-config/internal';
 import type { EventSubject } from '@corral/recipes/internal';
-import { withoutError } from './legacy/rollout-reason.js';
 import type { DescribedEvent, Source } from './source.js';
+
+/** A reason that was stored up to 0.2.0 includes a subscriber's error. That error may quote a value, and the timeline must hold none. */
+const withoutError = (reason: string): string => reason.replace(/ rejected it \(.*/su, ' rejected it');
 
 /** After a gap, at most this many releases of one application are recorded. */
 const RELEASES_MAX = 100;

@@ -76,7 +76,6 @@ export interface ListResponse {
   preserved?: boolean;
   instances?: readonly Instance[];
   stale?: boolean;
-  guarded?: boolean;
 }
 
 export interface NamedCheck {
@@ -116,7 +115,6 @@ export interface WatchResponse {
   preserved?: boolean;
   full?: Full | null;
   delta?: Delta | null;
-  guarded?: boolean;
   stale?: boolean;
   change?: 'full' | 'delta';
 }

@@ -25,8 +25,6 @@ export interface InstanceList {
   readonly revision: string;
   /** Whether self-preservation is keeping instances that vanished at once. */
   readonly preserved: boolean;
-  /** @deprecated The same as `preserved`. */
-  readonly guarded: boolean;
   readonly instances: readonly ServiceInstance[];
 }
 
@@ -35,8 +33,6 @@ export interface InstanceChanges {
   readonly service: string;
   readonly revision: string;
   readonly preserved: boolean;
-  /** @deprecated The same as `preserved`. */
-  readonly guarded: boolean;
   readonly added: readonly ServiceInstance[];
   readonly updated: readonly ServiceInstance[];
   /** The ids of the removed instances. */

@@ -72,8 +72,8 @@ export class Moves {
       .filter(placeOf(record).has)
       .filter(({ status }) => status === 'DRAINING');
     const restore = (instance: ServiceInstance): Promise<void> => {
-      const endsLegacyDrain = !keptInstances.includes(`${instance.service}/${instance.id}`);
-      return this.#refreshStatus(instance, 'ended the evacuation of', author, call, endsLegacyDrain);
+      const endsUnattributed = !keptInstances.includes(`${instance.service}/${instance.id}`);
+      return this.#refreshStatus(instance, 'ended the evacuation of', author, call, endsUnattributed);
     };
     const workersOf = (group: string): string[] =>
       drainedWorkers.filter((key) => key.startsWith(`${group}/`)).map((key) => key.slice(group.length + 1));
@@ -92,11 +92,11 @@ export class Moves {
     verb: string,
     author: string,
     { signal }: Call,
-    endsLegacyDrain = false,
+    endsUnattributed = false,
   ): Promise<void> {
     const { client, journal } = this.parts;
     signal?.throwIfAborted();
-    const derived = applyEvacuations(client, this.registry, { id, service }, { endsLegacyDrain });
+    const derived = applyEvacuations(client, this.registry, { id, service }, { endsUnattributed });
     if (await unlessAborted(derived, signal))
       journal.record({ kind: 'service', name: service, text: `${verb} instance ${id}` }, author);
   }

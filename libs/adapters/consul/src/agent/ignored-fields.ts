@@ -1,12 +1,12 @@
 import { isProblem } from '@corral/api';
-import type { Fields } from '../fields.js';
+import type { Fields } from './fields.js';
 
 /** A caller chooses the names of unknown fields, so only this many of one request are kept. */
 const FIELDS_MAX = 16;
 
 /**
- * Release 0.2.0 accepted many fields without reading them, and programs that send those must keep working. This class collects the ones
- * of a request that Corral cannot honour, so that the platform can warn of them instead of refusing the request.
+ * Consul's clients send many fields that Corral cannot honour. This class collects those of one request, so that the platform can warn of
+ * them instead of refusing the request.
  */
 export class IgnoredFields {
   /** The reason for ignoring each field, by the field's name. Values are never kept, because they may be secrets. */

@@ -2,12 +2,12 @@ import { RateLimiter } from '@corral/api/internal';
 import { HostClock } from '@corral/client/internal';
 import { Injectable } from '@nestjs/common';
 import type { IgnoredFields } from './ignored-fields.js';
-import { ConsulPlatform } from '../../platform.js';
+import { ConsulPlatform } from '../platform.js';
 
 const REPEAT_AFTER_S = 3600;
 const WARNINGS_AT_ONCE_MAX = 100;
 
-/** Warns of the fields that are accepted without an effect, as in release 0.2.0. Some clients register every few seconds, so it limits repeats. */
+/** Warns of the fields that are accepted without an effect. Some clients register every few seconds, so it limits repeats. */
 @Injectable()
 export class IgnoredFieldsLog {
   readonly #repeats = new RateLimiter(1 / REPEAT_AFTER_S, 1);
