@@ -101,7 +101,12 @@ const layers = {
     internal: true,
   },
   mesh: { floor: 'pure', home: 'libs/modules/mesh', mayImport: [], npm: [] },
-  'platform-client': { floor: 'client', home: 'libs/api/platform-client', mayImport: [], npm: ['eventsource-parser'] },
+  'platform-client': {
+    floor: 'client',
+    home: 'libs/api/platform-client',
+    mayImport: ['primitives'],
+    npm: ['eventsource-parser'],
+  },
   api: {
     floor: 'app',
     home: 'libs/api/api',

@@ -1,7 +1,7 @@
 /** Reads the file that says who may do what at the ensemble itself. */
 import { readFileSync } from 'node:fs';
 import type { Identity } from '@corral/model';
-import { ConfigurationError, type ConfigurationProblem, errorCodeOf } from '@corral/primitives';
+import { ConfigurationError, type ConfigurationProblem, decodeText, errorCodeOf } from '@corral/primitives';
 import { parse } from 'yaml';
 
 /** Identities by what they may do. */
@@ -52,7 +52,7 @@ export function readAccessFile(file: string): AccessRoles {
 
 function readText(file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    return decodeText(readFileSync(file), file);
   } catch (cause) {
     const sentence = errorCodeOf(cause) === 'ENOENT' ? 'does not exist' : `cannot be read: ${String(cause)}`;
     throw new ConfigurationError(file, [{ key: '', sentence }], { cause });

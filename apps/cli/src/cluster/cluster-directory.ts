@@ -1,5 +1,12 @@
 import type { ClientOptions } from '@corral/client';
-import { decodeRecord, encodeRecord, errorCodeOf, newerRecordError, silentLogger } from '@corral/primitives';
+import {
+  decodeRecord,
+  decodeText,
+  encodeRecord,
+  errorCodeOf,
+  newerRecordError,
+  silentLogger,
+} from '@corral/primitives';
 import { replaceFile } from '@corral/storage';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -21,7 +28,7 @@ export class ClusterDirectory {
 
   read(name: string): string | undefined {
     try {
-      return readFileSync(this.pathOf(name), 'utf8');
+      return decodeText(readFileSync(this.pathOf(name)), this.pathOf(name));
     } catch (cause) {
       if (errorCodeOf(cause) === 'ENOENT') return undefined;
       throw this.#failure('read', name, cause);

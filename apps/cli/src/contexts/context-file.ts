@@ -1,5 +1,5 @@
 /** Stores the user's contexts. A context is a named set of the variables with which commands connect. */
-import { errorCodeOf } from '@corral/primitives';
+import { decodeText, errorCodeOf } from '@corral/primitives';
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -30,7 +30,7 @@ export const fileOf = (): string =>
 export function readContexts(): Contexts {
   let text: string;
   try {
-    text = readFileSync(fileOf(), 'utf8');
+    text = decodeText(readFileSync(fileOf()), fileOf());
   } catch (error) {
     // The user of a container may have no home, or one that it cannot enter.
     if (['ENOENT', 'ENOTDIR', 'EACCES', 'ERR_SYSTEM_ERROR'].includes(errorCodeOf(error) ?? '')) return { contexts: {} };

@@ -1,6 +1,6 @@
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { loadConfiguration, type StorageLayout, storageLayoutOf } from '@corral/coordinator';
-import { formatZxid } from '@corral/primitives';
+import { decodeText, formatZxid } from '@corral/primitives';
 import { BackupTree, beginNewHistory } from '@corral/storage';
 import { CommandFailedError } from '../command.js';
 import { withDirectoryLock } from '../lock-directory.js';
@@ -44,7 +44,7 @@ async function confirmed(plan: RecoveryPlan, layout: StorageLayout, answer: stri
       `the newest transaction is ${expected}, not ${answer}; read the plan again: corral recover ${file}`,
     );
   }
-  const changed = soleMemberConfig(file, readFileSync(file, 'utf8'), ensemble.serverId, ownLineOf(ensemble));
+  const changed = soleMemberConfig(file, decodeText(readFileSync(file), file), ensemble.serverId, ownLineOf(ensemble));
   copyFileSync(file, `${file}.before-recovery`);
   // Before the configuration changes: the member must never serve alone in the old epoch.
   await advanceEpoch(plan, layout);

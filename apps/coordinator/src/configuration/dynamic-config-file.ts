@@ -1,3 +1,4 @@
+import { decodeText } from '@corral/primitives';
 import { copyFileSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type EnsembleServers, formatEnsemble } from '@corral/model';
@@ -17,7 +18,7 @@ export function writeDynamicConfig(zooCfg: string, ensemble: EnsembleServers, se
   const lines = formatEnsemble(ensemble).split('\n').slice(0, -1);
   const { mode } = statSync(zooCfg);
   replaceFile(file, Buffer.from(`${lines.join('\n')}\n`), mode);
-  const before = readFileSync(zooCfg, 'utf8');
+  const before = decodeText(readFileSync(zooCfg), zooCfg);
   const hasClientPort = ensemble.members.find(({ id }) => id === serverId)?.client !== undefined;
   const after = withDynamicFile(before, file, hasClientPort);
   if (!existsSync(`${zooCfg}.bak`)) copyFileSync(zooCfg, `${zooCfg}.bak`);

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SERVER_ID_MAX } from '@corral/model';
-import { type ConfigurationProblem, errorCodeOf } from '@corral/primitives';
+import { type ConfigurationProblem, decodeText, errorCodeOf, messageOf } from '@corral/primitives';
 import type { Ensemble, EnsembleMember } from './ensemble-lines.js';
 
 /** The ensemble, and which of its members this is. */
@@ -60,12 +60,12 @@ function readMyid({ ensemble, dataDirectory }: EnsembleSource, problems: Configu
   const file = join(dataDirectory, 'myid');
   const allowed = `allowed: a file that holds the number of this member, ${idsOf(ensemble)}`;
   try {
-    const text = readFileSync(file, 'utf8').trim();
+    const text = decodeText(readFileSync(file), file).trim();
     if (/^\d{1,10}$/.test(text)) return Number(text);
     problems.push({ key: file, line: undefined, sentence: `holds ${JSON.stringify(text.slice(0, 40))}; ${allowed}` });
   } catch (error) {
     const reason =
-      errorCodeOf(error) === 'ENOENT' ? 'does not exist' : `cannot be read (${errorCodeOf(error) ?? 'error'})`;
+      errorCodeOf(error) === 'ENOENT' ? 'does not exist' : `cannot be read (${errorCodeOf(error) ?? messageOf(error)})`;
     problems.push({ key: file, line: undefined, sentence: `${reason}; ${allowed}` });
   }
   return undefined;

@@ -22,7 +22,6 @@ it.each([
   ['a token of the same length', 'token-new', 0, 'token-new'],
   ['a shorter token with a line end', 'new\n', 0, 'new'],
   ['a shorter token that has stayed', 'new', 5, 'new'],
-  ['UTF-16', Buffer.from('\ufeffnew\r\n', 'utf16le'), 0, 'new'],
   ['the beginning of a token', 'token-n', 0, 'token-old'],
   ['nothing', '', 5, 'token-old'],
   ['other text', 'permission denied\n', 5, 'token-old'],
@@ -59,7 +58,7 @@ it('follows the symbolic link that Kubernetes swaps', () => {
 });
 
 it('requires a token at first, and does not quote the path', () => {
-  expect(() => tokenFromFile(file)).toThrow(/^tokenFile must be a readable text file with the token$/);
+  expect(() => tokenFromFile(file)).toThrow(/^tokenFile must be a readable file in UTF-8 with the token$/);
   write(file, '\n');
   expect(() => tokenFromFile(file)).toThrow('token must be one word');
 });

@@ -1,3 +1,4 @@
+import { decodeText } from '@corral/primitives';
 import { readFileSync, statSync } from 'node:fs';
 import { InvalidPlatformOptionError } from './errors.js';
 import { checkToken, isToken } from './options.js';
@@ -20,7 +21,7 @@ export function tokenFromFile(path: string): () => string {
     token = readText(path).trim();
   } catch {
     // The path is left out, in case it is the token.
-    throw new InvalidPlatformOptionError('tokenFile', 'must be a readable text file with the token');
+    throw new InvalidPlatformOptionError('tokenFile', 'must be a readable file in UTF-8 with the token');
   }
   checkToken(token);
   let readVersion: string | undefined;
@@ -43,8 +44,4 @@ export function tokenFromFile(path: string): () => string {
   };
 }
 
-/** PowerShell writes UTF-16 with a byte order mark. */
-function readText(path: string): string {
-  const bytes = readFileSync(path);
-  return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8').decode(bytes);
-}
+const readText = (path: string): string => decodeText(readFileSync(path), path);

@@ -1,4 +1,5 @@
 /** Errors of the operating system, as codes and as messages. */
+import { NotTextError } from './decode-text.js';
 
 /** The code of a system error, such as `ENOSPC`. Does not use `instanceof`, which fails across the realms of Jest. */
 export function errorCodeOf(error: unknown): string | undefined {
@@ -26,6 +27,7 @@ interface ErrorLocation {
  * Undefined if the error is not one that an operator can fix.
  */
 export function describeSystemError(error: unknown, place: string): string | undefined {
+  if (error instanceof NotTextError) return error.message;
   const code = errorCodeOf(error);
   return code === undefined ? undefined : messageFor(code, locationOf(error as ErrorLocation) ?? place);
 }

@@ -1,3 +1,4 @@
+import { decodeText } from '@corral/primitives';
 import { readFileSync } from 'node:fs';
 import type { ConnectionOptions } from 'node:tls';
 import { InvalidOptionError } from './errors/connection-errors.js';
@@ -47,7 +48,7 @@ export function connectOptionsFromEnvironment(
 
 function read(variable: string, file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    return decodeText(readFileSync(file), file);
   } catch (cause) {
     throw new InvalidOptionError(variable, (cause as Error).message, { cause });
   }

@@ -130,7 +130,7 @@ it('runs without a server in the local mode, whatever CORRAL_URL says', async ()
   const folder = mkdtempSync(join(tmpdir(), 'corral-local-'));
   const catalog = listen((_request, response) => response.end('tea'));
   await once(catalog, 'listening');
-  writeFileSync(join(folder, 'local.yaml'), '\uFEFFlimit: 3\r\n', 'utf16le');
+  writeFileSync(join(folder, 'local.yaml'), '\uFEFFlimit: 3\r\n');
   jest.replaceProperty(process, 'env', {
     CORRAL_URL: 'http://127.0.0.1:1',
     CORRAL_LOCAL: join(folder, 'local.yaml'),

@@ -1,5 +1,6 @@
 import { Option } from '@commander-js/extra-typings';
 import { type ConsulAccess, ConsulClient, ConsulSide, CorralSide, Mirror } from '@corral/consul/internal';
+import { decodeText } from '@corral/primitives';
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { DefineCommand } from '../../command-line/command-table.js';
@@ -79,7 +80,7 @@ function accessTo(agent: string): ConsulAccess {
 function fileIn(variable: string): string | undefined {
   const path = process.env[variable];
   try {
-    return path ? readFileSync(path, 'utf8') : undefined;
+    return path ? decodeText(readFileSync(path), path) : undefined;
   } catch (cause) {
     throw new CommandFailedError(`failed to read the file in ${variable}: ${(cause as Error).message}`, { cause });
   }

@@ -1,4 +1,5 @@
 import type { DocumentFormat } from '@corral/live-config';
+import { decodeText } from '@corral/primitives';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -23,7 +24,7 @@ export class EditedFile {
     // The variable may hold options too, as in "code --wait".
     const child = spawn('/bin/sh', ['-c', `${editor} "$1"`, 'sh', this.path], { stdio: 'inherit' });
     const [code] = (await once(child, 'exit')) as [number | null];
-    const text = readFileSync(this.path, 'utf8');
+    const text = decodeText(readFileSync(this.path), this.path);
     if (code === 0) return text;
     if (text === this.#content) this.remove();
     throw new CommandFailedError(`failed to edit: ${editor} ended with ${code ?? 'a signal'}; set EDITOR`);

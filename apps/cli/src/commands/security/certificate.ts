@@ -1,4 +1,4 @@
-import { errorCodeOf } from '@corral/primitives';
+import { decodeText, errorCodeOf } from '@corral/primitives';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommandFailedError } from '../../command.js';
@@ -39,7 +39,7 @@ export const certificate: DefineCommand = (command) =>
 
 function read(file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    return decodeText(readFileSync(file), file);
   } catch (error) {
     const reason = `${file}: ${errorCodeOf(error) ?? String(error)}`;
     throw new CommandFailedError(`${reason}; --ca takes the directory ca/ of "corral init --production"`, {

@@ -11,7 +11,7 @@ import { CommandFailedError } from '../../command.js';
 import type { ExportedKey } from './consul-export.js';
 import { formatOf } from '../format-of.js';
 import { applicationOf, stemOf } from '../imported-document.js';
-import { decodeText } from '../read-text-file.js';
+import { readTextFile } from '../read-text-file.js';
 import { type Content, contentOf, inLayers, type Part, type Source } from '../source.js';
 import { unconditionalYaml } from '../spring-documents.js';
 import { type Place, placesOf } from '../spring-names.js';
@@ -66,7 +66,7 @@ function isForSpring(key: string): boolean {
   return !isLooseScope(scope) && (file ?? property) !== undefined;
 }
 
-const textOf = ({ key, value }: ExportedKey): string => decodeText(Buffer.from(value), key);
+const textOf = ({ key, value }: ExportedKey): string => readTextFile(key, Buffer.from(value));
 
 function filesOf(entries: readonly NamedKey[], { applications }: ConsulOptions): ConsulPart[] {
   const places = placesOf(

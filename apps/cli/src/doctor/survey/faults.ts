@@ -1,5 +1,5 @@
 import { readTokenFile } from '@corral/platform/internal';
-import { ConfigurationError, describeError, systemCodeIn } from '@corral/primitives';
+import { ConfigurationError, decodeText, describeError, systemCodeIn } from '@corral/primitives';
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { FaultFacts } from '../facts.js';
@@ -83,7 +83,7 @@ export function issuerKeyFaults(tokenFile: string): FaultFacts[] {
 function keySetFault(file: string): Pick<FaultFacts, 'cause' | 'code'> | undefined {
   let text: string;
   try {
-    text = readFileSync(file, 'utf8');
+    text = decodeText(readFileSync(file), file);
   } catch (error) {
     return { cause: `failed to read ${file}: ${describeError(error)}`, code: systemCodeIn(error) };
   }

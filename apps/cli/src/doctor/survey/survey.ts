@@ -3,6 +3,7 @@ import type { PlatformConfig } from '@corral/platform';
 import { loadPlatformConfiguration } from '@corral/platform/internal';
 import { parseCredentials } from '@corral/client/internal';
 import { loadTlsFiles, loadTrustedCertificates } from '@corral/net';
+import { decodeText } from '@corral/primitives';
 import { existsSync, readFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { hostsOf, PORTS } from '../../cluster/cluster.js';
@@ -112,7 +113,9 @@ export async function surveyDefaults(own: Credentials): Promise<Facts> {
 function credentialsOf(platform: PlatformConfig, own: Credentials): Credentials {
   const { connectCaFile: caFile, connectCertFile: certFile, connectKeyFile: keyFile, credentialFile } = platform;
   const auth = ifUsable(() =>
-    credentialFile === undefined ? [] : parseCredentials(credentialFile, readFileSync(credentialFile, 'utf8')),
+    credentialFile === undefined
+      ? []
+      : parseCredentials(credentialFile, decodeText(readFileSync(credentialFile), credentialFile)),
   );
   const tls = ifUsable(() => {
     if (caFile === undefined) return undefined;

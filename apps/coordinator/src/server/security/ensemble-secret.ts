@@ -1,6 +1,6 @@
 import { hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { describeSystemError } from '@corral/primitives';
+import { decodeText, describeSystemError } from '@corral/primitives';
 import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
 import { StartFailedError } from '../start-failure.js';
 
@@ -41,7 +41,7 @@ export function readEnsembleSecret(
 
 function readSecret(file: string): string {
   try {
-    return readFileSync(file, 'utf8').trim();
+    return decodeText(readFileSync(file), file).trim();
   } catch (error) {
     const reason = describeSystemError(error, file) ?? String(error);
     throw new StartFailedError(`failed to read the ensemble secret: ${reason}`, { cause: error });

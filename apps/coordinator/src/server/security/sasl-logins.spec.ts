@@ -66,7 +66,6 @@ it.each([
   ['a BOM and CRLF in JAAS', '\ufeffServer {\r\n x.DigestLoginModule required // ours\r\n user_ann="tea";\r\n};\r\n'],
   ['a BOM and CRLF in a list', '\ufeffann:tea\r\nbob:coffee\r\n'],
   ['a BOM before a comment', '\ufeff# users\r\nann:tea\r'],
-  ['UTF-16', Buffer.from('\ufeffann:tea\r\n', 'utf16le')],
   ['a password that looks like JAAS', 'bob:LoginModule {\nann:tea\n'],
 ])('reads a file with %s', (_what, text) => {
   expect(loginsOf(text).users?.passwordOf('ann')).toBe('tea');

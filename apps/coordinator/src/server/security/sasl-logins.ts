@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { SaslUsers } from '@corral/member';
-import { describeSystemError, type Logger, silentLogger } from '@corral/primitives';
+import { decodeText, describeSystemError, type Logger, silentLogger } from '@corral/primitives';
 import { isJaasText, type JaasOption, JaasSyntaxError, type LoginModule, parseJaas } from './jaas-file.js';
 import { StartFailedError } from '../start-failure.js';
 
@@ -26,7 +26,6 @@ export interface KerberosKey {
 /** Classes whose options name users. ZooKeeper takes `user_` options from any class, and so does `jaasLogins`. */
 const PASSWORD_MODULE = /(?:Digest|Plain|Scram)LoginModule$/u;
 const USER_PREFIX = 'user_';
-const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
 
 /**
  * Reads a section of a JAAS file (`user_alice="secret"`, or `keyTab="…"`), or a file with lines of `alice:secret`. A JAAS file without
@@ -53,10 +52,7 @@ function pathOf(location: string): string {
 
 function readText(file: string): string {
   try {
-    const bytes = readFileSync(file);
-    const encoding = BYTE_ORDER_MARKS[bytes.toString('hex', 0, 2)] ?? 'utf-8';
-    // The decoder drops the byte order mark.
-    return new TextDecoder(encoding).decode(bytes);
+    return decodeText(readFileSync(file), file);
   } catch (error) {
     const reason = describeSystemError(error, file) ?? String(error);
     throw new StartFailedError(`failed to read the users of SASL: ${reason}`, { cause: error });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { AuthInfo } from '@corral/client';
 import { parseCredentials } from '@corral/client/internal';
-import { ConfigurationError } from '@corral/primitives';
+import { ConfigurationError, decodeText } from '@corral/primitives';
 import type { PlatformConfig } from '../settings/load-platform-configuration.js';
 
 /** What the platform authenticates to the ensemble with: from the file, else from `CORRAL_AUTH`. @throws ConfigurationError, which does not repeat the file's text */
@@ -25,7 +25,7 @@ export function parseConfiguredCredentials({
 
 function readText(file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    return decodeText(readFileSync(file), file);
   } catch (cause) {
     // Node's error for a directory does not name it.
     if ((cause as NodeJS.ErrnoException).path !== undefined) throw cause;

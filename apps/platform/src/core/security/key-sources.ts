@@ -1,5 +1,6 @@
 import { formatHost, offLoop } from '@corral/client/internal';
 import type { JSONWebKeySet } from 'jose';
+import { decodeText } from '@corral/primitives';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
@@ -43,7 +44,7 @@ export function keySourceOf({ issuer, keysFile, kubernetesCredentials }: Issuer)
   return { issuer, isRemote: true, refreshMs: DISCOVERY_REFRESH_MS, fetch: () => discoverKeys(issuer) };
 }
 
-const readText = (file: string): Promise<string> => offLoop(readFile(file, 'utf8'));
+const readText = async (file: string): Promise<string> => decodeText(await offLoop(readFile(file)), file);
 
 async function discoverKeys(issuer: string): Promise<JSONWebKeySet> {
   const url = `${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`;

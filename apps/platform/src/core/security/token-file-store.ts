@@ -1,6 +1,6 @@
 import type { Caller } from '@corral/api/internal';
 import { HostClock } from '@corral/client/internal';
-import { type Logger, messageOf } from '@corral/primitives';
+import { decodeText, type Logger, messageOf, NotTextError } from '@corral/primitives';
 import { readFileSync, statSync } from 'node:fs';
 import { Revocations } from './revocations.js';
 import { parseTokenFile, type TokenEntry } from './token-file.js';
@@ -113,9 +113,11 @@ function stampOf(file: string): string {
 export function readTokenFile(file: string): TokenFile {
   let text: string;
   try {
-    text = readFileSync(file, 'utf8');
+    text = decodeText(readFileSync(file), file);
   } catch (cause) {
-    throw new TokenFileError(file, undefined, 'cannot be read', { cause });
+    throw new TokenFileError(file, undefined, cause instanceof NotTextError ? 'is not UTF-8' : 'cannot be read', {
+      cause,
+    });
   }
   return parseWholeTokenFile(file, text);
 }

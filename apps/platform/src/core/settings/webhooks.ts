@@ -1,6 +1,6 @@
 /** The group `platform.webhooks` of a corral.yaml. */
 import { NAME_PATTERN } from '@corral/live-config/internal';
-import { systemCodeIn } from '@corral/primitives';
+import { decodeText, systemCodeIn } from '@corral/primitives';
 import { EVENT_KINDS, isKindPattern } from '@corral/recipes/internal';
 import { readFileSync } from 'node:fs';
 import type { EntryProblem } from './named-entries.js';
@@ -35,7 +35,7 @@ const [SECRET_BYTES_MIN, SECRET_BYTES_MAX] = [24, 64];
 
 /** The keys in a secret file. @throws Error that never shows them */
 export function readSecrets(file: string): Buffer[] {
-  const lines = readFileSync(file, 'utf8')
+  const lines = decodeText(readFileSync(file), file)
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '');

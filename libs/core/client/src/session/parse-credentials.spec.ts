@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { parseCredentials } from './parse-credentials.js';
 
-it.each(['\uFEFFdigest:ada:secret\r\n', '\uFEFF# the operator\r\ndigest:ada:secret'])(
+it.each(['digest:ada:secret\r\n', '# the operator\r\ndigest:ada:secret'])(
   'reads a file that a Windows editor has saved: %j',
   (text) => {
     expect(parseCredentials('file', text)).toEqual([{ scheme: 'digest', data: 'ada:secret' }]);

@@ -6,10 +6,7 @@ import type { AuthInfo } from './credentials.js';
  * `digest:user:password`. Lines that begin with `#` are comments. @throws InvalidOptionError, which does not repeat the text
  */
 export function parseCredentials(option: string, text: string): AuthInfo[] {
-  const lines = text
-    .replace(/^\uFEFF/u, '')
-    .split(/\r?\n/u)
-    .filter((line) => line.trim() !== '' && !line.startsWith('#'));
+  const lines = text.split(/\r?\n/u).filter((line) => line.trim() !== '' && !line.startsWith('#'));
   const credentials = lines.map((line) => {
     const colon = line.indexOf(':');
     return { scheme: line.slice(0, Math.max(colon, 0)), data: line.slice(colon + 1) };

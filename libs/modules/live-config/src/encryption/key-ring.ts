@@ -1,3 +1,4 @@
+import { decodeText, NotTextError } from '@corral/primitives';
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { KeyRingError } from '../errors.js';
@@ -78,9 +79,11 @@ export class KeyRing {
     const followed = { path: resolve(file), stamp: stampOf(file) };
     let text: string;
     try {
-      text = readFileSync(file, 'utf8');
+      text = decodeText(readFileSync(file), file);
     } catch (cause) {
-      throw new KeyRingError(`key file ${file} cannot be read`, { cause });
+      throw new KeyRingError(cause instanceof NotTextError ? cause.message : `key file ${file} cannot be read`, {
+        cause,
+      });
     }
     try {
       const ring = KeyRing.parse(text);
@@ -140,7 +143,7 @@ export class KeyRing {
     const stamp = file && stampOf(file.path);
     if (file === undefined || stamp === file.stamp) return this.#keys;
     try {
-      this.#keys = KeyRing.parse(readFileSync(file.path, 'utf8')).#keys;
+      this.#keys = KeyRing.parse(decodeText(readFileSync(file.path), file.path)).#keys;
       file.stamp = stamp!;
     } catch {
       // It may be in the middle of being replaced, so it is read again at the next use.

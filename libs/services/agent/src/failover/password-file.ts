@@ -1,3 +1,4 @@
+import { decodeText } from '@corral/primitives';
 import { readFileSync } from 'node:fs';
 
 /** A password that may be changed while the agent runs. The file and the database rarely change at the same moment, so the previous one is kept. */
@@ -18,7 +19,7 @@ export class PasswordFile {
   /** The first line of the file. While the file is being replaced, the accepted one. */
   read(): string {
     try {
-      return readFileSync(this.#path, 'utf8').split(/\r?\n/)[0] || this.#accepted;
+      return decodeText(readFileSync(this.#path), this.#path).split(/\r?\n/)[0] || this.#accepted;
     } catch {
       return this.#accepted;
     }

@@ -1,4 +1,4 @@
-import { type ConfigurationProblem, textRule } from '@corral/primitives';
+import { type ConfigurationProblem, decodeText, textRule } from '@corral/primitives';
 import { Obeys } from '@corral/server-kit';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -49,7 +49,10 @@ export class SettingsFile {
   secret(key: string, file: string | undefined): string | undefined {
     if (file === undefined) return undefined;
     try {
-      return readFileSync(this.path(file), 'utf8').split(/\r?\n/)[0] || this.fail(key, `${this.path(file)} is empty`);
+      return (
+        decodeText(readFileSync(this.path(file)), this.path(file)).split(/\r?\n/)[0] ||
+        this.fail(key, `${this.path(file)} is empty`)
+      );
     } catch (error) {
       return this.fail(key, `cannot be read: ${(error as Error).message}`);
     }

@@ -1,7 +1,7 @@
 /** The local mode runs the test kit's member in this process, so that every feature keeps its real rules. */
 import { InvalidOptionError } from '@corral/client';
 import { publish } from '@corral/live-config/internal';
-import { messageOf } from '@corral/primitives';
+import { decodeText, messageOf } from '@corral/primitives';
 import type { InstanceSpec } from '@corral/registry';
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -47,11 +47,7 @@ export async function startLocalMode(uses: CorralUses, file: string, services: s
 
 function readText(file: string): string {
   try {
-    const bytes = readFileSync(file);
-    // PowerShell writes UTF-16 with a byte order mark.
-    return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8', {
-      fatal: true,
-    }).decode(bytes);
+    return decodeText(readFileSync(file), file);
   } catch (cause) {
     throw new InvalidOptionError(
       'CORRAL_LOCAL',

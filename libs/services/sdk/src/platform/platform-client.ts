@@ -5,7 +5,7 @@ import {
   type PlatformClientOptions,
   tokenFromFile,
 } from '@corral/platform-client';
-import { messageOf } from '@corral/primitives';
+import { decodeText, messageOf } from '@corral/primitives';
 import { readFileSync } from 'node:fs';
 import type { Credentials, Platforms } from '../connection/resolve-connection.js';
 
@@ -49,7 +49,7 @@ function followFile(option: string, file: string | undefined): () => string | un
   if (file === undefined) return () => undefined;
   let text: string;
   try {
-    text = readFileSync(file, 'utf8');
+    text = decodeText(readFileSync(file), file);
   } catch (cause) {
     throw new InvalidOptionError(option, messageOf(cause), { cause });
   }
@@ -58,7 +58,7 @@ function followFile(option: string, file: string | undefined): () => string | un
     if (performance.now() - readAtMs < REREAD_MS) return text;
     readAtMs = performance.now();
     try {
-      text = readFileSync(file, 'utf8') || text;
+      text = decodeText(readFileSync(file), file) || text;
     } catch {
       // The last text stays in use.
     }
