@@ -35,4 +35,5 @@ HEALTHCHECK --interval=10s --timeout=5s --start-period=30s --retries=3 \
     CMD corral health "$(find "$ZOO_CONF_DIR/zoo.cfg" "$ZOO_DATA_DIR/zoo.cfg" -print -quit)"
 # The entry point gives up root before it runs anything.
 ENTRYPOINT ["/corral/config/image/entrypoint.sh"]
+# With the variables of the official image, the ports have no authentication, so the server also needs CORRAL_INSECURE=true.
 CMD ["serve"]

@@ -12,7 +12,7 @@ data:
   # A scrub verifies every record of the tree's file. This is the pause between two scrubs; with 0, the member scrubs only once
   # after each start. [corral.treeScrubIntervalMs]
   scrubIntervalMs: 600000
-  # If false, the member refuses to start without its directories, so that you notice an unmounted disk. [datadir.autocreate]
+  # If false, the member refuses to start without its directories. [datadir.autocreate]
   createDirectories: true
   # A sync of the transaction log that takes longer than this is logged and counted. [fsync.warningthresholdms]
   logSyncWarningMs: 1000
@@ -234,5 +234,6 @@ containers:
 # Log level: error, warn, info or debug. [corral.logLevel]
 logLevel: info
 
-# Allow ports that are open to the network without authentication. [corral.insecure]
+# Allow ports that are open to the network without authentication, and tokens without TLS. `corral serve --insecure` and
+# CORRAL_INSECURE=true say the same. [corral.insecure]
 insecure: false

@@ -26,7 +26,7 @@ platform:
   #   links: ['prod=https://corral.example.net']
 
   http:
-    # To listen on any address but loopback, set auth.tokenFile, because the API is otherwise open to every caller.
+    # To listen on any address but loopback, set auth.tokenFile and tls.certFile.
     address: 127.0.0.1
     # 0 picks a free port.
     port: 8181
@@ -104,7 +104,7 @@ platform:
   #   # The platform's credentials for the ensemble, such as digest:platform:PASSWORD. See docs/reference/security.md.
   #   credentialFile: platform.auth
 
-  # Allows listening beyond loopback without a token file.
+  # Allows listening beyond loopback without a token file or without TLS, as behind a proxy that ends TLS.
   # insecure: true
 
   # Logs writes, failed logins and denied requests as JSON lines.

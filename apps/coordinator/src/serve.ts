@@ -4,13 +4,15 @@ import type { ConnectionOptions } from 'node:tls';
 import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type * as AdminModule from './admin/admin-server.js';
+import type { CoordinatorConfig } from './configuration/coordinator-config.js';
 import { loadConfiguration, type LoadedConfiguration } from './configuration/load-configuration.js';
-import { type OpenPort, openPortsOf } from './configuration/open-ports.js';
+import { refuseOpenPorts } from './configuration/open-ports.js';
 import { type LineLogger, stdoutLineLogger, type StopSignal, stopSignalListener } from '@corral/server-kit';
 import { scrapeMember } from './metrics/scrape-member.js';
 import type { Coordinator } from './server/coordinator.js';
 import type { OpenTokens } from './server/security/authentication-options.js';
 import { CoordinatorServer } from './server/coordinator-server.js';
+import { recordVolumes, refuseLostVolume } from './server/files/data-volumes.js';
 import { localHostOf, placeOf } from './server/ports/listen-address.js';
 import { startFailureOf } from './server/start-failure.js';
 import { CORRAL_VERSION, ZOOKEEPER_VERSION } from './version.js';
@@ -38,7 +40,7 @@ export interface MemberPlace {
 export type StartCompanion = (member: MemberPlace) => Promise<Companion>;
 
 /** Validates the companion's configuration before the member starts. Resolves with `undefined` if no companion is configured. */
-export type PrepareCompanion = () => Promise<StartCompanion | undefined>;
+export type PrepareCompanion = (member: CoordinatorConfig) => Promise<StartCompanion | undefined>;
 
 /**
  * Runs a member until a signal ends the process. Resolves when everything has started.
@@ -52,7 +54,9 @@ export async function serve(
   // Data, logs and secrets are for the user of this process only.
   process.umask(0o077);
   const loaded = await loadConfiguration(file);
-  const startCompanion = await prepareCompanion?.();
+  refuseOpenPorts(loaded.config, process.env);
+  refuseLostVolume(loaded.config);
+  const startCompanion = await prepareCompanion?.(loaded.config);
   const lines = stdoutLineLogger(loaded.config.logLevel);
   const log = lines.component('corral');
   greet(loaded, log);
@@ -66,6 +70,7 @@ export async function serve(
   try {
     // The member first: loading Nest takes longer than everything else of a start, and clients need not wait for it.
     await coordinator.start();
+    recordVolumes(loaded.config);
     tellWhereClientsConnect(loaded, coordinator, log);
     await life.openAdmin(loaded, lines);
     if (startCompanion !== undefined)
@@ -99,20 +104,7 @@ function tellWhereClientsConnect({ config }: LoadedConfiguration, coordinator: C
     log: config.logDirectory === config.dataDirectory ? undefined : config.logDirectory,
     startMs: Math.round(performance.now()),
   });
-  const places: Record<OpenPort['port'], string> = {
-    admin: `admin pages at ${placeOf(config.adminAddress, config.adminPort)}`,
-    client: `clients at ${plain.join()}`,
-    clientTls: `clients at ${tls.join()}`,
-    members: '',
-  };
-  const ports = openPortsOf(config).map(({ port }) => port);
-  if (ports.includes('members')) {
-    log('warn', 'members are known by their addresses alone; set sslQuorum (TLS) or corral.ensembleSecretFile');
-  }
-  const open = ports.filter((port) => port !== 'members').map((port) => places[port]);
-  if (open.length > 0) {
-    log('warn', `open to the network without authentication: ${open.join(', ')}`);
-  } else if (isLoopback(config.clientAddress) && isLoopback(tlsAddress)) {
+  if (isLoopback(config.clientAddress) && isLoopback(tlsAddress)) {
     log('info', 'listening on loopback only; clientPortAddress (clients.address), such as 0.0.0.0, opens the port');
   }
 }

@@ -1,5 +1,4 @@
 import { formatHost, offLoop } from '@corral/client/internal';
-import { isLoopback } from '@corral/primitives';
 import { LeaseKeeper } from '@corral/registry/internal';
 import type { INestApplication } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
@@ -207,12 +206,7 @@ function logAddresses(
   const host = config.httpAddress.includes(':') ? `[${config.httpAddress}]` : config.httpAddress;
   const scheme = config.tlsCertFile === undefined ? 'http' : 'https';
   if (grpcPort !== undefined) log.info(`gRPC at ${config.grpcAddress}:${grpcPort}`);
-  if (config.tokenFile === undefined) {
-    if (config.isInsecure) log.warn('authentication is off: every caller has every role');
-    else log.info('authentication is off; listening on loopback only');
-  } else if (!isLoopback(config.httpAddress) && config.tlsCertFile === undefined) {
-    log.warn('tokens pass the network in the clear; platform.tls encrypts them');
-  }
+  if (config.tokenFile === undefined) log.info('authentication is off: every caller has every role');
   // This line is logged last, so a program that waits for it finds all ports open.
   const url = `${scheme}://${host}:${httpPort}`;
   log.info(`platform at ${url}, with its web console; its documentation at ${url}/docs`);

@@ -166,16 +166,17 @@ describeWith('sidecars', [needsCorral, needsMeshTools], () => {
   it.each([
     ['127.0.0.1', false],
     ['127.0.0.2', true],
-  ])('warn if a program on 127.0.0.1 and %s is reachable around them: %s', async (address, isWarned) => {
+  ])('refuse a program on 127.0.0.1 and %s, which is reachable around them: %s', async (address, isRefused) => {
     const [port, inbound, outbound] = [await freePort(), await freePort(), await freePort()];
     const flags = ['--address', '127.0.0.2', '--port', `${port}`, '--mesh-port', `${inbound}`];
     const hosts = JSON.stringify([...new Set(['127.0.0.1', address])]);
     const program = `for (const host of ${hosts}) http.createServer((_, response) => response.end()).listen(${port}, host)`;
     const run = runMesh('open', [...flags, '--mesh-listen', `127.0.0.1:${outbound}`], program);
     await untilSaid(run, 'the program runs');
-    const warning = 'reachable around its sidecar';
-    await (isWarned ? untilSaid(run, warning) : delay(DRAINED_MS));
-    expect(run.output.includes(warning)).toBe(isWarned);
+    const refusal = 'is reachable around the sidecar';
+    if (isRefused) expect((await run.ended()).code).not.toBe(0);
+    else await delay(DRAINED_MS);
+    expect(run.output.includes(refusal)).toBe(isRefused);
     await run.stop('SIGTERM');
   });
 });

@@ -25,7 +25,7 @@ beforeAll(async () => {
   takenPort = (squatter.address() as { port: number }).port;
   directory = mkdtempSync(join(tmpdir(), 'corral-mistakes-'));
   chmodSync(directory, 0o777);
-  const others = 'clientPort=0\nadmin.enableServer=false\n';
+  const others = 'clientPort=0\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n';
   file('a-file', 'text\n');
   file('secret.cfg', 'dataDir=data\n');
   chmodSync(join(directory, 'secret.cfg'), 0);
@@ -34,7 +34,7 @@ beforeAll(async () => {
   file('below-a-file.cfg', `dataDir=a-file/data\n${others}`);
   file('log-on-a-file.cfg', `dataDir=data\ndataLogDir=a-file\n${others}`);
   file('locked.cfg', `dataDir=locked\n${others}`);
-  file('nowhere.cfg', 'dataDir=data\nclientPort=0\nclientPortAddress=no-such-host.invalid\n');
+  file('nowhere.cfg', 'dataDir=data\nclientPort=0\nclientPortAddress=no-such-host.invalid\ncorral.insecure=true\n');
   file('grpc.yaml', `platform:\n  http:\n    port: 0\n  grpc:\n    port: ${takenPort}\n`);
   file('http.yaml', `platform:\n  http:\n    port: ${takenPort}\n  grpc:\n    port: 0\n`);
   const quiet = 'clients:\n  port: 0\nadmin:\n  port: 0\n';

@@ -1,4 +1,4 @@
-/** What `corral run --mesh` finds out about its ports while it runs. Both watches reject when the signal aborts. */
+/** What `corral run --mesh` finds out about its ports while it runs. The watch rejects when the signal aborts. */
 import type { HostClock } from '@corral/client/internal';
 import { backoffMs } from '@corral/primitives';
 import type { HostPort } from './bootstrap-files.js';
@@ -6,7 +6,6 @@ import type { SidecarPort } from './free-ports.js';
 
 const ANSWER_MS_MAX = 2_000;
 const OWNER_PAUSES = { minMs: 50, maxMs: 500 };
-const BYPASS_PAUSES = { minMs: 500, maxMs: 60_000 };
 
 export interface PortWatch {
   readonly clock: HostClock;
@@ -45,14 +44,7 @@ export async function foreignPort(
   }
 }
 
-/** Resolves when the address accepts a connection. A program may open its port late, or on other addresses after a restart. */
-export async function untilReachable(address: HostPort, watch: PortWatch): Promise<void> {
-  for (let attempt = 0; !(await accepts(address, watch)); attempt += 1) {
-    await watch.clock.sleep(backoffMs(attempt, BYPASS_PAUSES), watch.signal);
-  }
-}
-
-function accepts(address: HostPort, { clock, connect }: PortWatch): Promise<boolean> {
+export function accepts(address: HostPort, { clock, connect }: PortWatch): Promise<boolean> {
   return connect(address, clock.timeout(ANSWER_MS_MAX)).then(
     () => true,
     () => false,

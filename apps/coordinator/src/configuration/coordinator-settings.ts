@@ -32,7 +32,7 @@ export class CoordinatorSettings extends AuthenticationSettings {
   @TextSetting({ zooCfg: 'dataLogDir', yaml: 'data.logDirectory' }, DIRECTORY, 'a directory')
   logDirectory: string | undefined = undefined;
 
-  /** Off: a missing data directory stops the start, as is right for a disk that may not be mounted. */
+  /** Off: a missing data directory stops the start. */
   @FlagSetting({ zooCfg: 'datadir.autocreate', yaml: 'data.createDirectories' })
   directoriesCreated = true;
 
@@ -267,7 +267,7 @@ export class CoordinatorSettings extends AuthenticationSettings {
   )
   containersDeletedPerMinuteMax = 10_000;
 
-  /** On: a corral.yaml may open ports to the network without authentication. */
+  /** On: the member may open ports to the network without authentication. */
   @FlagSetting({ zooCfg: 'corral.insecure', yaml: 'insecure' })
   isInsecure = false;
 

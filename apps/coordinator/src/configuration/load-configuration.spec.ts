@@ -7,6 +7,7 @@ import { ConfigurationError } from '@corral/primitives';
 import type { CoordinatorConfig } from './coordinator-config.js';
 import { settingsByYamlPath } from './coordinator-settings.js';
 import { loadConfiguration } from './load-configuration.js';
+import { refuseOpenPorts } from './open-ports.js';
 
 const repository = resolve(import.meta.dirname, '../../../..');
 let directory: string;
@@ -159,13 +160,32 @@ describe('loadConfiguration', () => {
     expect(await problemsOf('zoo.cfg', `dataDir=/d\n${text}`)).toEqual([expect.stringContaining(`${key} (`)]);
   });
 
-  it('opens ports without authentication for a corral.yaml that says insecure, and for any zoo.cfg', async () => {
-    const open = 'clients: { address: 0.0.0.0 }\nadmin: { address: "::" }\n';
-    const [problem] = await problemsOf('corral.yaml', open);
-    expect(problem).toContain('insecure: is not true');
-    expect(problem).toContain('the client port (security.authenticationRequired), the admin pages');
-    await expect(load('corral.yaml', `${open}insecure: true\n`)).resolves.toMatchObject({ clientAddress: '0.0.0.0' });
-    await expect(load('zoo.cfg', 'dataDir=/d\nclientPortAddress=0.0.0.0\n')).resolves.toBeDefined();
+  const ENSEMBLE =
+    'clientPort=2181\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\ncorral.serverId=1\nserver.1=a:1:2\nserver.2=b:1:2';
+
+  it.each([
+    ['corral.yaml', 'clients: { address: 0.0.0.0 }', 'the client port is open to the network'],
+    ['corral.yaml', 'admin: { address: "::" }', 'set admin.address: 127.0.0.1'],
+    ['zoo.cfg', 'clientPort=2181', 'set clientPortAddress=127.0.0.1'],
+    ['zoo.cfg', 'clientPort=2181\nclientPortAddress=127.0.0.1', 'the admin pages are open'],
+    ['zoo.cfg', 'clientPort=2181\ncorral.tokenFile=t', 'accepts tokens from the network without TLS'],
+    ['zoo.cfg', ENSEMBLE, 'the ports for members are open'],
+    ['zoo.cfg', `${ENSEMBLE}\ncorral.ensembleSecretFile=s\ncorral.ensembleSecretRequired=false`, 'ports for members'],
+  ])('starts from a %s with %j only if it is told to be insecure', async (name, lines, fault) => {
+    const [start, insecure] = name === 'zoo.cfg' ? ['dataDir=/d\n', 'corral.insecure=true'] : ['', 'insecure: true'];
+    const config = await load(name, start + lines);
+    expect(() => refuseOpenPorts(config, {})).toThrow(fault);
+    expect(() => refuseOpenPorts(config, { CORRAL_INSECURE: 'false' })).toThrow('pass --insecure');
+    refuseOpenPorts(config, { CORRAL_INSECURE: 'true' });
+    refuseOpenPorts(await load(name, `${start}${lines}\n${insecure}`), {});
+  });
+
+  it('needs no such word for ports that are on loopback or authenticated', async () => {
+    const configs = [
+      (await loadConfiguration()).config,
+      await load('zoo.cfg', `dataDir=/d\n${ENSEMBLE}\ncorral.ensembleSecretFile=s`),
+    ];
+    for (const config of configs) expect(() => refuseOpenPorts(config, {})).not.toThrow();
   });
 
   it('reads the nested form', async () => {

@@ -8,7 +8,6 @@ import { CoordinatorSettings } from './coordinator-settings.js';
 import { checkOwnPorts, type EnsembleConfig, ensembleConfigOf } from './ensemble-config.js';
 import type { Ensemble } from './ensemble-lines.js';
 import type { ConfigurationRemark, FileValues } from './file-values.js';
-import { insecureProblems } from './open-ports.js';
 import { settings } from './setting.js';
 import { readZooCfg } from './zoo-cfg.js';
 
@@ -29,7 +28,7 @@ export async function loadConfiguration(file?: string): Promise<LoadedConfigurat
   return validate(isYaml(file) ? await readYaml(file, text) : readZooCfg(file, text, readUtf8));
 }
 
-function isYaml(file: string): boolean {
+export function isYaml(file: string): boolean {
   return ['.yaml', '.yml'].includes(extname(file).toLowerCase());
 }
 
@@ -51,7 +50,7 @@ function validate({ file, defaults, values, problems, remarks, ensemble }: FileV
   // ZooKeeper's own default, 8080, is often another program's, and its members do without admin pages then.
   const adminRequired = defaults.adminPort === undefined || values.some(({ property }) => property === 'adminPort');
   const config = coordinatorConfigOf(candidate, { file, ensemble: ensembleConfig, adminRequired });
-  if (found.length === 0) found.push(...problemsAmong(config), ...insecureProblems(config));
+  if (found.length === 0) found.push(...problemsAmong(config));
   if (found.length > 0) {
     found.sort((a, b) => (a.line ?? 0) - (b.line ?? 0));
     // Warnings are listed as well, so that an operator edits the file once.

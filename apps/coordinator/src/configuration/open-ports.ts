@@ -1,40 +1,70 @@
-/** Which ports the network reaches without authentication. */
-import { type ConfigurationProblem, isLoopback } from '@corral/primitives';
+/** A port that is open to the network needs authentication, unless the operator has said `insecure`. The rule is the same for both kinds of file. */
+import { ConfigurationError, isLoopback } from '@corral/primitives';
 import type { CoordinatorConfig } from './coordinator-config.js';
+import { isYaml } from './load-configuration.js';
 
-/** A port that everyone who reaches it can use. */
-export interface OpenPort {
-  readonly port: 'admin' | 'client' | 'clientTls' | 'members';
-  /** What closes it, in the words of corral.yaml. */
-  readonly remedy: string;
+/** A port that the rule forbids, with the settings that close it in a zoo.cfg and in a corral.yaml. */
+interface OpenPort {
+  readonly isOpen: boolean;
+  readonly fault: string;
+  readonly zooCfg: string;
+  readonly yaml: string;
 }
 
-/** The ports that the configuration opens to others than programs on this machine, without asking who they are. */
-export function openPortsOf(config: CoordinatorConfig): OpenPort[] {
-  const { clientAddress, clientTlsAddress = clientAddress, clientTlsPort, ensemble, tls } = config;
+const WITHOUT_AUTHENTICATION = 'open to the network without authentication';
+
+/** Only a start applies the rule, so that `corral doctor` and `corral health` can still read such a file. @throws ConfigurationError */
+export function refuseOpenPorts(config: CoordinatorConfig, environment: NodeJS.ProcessEnv): void {
+  const { file, isInsecure } = config;
+  if (file === undefined || isInsecure || environment['CORRAL_INSECURE'] === 'true') return;
+  const faults = portsOf(config)
+    .filter(({ isOpen }) => isOpen)
+    .map(({ fault, yaml, zooCfg }) => `${fault}; set ${isYaml(file) ? yaml : zooCfg}`);
+  if (faults.length === 0) return;
+  const override = 'if you trust every machine that can reach this one, pass --insecure or set CORRAL_INSECURE=true';
+  throw new ConfigurationError(
+    file,
+    [...faults, override].map((sentence) => ({ key: '', line: undefined, sentence })),
+  );
+}
+
+function portsOf(config: CoordinatorConfig): OpenPort[] {
+  const { clientAddress, clientTlsAddress = clientAddress, clientTlsPort, tls } = config;
   const isAuthenticated = knowsItsClients(config);
-  const hasRemoteMembers = ensemble?.members.some(({ addresses }) => addresses.some(({ host }) => !isLoopback(host)));
-  const areMembersKnown = config.ensembleSecretFile !== undefined || config.quorumTlsEnabled;
-  const candidates: (OpenPort & { readonly isOpen: boolean })[] = [
+  const isPlainExposed = config.plainClientsEnabled && !isLoopback(clientAddress);
+  return [
     {
-      port: 'client',
-      remedy: 'security.authenticationRequired',
-      isOpen: config.plainClientsEnabled && !isLoopback(clientAddress) && !isAuthenticated,
+      isOpen: isPlainExposed && !isAuthenticated,
+      fault: `the client port is ${WITHOUT_AUTHENTICATION}`,
+      zooCfg: 'clientPortAddress=127.0.0.1, or secureClientPort instead of clientPort',
+      yaml: 'clients.address: 127.0.0.1, or security.authenticationRequired',
     },
     {
-      port: 'clientTls',
-      remedy: 'tls.clientAuth: need',
+      isOpen: isPlainExposed && config.coreTokenFile !== undefined,
+      fault: 'the client port accepts tokens from the network without TLS',
+      zooCfg: 'secureClientPort instead of clientPort',
+      yaml: 'clients.tlsPort and clients.plainEnabled: false',
+    },
+    {
       isOpen:
         clientTlsPort !== undefined && !isLoopback(clientTlsAddress) && tls.clientAuth !== 'need' && !isAuthenticated,
+      fault: `the client port for TLS is ${WITHOUT_AUTHENTICATION}`,
+      zooCfg: 'ssl.clientAuth=need',
+      yaml: 'tls.clientAuth: need',
     },
     {
-      port: 'admin',
-      remedy: 'admin.address: 127.0.0.1',
       isOpen: config.adminEnabled && !isLoopback(config.adminAddress) && !config.adminClientAuthRequired,
+      fault: `the admin pages are ${WITHOUT_AUTHENTICATION}`,
+      zooCfg: 'admin.serverAddress=127.0.0.1',
+      yaml: 'admin.address: 127.0.0.1',
     },
-    { port: 'members', remedy: 'ensemble.secretFile', isOpen: hasRemoteMembers === true && !areMembersKnown },
+    {
+      isOpen: hasExposedMembers(config) && !knowsItsMembers(config),
+      fault: `the ports for members are ${WITHOUT_AUTHENTICATION}`,
+      zooCfg: 'sslQuorum=true without portUnification, or a required corral.ensembleSecretFile',
+      yaml: 'ensemble.tlsEnabled without ensemble.portUnification, or a required ensemble.secretFile',
+    },
   ];
-  return candidates.filter(({ isOpen }) => isOpen).map(({ port, remedy }) => ({ port, remedy }));
 }
 
 /** Whether every client has to prove who it is. For the scheme `digest` any user and password will do. */
@@ -43,19 +73,13 @@ function knowsItsClients({ authenticationRequired, authenticationSchemes, saslRe
   return saslRequired || (authenticationRequired && authenticationSchemes.every(isProof));
 }
 
-/** A corral.yaml opens ports knowingly or not at all; a zoo.cfg is taken at its word. */
-export function insecureProblems(config: CoordinatorConfig): ConfigurationProblem[] {
-  if (config.isInsecure || !/\.ya?ml$/i.test(config.file ?? '')) return [];
-  const open = openPortsOf(config);
-  if (open.length === 0) return [];
-  const ports = open.map(({ port, remedy }) => `${PORT_NAMES[port]} (${remedy})`).join(', ');
-  const sentence = `is not true, and these are open to the network without authentication: ${ports}`;
-  return [{ key: 'insecure', line: undefined, sentence }];
+function hasExposedMembers({ ensemble, quorumListensEverywhere }: CoordinatorConfig): boolean {
+  const hosts = ensemble?.members.flatMap(({ addresses }) => addresses.map(({ host }) => host)) ?? [];
+  return hosts.some((host) => quorumListensEverywhere || !isLoopback(host));
 }
 
-const PORT_NAMES = {
-  admin: 'the admin pages',
-  client: 'the client port',
-  clientTls: 'the client port for TLS',
-  members: 'the ports for members',
-};
+/** While TLS or the secret is being introduced, a member without it is still accepted, and so is a stranger. */
+function knowsItsMembers(config: CoordinatorConfig): boolean {
+  const hasTls = config.quorumTlsEnabled && !config.quorumPortUnification && config.quorumTls.clientAuth === 'need';
+  return hasTls || (config.ensembleSecretFile !== undefined && config.ensembleSecretRequired);
+}

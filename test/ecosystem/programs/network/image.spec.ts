@@ -60,11 +60,12 @@ describeWith('the image', [needsNamespaces, needsCorral, needsImageTools], () =>
     expect(Number(bytes)).toBeLessThan(200_000_000);
   });
 
-  it('serves clients of other hosts without any option, and keeps a second server out of its volume', async () => {
+  it('serves clients of other hosts once it is told to be insecure, and keeps a second server out of its volume', async () => {
     const data = join(network.directory, 'volume');
     // Root makes the directory, as Docker does for a bind mount.
     mkdirSync(data);
-    const container = run('zoo1', { volumes: { '/data': data } });
+    const options = { volumes: { '/data': data }, environment: { CORRAL_INSECURE: 'true' } };
+    const container = run('zoo1', options);
     const { output } = container.start();
     await untilDone('a client writes', () => client('create', '/here', 'yes', '-s', 'zoo1'));
     await untilDone(`the health check passes: ${output()}`, () => container.health());
@@ -72,7 +73,7 @@ describeWith('the image', [needsNamespaces, needsCorral, needsImageTools], () =>
     expect(statSync(join(data, 'myid')).uid).toBe(1000);
     expect(() => container.execute(['touch', '/corral/x'])).toThrow(/Read-only/);
 
-    const second = run('zoo2', { volumes: { '/data': data } }).start();
+    const second = run('zoo2', options).start();
     await until(
       'the second server ends',
       () => Promise.resolve(second.child.exitCode),
@@ -89,6 +90,7 @@ describeWith('the image', [needsNamespaces, needsCorral, needsImageTools], () =>
         (other, index) => `server.${index + 1}=${other === name ? '0.0.0.0' : other}:2888:3888;2181`,
       );
       const environment = {
+        CORRAL_INSECURE: 'true',
         ZOO_MY_ID: String(at + 1),
         ZOO_SERVERS: servers.join(' '),
         ZOO_TICK_TIME: '1000',

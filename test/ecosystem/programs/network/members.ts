@@ -21,5 +21,5 @@ export function startMember(
   const lines = ['tickTime=2000', 'initLimit=10', 'syncLimit=5', `dataDir=${dataDirectory}`, 'clientPort=2181'];
   const file = join(network.directory, `${name}.cfg`);
   writeFileSync(file, [...lines, ...servers, ...more, ''].join('\n'));
-  return network.host(name).start([...CORRAL, 'serve', file]);
+  return network.host(name).start([...CORRAL, 'serve', '--insecure', file]);
 }

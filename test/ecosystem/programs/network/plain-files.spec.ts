@@ -9,12 +9,11 @@ const MEMBERS = ['zk1', 'zk2', 'zk3'];
 
 describeWith('three members from plain files, each on its own host', [needsNamespaces, needsCorral], () => {
   let network: VirtualNetwork;
-  const outputs: (() => string)[] = [];
   const client = (...args: string[]): string => network.host('client').execute([...CORRAL, ...args]);
 
   beforeAll(async () => {
     network = await VirtualNetwork.open([...MEMBERS, 'client']);
-    for (const name of MEMBERS) outputs.push(startMember(network, name, MEMBERS).output);
+    for (const name of MEMBERS) startMember(network, name, MEMBERS);
   });
   afterAll(() => network.close());
 
@@ -38,14 +37,8 @@ describeWith('three members from plain files, each on its own host', [needsNames
     );
   });
 
-  it('warns once of the ports that are open without authentication', async () => {
-    for (const output of outputs) {
-      const warnings = await until(
-        'the warning is printed',
-        () => Promise.resolve(output().match(/open to the network without authentication.*/g)),
-        (found) => found !== null,
-      );
-      expect(warnings).toEqual([expect.stringMatching(/clients at 0\.0\.0\.0:2181, admin pages at 0\.0\.0\.0:8080/)]);
-    }
+  it('does not start from such a file without --insecure', () => {
+    const start = [...CORRAL, 'serve', `${network.directory}/zk1.cfg`];
+    expect(() => network.host('client').execute(start)).toThrow(/the ports for members are open to the network/);
   });
 });

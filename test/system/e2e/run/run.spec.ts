@@ -2,8 +2,9 @@
  * Tests the parts of `corral run` that need real processes: signals, output, probes and a proxy. Its rules are tested in
  * test/virtual/contract/run.
  */
+import { KeyRing, publish } from '@corral/live-config';
 import { describe, expect, it } from '@jest/globals';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DEFAULT_PORT_RANGE, takeFreePorts, type TestProcess } from '../../../harness/index.js';
 import { repositoryRoot } from '../../../harness/repository.js';
@@ -125,11 +126,15 @@ describe('the supervisor', () => {
     expect((await shell.stop('SIGUSR2')).code).toBe(5);
   });
 
-  it('keeps its credentials from the process and its commands with --hide-credentials', async () => {
+  it.each([
+    [[], 'validator: kept\nprogram: kept\n'],
+    [['--no-hide-credentials'], 'validator: secret digest:a:secret kept\nprogram: secret digest:a:secret kept\n'],
+  ])('passes its credentials to the process and its commands only if asked: %j', async (asked, seen) => {
+    writeFileSync(file('seen'), '');
     const print = (who: string): string => `echo ${who}: $CORRAL_TOKEN $CORRAL_AUTH $OTHER >> seen`;
     const variables = ['CORRAL_TOKEN=secret', 'CORRAL_AUTH=digest:a:secret', 'OTHER=kept'];
     const flags = [
-      '--hide-credentials',
+      ...asked,
       '--config',
       'shop/hidden',
       '--env',
@@ -150,7 +155,26 @@ describe('the supervisor', () => {
       '-c',
       print('program'),
     ).ended();
-    expect(readFileSync(file('seen'), 'utf8')).toBe('validator: kept\nprogram: kept\n');
+    expect(readFileSync(file('seen'), 'utf8')).toBe(seen);
+  });
+
+  it.each<[Record<string, string | number>, number, string[], number]>([
+    [{ password: 'tea-4-two' }, 0o644, [], 0o600],
+    [{ url: 'redis://:tea-4-two@cache' }, 0o664, [], 0o600],
+    [{ partner: '{encrypt}tea-4-two' }, 0o644, [], 0o600],
+    [{ partner: '{encrypt}tea-4-two' }, 0o640, [], 0o640],
+    [{ partner: '{encrypt}tea-4-two' }, 0o644, ['--file-mode', '644'], 0o644],
+    [{ partner: 'public', tokenTtl: 3600 }, 0o644, [], 0o644],
+  ])('closes a public file that gets a secret: %j, mode %d, %j', async (values, before, flags, after) => {
+    const path = file('modes.json');
+    writeFileSync(path, '{}');
+    chmodSync(path, before);
+    writeFileSync(file('keys.txt'), `1:${Buffer.alloc(32).toString('base64')}`);
+    await publish(stage.client, 'files/modes', values, { keys: await KeyRing.fromFile(file('keys.txt')) });
+    const keys = ['--key-file', file('keys.txt')];
+    expect((await run('--config', 'files/modes', '--file', path, '--once', ...keys, ...flags).ended()).code).toBe(0);
+    expect(readFileSync(path, 'utf8')).toMatch(/tea-4-two|public/);
+    expect(statSync(path).mode & 0o777).toBe(after);
   });
 
   it('kills a process that ignores SIGTERM', async () => {

@@ -22,7 +22,7 @@ import { findEnvoy } from '../../mesh/envoy-program.js';
 import { reservePorts } from '../../mesh/free-ports.js';
 import type { ListenerPort, PortWatch } from '../../mesh/port-watches.js';
 import { hostPort, ipPort, upstreamOf } from '../../mesh/sidecar-flags.js';
-import { sidecarHealth, warnOfBypass } from '../../mesh/supervise-sidecar.js';
+import { bypassOf, sidecarHealth } from '../../mesh/supervise-sidecar.js';
 import { rereadablePath } from '../../mesh/token-filter.js';
 import { tokenOf } from '../../platform/with-platform.js';
 import { type Place, runOptionsOf } from './run-options.js';
@@ -99,10 +99,10 @@ export async function withSidecar(mesh: MeshRun, run: (settings: RunSettings) =>
   try {
     const file = join(directory, 'envoy.yaml');
     const checked = [bootstrap.listen, ...(inbound ? [inbound.listen] : [])];
-    const sidecar = { admin: admin ?? adminSocketIn(directory), ports, checked };
+    const bypass = inbound && !flags.insecure ? bypassOf(inbound) : undefined;
+    const sidecar = { admin: admin ?? adminSocketIn(directory), ports, checked, bypass };
     const text = envoyBootstrap({ ...bootstrap, admin: sidecar.admin, ...platformTls(mesh, directory) });
     writeFileSync(file, text, { mode: 0o600 });
-    if (inbound) warnOfBypass(inbound, logger, watch);
     const envoyCommand = [envoy, '--config-path', file, ...ENVOY_ARGUMENTS];
     return await run({
       ...settings,

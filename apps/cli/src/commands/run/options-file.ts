@@ -8,7 +8,7 @@ import { commandOf } from './flag-values.js';
 /** Sets the options that the command line leaves out, and returns the file's `command`. @throws UsageError naming the key */
 export function applyOptionsFile(command: CommandUnknownOpts, file: string): readonly string[] {
   const { command: words = [], ...entries } = readMap(file);
-  const options = command.options.filter(({ hidden, long }) => !hidden && long !== '--options');
+  const options = command.options.filter(({ hidden, long, negate }) => !hidden && !negate && long !== '--options');
   const isConnected = ['context', 'server', 'url'].some((name) => command.getOptionValue(name) !== undefined);
   for (const [key, value] of Object.entries(entries)) {
     const option = options.find(({ long }) => long === `--${key}`);
@@ -43,7 +43,7 @@ function readMap(file: string): Record<string, unknown> {
 function valueOf(option: Option, value: unknown, place: string): unknown {
   if (!option.required) {
     const word = typeof value === 'string' ? value.toLowerCase() : undefined;
-    if (word === 'true' || word === 'false') return word === 'true' || undefined;
+    if (word === 'true' || word === 'false') return word === 'true';
     throw new UsageError(`${place} must be true or false`);
   }
   const isMap =

@@ -48,7 +48,10 @@ const withProgramFlags = (command: Command) =>
     )
     .option('--template <source:path>', 'render a Liquid template; repeatable', repeated)
     .option('--validate <command>', 'must accept the new file, {}; repeatable', repeated)
-    .option('--file-mode <octal>', 'permissions of the files; unchanged, and 600 for new ones')
+    .option(
+      '--file-mode <octal>',
+      'permissions of the files; unchanged, but 600 for new ones and for public ones with a secret',
+    )
     .option('--file-owner <[user][:group]>', 'owner of the files; unchanged')
     .option('--in-place', 'overwrite the files instead of replacing them');
 
@@ -94,9 +97,11 @@ const withLifecycleFlags = (command: Command) =>
     .option('--mesh-listen <ip:port>', 'for outbound calls; 127.0.0.1:15001')
     .option('--mesh-namespace <name>', 'namespace of the traffic policies; default')
     .option('--mesh-admin <ip:port>', "Envoy's admin interface; it has no authentication")
+    .option('--insecure', 'allow COMMAND to accept calls from the network that bypass Envoy')
     .optionsGroup('Options:')
     .option('--options <file>', 'read options and "command" from a YAML file')
-    .option('--hide-credentials', "remove Corral's token, login and keys from the environment of commands");
+    .option('--hide-credentials', "keep Corral's token, login and keys out of the environment of commands; the default")
+    .option('--no-hide-credentials', 'pass them on, for a program that calls Corral itself');
 
 export type RunFlags = ReturnType<ReturnType<typeof withProgramFlags>['opts']> &
   ReturnType<ReturnType<typeof withLifecycleFlags>['opts']>;

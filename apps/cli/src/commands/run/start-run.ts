@@ -15,7 +15,7 @@ import { isAllLocal, ownAddress } from './own-address.js';
 import { runOptionsOf } from './run-options.js';
 import type { RunFlags } from './run-flags.js';
 
-const CREDENTIALS = ['CORRAL_TOKEN', 'CORRAL_TOKEN_FILE', 'CORRAL_AUTH', 'CORRAL_CONFIG_KEYS'];
+const CREDENTIALS = ['CORRAL_TOKEN', 'CORRAL_TOKEN_FILE', 'CORRAL_AUTH', 'CORRAL_CERT_FILE', 'CORRAL_CONFIG_KEYS'];
 const BLIND_CHECK_WARNING =
   'a TCP check passes while gunicorn loads, so a release stalls all replicas at once; pass --check /PATH to let slow ones take turns';
 
@@ -53,7 +53,7 @@ async function runWith(flags: RunFlags, urls: readonly string[] | undefined, set
       const keys = usesKeys ? await keysOf(flags) : undefined;
       // The credentials have been read by now. They are deleted from this process's environment, because checks, validators and reload
       // commands inherit it, as the program does.
-      if (flags.hideCredentials) for (const name of CREDENTIALS) delete process.env[name];
+      if (flags.hideCredentials !== false) for (const name of CREDENTIALS) delete process.env[name];
       const run = (incarnation?: string): Promise<number> =>
         runProcess({ ...settings, api, host, incarnation, keys, logger });
       if (upstreams.length === 0) return await run(settings.incarnation);

@@ -15,9 +15,11 @@ export const serve: DefineCommand = (command) =>
   command
     .description(DESCRIPTION)
     .argument('[file]', "a host's directory, a corral.yaml, or ZooKeeper's zoo.cfg")
+    .option('--insecure', 'allow ports on the network without authentication or TLS [CORRAL_INSECURE]')
     .addHelpText('after', notes({ examples: ['corral serve', 'corral serve zoo.cfg'] }))
-    .action(async (file) => {
+    .action(async (file, { insecure }) => {
       requireSupportedSystem();
+      if (insecure) process.env['CORRAL_INSECURE'] = 'true';
       const { runServer } = await import('./run-server.js');
       await runServer(file);
     });

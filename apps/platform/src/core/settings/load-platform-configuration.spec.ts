@@ -137,8 +137,11 @@ describe("a platform's configuration", () => {
     },
   );
 
-  it('listens anywhere with a token file, and on loopback without', async () => {
-    await load(undefined, { CORRAL_PLATFORM_HTTP_ADDRESS: '0.0.0.0', CORRAL_PLATFORM_AUTH_TOKEN_FILE: 'tokens.yaml' });
+  it('listens anywhere with tokens and TLS or if it is told to be insecure, and on loopback without', async () => {
+    const tokens = { CORRAL_PLATFORM_HTTP_ADDRESS: '0.0.0.0', CORRAL_PLATFORM_AUTH_TOKEN_FILE: 'tokens.yaml' };
+    expect(await complaintOf(() => load(undefined, tokens))).toContain('tokens from the network without TLS');
+    await load(undefined, { ...tokens, CORRAL_PLATFORM_TLS_CERT_FILE: 'tls.pem' });
+    await load(undefined, { ...tokens, CORRAL_INSECURE: 'true' });
     for (const address of ['127.0.0.1', '127.1.2.3', '::1', 'localhost'])
       await load(undefined, { CORRAL_PLATFORM_HTTP_ADDRESS: address });
   });

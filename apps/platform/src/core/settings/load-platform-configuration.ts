@@ -45,6 +45,8 @@ export async function loadPlatformConfiguration(sources: ConfigurationSources): 
   const gates = readNamedEntries<GateSpec>('gates', file.gates, place, problemOfGate);
   const webhooks = readNamedEntries<WebhookSpec>('webhooks', file.webhooks, place, problemOfWebhook);
   const written: WrittenValue[] = [...file.values, ...environment.values];
+  if (sources.environment['CORRAL_INSECURE'] === 'true')
+    written.push({ property: 'isInsecure', value: true, key: 'CORRAL_INSECURE', place: 'environment' });
   if (sources.connect !== undefined) {
     written.push({ property: 'connect', value: sources.connect, key: '--server', place: 'command line' });
   }
@@ -79,8 +81,12 @@ function problemsAmong(candidate: PlatformSettings, written: readonly WrittenVal
 }
 
 function openToStrangers(candidate: PlatformSettings, written: readonly WrittenValue[]): ConfigurationProblem[] {
-  const hasKnownClients = candidate.tlsCertFile !== undefined && candidate.tlsClientAuth === 'need';
-  if (candidate.isInsecure || candidate.tokenFile !== undefined || hasKnownClients) return [];
+  const hasTls = candidate.tlsCertFile !== undefined;
+  const hasTokens = candidate.tokenFile !== undefined;
+  if (candidate.isInsecure || (hasTls && (hasTokens || candidate.tlsClientAuth === 'need'))) return [];
+  const [fault, remedy] = hasTokens
+    ? ['would accept tokens from the network without TLS', 'platform.tls.certFile']
+    : ['is open to the network without authentication', 'platform.auth.tokenFile and platform.tls.certFile'];
   const open: [keyof PlatformSettings, string][] = [['httpAddress', candidate.httpAddress]];
   if (candidate.grpcEnabled) open.push(['grpcAddress', candidate.grpcAddress]);
   if (candidate.consulEnabled && candidate.consulAddress !== undefined)
@@ -89,9 +95,7 @@ function openToStrangers(candidate: PlatformSettings, written: readonly WrittenV
     .filter(([, address]) => !isLoopback(address))
     .map(([property, address]) => ({
       ...placeOf(property, written),
-      sentence:
-        `${JSON.stringify(address)} is open to the network without authentication; allowed: a loopback ` +
-        'address, or platform.auth.tokenFile (CORRAL_PLATFORM_AUTH_TOKEN_FILE) beside it, for which `corral token create` makes lines',
+      sentence: `${JSON.stringify(address)} ${fault}; allowed: a loopback address, or ${remedy} beside it, or --insecure (CORRAL_INSECURE=true)`,
     }));
 }
 

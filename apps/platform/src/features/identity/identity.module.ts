@@ -1,5 +1,4 @@
 import { CertificateAuthority } from '@corral/identity';
-import { isLoopback } from '@corral/primitives';
 import { Inject, Module, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';
@@ -37,7 +36,6 @@ export class IdentityModule implements OnApplicationBootstrap, OnApplicationShut
   constructor(
     private readonly ca: CertificateAuthority,
     @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
-    @Inject(LOG) private readonly log: Logger,
     metrics: PlatformMetrics,
   ) {
     metrics.gauge(
@@ -48,12 +46,7 @@ export class IdentityModule implements OnApplicationBootstrap, OnApplicationShut
   }
 
   onApplicationBootstrap(): void {
-    const { grpcAddress, grpcEnabled, identityEnabled, tlsCertFile } = this.config;
-    if (!identityEnabled) return;
-    if (grpcEnabled && tlsCertFile === undefined && !isLoopback(grpcAddress)) {
-      this.log.warn('the private keys of Envoy proxies cross the network unencrypted; set platform.tls.certFile');
-    }
-    this.ca.start();
+    if (this.config.identityEnabled) this.ca.start();
   }
 
   onApplicationShutdown(): void {

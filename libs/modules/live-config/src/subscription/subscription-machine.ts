@@ -92,7 +92,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.listeners = new SubscriberCallbacks(
       settings.validators,
       clock,
-      (text, snapshot) => this.#conceal(text, snapshot),
+      (text, snapshot) => this.conceal(text, snapshot),
       settings.callbackMsMax,
     );
     this.#applier = apply && new Applier(apply);
@@ -169,7 +169,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     const mayReject = (): boolean => this.#inForce === inForce && !this.isStale && this.#state.refused === undefined;
     if (this.#applier === undefined || inForce === undefined || !mayReject()) return;
     if (!(await this.source.isCandidate(inForce.numbers))) return;
-    const error = await this.#conceal(reason, snapshot);
+    const error = await this.conceal(reason, snapshot);
     if (!mayReject()) return;
     this.#dispatch({ kind: 'harmed', numbers: inForce.numbers });
     this.#dispatch({ kind: 'refused', failure: { ...inForce.numbers, error } });
@@ -385,8 +385,8 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     return isSameIfGiven(numbers, this.#state.refused);
   }
 
-  /** A message may compare the new value with the one that runs. */
-  #conceal(text: string, snapshot: ConfigSnapshot, running = this.current): string | Promise<string> {
+  /** Masks the secrets in a text, including those of the running release, with which a message may compare the new value. */
+  conceal(text: string, snapshot: ConfigSnapshot, running = this.current): string | Promise<string> {
     return this.source.conceal(text, snapshot, running);
   }
 
@@ -408,7 +408,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#dispatch({ kind: 'apply-ended', isApplied: outcome.kind === 'applied' });
     if (outcome.kind === 'applied' || this.closed.aborted) return outcome.kind === 'applied';
     if (outcome.kind === 'failed') {
-      const error = await this.#conceal(outcome.error, snapshot);
+      const error = await this.conceal(outcome.error, snapshot);
       const failure = { release: snapshot.release, defaultsRelease: snapshot.defaultsRelease, error };
       const [newest = failure] = rejections;
       if (rejections.length === 0) this.#dispatch({ kind: 'harmed', numbers: failure });
@@ -477,13 +477,13 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       const again = await this.listeners.tell(previous, snapshot);
       const restoring =
         again === undefined || again === error ? '' : `; restoring release ${previous.release} failed too: ${again}`;
-      this.#fail(numbers, `a handler failed: ${await this.#conceal(error + restoring, snapshot, previous)}`);
+      this.#fail(numbers, `a handler failed: ${await this.conceal(error + restoring, snapshot, previous)}`);
       return false;
     }
     // The source may have answered while the handlers of the local copy ran.
     if (this.current !== snapshot) return false;
     if (previous !== undefined) this.#show(snapshot, rejected);
-    if (error !== undefined) this.#fail(numbers, `a handler failed: ${await this.#conceal(error, snapshot)}`);
+    if (error !== undefined) this.#fail(numbers, `a handler failed: ${await this.conceal(error, snapshot)}`);
     else if (snapshot.source === 'ensemble') this.source.report();
     return error === undefined;
   }
@@ -530,7 +530,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   async #startOn(snapshot: ConfigSnapshot): Promise<void> {
     if (this.current !== undefined || this.closed.aborted) return;
     const outcome = this.#applier && (await this.#applier.apply(snapshot));
-    if (outcome?.kind === 'failed') throw new Error(await this.#conceal(outcome.error, snapshot));
+    if (outcome?.kind === 'failed') throw new Error(await this.conceal(outcome.error, snapshot));
     if (outcome?.kind === 'superseded') return;
     await this.#take(snapshot, this.#state.failure);
     // The rejection that led here was reported as that of an instance without any release.

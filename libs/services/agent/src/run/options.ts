@@ -138,7 +138,7 @@ export interface RunOptions {
   /** These rules for variables also apply to dotenv files. */
   readonly env: EnvSpec;
   readonly files: readonly FileSpec[];
-  /** By default, a file keeps its mode and owner, and a new one has mode 600. */
+  /** By default, a file keeps its mode and owner, and a new one has mode 600, as has a public one that gets a secret. */
   readonly fileMode?: number | undefined;
   readonly fileOwner?: FileOwner | undefined;
   /** Overwrites files instead of replacing them, for readers that have them mounted. */

@@ -1,4 +1,4 @@
-import type { ConfigSubscribeOptions, SubscribedConfig } from '@corral/api';
+import type { ConfigSubscribeOptions, ConfigSubscriptionHandle, SubscribedConfig } from '@corral/api';
 import type { ApplyOutcome, ConfigTree, ConfigValue } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 
@@ -8,6 +8,8 @@ export interface Release {
   readonly values: ConfigTree;
   /** By name; a text document is a string. */
   readonly documents: Readonly<Record<string, ConfigValue>>;
+  /** Masks the release's encrypted values in a text. It is absent while no server can say which those are. */
+  readonly conceal?: ((text: string) => string | Promise<string>) | undefined;
 }
 
 export function numbersOf({ revision }: Release): { readonly release: number; readonly defaultsRelease: number } {
@@ -23,17 +25,20 @@ export interface ReleaseTarget {
   apply(release: Release, superseded: AbortSignal): Promise<ApplyOutcome>;
 }
 
+type Conceal = ConfigSubscriptionHandle['conceal'];
+
 /** The options of a subscription that hand its releases to the target. */
-export const deliverTo = (target: ReleaseTarget, logger: Logger): ConfigSubscribeOptions => ({
-  validate: (config) => target.validate(releaseOf(config)),
+export const deliverTo = (target: ReleaseTarget, logger: Logger, conceal: Conceal): ConfigSubscribeOptions => ({
+  validate: (config) => target.validate(releaseOf(config, conceal)),
   apply: (config, superseded) => {
     if (config.source === 'local-copy') logger('warn', 'using the local copy of the configuration');
-    return target.apply(releaseOf(config), superseded);
+    return target.apply(releaseOf(config, conceal), superseded);
   },
 });
 
-const releaseOf = ({ defaultsRelease, documents, release, values }: SubscribedConfig): Release => ({
-  revision: `${release}.${defaultsRelease}`,
-  values,
-  documents: Object.fromEntries([...documents.values()].map(({ name, value }) => [name, value])),
+const releaseOf = (config: SubscribedConfig, conceal: Conceal): Release => ({
+  revision: `${config.release}.${config.defaultsRelease}`,
+  values: config.values,
+  documents: Object.fromEntries([...config.documents.values()].map(({ name, value }) => [name, value])),
+  conceal: config.source === 'local-copy' ? undefined : (text) => conceal(text, config),
 });

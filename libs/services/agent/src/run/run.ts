@@ -134,7 +134,9 @@ export class Run {
   ): Promise<ConfigSubscriptionHandle> {
     const { api, keys, localCopy: directory, logger, once: stableOnly } = this.#options;
     const localCopy = directory === undefined ? undefined : { directory };
-    return api.config.subscribe(
+    const logStaleness = this.#staleness.listener(this.#stopping.signal);
+    let isStale = false;
+    const subscribing: Promise<ConfigSubscriptionHandle> = api.config.subscribe(
       { namespace, application },
       {
         ...subscriber,
@@ -142,15 +144,19 @@ export class Run {
         // The subscriber keeps its incarnation across the program's restarts, because a release causes those itself. `setHealthy` keeps
         // them out of the soak time.
         incarnation: this.#incarnation,
-        ...deliverTo(delivery, logger),
+        // A file may be written during an outage, when every value would count as a secret.
+        ...deliverTo(delivery, logger, async (text, config) =>
+          isStale ? text : (await subscribing).conceal(text, config),
+        ),
         isValidationPartial: this.#options.validators.length === 0,
         keys,
         localCopy,
         logger,
-        onStale: this.#staleness.listener(this.#stopping.signal),
+        onStale: (isStaleNow) => logStaleness((isStale = isStaleNow)),
         stableOnly,
       },
     );
+    return subscribing;
   }
 
   async #assemble(): Promise<Delivery> {

@@ -63,6 +63,8 @@ export interface ConfigSubscriptionHandle extends AsyncDisposable {
    * option `apply`.
    */
   rejectCandidate(error: string): Promise<void>;
+  /** Returns a text with the encrypted values of a release masked. It masks every value if it cannot learn which are encrypted. */
+  conceal(text: string, config: SubscribedConfig): string | Promise<string>;
   /**
    * Reports whether the process passes its health checks. It counts as healthy by default. Each `false` restarts the soak time of a rollout
    * from zero.

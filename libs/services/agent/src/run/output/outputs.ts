@@ -10,6 +10,7 @@ import type { Discovery, Subject } from './discovery.js';
 import { followErrorLogs } from './error-logs.js';
 import { differsOnDisk, type FileContent, replaceFiles, stageCopy, type WriteOptions } from './files.js';
 import { formatValues } from './formats.js';
+import { closedModeOf } from './secrets.js';
 import type * as Templates from './template.js';
 import { variablesOf } from './variables.js';
 
@@ -36,6 +37,8 @@ export class Outputs {
   readonly #options: OutputOptions;
   readonly #discovery: Lookups;
   readonly #templates = new Map<string, Templates.Template>();
+  /** A file that had to be closed keeps its mode in later outputs, which would otherwise differ from the written one. */
+  readonly #closedModes = new Map<string, number>();
   #engine: typeof Templates | undefined;
   /** What the validators accepted last; a release is prepared once to judge it and once to apply it. */
   #valid: Pick<Output, 'files' | 'variables'> | undefined;
@@ -119,14 +122,17 @@ export class Outputs {
     used: Set<Subject>,
     signal: AbortSignal,
   ): Promise<FileContent[]> {
-    const { env, fileMode: mode, fileOwner } = this.#options;
+    const { env, fileMode, fileOwner } = this.#options;
     const files: FileContent[] = [];
     for (const file of this.#options.files) {
       const text =
         'template' in file
           ? await this.#render(this.#templates.get(file.template)!, release, checksum, used, signal)
           : formatValues(release.values, file.format, env);
-      files.push({ path: file.path, bytes: Buffer.from(text), mode, ...fileOwner });
+      const content = { path: file.path, bytes: Buffer.from(text), ...fileOwner };
+      const closed = fileMode === undefined ? await closedModeOf(content, release) : undefined;
+      if (closed !== undefined) this.#closedModes.set(file.path, closed);
+      files.push({ ...content, mode: fileMode ?? this.#closedModes.get(file.path) });
     }
     return files;
   }

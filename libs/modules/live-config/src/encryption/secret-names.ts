@@ -1,0 +1,32 @@
+/** Recognizes a secret that nobody has marked, by the name of its key or by the password in its URL. */
+
+/** Only the end of a name counts, so `passwordMinLength`, `tokenTtl` and `secret.file` are no secrets. */
+const SECRET_ENDING =
+  /(?:pass(?:word|wd|phrase)s?|(?:^|(?<!proxy) )(?:pass|pwd)|secrets?|token|credentials?|(?:api|access|account|app|auth|client|encryption|hmac|jwt|license|master|private|secret|session|shared|signing) ?keys?|secret key base)$/u;
+/** A password before the host, as in `postgres://app:pw@db`, or as a parameter, as in JDBC's URLs and in connection strings. */
+const URL_PASSWORD = /:\/\/[^/:@\s]{0,256}:([^/\s]{1,1024})@|[?&;] ?(?:password|pwd)=([^&;\s]+)/iu;
+/** A properties or `.env` file has only strings, and a switch or a reference to a variable gives nothing away. */
+const HARMLESS_TEXT = /^(?:true|false|\$\{[\w.-]+:?\})?$/iu;
+/** The end of a name decides, and the limit keeps the patterns quick. */
+const NAME_LENGTH_MAX = 200;
+
+/** Whether the last words of a key, such as `db.password`, `DB_PASSWORD` or `apiKeys.0`, say that its value is a secret. */
+export function namesSecret(name: string): boolean {
+  const words = name
+    .slice(-NAME_LENGTH_MAX)
+    .replaceAll(/([a-z\d])([A-Z])/gu, '$1 $2')
+    .toLowerCase()
+    .replaceAll(/[^a-z]+/gu, ' ');
+  return SECRET_ENDING.test(words.trim());
+}
+
+/** Returns the password in a URL or a connection string, if the text has one. */
+export function passwordIn(text: string): string | undefined {
+  const [, beforeHost, password = beforeHost] = URL_PASSWORD.exec(text) ?? [];
+  return password === undefined || HARMLESS_TEXT.test(password) ? undefined : password;
+}
+
+/** Whether a string is a secret without any mark. */
+export function looksSecret(name: string, text: string): boolean {
+  return !HARMLESS_TEXT.test(text) && (namesSecret(name) || passwordIn(text) !== undefined);
+}
