@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { applyOwnLine } from './client-place.js';
-import { ConfigurationError, type ConfigurationProblem } from '@corral/primitives';
+import { ConfigurationError, type ConfigurationProblem, decodeText } from '@corral/primitives';
 import { applySettings, readSettingsFile, type WrittenValue } from '@corral/server-kit';
 import { type CoordinatorConfig, coordinatorConfigOf, problemsAmong } from './coordinator-config.js';
 import { CoordinatorSettings } from './coordinator-settings.js';
@@ -39,7 +39,7 @@ async function readYaml(file: string, text: string): Promise<FileValues> {
 }
 
 function readUtf8(file: string): string {
-  return readFileSync(file, 'utf8');
+  return decodeText(readFileSync(file), file);
 }
 
 function validate({ file, defaults, values, problems, remarks, ensemble }: FileValues): LoadedConfiguration {

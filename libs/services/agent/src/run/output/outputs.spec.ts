@@ -225,8 +225,8 @@ it('masks secrets in an error', () => {
 
 it('drops the byte order mark of a template, and rejects other encodings than UTF-8', async () => {
   expect(await render('\uFEFFuser é;')).toBe('user é;');
-  await expect(render(Buffer.from('user é;', 'latin1'))).rejects.toThrow(/in\.tpl is not UTF-8/);
-  await expect(render(Buffer.from('user a;', 'utf16le'))).rejects.toThrow(/in\.tpl is not UTF-8/);
+  await expect(render(Buffer.from('user é;', 'latin1'))).rejects.toThrow(/in\.tpl:1 is not UTF-8/);
+  await expect(render(Buffer.from('user a;', 'utf16le'))).rejects.toThrow(/in\.tpl:1 is not UTF-8/);
 });
 
 describe('the files in effect', () => {

@@ -1,5 +1,4 @@
-import { describeSystemError, messageOf } from '@corral/primitives';
-import { isUtf8 } from 'node:buffer';
+import { decodeText, describeSystemError, messageOf } from '@corral/primitives';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
@@ -209,7 +208,5 @@ function readTemplate(file: string): string {
   } catch (cause) {
     throw new Error(`failed to read a template: ${describeSystemError(cause, file) ?? messageOf(cause)}`, { cause });
   }
-  if (!isUtf8(bytes) || bytes.includes(0)) throw new Error(`${file} is not UTF-8; save the template as UTF-8`);
-  // Most programs would read a byte order mark as part of the first word.
-  return bytes.toString().replace(/^\uFEFF/, '');
+  return decodeText(bytes, file);
 }
