@@ -6,7 +6,7 @@ import {
   InvalidOptionError,
   parseConnectString,
 } from '@corral/client';
-import type { CorralOptions } from '@corral/nest';
+import type { ApplicationOptions } from '@corral/nest';
 import { DemoError } from './demo-error.js';
 
 /** Where the demo's services find what they need. All of it has a default that fits `npm start`. */
@@ -29,7 +29,7 @@ export const settings = {
 export const NAMESPACE = 'shop';
 
 /** What all services of the mesh have in common: where the ensemble is, and soon noticing that one has died. */
-export function corralOptions(): CorralOptions {
+export function corralOptions(): ApplicationOptions {
   return { ...settings.ensemble, sessionTimeoutMs: 4000 };
 }
 

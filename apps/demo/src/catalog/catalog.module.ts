@@ -1,7 +1,7 @@
 import { CorralModule } from '@corral/nest';
 import { Controller, Module } from '@nestjs/common';
 import { MessagePattern } from '@nestjs/microservices';
-import { corralOptions } from '../settings.js';
+import { corralOptions, NAMESPACE } from '../settings.js';
 import { LIST_PRODUCTS, type ProductList } from './catalog.js';
 
 const PRODUCTS = [
@@ -21,7 +21,7 @@ class CatalogController {
 
 /** A service in its simplest form: it registers itself, and answers. */
 @Module({
-  imports: [CorralModule.forRoot({ ...corralOptions(), registerService: { name: 'catalog', version: '1.0' } })],
+  imports: [CorralModule.forRoot(`${NAMESPACE}/catalog`, { ...corralOptions(), registerService: { version: '1.0' } })],
   controllers: [CatalogController],
 })
 export class CatalogModule {}

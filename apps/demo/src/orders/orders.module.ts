@@ -1,7 +1,7 @@
 import { CorralModule } from '@corral/nest';
 import { Controller, Module } from '@nestjs/common';
 import { MessagePattern, Payload } from '@nestjs/microservices';
-import { corralOptions } from '../settings.js';
+import { corralOptions, NAMESPACE } from '../settings.js';
 import type { LogPart, Reception } from './order-log.js';
 import { ORDERS, OrdersCandidate } from './orders-candidate.js';
 import { LIST_ORDERS, type Order, type OrderList, type OrderReceipt, PLACE_ORDER } from './orders.js';
@@ -35,7 +35,9 @@ class OrdersController {
 
 /** A service with data: one instance takes the writes, the others have copies and take over. */
 @Module({
-  imports: [CorralModule.forRoot({ ...corralOptions(), registerService: { name: ORDERS, version: '1.0' } })],
+  imports: [
+    CorralModule.forRoot(`${NAMESPACE}/${ORDERS}`, { ...corralOptions(), registerService: { version: '1.0' } }),
+  ],
   controllers: [OrdersController],
   providers: [OrdersCandidate],
 })

@@ -39,14 +39,10 @@ class PricingController {
 /** A service whose behaviour is configuration: it changes while it runs. */
 @Module({
   imports: [
-    CorralModule.forRoot({
+    CorralModule.forRoot(`${NAMESPACE}/pricing`, {
       ...corralOptions(),
-      registerService: { name: 'pricing', version: '1.0' },
-      config: {
-        namespace: NAMESPACE,
-        application: 'pricing',
-        ...(settings.directory === undefined ? {} : { localCopy: `${settings.directory}/pricing-config.json` }),
-      },
+      registerService: { version: '1.0' },
+      config: settings.directory === undefined ? {} : { localCopy: `${settings.directory}/pricing-config.json` },
     }),
     CorralModule.forFeature([DiscountConfig]),
   ],

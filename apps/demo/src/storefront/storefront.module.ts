@@ -17,7 +17,7 @@ import { firstValueFrom, retry, timeout } from 'rxjs';
 import { LIST_PRODUCTS, type ProductList } from '../catalog/catalog.js';
 import { LIST_ORDERS, type Order, type OrderList, type OrderReceipt, PLACE_ORDER } from '../orders/orders.js';
 import { PRICE, type PriceList, type PriceRequest } from '../pricing/pricing.js';
-import { corralOptions } from '../settings.js';
+import { corralOptions, NAMESPACE } from '../settings.js';
 import { VISIT, type Visit, type VisitList, VISITS } from '../visits/visits.js';
 
 const CATALOG = Symbol('catalog');
@@ -97,7 +97,7 @@ class StorefrontController {
 /** A service that uses others, wherever they are. */
 @Module({
   imports: [
-    CorralModule.forRoot({ ...corralOptions(), registerService: { name: 'storefront', version: '1.0' } }),
+    CorralModule.forRoot(`${NAMESPACE}/storefront`, { ...corralOptions(), registerService: { version: '1.0' } }),
     CorralModule.forClients([
       { provide: CATALOG, service: 'catalog', strategy: 'round-robin', timeoutMs: 2000 },
       { provide: PRICING, service: 'pricing', strategy: 'round-robin', timeoutMs: 2000 },

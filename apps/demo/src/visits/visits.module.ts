@@ -3,7 +3,7 @@ import type { OwnedShard } from '@corral/sharding';
 import { Controller, Logger, Module } from '@nestjs/common';
 import { MessagePattern, Payload, RpcException } from '@nestjs/microservices';
 import { once } from 'node:events';
-import { corralOptions } from '../settings.js';
+import { corralOptions, NAMESPACE } from '../settings.js';
 import { VISIT, type Visit, type VisitList, VISITS } from './visits.js';
 
 const SHARDS = 12;
@@ -44,9 +44,9 @@ class VisitsController {
 /** A service whose instances share out the customers. */
 @Module({
   imports: [
-    CorralModule.forRoot({
+    CorralModule.forRoot(`${NAMESPACE}/${VISITS}`, {
       ...corralOptions(),
-      registerService: { name: VISITS, id: `${VISITS}-${process.pid}`, version: '1.0' },
+      registerService: { id: `${VISITS}-${process.pid}`, version: '1.0' },
     }),
   ],
   controllers: [VisitsController],

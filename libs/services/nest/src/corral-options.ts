@@ -1,19 +1,11 @@
 import { checkProfiledScope } from '@corral/live-config/internal';
-import {
-  type ConfigOptions,
-  type CorralOptions,
-  requireOptions,
-  type ServiceOptions,
-  SHUTDOWN_TIMEOUT_MS_DEFAULT,
-} from '@corral/sdk/internal';
+import { type ConfigOptions, type CorralOptions, requireOptions, type ServiceOptions } from '@corral/sdk/internal';
 import { ConfigurableModuleBuilder } from '@nestjs/common';
 
 /** The token of a function that turns the given options into the effective ones. Tests override it. */
 export const ADJUST_OPTIONS = 'corral:adjust-options';
 /** The token of the checked and adjusted options. */
 export const OPTIONS_IN_FORCE = 'corral:options';
-/** Only `forRoot('shop/pricing')` provides this token. The other form keeps the defaults with which it was released. */
-export const HAS_SDK_DEFAULTS = 'corral:has-sdk-defaults';
 
 /** Options of the NestJS module itself. */
 export interface CorralModuleExtras {
@@ -28,21 +20,19 @@ export type ApplicationOptions = WithoutNames<CorralOptions> &
   CorralModuleExtras & {
     readonly registerService?: Partial<ServiceOptions>;
     readonly config?: Omit<ConfigOptions, 'application' | 'namespace'>;
-    readonly http?: Partial<CorralOptions['http']>;
+    readonly http?: CorralOptions['http'];
   };
 
 /** Returns the options for which the name of an application stands. @throws InvalidInputError, InvalidOptionError */
 export function optionsOfApplication(scope: string, options: ApplicationOptions): CorralOptions {
   const { application, namespace } = checkProfiledScope(scope);
-  const { config, http, jobScope = 'service', registerService } = requireOptions(options);
+  const { config, jobScope = 'service', registerService } = requireOptions(options);
   return {
     ...options,
+    // A name states the scope of the jobs, so `checkDefaultScope` is not needed.
     jobScope,
-    startWaitMsMax: options.startWaitMsMax ?? Infinity,
-    shutdownTimeoutMs: options.shutdownTimeoutMs ?? SHUTDOWN_TIMEOUT_MS_DEFAULT,
     config: { ...config, namespace, application },
     registerService: { name: application, ...registerService },
-    http: { services: [], ...http },
   };
 }
 

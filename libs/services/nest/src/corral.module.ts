@@ -4,10 +4,7 @@ import { Registry } from '@corral/registry';
 import {
   Connection,
   Coordination,
-  type CorralOptions,
   CorralProcess,
-  DirectConnection,
-  type DirectOptions,
   Discovery,
   ExclusiveJobs,
   requireOptions,
@@ -33,8 +30,6 @@ import { CorralApi } from './connection/corral-api.js';
 import {
   type ApplicationOptions,
   ConfigurableModuleClass,
-  HAS_SDK_DEFAULTS,
-  OPTIONS_IN_FORCE,
   type OPTIONS_TYPE,
   optionsOfApplication,
 } from './corral-options.js';
@@ -137,40 +132,28 @@ import { ShardWorkers } from './sharding/shard-workers.js';
  * ```
  */
 export class CorralModule extends ConfigurableModuleClass implements OnApplicationShutdown {
-  /** These two are absent if Nest did not create this module. */
-  @Inject(Connection) private readonly connection?: Connection;
-  @Inject(RoleHolders) private readonly holders?: RoleHolders;
-
   constructor(
-    @Inject(Client) private readonly client: Client,
-    @Inject(Registry) private readonly registry: Registry,
+    @Inject(Connection) private readonly connection: Connection,
+    @Inject(RoleHolders) private readonly holders: RoleHolders,
     @Inject(LiveConfigService) private readonly config: LiveConfigService,
-    @Inject(OPTIONS_IN_FORCE) private readonly options: CorralOptions,
-    @Inject(ProcessHealth) private readonly health?: ProcessHealth,
+    @Inject(ProcessHealth) private readonly health: ProcessHealth,
   ) {
     super();
   }
 
   /**
-   * Connects an application, such as `shop/pricing`, with the defaults of the SDK. It follows that configuration, and registers the
-   * service `pricing`, whose name also scopes its jobs. Every host name without a dot or a port is a service, and the readiness indicator
-   * requires the registration. The environment names the connection, which is the platform on this machine by default.
+   * Connects an application, such as `shop/pricing`. It follows that configuration, and registers the service `pricing`, whose name also
+   * scopes its jobs. The environment names the connection, which is the platform on this machine by default.
    * @throws InvalidInputError for a malformed name
    */
   static override forRoot(application: string, options?: ApplicationOptions): DynamicModule;
   /**
-   * Sets up the connection and only the features that the options name. With `{}`, the environment names the connection.
+   * Has the same defaults, but follows a configuration and registers a service only if the options name them.
    * @throws InvalidOptionError without options
    */
   static override forRoot(options: typeof OPTIONS_TYPE): DynamicModule;
   static override forRoot(given: string | typeof OPTIONS_TYPE, options: ApplicationOptions = {}): DynamicModule {
-    if (typeof given !== 'string') return super.forRoot(requireOptions(given));
-    const module = super.forRoot(optionsOfApplication(given, options));
-    return {
-      ...module,
-      providers: [...(module.providers ?? []), { provide: HAS_SDK_DEFAULTS, useValue: true }],
-      exports: [...(module.exports ?? []), HAS_SDK_DEFAULTS],
-    };
+    return super.forRoot(typeof given === 'string' ? optionsOfApplication(given, options) : requireOptions(given));
   }
 
   /** Makes configuration classes injectable. Each release is validated against them before it is applied. */
@@ -202,9 +185,9 @@ export class CorralModule extends ConfigurableModuleClass implements OnApplicati
   }
 
   async onApplicationShutdown(): Promise<void> {
-    this.holders?.close();
-    await this.config.close({ isFailure: this.health?.hasFailed });
-    await (this.connection ?? new DirectConnection(this.client, this.registry, this.options as DirectOptions)).close();
+    this.holders.close();
+    await this.config.close({ isFailure: this.health.hasFailed });
+    await this.connection.close();
   }
 }
 
@@ -219,10 +202,9 @@ function typedConfigProviders(declared: TypedConfig): { token: InjectionToken; p
     { provide: Symbol(`corral:declared ${declared.path}`), useValue: declared },
     {
       provide: token,
-      inject: [LiveConfigService, { token: HAS_SDK_DEFAULTS, optional: true }],
-      useFactory: (config: LiveConfigService, hasSdkDefaults?: boolean) =>
+      inject: [LiveConfigService],
+      useFactory: (config: LiveConfigService) =>
         typedConfigView(declared.type, () => config.typed(declared), {
-          tracesGetters: hasSdkDefaults === true,
           isNoting: () => config.startReads.isStarting,
           note: (field) => {
             const path = declared.path === '' ? field : `${declared.path}.${field}`;

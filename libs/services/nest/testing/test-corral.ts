@@ -25,8 +25,9 @@ export class TestCorral extends TestServer {
     return builder;
   }
 
-  /** A `CorralModule` on this member, for a test of single providers. */
+  /** A `CorralModule` on this member, for a test of single providers. Without the name of a service, its jobs have the scope `cluster`. */
   module(uses: CorralUses = {}): DynamicModule {
-    return CorralModule.forRoot(this.adjust(uses));
+    const isNamed = (uses.registerService ?? uses.config) !== undefined;
+    return CorralModule.forRoot(this.adjust(isNamed ? uses : { jobScope: 'cluster', ...uses }));
   }
 }

@@ -2,7 +2,6 @@ import { checkOptionNames, logWarnings } from '@corral/client/internal';
 import type { OptionNames } from '@corral/primitives';
 import type { ConnectOptions } from './connect-options.js';
 import { openPorts } from './connection/open-ports.js';
-import { LOCAL_URL } from './connection/resolve-connection.js';
 import { resolveOptions } from './connection/resolve-options.js';
 import { checkCorralOptions, type CorralOptions, PLATFORM_OPTIONS } from './corral-options.js';
 import { Corral } from './corral.js';
@@ -52,7 +51,7 @@ export async function connect(options: ConnectOptions = {}): Promise<Corral> {
     ...(directory !== undefined && { registry: { localCopy: { directory } } }),
   };
   const log = options.logger ?? logWarnings;
-  const resolved = await resolveOptions(checkCorralOptions(given), log, LOCAL_URL);
+  const resolved = await resolveOptions(checkCorralOptions(given), log);
   const identity = processOf(resolved);
   const ports = await openPorts(resolved, identity, log);
   try {

@@ -27,7 +27,7 @@ class Billing {
 }
 
 @Module({
-  imports: [CorralModule.forRoot({ connect: CONNECT }), ScheduleModule.forRoot()],
+  imports: [CorralModule.forRoot({ connect: CONNECT, jobScope: 'cluster' }), ScheduleModule.forRoot()],
   providers: [Billing],
 })
 class WorkerModule {}

@@ -40,7 +40,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-it('follows releases across a rotation of its token, is named by doctor if its job collides, and leaves on SIGTERM', async () => {
+it('follows releases across a rotation of its token, and leaves on SIGTERM', async () => {
   const corral = (...args: string[]) =>
     execFileSync(process.execPath, [CORRAL, ...args, '--server', connect], { encoding: 'utf8', timeout: 30_000 });
   const pricing = await start('pricing', platform.variables);
@@ -49,11 +49,6 @@ it('follows releases across a rotation of its token, is named by doctor if its j
   corral('config', 'set', 'shop/pricing', 'discount=2', '--wait');
   expect(await pricing.get('price')).toBe('{"discount":2}');
 
-  await start('users', { CORRAL_SERVER: connect });
-  await pricing.program.untilOutput(/another service uses the same name/);
-  const doctor = new TestProcess(process.execPath, [CORRAL, 'doctor', '--server', connect]);
-  await doctor.ended();
-  expect(doctor.stdout).toContain('the job cleanup is used by the services pricing and users');
   await until('the job runs with the new token', async () => (await pricing.get('job')) === 'ran', Boolean);
 
   await settled;

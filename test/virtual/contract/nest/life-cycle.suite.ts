@@ -185,14 +185,15 @@ describe.each<Role>(['leader', 'active', 'shard'])('the role %s', (role) => {
     expect(service.take()).toEqual(['a started', 'a began']);
   });
 
-  it('begins after 10 s beside a hook that has not ended, and names the hook', async () => {
-    const a = await service.start('a', { startMs: 30_000 });
-    expect(service.take().slice(0, 2)).toEqual(['a began', 'a started']);
-    expect(a.warnings.join()).toMatch(/begin although a hook has not ended.*Object\.onApplicationBootstrap/);
+  it('never begins beside a hook that outlasts startWaitMsMax, which fails the start', async () => {
+    const starting = service.start('a', { startMs: 30_000, uses: { startWaitMsMax: 20_000 } });
+    await expect(starting).rejects.toThrow('Object.onApplicationBootstrap has not ended after 20000 ms');
+    await sleep(20_000);
+    expect(service.take()).not.toContain('a began');
   });
 
-  it('waits for a slow hook as long as startWaitMsMax says, and says so', async () => {
-    const a = await service.start('a', { startMs: 30_000, uses: { startWaitMsMax: Infinity } });
+  it('waits for a slow hook, and says so', async () => {
+    const a = await service.start('a', { startMs: 30_000 });
     expect(service.take()).toEqual(['a started', 'a began']);
     expect(a.warnings.join()).toMatch(/wait for a hook.*Object\.onApplicationBootstrap/);
   });
@@ -289,13 +290,17 @@ describe.each<Role>(['leader', 'active', 'shard'])('the role %s', (role) => {
 it('names a slow hook also while the roles are off, because it may be waiting for one', async () => {
   const service = new Service('leader', 'platform');
   const a = await service.start('a', { startMs: 30_000, uses: { roles: false } });
-  expect([service.take(), a.warnings.join()]).toEqual([['a started'], expect.stringContaining('roles are off')]);
+  expect([service.take(), a.warnings.join()]).toEqual([
+    ['a started'],
+    expect.stringContaining('Object.onApplicationBootstrap'),
+  ]);
 });
 
-it('a leader that sleeps through its signal holds up a shutdown for 5 s by default', async () => {
-  const { a, b } = await new Service('leader', 'platform').pair({ stopMs: MINUTE_MS });
-  expect(await two.timeOf(a.app.close())).toBeLessThan(7000);
-  expect(b.warnings.join()).toContain('a leader still works');
+it('a leader gets the same time to finish at a shutdown as the other roles', async () => {
+  const service = new Service('leader', 'platform');
+  const { a } = await service.pair({ stopMs: 15_000 });
+  await a.close();
+  expect(service.take()[0]).toBe('a ended');
 });
 
 describe('a failover group of a service', () => {

@@ -50,7 +50,10 @@ export async function start(
         };
   const warnings: string[] = [];
   const logger = { log: () => undefined, error: () => undefined, warn: (line: string) => warnings.push(line) };
-  const imports = [corral.CorralModule.forRoot({ ...connection, ...uses }), ...(parts.imports ?? [])];
+  const imports = [
+    corral.CorralModule.forRoot({ ...connection, jobScope: 'cluster', ...uses }),
+    ...(parts.imports ?? []),
+  ];
   const root = { module: class Root {}, ...parts, imports };
   const app = await cluster.wait(NestFactory.createApplicationContext(root, { logger, abortOnError: false }));
   if (isRegistered)

@@ -133,18 +133,26 @@ describe.each<[Way, Way]>([
   });
 
   it('warns in the log and in the problems while two services share a job', async () => {
-    @Injectable()
-    class Jobs {
-      @corral.Exclusive('shop-cleanup')
-      async clean() {}
-    }
-    const cart = await start(firstWay, { registerService: { ...CART, drainGraceMs: 0 } }, { providers: [Jobs] });
-    const users = await start(secondWay, { registerService: { ...CART, name: 'shop-users' } }, { providers: [Jobs] });
+    const jobsWith = (name: string, scope: 'cluster' | 'service') => {
+      @Injectable()
+      class Jobs {
+        @corral.Exclusive(name, { scope })
+        async clean() {}
+      }
+      return { providers: [Jobs] };
+    };
+    const cart = await start(
+      firstWay,
+      { registerService: { ...CART, drainGraceMs: 0 } },
+      jobsWith('cleanup', 'service'),
+    );
+    const other = { registerService: { ...CART, name: 'shop-users' } };
+    const users = await start(secondWay, other, jobsWith('shop-cart.cleanup', 'cluster'));
     const problems = async (): Promise<unknown> => (await two.apis[1].get('/v1/overview/problems')).body.problems;
     // All applications of a process log to the logger of the last one.
-    expect(users.warnings.filter((line) => line.startsWith('another service uses the same name'))).toHaveLength(2);
+    expect(users.warnings.filter((line) => line.startsWith('another service uses the same name'))).toHaveLength(1);
     await restartPlatforms();
-    const text = expect.stringContaining('the job shop-cleanup is used by the services shop-cart and shop-users');
+    const text = expect.stringContaining('the job shop-cart.cleanup is used by the services shop-cart and shop-users');
     expect(await problems()).toMatchObject([
       { kind: 'service', name: 'shop-cart', text },
       { kind: 'service', name: 'shop-users', text },

@@ -1,8 +1,6 @@
 import type { Type } from '@nestjs/common';
 
 interface FieldReads {
-  /** Tracing makes more values wait for a restart, so the released form of `forRoot` goes without it. */
-  readonly tracesGetters: boolean;
   isNoting(): boolean;
   note(field: string): void;
 }
@@ -26,7 +24,7 @@ export function typedConfigView<T extends object>(type: Type<T>, present: () => 
       const instance = present();
       if (typeof property === 'string' && reads?.isNoting() === true) {
         if (Object.hasOwn(instance, property)) reads.note(property);
-        else if (reads.tracesGetters) traceGetter(instance, property, proxy);
+        else traceGetter(instance, property, proxy);
       }
       return Reflect.get(instance, property, instance);
     },

@@ -67,7 +67,6 @@ describe('a configuration class', () => {
     }
     const fields: string[] = [];
     const view = typedConfigView(Auth, () => new Auth(), {
-      tracesGetters: true,
       isNoting: () => true,
       note: (field) => fields.push(field),
     });

@@ -41,7 +41,7 @@ it('stays open for the shutdown hooks of a global module that is imported before
   expect(outcome).toBeInstanceOf(NoInstanceError);
 });
 
-it.each([true, false])('counts a getter as a read at the start only in the form with a name: %s', async (hasName) => {
+it.each([true, false])('counts a getter as a read at the start with a name or with options: %s', async (hasName) => {
   @ConfigClass('cart')
   class Cart {
     @IsInt() size!: number;
@@ -63,7 +63,7 @@ it.each([true, false])('counts a getter as a read at the start only in the form 
     { module: class Root {}, imports, providers },
     { logger: false },
   );
-  expect(app.get('read')).toEqual(hasName ? [10, 'cart.size'] : [10]);
+  expect(app.get('read')).toEqual([10, 'cart.size']);
   await app.close();
 });
 

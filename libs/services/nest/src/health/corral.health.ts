@@ -64,8 +64,7 @@ export type CorralHealthResult<Key extends string> = Record<
  */
 @Injectable()
 export class CorralHealthIndicator {
-  /** The jobs are absent if Nest did not create this indicator. */
-  @Inject(ExclusiveJobs) private readonly jobs?: ExclusiveJobs;
+  @Inject(ExclusiveJobs) private readonly jobs!: ExclusiveJobs;
 
   constructor(
     @Inject(Connection) private readonly connection: ConnectionStatus,
@@ -98,7 +97,7 @@ export class CorralHealthIndicator {
       ...(this.connection.refusal !== undefined && { refusal: this.connection.refusal }),
       ...(registration === 'none' ? {} : { registration }),
       ...(health === 'unknown' ? {} : { check: { health, ...(reason !== undefined && { reason }) } }),
-      ...(this.jobs?.refusals.size ? { refusedJobs: Object.fromEntries(this.jobs.refusals) } : {}),
+      ...(this.jobs.refusals.size ? { refusedJobs: Object.fromEntries(this.jobs.refusals) } : {}),
       ...(this.config.isUsed ? { config: this.#config() } : {}),
     };
   }

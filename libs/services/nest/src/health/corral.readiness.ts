@@ -1,6 +1,5 @@
 import { Connection, notReadyReason, type ReadinessOptions, ServerActivity } from '@corral/sdk/internal';
-import { Inject, Injectable, Optional } from '@nestjs/common';
-import { HAS_SDK_DEFAULTS } from '../corral-options.js';
+import { Injectable } from '@nestjs/common';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
 
 /** A readiness result in the form that `@nestjs/terminus` 11 and 12 accept. `reason` says why the instance gets no calls. */
@@ -13,7 +12,7 @@ export type CorralReadinessResult<Key extends string> = Record<
  * A readiness indicator for `@nestjs/terminus`. It is `down` while Corral sends this instance no calls: before it is registered and its check
  * has passed, while it is drained or fails its check, and when the ensemble has refused its credentials. A rolling update that waits for it
  * stops an old instance only when the new one gets calls. An outage of Corral leaves the last verdict in force. A start during an outage is
- * `down` with `requireRegistration`, which is the default with `forRoot('shop/pricing')`, and otherwise `up` after three seconds.
+ * `down`, or with `requireRegistration: false` it is `up` after three seconds.
  *
  * Do not use it for liveness, because a restart would end an operator's drain.
  *
@@ -32,7 +31,7 @@ export type CorralReadinessResult<Key extends string> = Record<
  *
  *   @Get('ready')
  *   ready() {
- *     return this.health.check([() => this.corral.check('corral', { requireRegistration: true })]);
+ *     return this.health.check([() => this.corral.check()]);
  *   }
  * }
  * ```
@@ -43,13 +42,12 @@ export class CorralReadinessIndicator {
     private readonly connection: Connection,
     private readonly registrar: ServiceRegistrar,
     private readonly activity: ServerActivity,
-    @Optional() @Inject(HAS_SDK_DEFAULTS) private readonly hasSdkDefaults?: boolean,
   ) {}
 
   /** Returns the result for Terminus, as in `HealthCheckService.check([() => corral.check()])`. */
   check<const Key extends string = 'corral'>(
     key: Key = 'corral' as Key,
-    { requireRegistration = this.hasSdkDefaults === true }: ReadinessOptions = {},
+    { requireRegistration = true }: ReadinessOptions = {},
   ): CorralReadinessResult<Key> {
     const { activity, connection, registrar } = this;
     const reason = notReadyReason({ activity, connection, registrar }, requireRegistration);

@@ -8,14 +8,14 @@ import {
   routeFetch,
   ServiceRoutes,
 } from '@corral/sdk/internal';
-import { Inject, Injectable, type OnApplicationShutdown, type OnModuleInit, Optional } from '@nestjs/common';
+import { Inject, Injectable, type OnApplicationShutdown, type OnModuleInit } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';
-import { HAS_SDK_DEFAULTS, OPTIONS_IN_FORCE } from '../corral-options.js';
+import { OPTIONS_IN_FORCE } from '../corral-options.js';
 import { isForeignClass } from '../foreign-classes.js';
 
 /**
- * Sends HTTP requests by service name, and for `http://GROUP.active/…` to the active of a failover group. With `forRoot('shop/web')`,
- * every host without a dot or a port is a service; otherwise the option `http` lists them. From `onModuleInit` on, every `HttpService` of
+ * Sends HTTP requests by service name, and for `http://GROUP.active/…` to the active of a failover group. Every host
+ * without a dot or a port is a service. From `onModuleInit` on, every `HttpService` of
  * @nestjs/axios resolves these names too.
  *
  * @example
@@ -35,20 +35,21 @@ import { isForeignClass } from '../foreign-classes.js';
  */
 @Injectable()
 export class ServiceHttp implements OnModuleInit, OnApplicationShutdown {
-  readonly #routes: ServiceRoutes | undefined;
+  readonly #routes: ServiceRoutes;
   readonly #attached = new Map<AxiosLike, () => void>();
 
-  // eslint-disable-next-line max-params -- Nest injects these by position, and the first three are released.
+  // eslint-disable-next-line max-params -- Nest injects these by position.
   constructor(
     private readonly discovery: DiscoveryService,
     @Inject(Discovery) registry: Discovery,
     @Inject(OPTIONS_IN_FORCE) options: Pick<CorralOptions, 'http'>,
-    @Inject(RoleHolders) holders?: RoleHolders,
-    @Inject(Connection) connection?: Connection,
-    @Optional() @Inject(HAS_SDK_DEFAULTS) routesPlainNames?: boolean,
+    @Inject(RoleHolders) holders: RoleHolders,
+    @Inject(Connection) { clock }: Connection,
   ) {
-    const actives = holders && connection && { holders, clock: connection.clock };
-    this.#routes = options.http && new ServiceRoutes(registry, options.http, { actives, routesPlainNames });
+    this.#routes = new ServiceRoutes(registry, options.http ?? {}, {
+      actives: { holders, clock },
+      routesPlainNames: true,
+    });
   }
 
   /**
@@ -60,7 +61,7 @@ export class ServiceHttp implements OnModuleInit, OnApplicationShutdown {
 
   /** Routes the requests of an axios instance that no `HttpService` holds. The method is idempotent. */
   attach(axios: AxiosLike): void {
-    if (this.#routes !== undefined && !this.#attached.has(axios)) {
+    if (!this.#attached.has(axios)) {
       this.#attached.set(axios, routeAxios(axios, this.#routes));
     }
   }

@@ -10,7 +10,7 @@ import { Inject, Injectable, Module, type OnApplicationBootstrap, type OnModuleD
 import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Server as HttpServer } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
-import { HAS_SDK_DEFAULTS, OPTIONS_IN_FORCE } from '../corral-options.js';
+import { OPTIONS_IN_FORCE } from '../corral-options.js';
 import { hasHiddenTransport, onTransportServer, protocolOf } from '../microservices/transport-servers.js';
 import type { Server } from '../microservices/types.js';
 import { log } from '../nest-logging.js';
@@ -62,7 +62,7 @@ export class GracefulShutdown {
     for (const module of modules.values()) {
       if (module.metatype === FirstToStopModule) module.distance = -1;
       // Other global modules, such as a queue that waits for its jobs, still call services in their last hooks.
-      else if (module.hasProvider(HAS_SDK_DEFAULTS)) module.distance = Infinity;
+      else if (module.hasProvider(OPTIONS_IN_FORCE)) module.distance = Infinity;
     }
     onTransportServer(modules, (server) => this.#attach(server));
   }

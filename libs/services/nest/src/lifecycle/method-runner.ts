@@ -1,5 +1,3 @@
-import type { Client } from '@corral/client';
-import { HostClock } from '@corral/client/internal';
 import {
   BackgroundWork,
   candidacy,
@@ -7,13 +5,10 @@ import {
   Coordination,
   type CorralOptions,
   CorralProcess,
-  DirectCoordination,
   type Duty,
   type DutyContext,
   election,
   fullNameOf,
-  processOf,
-  ProcessState,
   servedGroup,
   type ServedGroup,
 } from '@corral/sdk/internal';
@@ -33,28 +28,24 @@ import { StartGuard } from './start-guard.js';
 export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationShutdown {
   protected served: readonly ServedGroup[] = [];
   #work: BackgroundWork | undefined;
-  /** These three are absent if Nest did not create this runner. */
-  @Inject(CorralProcess) private readonly identity?: CorralProcess;
-  @Inject(ProcessHealth) private readonly state?: ProcessState;
-  @Inject(Connection) private readonly reachability?: Connection;
+  @Inject(CorralProcess) private readonly identity!: CorralProcess;
+  @Inject(ProcessHealth) private readonly state!: ProcessHealth;
+  @Inject(Connection) private readonly connection!: Connection;
 
   constructor(
     private readonly discovery: DiscoveryService,
-    @Inject(Coordination) private readonly connection: Client | Coordination,
+    @Inject(Coordination) private readonly coordination: Coordination,
     @Inject(ServiceRegistrar) private readonly registrar: ServiceRegistrar,
     @Inject(OPTIONS_IN_FORCE) private readonly options: CorralOptions,
-    @Inject(StartGuard) private readonly guard?: StartGuard,
+    @Inject(StartGuard) private readonly guard: StartGuard,
   ) {}
 
   /** @throws InvalidOptionError; ConfigUsageError if two methods are for the same group */
   onApplicationBootstrap(): void {
-    const { connection, discovery, registrar } = this;
-    // Programs of release 0.2.0 that create the runner themselves pass a client.
-    const coordination = 'inTurn' in connection ? connection : new DirectCoordination(connection);
-    const { host, incarnation, name } = this.identity ?? processOf(this.options);
+    const { coordination, discovery, registrar, state } = this;
+    const { clock } = this.connection;
+    const { host, incarnation, name } = this.identity;
     const role = { id: registrar.instanceId ?? name, incarnation, host };
-    const [state, clock] = [this.state ?? new ProcessState(), this.reachability?.clock ?? HostClock.system];
-    if (this.state === undefined) state.started();
     const context = { coordination, state, clock, uses: this.options, registrar, processName: name, role, log };
     this.#work = new BackgroundWork(context);
     try {
@@ -70,7 +61,7 @@ export class MethodRunner implements OnApplicationBootstrap, BeforeApplicationSh
       ];
       for (const duty of duties) this.#work.begin(duty);
     } catch (error) {
-      this.guard?.fail();
+      this.guard.fail();
       throw error;
     }
   }

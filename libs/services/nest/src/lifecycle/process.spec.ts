@@ -73,7 +73,7 @@ describe('the identity of an application', () => {
     expect(await listed(() => store.subscribers(SCOPE))).toMatchObject([{ instanceId: name, incarnation, host }]);
     expect(await listed(async () => (await new Failover(observer).status('writer')).candidates)).toMatchObject(role);
     expect(await listed(async () => (await new ShardGroup(observer, 'indexer').status()).workers)).toMatchObject(role);
-    expect(await new Election(observer, '/elections/reports').leader()).toMatchObject({ id: name });
+    expect(await new Election(observer, '/elections/web.reports').leader()).toMatchObject({ id: name });
   });
 
   it('differs between two applications of one process', async () => {

@@ -1,5 +1,6 @@
-import { Connection, type CorralOptions } from '@corral/sdk/internal';
-import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
+import { endsWithin } from '@corral/client/internal';
+import { ConfigUsageError, Connection, type CorralOptions } from '@corral/sdk/internal';
+import { Inject, Injectable, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';
 import { OPTIONS_IN_FORCE } from '../corral-options.js';
 import { activeMethods } from '../failover/run-while-active.decorator.js';
@@ -7,28 +8,27 @@ import { exclusiveMethods } from '../jobs/exclusive.decorator.js';
 import { leaderMethods } from '../jobs/leader.decorator.js';
 import { log } from '../nest-logging.js';
 import { shardMethods } from '../sharding/serve-shards.decorator.js';
-import { ProcessHealth } from './process-health.js';
+import { StartGuard } from './start-guard.js';
 
 const HOOK = 'onApplicationBootstrap';
-const WAIT_MS_DEFAULT = 10_000;
-/** After the wait, the process still leaves roles to ready replicas for this long, because its hook may only be slow. */
-const NOT_READY_MS = 60_000;
+const WARN_AFTER_MS = 10_000;
+/** A hook that loads a large cache looks the same as one that hangs, so the default is long. */
+const WAIT_MS_DEFAULT = 300_000;
+const REMEDY = 'a hook must not await a role or a scheduled job; if it is only slow, raise startWaitMsMax';
 
 /**
- * Roles wait for the bootstrap hooks, but a hook may itself wait for a role, or never return. So the wait is logged with the name of the
- * hook, and ends after `startWaitMsMax`.
+ * Roles wait for the bootstrap hooks, but a hook may itself wait for a role, or never return. So a slow hook is named in the log, and fails
+ * the start after `startWaitMsMax`.
  */
 @Injectable()
-export class SlowStart implements OnModuleInit {
-  /** The instances whose hook is running. */
-  readonly #running = new Set<object>();
-  #cancels: (() => void)[] | undefined;
+export class SlowStart implements OnModuleInit, OnModuleDestroy {
+  readonly #closed = new AbortController();
 
   constructor(
     @Inject(DiscoveryService) private readonly discovery: DiscoveryService,
     @Inject(OPTIONS_IN_FORCE) private readonly options: CorralOptions,
     @Inject(Connection) private readonly connection: Connection,
-    @Inject(ProcessHealth) private readonly state: ProcessHealth,
+    @Inject(StartGuard) private readonly guard: StartGuard,
   ) {}
 
   onModuleInit(): void {
@@ -40,9 +40,8 @@ export class SlowStart implements OnModuleInit {
       this.#observe(instance);
   }
 
-  /** Ends the wait without letting roles begin. */
   onModuleDestroy(): void {
-    for (const cancel of this.#cancels ?? []) cancel();
+    this.#closed.abort();
   }
 
   /** NestJS does not tell which hook it awaits, so each hook is wrapped until it is called. */
@@ -53,16 +52,8 @@ export class SlowStart implements OnModuleInit {
     const value = async (): Promise<void> => {
       if (own === undefined) Reflect.deleteProperty(instance, HOOK);
       else Reflect.defineProperty(instance, HOOK, own);
-      this.#cancels ??= this.#startTimers();
-      this.#running.add(instance);
-      try {
-        await hook.call(instance);
-      } catch (error) {
-        // An application whose hook has failed must neither take roles nor be kept alive.
-        this.onModuleDestroy();
-        throw error;
-      }
-      this.#running.delete(instance);
+      const name = `${(Object(instance.constructor) as { name?: string }).name}.${HOOK}`;
+      await this.#limit(name, Promise.resolve(hook.call(instance)));
     };
     Reflect.defineProperty(
       instance,
@@ -71,35 +62,22 @@ export class SlowStart implements OnModuleInit {
     );
   }
 
-  #startTimers(): (() => void)[] {
-    const { connection, options, state } = this;
-    const { startWaitMsMax = WAIT_MS_DEFAULT } = options;
-    const { clock } = connection;
-    const warn = (message: string, remedy: string): void => {
-      const hooks = [...this.#running].map((each) => `${(Object(each.constructor) as { name?: string }).name}.${HOOK}`);
-      if (!state.mayRunRoles)
-        log('warn', message, { hooks: hooks.join(',') || 'that of a transient provider', remedy });
-    };
-    const cancels: (() => void)[] = [];
-    const begin = (): void => {
-      warn('roles and jobs begin although a hook has not ended', 'if they need its work, raise startWaitMsMax');
-      state.stopAwaitingStart(false);
-      cancels.push(clock.background.after(NOT_READY_MS, () => state.stopAwaitingStart(true)));
-    };
-    const report = (): void =>
-      warn('roles and jobs wait for a hook', 'if it awaits one of them or never returns, set startWaitMsMax');
-    if (options.roles === false) {
-      const remedy = 'if it awaits a role, start this process without CORRAL_ROLES=off';
-      return [clock.background.after(WAIT_MS_DEFAULT, () => warn('a hook has not ended, and roles are off', remedy))];
-    }
-    if (startWaitMsMax > WAIT_MS_DEFAULT) cancels.push(clock.background.after(WAIT_MS_DEFAULT, report));
-    if (startWaitMsMax === Infinity) return cancels;
-    // This timer keeps the process alive, because a hook that awaits a role may leave nothing else pending.
-    const cancel = clock.after(startWaitMsMax, begin);
-    cancels.push(
-      cancel,
-      state.onChange(() => void (state.mayRunRoles && cancel())),
+  /** @throws ConfigUsageError if the hook outlasts the limit */
+  async #limit(hook: string, ended: Promise<unknown>): Promise<void> {
+    const { clock } = this.connection;
+    const { startWaitMsMax = WAIT_MS_DEFAULT } = this.options;
+    const { signal } = this.#closed;
+    const cancelWarning = clock.background.after(WARN_AFTER_MS, () =>
+      log('warn', 'roles and jobs wait for a hook', { hook, remedy: REMEDY }),
     );
-    return cancels;
+    try {
+      // The timer of the limit keeps the process alive, because a hook that awaits a role may leave nothing else pending.
+      const isLate = startWaitMsMax !== Infinity && !(await endsWithin(clock, startWaitMsMax, ended, signal));
+      if (!isLate || signal.aborted) return void (await ended);
+    } finally {
+      cancelWarning();
+    }
+    this.guard.fail();
+    throw new ConfigUsageError(`${hook} has not ended after ${startWaitMsMax} ms, and roles wait for it: ${REMEDY}`);
   }
 }

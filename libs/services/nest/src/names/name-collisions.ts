@@ -1,5 +1,9 @@
+import { endsWithin } from '@corral/client/internal';
+import { messageOf } from '@corral/primitives';
 import type { UsedName } from '@corral/recipes/internal';
 import {
+  checkDefaultScope,
+  Connection,
   Coordination,
   type CorralOptions,
   fullNameOf,
@@ -13,14 +17,20 @@ import { OPTIONS_IN_FORCE } from '../corral-options.js';
 import { activeMethods } from '../failover/run-while-active.decorator.js';
 import { exclusiveMethods } from '../jobs/exclusive.decorator.js';
 import { leaderMethods } from '../jobs/leader.decorator.js';
+import { ProcessHealth } from '../lifecycle/process-health.js';
 import { StartGuard } from '../lifecycle/start-guard.js';
 import { log } from '../nest-logging.js';
 import { shardMethods } from '../sharding/serve-shards.decorator.js';
+
+/** A start waits this long for the check of the scopes. During an outage it then goes on, and only the roles keep waiting. */
+const CHECK_MS_MAX = 3000;
 
 /** Publishes the names that this application uses, and logs a warning when another service or environment uses one of them too. */
 @Injectable()
 export class NameCollisions implements OnApplicationBootstrap, OnModuleDestroy {
   readonly #stop = new AbortController();
+  @Inject(Connection) private readonly connection!: Connection;
+  @Inject(ProcessHealth) private readonly state!: ProcessHealth;
 
   constructor(
     @Inject(DiscoveryService) private readonly discovery: DiscoveryService,
@@ -29,23 +39,40 @@ export class NameCollisions implements OnApplicationBootstrap, OnModuleDestroy {
     @Inject(StartGuard) private readonly guard: StartGuard,
   ) {}
 
-  /** @throws ConfigUsageError if a job belongs to a service that has no name */
-  onApplicationBootstrap(): void {
+  /** @throws ConfigUsageError if a job belongs to a service that has no name, or could run twice */
+  async onApplicationBootstrap(): Promise<void> {
+    const context = { coordination: this.coordination, uses: this.options, log };
+    const signal = AbortSignal.any([this.#stop.signal, this.guard.signal]);
     let names: OwnName[];
     try {
       names = this.#usedNames();
+      if (this.options.jobScope === undefined) await this.#checkDefaultScopes(signal);
     } catch (error) {
       this.guard.fail();
       throw error;
     }
-    const context = { coordination: this.coordination, uses: this.options, log };
-    const signal = AbortSignal.any([this.#stop.signal, this.guard.signal]);
     const distinct = new Map(names.map((used) => [`${used.kind}:${used.name}`, used]));
     for (const used of distinct.values()) void warnOfCollisions(context, used, signal);
   }
 
   onModuleDestroy(): void {
     this.#stop.abort();
+  }
+
+  async #checkDefaultScopes(signal: AbortSignal): Promise<void> {
+    const { coordination, discovery, options: uses } = this;
+    const { clock } = this.connection;
+    const checksOf = (kind: UsedName['kind'], marks: readonly JobName[]): Promise<void>[] =>
+      marks
+        .filter(({ scope }) => scope === undefined)
+        .map(({ name }) => checkDefaultScope({ clock, coordination, uses }, { kind, name }, signal));
+    const checks = [
+      ...checksOf('job', exclusiveMethods.marksIn(discovery)),
+      ...checksOf('election', leaderMethods.marksIn(discovery)),
+    ];
+    const passed = this.state.holdRoles(Promise.all(checks));
+    if (await endsWithin(clock, CHECK_MS_MAX, passed)) return;
+    passed.catch((error: unknown) => log('error', 'this replica takes no roles', { error: messageOf(error) }));
   }
 
   #usedNames(): OwnName[] {

@@ -60,18 +60,8 @@ describe('two services with the same job names', () => {
     return { runs: results.filter(Boolean).length, leaders: all.map(({ isLeading }) => isLeading) };
   }
 
-  it('share them as before, and each replica is told of the other service', async () => {
-    expect(await startBoth()).toEqual({ runs: 1, leaders: [true, false, false] });
-    const named = warnings.map((line) => /same name.* (\w+="\w+" otherService="\w+").*scope/.exec(line)?.[1]);
-    const others = ['orders', 'users', 'users'];
-    expect(named.sort()).toEqual([
-      ...others.map((other) => `election="billing" otherService="${other}"`),
-      ...others.map((other) => `job="cleanup" otherService="${other}"`),
-    ]);
-  });
-
-  it('each run their own with the scope "service"', async () => {
-    expect(await startBoth({ scope: 'service' })).toEqual({ runs: 2, leaders: [true, false, true] });
+  it.each([undefined, { scope: 'service' } as const])('each run their own with the options %j', async (options) => {
+    expect(await startBoth(options)).toEqual({ runs: 2, leaders: [true, false, true] });
     expect([warnings, await corral.client.children('/elections')]).toEqual([
       [],
       expect.arrayContaining(['orders.billing', 'users.billing']),
@@ -84,8 +74,25 @@ describe('two services with the same job names', () => {
   });
 });
 
+describe.each(['job:cleanup', 'election:billing'])('while replicas of 0.6.0 use the name %s', (used) => {
+  const publish = (user: string) =>
+    corral.client.create(`/corral/jobs/_users/${used}/${user}`, '', { mode: 'ephemeral', createParents: true });
+
+  it('a replica of their service that names no scope is refused', async () => {
+    await publish('service=orders');
+    await expect(start(service('orders'), jobsWith())).rejects.toThrow(/would run it too.*jobScope: 'cluster'/);
+  });
+
+  it('it starts if it names the scope, and so does another service', async () => {
+    await publish('service=orders');
+    await start({ ...service('orders'), jobScope: 'cluster' }, jobsWith());
+    const Jobs = jobsWith();
+    expect((await start(service('users'), Jobs)).get(Jobs).isLeading).toBe(true);
+  });
+});
+
 it('a name stays published while any replica runs, and no longer', async () => {
-  const users = () => corral.client.children('/corral/jobs/_users/job:cleanup');
+  const users = () => corral.client.children('/corral/jobs/_users/job:orders.cleanup');
   for (const _replica of [1, 2]) await start(service('orders', 'shop'), jobsWith());
   await apps.shift()!.close();
   await corral.settle();

@@ -10,7 +10,7 @@ const POD = {
 };
 
 it.each<[CorralOptions, Record<string, string>, object]>([
-  [{}, {}, { connect: '127.0.0.1:2181', auth: [] }],
+  [{}, {}, { url: ['http://127.0.0.1:8181'] }],
   [
     { tokenFile: '/t', sessionTimeoutMs: 5 },
     { CORRAL_SERVER: 'zk:1/a', CORRAL_URL: '' },

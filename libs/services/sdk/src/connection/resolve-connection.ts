@@ -35,7 +35,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 type Given = Partial<ClientOptions & SharedClient & SharedApi> & PlatformOptions & CorralUses;
 
 /** The platform of `corral serve` on this machine. */
-export const LOCAL_URL = 'http://127.0.0.1:8181';
+const LOCAL_URL = 'http://127.0.0.1:8181';
 
 const PLATFORM_NAMES = Object.keys(PLATFORM_OPTIONS);
 const SESSION_NAMES = Object.keys(CLIENT_OPTIONS).filter((name) => name !== 'logger');
@@ -47,14 +47,10 @@ export function isThroughPlatforms(options: ResolvedOptions): options is Through
 /**
  * Chooses between a direct session and platforms. An option takes precedence over an environment variable. If the code chooses the kind of
  * connection, options of the other kind are an error. If the environment chooses, they are ignored, because the same code must then run
- * with both kinds. If nothing names a server, the result is `localUrl`, or else the member on this machine.
+ * with both kinds. If nothing names a server, the result is the platform on this machine.
  * @throws InvalidOptionError
  */
-export function resolveConnection(
-  options: CorralOptions,
-  environment: Environment,
-  localUrl?: string,
-): ResolvedOptions {
+export function resolveConnection(options: CorralOptions, environment: Environment): ResolvedOptions {
   const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as Given;
   if (given.client !== undefined) return rejectConflicts(given, 'client', [...PLATFORM_NAMES, 'api']);
   if (given.api !== undefined) return rejectConflicts(given, 'api', [...PLATFORM_NAMES, ...SESSION_NAMES]);
@@ -65,7 +61,7 @@ export function resolveConnection(
   let url = given.url ?? valueOf(environment, 'CORRAL_URL');
   if (url === undefined && valueOf(environment, 'CORRAL_SERVER') === undefined) {
     checkLocalIsMeant(options, environment);
-    url = localUrl;
+    url = LOCAL_URL;
   }
   if (url === undefined) {
     const variables = { ...environment, CORRAL_CA_FILE: caFile, CORRAL_CERT_FILE: certFile };

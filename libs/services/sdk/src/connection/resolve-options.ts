@@ -5,13 +5,12 @@ import { supervisedName } from '../restarts/supervisor-link.js';
 import { resolveConnection, type ResolvedOptions } from './resolve-connection.js';
 
 /** Completes the options from the environment of this process. With `CORRAL_LOCAL`, it starts the server of the local mode. */
-export async function resolveOptions(given: CorralOptions, log: Logger, localUrl?: string): Promise<ResolvedOptions> {
+export async function resolveOptions(given: CorralOptions, log: Logger): Promise<ResolvedOptions> {
   const { CORRAL_LOCAL: file, CORRAL_LOCAL_SERVICES: services = '' } = process.env;
   const processName = supervisedName(given);
   const options = withRoles(processName === undefined ? given : { ...given, processName });
   if (options.roles === false) log('info', 'roles and scheduled jobs are off in this process');
-  if (!file || 'client' in given || 'api' in given)
-    return resolveConnection(withLocalCopy(options), process.env, localUrl);
+  if (!file || 'client' in given || 'api' in given) return resolveConnection(withLocalCopy(options), process.env);
   log(
     'warn',
     'running without a Corral server, because CORRAL_LOCAL is set; every job and leader runs in this process',

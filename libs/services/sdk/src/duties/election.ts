@@ -112,7 +112,7 @@ async function runTerm(
   };
   aborted.then(overrule).catch(() => undefined);
   log('info', 'became leader', { election: name });
-  await state.leaders.during(() => action(leadership)).finally(() => returned.abort());
+  await state.handlers.during(() => action(leadership)).finally(() => returned.abort());
   // Resigning now would let the next instance run the action too.
   await aborted;
 }

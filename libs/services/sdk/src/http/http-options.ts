@@ -5,8 +5,8 @@ import type { PoolCallOptions, PoolOptions } from '@corral/registry';
 
 /** Which host names are services, and how their instances are called. */
 export interface HttpOptions extends PoolOptions, Pick<PoolCallOptions, 'attemptsMax' | 'timeoutMs'> {
-  /** With `pricing` in the list, `http://pricing/…` goes to an instance of that service. Other URLs are left alone. */
-  readonly services: readonly string[];
+  /** Every host without a dot or a port is a service. List others here, and those whose instances should be known from the start. */
+  readonly services?: readonly string[];
 }
 
 const OPTIONS: OptionNames<HttpOptions> = {
@@ -23,7 +23,7 @@ const OPTIONS: OptionNames<HttpOptions> = {
 
 /** @throws InvalidOptionError; the pools check the other values */
 export function checkHttpOptions(options: HttpOptions): HttpOptions {
-  const { services } = checkOptionNames(options, OPTIONS, 'http');
+  const { services = [] } = checkOptionNames(options, OPTIONS, 'http');
   const isHostName = (name: unknown): boolean => typeof name === 'string' && /^[\w.-]+$/.test(name);
   if (Array.isArray(services) && services.every(isHostName)) return options;
   throw new InvalidOptionError('http.services', "must be a list of names that are valid hosts, such as ['pricing']");

@@ -15,12 +15,12 @@ const isRequest = (value: unknown): value is Request =>
 
 /** Works like the global `fetch`, and sends a request for a service to one of its instances. @throws NoInstanceError */
 export async function routeFetch(
-  routes: ServiceRoutes | undefined,
+  routes: ServiceRoutes,
   input: string | URL | Request,
   init: RequestInit | null,
 ): Promise<Response> {
   const url = isRequest(input) ? input.url : String(input);
-  if (routes?.has(url) !== true) return fetch(input, init ?? undefined);
+  if (!routes.has(url)) return fetch(input, init ?? undefined);
   const [inherited, given] = [isRequest(input) ? optionsOf(input) : {}, optionsOf(init ?? {})];
   const request = { ...(isProxyExcluded(url) && directFetchOptions()), ...inherited, ...given };
   // Nothing tells whether the body of a Request is a stream. Once it is read, it has a length and can be sent to another instance.

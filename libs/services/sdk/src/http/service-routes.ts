@@ -49,7 +49,7 @@ export class ServiceRoutes {
     this.#discovery = discovery;
     this.#options = checkHttpOptions(options);
     this.#routesPlainNames = routesPlainNames;
-    for (const name of options.services) this.#open(name);
+    for (const name of options.services ?? []) this.#open(name);
   }
 
   /** Whether the URL names a service. */
@@ -61,7 +61,7 @@ export class ServiceRoutes {
   }
 
   #isListed(origin: string): boolean {
-    return this.#options.services.some((name) => origin === `http://${name.toLowerCase()}`);
+    return (this.#options.services ?? []).some((name) => origin === `http://${name.toLowerCase()}`);
   }
 
   #open(name: string): InstancePool {

@@ -5,8 +5,6 @@ import type { ExclusiveJobs } from '../jobs/exclusive-jobs.js';
 import type { ProcessState } from './process-state.js';
 import type { ServerActivity } from './server-activity.js';
 
-/** Many leaders sleep between rounds without their signal. This default lets the hooks run within the 10 s of `docker stop`. */
-const LEADER_TIMEOUT_MS_DEFAULT = 5000;
 /** Only a shutdown hook ends an endless stream, so the hooks must not wait long for one. */
 const STREAM_TIMEOUT_MS_DEFAULT = 5000;
 const STREAM_POLL_MS = 100;
@@ -18,7 +16,7 @@ const RELEASE_MS_MAX = 5000;
 export interface RunningWork {
   readonly activity: ServerActivity;
   readonly jobs: ExclusiveJobs;
-  readonly state: Pick<ProcessState, 'handlers' | 'leaders'>;
+  readonly state: Pick<ProcessState, 'handlers'>;
   /** Drains and removes the registration. */
   readonly deregister: () => Promise<void> | undefined;
   /** Aborts the signals of the roles, and resolves when each was given up after its handler. */
@@ -30,7 +28,7 @@ export interface RunningWork {
  * one time limit. The roles stop during the drain, because a drain for DNS clients can outlast the orchestrator's patience.
  */
 export async function finishWork(
-  { activity, deregister, jobs, state: { handlers, leaders }, stopRoles }: RunningWork,
+  { activity, deregister, jobs, state: { handlers }, stopRoles }: RunningWork,
   options: CorralUses,
   { clock, log }: { readonly clock: HostClock; readonly log: Logger },
 ): Promise<void> {
@@ -39,13 +37,9 @@ export async function finishWork(
   const requests = activity.beginShutdown();
   const streamsEndAtMs = performance.now() + shutdownStreamTimeoutMs;
   const [jobsEnded, released] = [jobs.stop(), stopRoles()];
-  const leadersEnded =
-    options.shutdownTimeoutMs === undefined
-      ? endsWithin(clock, LEADER_TIMEOUT_MS_DEFAULT, leaders.ended())
-      : leaders.ended();
   await deregister();
   // The second wait is for requests that arrived, and shards that were acquired, during the first.
-  const allEnded = (): Promise<unknown> => Promise.all([jobsEnded, leadersEnded, requests.ended(), handlers.ended()]);
+  const allEnded = (): Promise<unknown> => Promise.all([jobsEnded, requests.ended(), handlers.ended()]);
   const streamTimer = setInterval(() => {
     const streams = performance.now() < streamsEndAtMs ? 0 : requests.releaseStreams();
     if (streams > 0)
@@ -57,16 +51,11 @@ export async function finishWork(
     log('warn', 'shutting down with work in progress; raise shutdownTimeoutMs to wait longer', {
       requests: requests.size,
       jobs: jobs.running.join(','),
-      handlers: handlers.size + leaders.size,
+      handlers: handlers.size,
       waitedMs: shutdownTimeoutMs,
     });
-  } else if (leaders.size > 0) {
-    log(
-      'warn',
-      'shutting down while a leader still works; stop at its signal, or set shutdownTimeoutMs to wait longer',
-    );
   }
   await jobs.interrupt();
-  if (!(await endsWithin(clock, handlers.size + leaders.size > 0 ? LATE_RELEASE_MS_MAX : RELEASE_MS_MAX, released)))
+  if (!(await endsWithin(clock, handlers.size > 0 ? LATE_RELEASE_MS_MAX : RELEASE_MS_MAX, released)))
     log('warn', 'failed to give up every role; the rest expire by themselves');
 }

@@ -35,10 +35,8 @@ type Registered = Pick<
 
 /** Knows whether this process is starting, ready or stopping. */
 export class ProcessState implements ProcessCondition {
-  /** The running handlers of failover groups and shards. A shutdown waits for them. */
+  /** The running handlers of leaderships, failover groups and shards. A shutdown waits for them. */
   readonly handlers = new InProgress();
-  /** The running handlers of leaderships, for which a shutdown has a shorter default limit. */
-  readonly leaders = new InProgress();
   readonly #changes = new Listeners();
   readonly #createdAtMs = performance.now();
   readonly #onStartComplete: (() => void)[] = [];
@@ -48,16 +46,16 @@ export class ProcessState implements ProcessCondition {
   readonly #waiting = new Set<object>();
   #registrar: Registered | undefined;
   #hasServer = false;
-  /** How the roles see the application's start. `overdue` lets them begin in a process that is not ready. */
-  #start: 'awaited' | 'overdue' | 'over' = 'awaited';
+  #hasStarted = false;
+  #areRolesHeld = false;
   #isStopping = false;
   #wasFailing = false;
   #isStartComplete = false;
   #state: 'starting' | 'running' | 'stopping' | 'failed' = 'starting';
 
-  /** Whether the application's own start has ended, or roles no longer wait for it. */
+  /** Whether the application's own start has ended, and nothing holds the roles back. */
   get mayRunRoles(): boolean {
-    return this.#start !== 'awaited';
+    return this.#hasStarted && !this.#areRolesHeld;
   }
 
   /** Whether the application has a server that listens, or is expected to. */
@@ -73,7 +71,7 @@ export class ProcessState implements ProcessCondition {
   /** A process is ready while it passes its check, or from its start if it has none. Its status and weight steer only calls. */
   get notReadyReason(): string | undefined {
     const registrar = this.#registrar;
-    if (this.#start !== 'over') return 'the application has not started yet';
+    if (!this.#hasStarted) return 'the application has not started yet';
     // A shutdown gives the roles up by itself, and its drain must not pass for a failure.
     if (registrar === undefined || this.#isStopping) return undefined;
     const isInDoubt = registrar.registration === undefined ? registrar.hasChecks : registrar.failsCheck;
@@ -164,17 +162,18 @@ export class ProcessState implements ProcessCondition {
   /** Records that the application's own start has ended. Its servers may begin to listen afterwards. */
   started(): void {
     if (this.#state !== 'starting') return;
-    this.#start = 'over';
+    this.#hasStarted = true;
     this.#become('running');
     if (this.#waiting.size === 0) this.#completeStart();
     else setTimeout(() => this.#completeStart(), LISTEN_MS_MAX).unref();
     this.#changes.emit();
   }
 
-  /** Lets roles begin before the start has ended. Unless the process is to count as ready, it leaves them to replicas that are. */
-  stopAwaitingStart(isReady: boolean): void {
-    if (this.#state !== 'starting') return;
-    this.#start = isReady ? 'over' : 'overdue';
+  /** Keeps roles and scheduled jobs from beginning until the check has passed, and for good if it rejects. */
+  async holdRoles(check: Promise<unknown>): Promise<void> {
+    this.#areRolesHeld = true;
+    await check;
+    this.#areRolesHeld = false;
     this.#changes.emit();
   }
 

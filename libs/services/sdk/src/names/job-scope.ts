@@ -5,7 +5,7 @@ import type { CorralUses } from '../corral-options.js';
 export interface JobOptions {
   /**
    * Which processes share the name. With `service`, only the replicas of this service share it, and the full name is `SERVICE.NAME`. With
-   * `cluster`, all services share it on purpose. By default, all services share it too, but Corral warns if two of them use the name.
+   * `cluster`, all services share it on purpose. Default: `service`, or the `jobScope` of `CorralModule`.
    *
    * The service is `registerService.name`, or else `config.application`. Replicas with different scopes do not exclude each other, so
    * the job can run twice during the deployment that changes its scope.
@@ -33,11 +33,11 @@ export function serviceOf({ config, registerService }: CorralUses): string | und
 
 /** The name under which a job is stored. @throws ConfigUsageError if it belongs to a service that has no name */
 export function fullNameOf({ name, scope }: JobName, uses: CorralUses): string {
-  if ((scope ?? uses.jobScope) !== 'service') return name;
+  if ((scope ?? uses.jobScope) === 'cluster') return name;
   const service = serviceOf(uses);
   if (service !== undefined) return `${service}.${name}`;
   throw new ConfigUsageError(
-    `the job ${name} has the scope "service", but its service has no name: set registerService or config of CorralModule, or call register() or config() first`,
+    `the job ${name} has the scope "service", but its service has no name: set registerService or config of CorralModule, or call register() or config() first; or give the job { scope: 'cluster' }`,
   );
 }
 

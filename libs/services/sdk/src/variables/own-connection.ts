@@ -2,7 +2,6 @@ import { logWarnings } from '@corral/client/internal';
 import type { SubscribeOptions } from '@corral/live-config';
 import { FileCopy } from '@corral/recipes/internal';
 import { openPorts } from '../connection/open-ports.js';
-import { LOCAL_URL } from '../connection/resolve-connection.js';
 import { resolveOptions } from '../connection/resolve-options.js';
 import { checkCorralOptions, type ConfigOptions } from '../corral-options.js';
 import { type CorralProcess, processOf } from '../lifecycle/corral-process.js';
@@ -20,7 +19,7 @@ export interface OwnConnection extends Ports {
 export async function openOwnConnection(): Promise<OwnConnection> {
   const config = configOfEnvironment();
   const given = checkCorralOptions({ processName: process.env['CORRAL_PROCESS_NAME'] || undefined });
-  const options = await resolveOptions(given, () => undefined, LOCAL_URL);
+  const options = await resolveOptions(given, () => undefined);
   const identity = processOf(options);
   const ports = await openPorts(options, identity, logWarnings);
   const { application, localCopy, namespace, profiles } = config;
