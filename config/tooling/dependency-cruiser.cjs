@@ -25,7 +25,7 @@ const NEST_USERS = [
   // These tests run Nest applications that take part in rollouts and evacuations.
   '^test/(virtual/contract/(config/nest\\.suite|nest/[^/]+)|virtual/fleet/corral/processes/nest|bench/soak/rollouts/nest-service|ecosystem/discovery/evacuation/(pricing|slow-starter))\\.ts$',
   // These programs were written against earlier releases.
-  '^test/system/compatibility/applications/programs/',
+  '^test/system/compatibility/(applications/)?programs/',
   // The X.509 library that this file uses requires reflect-metadata.
   '^libs/modules/identity/src/x509\\.ts$',
 ];

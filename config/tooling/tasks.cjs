@@ -28,7 +28,6 @@ const tasks = {
         'node config/tooling/openapi-types.js',
       ],
       docs: [BUILD, 'node test/dist/system/e2e/reference/write-reference.js'],
-      api: [BUILD, 'node test/dist/system/compatibility/snapshots.js --record'],
     },
     // These differ in every run, and the pictures need a browser.
     onlyIfNamed: {

@@ -142,9 +142,8 @@ const suites = [
     tier: 'system',
     timeoutS: 300,
     place: 'disk',
-    variables: { CORRAL_BEHAVIOUR_SEEDS: 100 },
-    ciVariables: { CORRAL_RELEASES: 'latest', CORRAL_APPLICATIONS: 'quick' },
-    ci: { except: ['behaviour/behaviour', 'stored/builds'] },
+    ciVariables: { CORRAL_APPLICATIONS: 'quick' },
+    ci: { except: ['stored/builds'] },
   },
   {
     name: 'chaos',

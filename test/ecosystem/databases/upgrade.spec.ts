@@ -1,9 +1,9 @@
-/** Groups that the agents of a release have created are taken over by today's agents, one at a time and under writes. */
+/** Groups that the agents of the last release have created are taken over by today's agents, one at a time and under writes. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, expect, it } from '@jest/globals';
 import { buildRelease } from '../../system/compatibility/build-release.js';
-import { isSince, type Release, selectedReleases } from '../../system/compatibility/releases.js';
+import { LAST_RELEASE } from '../../system/compatibility/releases.js';
 import { describeWith } from '../../harness/requirements.js';
 import { until } from '../../harness/until.js';
 import { Cluster, CORRAL } from './harness/cluster.js';
@@ -12,19 +12,14 @@ import { awaitReadiness, survive } from './harness/faults.js';
 import type { Host } from './harness/host.js';
 import { descendantsOf, nameOf, signalAll } from './harness/processes.js';
 
-// Earlier releases have no failover agents.
-for (const release of selectedReleases().filter((each) => isSince(each, '14f5a8b7'))) {
-  describeWith(`agents of the release ${release}`, [postgres.whyMissing, redis.whyMissing], () =>
-    upgradeSuite(release),
-  );
-}
+describeWith('agents of the last release', [postgres.whyMissing, redis.whyMissing], upgradeSuite);
 
-function upgradeSuite(release: Release): void {
+function upgradeSuite(): void {
   let released: string[];
   let cluster: Cluster;
 
   beforeAll(async () => {
-    released = [process.execPath, (await buildRelease(release, 'linked')).mainFile];
+    released = [process.execPath, (await buildRelease(LAST_RELEASE, 'linked')).mainFile];
   });
 
   afterEach(() => cluster?.stop());

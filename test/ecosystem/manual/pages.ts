@@ -18,8 +18,6 @@ const ELSEWHERE = [
   'docs/operations/monitoring.md',
   'docs/operations/upgrade.md',
   ...['backups', 'ensembles', 'security'].map((name) => `docs/reference/${name}.md`),
-  // The manuals up to 0.3.0 have the same pages under these names.
-  ...['backup', 'deploy', 'failover', 'migrate', 'security'].map((name) => `docs/${name}.md`),
 ];
 /** The examples of generated pages are fragments from doc comments, which are only compiled. */
 const GENERATED = '<!-- Generated';

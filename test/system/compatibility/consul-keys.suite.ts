@@ -37,7 +37,7 @@ export function consulKeysSuite(built: () => BuiltRelease, keepsNames: boolean, 
       ends.push(() => server.stop('SIGKILL'));
       const start = async (mainFile?: string): Promise<PlatformProcess> => {
         const environment = { ...ANY_PORTS, CORRAL_PLATFORM_CONSUL_ENABLED: 'true', CORRAL_PLATFORM_CONSUL_PORT: '0' };
-        const commandLine = ['platform', '--connect', `127.0.0.1:${server.clientPort}`];
+        const commandLine = ['platform', '--server', `127.0.0.1:${server.clientPort}`];
         const platform = await PlatformProcess.start({ mainFile, commandLine, environment });
         ends.push(() => platform.stop('SIGKILL'));
         return platform;
@@ -72,14 +72,13 @@ export function consulKeysSuite(built: () => BuiltRelease, keepsNames: boolean, 
       };
       for (const [key, body] of Object.entries(written)) await send(today, `config/${key}`, { method: 'PUT', body });
       expect(await read(today, `config/shop/log.level?raw&index=${index}`)).toBe('debug');
-      if (isLast) {
-        const paths = ['shop/db/host', 'shop/log.level', 'application/region'];
-        await until(
-          'the old platform has the values',
-          () => Promise.all(paths.map((path) => read(old, `config/${path}?raw`))),
-          (texts) => texts.join('') === 'db-1debugus',
-        );
-      }
+      if (!isLast) return;
+      const paths = ['shop/db/host', 'shop/log.level', 'application/region'];
+      await until(
+        'the old platform has the values',
+        () => Promise.all(paths.map((path) => read(old, `config/${path}?raw`))),
+        (texts) => texts.join('') === 'db-1debugus',
+      );
 
       const store = await (await send(today, 'config/shop/store')).text();
       await oldCommand('set config/shop db.host=db-2 --document properties', today);

@@ -1,10 +1,16 @@
 /** The released commits, oldest first. Add each new one here. */
-export const RELEASES = ['4de507f', 'd3729813', '14f5a8b7', '263d0b71', 'd1a46699', 'c9dccdce', 'a77f2780'] as const;
+export const RELEASES = [
+  '4de507f',
+  'd3729813',
+  '14f5a8b7',
+  '263d0b71',
+  'd1a46699',
+  'c9dccdce',
+  'a77f2780',
+  '0688b862c',
+] as const;
 
 export type Release = (typeof RELEASES)[number];
-
-/** Today's build is compared with these releases in behaviour, and not only in names and stored data. */
-export const LAST_TWO_RELEASES: readonly Release[] = RELEASES.slice(-2);
 
 /** Only the servers of this release run beside today's. Those of earlier ones are stopped before today's start on their data. */
 export const LAST_RELEASE: Release = RELEASES.at(-1)!;

@@ -1,12 +1,12 @@
 /** What the tests store beside the program of a release. */
-import type { Release } from './releases.js';
+import { isSince, type Release } from './releases.js';
 
 export const NAME = 'shop';
 export const CANARIED = `config/namespaces/${NAME}/applications/web`;
 
-/** Returns the path of the release's service. Release 0.5.0 has the same calls as 0.4.0, so they share a program. */
+/** Returns the path of the release's service. Later releases have the same calls as 0.4.0, so they share a program. */
 export const programOf = (release: Release): string =>
-  `test/system/compatibility/programs/${release === 'a77f2780' ? 'c9dccdce' : release}.mjs`;
+  `test/system/compatibility/programs/${isSince(release, 'c9dccdce') ? 'c9dccdce' : release}.mjs`;
 
 /** Release 0.1.0b could store these oversized values. Later releases reject new ones. */
 export const OVERSIZED = {

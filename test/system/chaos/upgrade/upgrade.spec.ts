@@ -2,40 +2,15 @@
 import { cpSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { Client, ConnectionLossError } from '@corral/client';
+import { Client } from '@corral/client';
 import { buildRelease } from '../../compatibility/build-release.js';
 import { LAST_RELEASE } from '../../compatibility/releases.js';
 import { ProcessEnsemble } from '../../../harness/index.js';
 import { describeWith, needsCorral } from '../../../harness/requirements.js';
 import { differences, dumpOf } from '../ensemble/compare-members.js';
+import { Writer } from './writer.js';
 
 const PORTS = { first: 21_500, last: 21_549 };
-
-/** Creates znodes until it is stopped, whichever members serve. */
-class Writer {
-  readonly acknowledged: string[] = [];
-  #isOver = false;
-  readonly #ended: Promise<void>;
-
-  constructor(client: Client) {
-    this.#ended = this.#write(client);
-  }
-
-  async #write(client: Client): Promise<void> {
-    while (!this.#isOver) {
-      try {
-        this.acknowledged.push(await client.create('/n-', 'x', { mode: 'persistent-sequential' }));
-      } catch (error) {
-        if (!(error instanceof ConnectionLossError)) throw error;
-      }
-    }
-  }
-
-  async stop(): Promise<void> {
-    this.#isOver = true;
-    await this.#ended;
-  }
-}
 
 describeWith('an ensemble that is upgraded', [needsCorral], () => {
   let previous: string;

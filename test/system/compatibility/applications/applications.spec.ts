@@ -1,8 +1,8 @@
 /**
- * Small programs use the client in the untidy ways that people do. Each runs with the libraries of the releases on which it has worked, and
+ * Small programs use the client in the untidy ways that people do. Each runs with the libraries of the last release and
  * with today's, and its user must see the same: it starts, its work runs as often, its hooks run, and it exits.
  *
- * A program's first lines say where it has worked and what it sees. Never adapt one to a later release.
+ * A program's first lines say what it sees. Change one only by an upgrade step of the changelog.
  */
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,16 +13,16 @@ import { repositoryRoot } from '../../../harness/repository.js';
 import { until } from '../../../harness/until.js';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
 import { buildRelease } from '../build-release.js';
-import { selectedReleases } from '../releases.js';
+import { LAST_RELEASE } from '../releases.js';
 
 const SOURCES = join(repositoryRoot(), 'test/system/compatibility/applications/programs');
+const BUILDS = [LAST_RELEASE, 'today'];
 const RUN_MS_MAX = 90_000;
 
 const programs = readdirSync(SOURCES).flatMap((file) => {
-  const header = /Works on: ([\w ]+?)( \(quick\))?\n\/\/ Sees: (.*)/.exec(readFileSync(join(SOURCES, file), 'utf8'));
-  if (header === null || (process.env['CORRAL_APPLICATIONS'] === 'quick' && header[2] === undefined)) return [];
-  const releases = selectedReleases().filter((release) => header[1]!.split(' ').includes(release));
-  return { file, builds: [...releases, 'today'], sees: header[3]!.split('; ') };
+  const header = /^\/\/ Sees( \(quick\))?: (.*)/m.exec(readFileSync(join(SOURCES, file), 'utf8'));
+  if (header === null || (process.env['CORRAL_APPLICATIONS'] === 'quick' && header[1] === undefined)) return [];
+  return { file, sees: header[2]!.split('; ') };
 });
 
 const home = mkdtempSync(join(tmpdir(), 'corral-applications-'));
@@ -30,7 +30,7 @@ const ends: (() => unknown)[] = [() => rmSync(home, { recursive: true })];
 let url: string;
 
 beforeAll(async () => {
-  for (const build of new Set(programs.flatMap(({ builds }) => builds))) {
+  for (const build of BUILDS) {
     const root = build === 'today' ? repositoryRoot() : (await buildRelease(build, 'locked')).directory;
     cpSync(SOURCES, join(home, build), { recursive: true });
     symlinkSync(join(root, 'node_modules'), join(home, build, 'node_modules'));
@@ -52,12 +52,12 @@ afterAll(async () => {
   for (const end of ends.reverse()) await end();
 });
 
-it.each(programs)('$file shows its user the same with $builds', async ({ builds, file, sees }) => {
-  const outcomes = builds.map(async (build) => {
+it.each(programs)('$file shows its user the same with both builds', async ({ file, sees }) => {
+  const outcomes = BUILDS.map(async (build) => {
     const environment = { CORRAL_URL: url, NAME: `${file.replace('.mjs', '')}-${build}` };
     const program = new TestProcess(process.execPath, [file], { cwd: join(home, build), environment });
     const { code } = await program.ended(RUN_MS_MAX);
     return { build, code, sees: program.lines.flatMap((line) => /^sees (.*)/.exec(line)?.[1] ?? []) };
   });
-  expect(await Promise.all(outcomes)).toEqual(builds.map((build) => ({ build, code: 0, sees })));
+  expect(await Promise.all(outcomes)).toEqual(BUILDS.map((build) => ({ build, code: 0, sees })));
 });

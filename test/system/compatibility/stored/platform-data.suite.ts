@@ -77,7 +77,7 @@ export function platformDataSuite(origin: Origin): void {
       platform = await PlatformProcess.start({
         mainFile,
         directory,
-        commandLine: ['platform', '--connect', hosts],
+        commandLine: ['platform', mainFile === TODAY ? '--server' : '--connect', hosts],
         environment,
       });
       url = platform.url;

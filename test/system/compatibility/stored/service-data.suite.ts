@@ -6,92 +6,26 @@ import { copyFileSync, existsSync, mkdtempSync, rmSync, symlinkSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { Client } from '@corral/client';
 import { ConfigStore, FileCopy, subscribe } from '@corral/live-config';
 import { Counter, Queue, StateMachine } from '@corral/recipes';
 import { Registry } from '@corral/registry';
-import { startCorral, TestProcess } from '../../../harness/index.js';
+import { ShardGroup } from '@corral/sharding';
+import { TestProcess } from '../../../harness/index.js';
 import { repositoryRoot } from '../../../harness/repository.js';
 import { until } from '../../../harness/until.js';
-import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
+import { ANY_PORTS } from '../../e2e/platform/platform-process.js';
 import type { BuiltRelease } from '../build-release.js';
 import { isSince, type Release } from '../releases.js';
 import { CANARIED, LARGEST_METADATA, NAME, OVERSIZED, programOf } from '../service-data.js';
 import type { Origin } from './origin.js';
+import { CLOSED_ADDRESS, Site } from './site.js';
 
 const CALLER = 'test/system/compatibility/programs/a77f2780-local-copy.mjs';
 const CALLER_SEES = '{"vat":"19","ports":[5432]}\n';
-const CLOSED_ADDRESS = '127.0.0.1:28599';
 const { CORRAL_PLATFORM_DNS_PORT: _dns, ...PORTS_WITHOUT_DNS } = ANY_PORTS;
 
 /** The answers of the release's platform, by their paths. */
 type Answers = Record<string, unknown>;
-
-/** A directory, and the server and the platform that run on it. */
-class Site {
-  readonly ends: (() => unknown)[] = [];
-  directory!: string;
-  client!: Client;
-  hosts!: string;
-  url!: string;
-
-  /** Returns the function that ends the server. */
-  async startServer(
-    mainFile?: string,
-    directory = this.directory,
-  ): Promise<(signal: NodeJS.Signals) => Promise<unknown>> {
-    const server = await startCorral({ directory, mainFile });
-    this.ends.push(() => server.stop('SIGKILL'));
-    this.hosts = `127.0.0.1:${server.clientPort}`;
-    const client = (this.client = await Client.connect(this.hosts));
-    this.ends.push(() => client.close());
-    return (signal) => client.close().then(() => server.stop(signal));
-  }
-
-  async startPlatform(mainFile?: string, environment: Record<string, string> = ANY_PORTS): Promise<PlatformProcess> {
-    const commandLine = ['platform', '--connect', this.hosts];
-    const platform = await PlatformProcess.start({ mainFile, commandLine, environment });
-    this.ends.push(() => platform.stop('SIGKILL'));
-    this.url = platform.url;
-    return platform;
-  }
-
-  /** Resolves with the body. @throws Error if the platform refuses the request */
-  async send(method: string, path: string, body?: object): Promise<unknown> {
-    const json = body && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
-    const response = await fetch(`${this.url}/v1/${path}`, { method, ...json });
-    const text = await response.text();
-    if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${text}`);
-    return text === '' ? undefined : JSON.parse(text);
-  }
-
-  untilMatches(path: string, expected: object): Promise<unknown> {
-    const read = async (): Promise<unknown> => {
-      const seen = await this.send('GET', path);
-      expect({ seen }).toMatchObject({ seen: expected });
-      return seen;
-    };
-    return until(`${path} matches`, read, () => true);
-  }
-
-  /** Runs Node.js to its end, and resolves with what it prints. @throws Error if it fails */
-  async run(args: readonly string[], environment: Record<string, string> = {}): Promise<string> {
-    const program = new TestProcess(process.execPath, args, { cwd: this.directory, environment });
-    if ((await program.ended(60_000)).code !== 0) throw new Error(`${program.title} failed: ${program.output}`);
-    return program.stdout;
-  }
-
-  runCaller(file: string, url: string): Promise<string> {
-    const variables = { CORRAL_CONFIG: `${NAME}/cart`, CORRAL_PROFILES: 'eu', CORRAL_LOCAL_COPY: 'caller-copy' };
-    return this.run([file], { ...variables, CORRAL_URL: url });
-  }
-
-  unconnectedClient(): Client {
-    const client = new Client({ connect: CLOSED_ADDRESS, logger: () => undefined }).start();
-    this.ends.push(() => client.close());
-    return client;
-  }
-}
 
 async function storeThroughPlatform(site: Site, release: Release): Promise<Answers> {
   const answers: Answers = {};
@@ -226,6 +160,20 @@ export function serviceDataSuite(origin: Origin): void {
     localCopyTests(site, release);
 
     if (!isSince(release, 'd3729813')) return;
+
+    if (release === 'd3729813') {
+      it("enforces its schema and changes its shard group, although both are above today's limits", async () => {
+        const publish = (k: string): Promise<unknown> =>
+          site.send('POST', `${OVERSIZED.scope}/releases`, {
+            changes: [{ name: 'main', format: 'json', content: JSON.stringify({ k }) }],
+          });
+        await expect(publish('b')).rejects.toThrow(': 422');
+        await publish('a77');
+        await site.send('PUT', 'sharding/oversized', OVERSIZED.group);
+        await new ShardGroup(site.client, 'oversized').pause();
+        expect(await site.send('GET', 'sharding/oversized')).toMatchObject({ isPaused: true });
+      });
+    }
 
     it('continues its counter, its queue and its state machine', async () => {
       const { client } = site;

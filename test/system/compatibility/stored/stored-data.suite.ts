@@ -4,6 +4,7 @@ import { clusterFilesSuite } from './cluster-files.suite.js';
 import { fleetDataSuite } from './fleet-data.suite.js';
 import type { Origin } from './origin.js';
 import { platformDataSuite } from './platform-data.suite.js';
+import { releaseDataSuite } from './release-data.suite.js';
 import { serviceDataSuite } from './service-data.suite.js';
 
 export function storedDataSuite(origin: Origin): void {
@@ -11,4 +12,5 @@ export function storedDataSuite(origin: Origin): void {
   if (isSince(origin.release, '14f5a8b7')) platformDataSuite(origin);
   if (isSince(origin.release, '263d0b71')) fleetDataSuite(origin);
   if (isSince(origin.release, 'c9dccdce')) clusterFilesSuite(origin);
+  if (isSince(origin.release, '0688b862c')) releaseDataSuite(origin);
 }

@@ -1,5 +1,4 @@
 // A caller often gives up on a slow route of the only instance, whose other routes must stay callable.
-// Works on: c9dccdce a77f2780
 // Sees: 200
 import { connect } from '@corral/sdk';
 import { listen, name, see } from './kit.mjs';

@@ -1,5 +1,4 @@
 // A queue consumer without a server runs the module of a primary, through a rolling update.
-// Works on: c9dccdce
 // Sees: web-2 is active
 import { RunWhileActive } from '@corral/nest';
 import { connect } from '@corral/sdk';

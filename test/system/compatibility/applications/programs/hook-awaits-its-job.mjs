@@ -1,6 +1,5 @@
 // A bootstrap hook awaits a job of its own.
-// Works on: c9dccdce a77f2780 (quick)
-// Sees: seeded; started
+// Sees (quick): seeded; started
 import { Exclusive } from '@corral/nest';
 import { name, see } from './kit.mjs';
 import { decorate, moduleOf, startWorker } from './nest-kit.mjs';

@@ -1,5 +1,4 @@
 // A leader needs the cache that a bootstrap hook loads.
-// Works on: a77f2780
 // Sees: loaded; leads
 import { Leader } from '@corral/nest';
 import { name, see, sleep, until } from './kit.mjs';

@@ -1,5 +1,4 @@
 // Two replicas that have started at different times share an interval.
-// Works on: c9dccdce a77f2780
 // Sees: 3 runs
 import { Exclusive } from '@corral/nest';
 import { Interval, ScheduleModule } from '@nestjs/schedule';

@@ -1,5 +1,4 @@
 // A worker closes while its job runs.
-// Works on: c9dccdce a77f2780
 // Sees: finished; closed
 import { connect } from '@corral/sdk';
 import { cluster, name, see, sleep } from './kit.mjs';

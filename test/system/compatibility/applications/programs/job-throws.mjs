@@ -1,5 +1,4 @@
 // A job throws, and its caller tries again.
-// Works on: c9dccdce a77f2780
 // Sees: no ink; printed
 import { connect } from '@corral/sdk';
 import { cluster, name, see, sleep } from './kit.mjs';

@@ -1,5 +1,4 @@
 // A leader needs 8 s to finish its batch, before a hook closes the database.
-// Works on: a77f2780
 // Sees: committed; disconnected
 import { Leader } from '@corral/nest';
 import { once } from 'node:events';

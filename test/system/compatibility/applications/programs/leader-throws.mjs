@@ -1,5 +1,4 @@
 // A leader throws at first, because its database is not up yet.
-// Works on: c9dccdce a77f2780
 // Sees: attempt 1; attempt 2
 import { connect } from '@corral/sdk';
 import { cluster, name, see, until } from './kit.mjs';

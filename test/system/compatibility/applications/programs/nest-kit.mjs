@@ -14,7 +14,9 @@ export function decorate({ prototype }, method, ...decorators) {
 export const moduleOf = (provider, options = {}, imports = []) => ({
   module: class Application {},
   imports: [
-    typeof options === 'string' ? CorralModule.forRoot(options) : CorralModule.forRoot({ url, ...options }),
+    typeof options === 'string'
+      ? CorralModule.forRoot(options)
+      : CorralModule.forRoot({ url, jobScope: 'cluster', ...options }),
     ...imports,
   ],
   providers: [provider],

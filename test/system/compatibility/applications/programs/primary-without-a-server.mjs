@@ -1,5 +1,4 @@
 // A primary has no server, although the short form of forRoot registers a service.
-// Works on: a77f2780
 // Sees: active
 import { RunWhileActive } from '@corral/nest';
 import { name, see, until } from './kit.mjs';

@@ -1,5 +1,4 @@
 // Requests start a job, and a balancer sends them to two replicas in turn.
-// Works on: c9dccdce
 // Sees: ran; ran; ran; ran; ran; ran
 import { connect } from '@corral/sdk';
 import { cluster, name, see, sleep } from './kit.mjs';

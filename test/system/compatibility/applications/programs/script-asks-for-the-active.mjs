@@ -1,6 +1,5 @@
 // A script asks for the active more than once, and never closes its connection.
-// Works on: c9dccdce (quick)
-// Sees: undefined; undefined; undefined
+// Sees (quick): undefined; undefined; undefined
 import { connect } from '@corral/sdk';
 import { name, see } from './kit.mjs';
 

@@ -1,6 +1,5 @@
 // A script publishes and takes a lock, and relies on exiting by itself.
-// Works on: c9dccdce a77f2780 (quick)
-// Sees: locked
+// Sees (quick): locked
 import { connect } from '@corral/sdk';
 import { name, publish, see } from './kit.mjs';
 

@@ -1,5 +1,4 @@
 // A script waits for an active in a loop without a pause.
-// Works on: c9dccdce
 // Sees: late is active
 import { connect } from '@corral/sdk';
 import { setTimeout } from 'node:timers';

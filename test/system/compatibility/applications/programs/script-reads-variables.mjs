@@ -1,5 +1,4 @@
 // A script gets its variables from a preload, and exits by itself.
-// Works on: c9dccdce a77f2780
 // Sees: hello; exit 0
 import { connect } from '@corral/sdk';
 import { once } from 'node:events';

@@ -1,6 +1,5 @@
 // A service calls itself by name with a body, and closes its connection twice.
-// Works on: c9dccdce a77f2780 (quick)
-// Sees: 201 tea; closed
+// Sees (quick): 201 tea; closed
 import { connect } from '@corral/sdk';
 import { listen, name, see } from './kit.mjs';
 

@@ -1,5 +1,4 @@
 // The handlers of shards only note their shard, and return.
-// Works on: c9dccdce a77f2780
 // Sees: 4 owned; 0 owned
 import { ServeShards } from '@corral/nest';
 import { name, see, until } from './kit.mjs';

@@ -1,5 +1,4 @@
 // Two replicas fire a job with a timer of their own, and one is busy when it is due.
-// Works on: a77f2780
 // Sees: ran
 import { connect } from '@corral/sdk';
 import { once } from 'node:events';

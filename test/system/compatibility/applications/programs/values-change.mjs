@@ -1,6 +1,5 @@
 // A service starts before its first release, and polls its values instead of handling a change.
-// Works on: c9dccdce a77f2780 (quick)
-// Sees: undefined; 19; 21
+// Sees (quick): undefined; 19; 21
 import { connect } from '@corral/sdk';
 import { name, publish, see, until } from './kit.mjs';
 
