@@ -90,11 +90,9 @@ function toOpenApi(definition, field = '') {
   }
   const notes = [
     schema.description,
-    typeof schema.deprecated === 'string' && schema.deprecated,
     TIMESTAMP.test(field) && !schema.description?.includes('since 1970') && 'Unix time in milliseconds.',
   ].filter(Boolean);
   if (notes.length > 0) schema.description = notes.join(' ').replaceAll(/\{@link +(\S+?) *\}/g, '`$1`');
-  if (schema.deprecated) schema.deprecated = true;
   return schema;
 }
 

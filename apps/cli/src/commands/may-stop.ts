@@ -35,7 +35,7 @@ export const mayStopCommand: DefineCommand = (command) =>
     .action(async (instance, { reserve: reserveMs, wait: waitMs, ...options }) => {
       const { clock } = hostOf(options);
       const endsAtMs = clock.nowMs() + waitMs;
-      // CORRAL_SERVER takes precedence over CORRAL_URL here, because a hook that was written for an earlier release has only the ensemble's
+      // CORRAL_SERVER takes precedence over CORRAL_URL here, because a pod's hook may have only the ensemble's
       // credentials.
       const server =
         options.server ??

@@ -77,12 +77,6 @@ const FIGURES: readonly Figure[] = [
   ],
   [
     'counter',
-    'corral_trees_not_taken_total',
-    'Deprecated: use corral_snapshots_failed_total',
-    (_status, metrics) => metrics.snapshotsFailed,
-  ],
-  [
-    'counter',
     'corral_tree_comparisons_total',
     'Comparisons with the tree of another member',
     (_, { treesCompared }) => treesCompared,
@@ -178,7 +172,6 @@ export class PrometheusMetrics {
       ['corral_logged_zxid', 'The newest transaction in the log', ({ loggedZxid }) => loggedZxid],
       ['corral_committed_zxid', 'The newest transaction known to be committed', ({ committedZxid }) => committedZxid],
       ['corral_voters', 'Members that vote', ({ voterCount }) => voterCount],
-      ['corral_quorum_size', 'Deprecated: use corral_voters', ({ voterCount }) => voterCount],
     ];
     for (const [name, help, read] of figures) {
       this.#register(name, help, 'gauge', () => {

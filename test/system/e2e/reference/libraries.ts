@@ -56,12 +56,9 @@ export function libraryReference(library: string): string {
   ]);
 }
 
-/** Deprecated names are left out, and so are the types that repeat the HTTP reference. */
+/** The types that repeat the HTTP reference are left out. */
 const isDocumented = ({ declarations = [] }: ts.Symbol): boolean =>
-  declarations.some(
-    (node) =>
-      !ts.getJSDocDeprecatedTag(node) && !/\/(?:deprecated|openapi)\.d\.ts$/.test(node.getSourceFile().fileName),
-  );
+  declarations.some((node) => !node.getSourceFile().fileName.endsWith('/openapi.d.ts'));
 
 function sectionOf({ flags, name }: ts.Symbol): (typeof SECTIONS)[number] {
   if (flags & ts.SymbolFlags.Class) return name.endsWith('Error') ? 'Errors' : 'Classes';
@@ -79,14 +76,12 @@ function entryText(name: string, { declarations = [] }: ts.Symbol): string {
   return paragraphs([`### ${name}`, ...declarations.map(commentOf), codeBlock('typescript', code)]);
 }
 
-/** A declaration without its internal and deprecated members. */
+/** A declaration without its internal members. */
 function publicText(node: ts.Node): string {
   const members: readonly ts.Node[] =
     ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node) ? node.members : [];
   return members
-    .filter((member) =>
-      ts.getJSDocTags(member).some(({ tagName }) => ['internal', 'deprecated'].includes(tagName.text)),
-    )
+    .filter((member) => ts.getJSDocTags(member).some(({ tagName }) => tagName.text === 'internal'))
     .reduce((text, member) => text.replace(member.getFullText(), ''), node.getText());
 }
 

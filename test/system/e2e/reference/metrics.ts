@@ -11,7 +11,7 @@ export function metricsReference(): Promise<string> {
 
 async function tableOf(url: string): Promise<string> {
   const text = await (await fetch(`${url}/metrics`)).text();
-  const rows = [...text.matchAll(/^# HELP (corral_\w+) (?!Deprecated:)(.*)\n# TYPE \1 (\w+)$/gm)].map(
+  const rows = [...text.matchAll(/^# HELP (corral_\w+) (.*)\n# TYPE \1 (\w+)$/gm)].map(
     ([, name = '', help = '', type = '']) => `| \`${name}\` | ${type} | ${help.replace(/\.$/, '')} |`,
   );
   if (rows.length === 0) throw new Error(`${url}/metrics has no metrics of Corral`);

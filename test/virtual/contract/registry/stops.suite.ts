@@ -23,15 +23,6 @@ describe('the may-stop routes of instances and workers', () => {
     ]);
   });
 
-  it('stores an approval under the id too, which is the only key that direct clients of 0.3.0 read', async () => {
-    for (const id of ['shared', 'own']) await register('shop-web', id);
-    await register('bank', 'shared');
-    await ask('team', 'shop-web', 'shared');
-    await two.stage.wait(two.stage.client.sync('/corral/stops'));
-    const { data } = await two.stage.wait(two.stage.client.get('/corral/stops'));
-    expect(JSON.parse(String(data))).toHaveProperty('shared');
-  });
-
   it("keeps another team's approval of the same id", async () => {
     for (const service of ['shop-web', 'bank']) for (const id of ['shared', service]) await register(service, id);
     await ask('root', 'bank', 'shared');

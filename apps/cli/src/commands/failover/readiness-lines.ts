@@ -4,7 +4,7 @@ const ANSWERS: Readonly<Record<Readiness['state'], string>> = { ready: 'yes', 'n
 
 const UNREPORTED: Readiness = {
   state: 'unknown',
-  reasons: ['the platform is of an earlier release, which does not report it'],
+  reasons: ['this status does not include it'],
   warnings: [],
 };
 

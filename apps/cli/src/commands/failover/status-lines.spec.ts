@@ -32,11 +32,11 @@ it('says "synchronous" only if the primary has confirmed it', () => {
   );
 });
 
-it('takes the answer of an earlier platform for unknown', () => {
+it('takes a status without readiness for unknown', () => {
   expect(notesOf(undefined, COUNTED)).toEqual([
     expect.stringContaining('not verified'),
     'ready to fail over: unknown',
-    expect.stringContaining('earlier release'),
+    expect.stringContaining('does not include'),
   ]);
 });
 

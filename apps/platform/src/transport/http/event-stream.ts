@@ -57,7 +57,7 @@ export async function sendEvents(feed: Feed, events: EventStream): Promise<void>
       // Events that wait for a slow watcher show that the stream lives.
       if (!sink.writableNeedDrain) sink.write(': alive\n\n');
     });
-    // Comments, because watchers of earlier releases take every event for a state.
+    // Comments, because a simple watcher takes every event for a state.
     stopMarks = followStaleness(ensemble, feed, (isStale) => sink.write(isStale ? ': stale\n\n' : ': current\n\n'));
     await sendFeed(feed, sink, { from, encode: bytesOf, signal: stream.signal });
   } catch (error) {

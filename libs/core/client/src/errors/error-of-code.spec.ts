@@ -3,7 +3,8 @@ import { ErrorCode } from '@corral/model';
 import { errorClasses, errorOfCode } from './error-of-code.js';
 import { ServerError } from './server-errors.js';
 
-const codes = Object.entries(ErrorCode).filter(([name]) => name !== 'ok');
+const NEVER_SENT = ['ok', 'systemError', 'apiError', 'invalidCallback'];
+const codes = Object.entries(ErrorCode).filter(([name]) => !NEVER_SENT.includes(name));
 
 describe('the error of a code', () => {
   it.each(codes)('%s has a class of its own, with its code, the operation and the path', (name, code) => {

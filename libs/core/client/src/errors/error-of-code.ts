@@ -4,11 +4,8 @@ import * as refusals from './server-errors.js';
 
 type ErrorClass = new (operation: string, path: string | undefined) => Error & { readonly code: ErrorCode };
 
-/** The class for each code. A code without a row does not compile. */
+/** The class for each code that a server sends. A code without a row does not compile. */
 export const errorClasses = {
-  systemError: refusals.SystemError,
-  apiError: refusals.ApiError,
-  invalidCallback: refusals.InvalidCallbackError,
   runtimeInconsistency: refusals.RuntimeInconsistencyError,
   dataInconsistency: refusals.DataInconsistencyError,
   connectionLoss: ConnectionLossError,
@@ -37,7 +34,7 @@ export const errorClasses = {
   sessionClosedRequireSaslAuth: refusals.SaslRequiredError,
   quotaExceeded: refusals.QuotaExceededError,
   throttledOp: refusals.ThrottledError,
-} satisfies Record<Exclude<keyof typeof ErrorCode, 'ok'>, ErrorClass>;
+} satisfies Record<Exclude<keyof typeof ErrorCode, 'ok' | 'systemError' | 'apiError' | 'invalidCallback'>, ErrorClass>;
 
 const byCode = new Map<number, ErrorClass>(
   Object.entries(errorClasses).map(([name, made]) => [ErrorCode[name as keyof typeof errorClasses], made]),

@@ -164,13 +164,3 @@ export class QuotaExceededError extends refusal(
 ) {}
 /** The server is overloaded and rejected the request. */
 export class ThrottledError extends refusal('ThrottledError', ErrorCode.throttledOp, 'the server is overloaded') {}
-/** @deprecated No server sends this code. Catch `ServerError`. */
-export class SystemError extends refusal('SystemError', ErrorCode.systemError, 'the server failed') {}
-/** @deprecated No server sends this code. Catch `ServerError`. */
-export class ApiError extends refusal('ApiError', ErrorCode.apiError, 'the server failed') {}
-/** @deprecated No server sends this code. Catch `ServerError`. */
-export class InvalidCallbackError extends refusal(
-  'InvalidCallbackError',
-  ErrorCode.invalidCallback,
-  'the callback is invalid',
-) {}

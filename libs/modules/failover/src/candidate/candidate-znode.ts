@@ -153,7 +153,7 @@ export class CandidateZnode {
 
   /**
    * Decides whether this candidate's process can take the role. The answer becomes its `problem`, which is all that the decision, the status,
-   * the alert and a switchover read, also those of earlier releases. A process that is not ready has a problem while a better one is there:
+   * the alert and a switchover read. A process that is not ready has a problem while a better one is there:
    * a ready standby, or an active of a service whose standbys can pass their check. So a group never lacks an active for this reason.
    */
   get #yielding(): string | undefined {
@@ -183,7 +183,7 @@ export class CandidateZnode {
     const { afterLoss, fencingError, isHandingOver, notReady, obstacle, replication, reseed, restart } =
       this.#condition;
     const evacuated = this.#view.isEvacuated(this.#settings) ? EVACUATED : undefined;
-    // Earlier releases know only `problem`, and would wait for this candidate to take over.
+    // Without a problem, the others would wait for this candidate to take over.
     const problem = this.#problem ?? (replication?.neverPromote === true ? NEVER_PROMOTE : evacuated) ?? this.#yielding;
     const isRewritten = replication !== undefined || this.#seat.isLeased;
     const changedAtMs = isRewritten ? this.#changedAtMs + this.#settings.clock.offsetMs : undefined;

@@ -47,7 +47,6 @@ export interface CandidateReport extends Candidate {
   readonly replication?: ReplicaReport;
   /**
    * Why the loss of the active would not lead to a failover now. The active sets this field, because only candidates know the policy.
-   * Earlier releases do not set it.
    */
   readonly afterLoss?: { readonly obstacle?: string };
   /** Whether the candidate has passed its check without being active, which shows that the service is not ready only while active. */

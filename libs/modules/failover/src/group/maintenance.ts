@@ -45,7 +45,7 @@ export async function startMaintenance({
     throw new MaintenanceRejectedError(group, 'there is no such group');
   const unable = state.candidates.find(({ replication }) => replication?.abilities?.canWatch !== true);
   if (unable !== undefined) {
-    const reason = `${unable.id} cannot only watch its database, because of its driver or an earlier release; upgrade it, or pause the group instead`;
+    const reason = `${unable.id} cannot only watch its database, because of its driver; pause the group instead`;
     throw new MaintenanceRejectedError(group, reason);
   }
   const restartingId = restartingPrimaryIn(state, record);

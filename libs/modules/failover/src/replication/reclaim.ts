@@ -23,8 +23,8 @@ export function whyNoReservation(
   { candidates }: GroupState,
   { replication = NO_REPLICATION }: GroupRecord,
 ): string | undefined {
-  const old = candidates.find((each) => each.replication?.abilities?.honorsReservations !== true);
-  if (old !== undefined) return `${old.id} runs an earlier release, and would not wait`;
+  const silent = candidates.find((each) => each.replication === undefined);
+  if (silent !== undefined) return `${silent.id} has not reported its database, and would not wait`;
   const absent = replication.members.find(({ id }) => !candidates.some((each) => each.id === id));
   return replication.synchronousCount === 0 && absent !== undefined
     ? `${absent.id} is absent, and replication is asynchronous`

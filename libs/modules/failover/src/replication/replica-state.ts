@@ -79,8 +79,9 @@ export interface ReplicaReport extends ReplicaState {
   readonly received?: { readonly token: number; readonly position: ReportedPosition };
   /** This field is set in maintenance mode, while the candidate only watches its database. */
   readonly watched?: WatchedDatabase;
-  /** What the candidate supports. The field is absent in the reports of release 0.2.0 and earlier, which support none of it. */
+  /** What the candidate supports. */
   readonly abilities?: {
+    /** Always true. A primary of 0.6.0 restarts in place only if every candidate says so. */
     readonly honorsReservations: boolean;
     readonly canWatch: boolean;
     readonly canReseed: boolean;
@@ -148,7 +149,7 @@ export interface ReplicationRecord extends Membership {
   readonly timeline: number;
   /** The highest timeline that was given to any promotion. */
   readonly timelineMax: number;
-  /** The latest promotions, oldest first. Earlier releases drop this field, `system` and `history`. */
+  /** The latest promotions, oldest first. A record of 0.1.0 lacks this field, `system` and `history`. */
   readonly begun?: readonly TimelineMark[];
   readonly system?: string;
   /** Where the earlier timelines of the last active ended, the oldest first. */

@@ -358,7 +358,7 @@ export class Standby {
       outdatedRecord: outdated ?? (isRestored ? 'the ensemble was restored from a backup' : undefined),
       condition: this.#condition?.unready === undefined ? undefined : { unready: this.#condition.unready },
     });
-    // A stray timeline is also reported as a problem, so that candidates of earlier releases do not wait for this one to take over.
+    // A stray timeline is also reported as a problem, so that the status shows it and no candidate waits for this one.
     context.znode.update({ databaseProblem: stray });
   }
 

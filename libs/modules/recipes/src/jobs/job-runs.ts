@@ -31,7 +31,7 @@ export interface JobHistory {
   readonly name: string;
   /** When the last run that has ended was due, or 0. */
   readonly lastRunMs: number;
-  /** The newest run comes first. Replicas before 0.4.0 store none. */
+  /** The newest run comes first. */
   readonly runs: readonly JobRun[];
 }
 

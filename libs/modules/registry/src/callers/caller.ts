@@ -1,6 +1,6 @@
 /**
  * How a caller follows a service. `dns` and `poll` callers have read the instances recently. A `foreign` caller is a ZooKeeper client of
- * another project or of an earlier release.
+ * another project.
  */
 export type CallerKind = 'pool' | 'stream' | 'proxy' | 'template' | 'dns' | 'poll' | 'foreign' | 'platform';
 

@@ -17,11 +17,11 @@ const RETRY_MS = 1000;
 export type Silence = 'disputed' | 'silent';
 
 export interface ProbeReport {
-  /** The instances, as `service/id`, that do not answer this platform. Platforms of 0.5.0 lack the field, and confirm nothing. */
+  /** The instances, as `service/id`, that do not answer this platform. */
   readonly silentInstances?: readonly string[];
   /** Some of those, which answer another platform. */
   readonly unreachedInstances?: readonly string[];
-  /** Whether the platform hands all its instances over. Those of 0.5.0 do that when most of their probes fail. */
+  /** Whether the platform hands all its instances over. */
   readonly doubtsProbes?: boolean;
 }
 

@@ -192,7 +192,7 @@ export interface ServiceInstance extends InstanceSpec {
   /** The status that an operator or an evacuation has set, or otherwise the status that the process reports. */
   readonly status: InstanceStatus;
   /**
-   * The status that the process itself reports. Absent while `status` is UP, for static instances, and in the records of earlier releases.
+   * The status that the process itself reports. Absent while `status` is UP, and for static instances.
    */
   readonly ownStatus?: InstanceStatus;
   readonly health: InstanceHealth;

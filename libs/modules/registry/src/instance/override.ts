@@ -1,6 +1,6 @@
 /**
  * An instance's `status` is derived from two facts with different writers: the status that its process reports, and the override of an
- * operator or an evacuation. The znode holds the result, because Curator and earlier releases read only that. This file does no I/O.
+ * operator or an evacuation. The znode holds the result, because Curator reads only that. This file does no I/O.
  */
 import type { RegisteredInstance } from './curator-json.js';
 import type { InstanceStatus } from './instance.js';

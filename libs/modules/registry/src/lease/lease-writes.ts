@@ -42,8 +42,7 @@ const TRIES_MAX = 4;
  * The writes of leases. Each changes the record and the instance in one multi that expects a version of the record: of two platforms
  * that write at once, one fails and has changed nothing.
  *
- * The instance is a persistent znode, so that it outlives the session of every platform. Earlier releases wrote it as an ephemeral; either
- * kind of platform takes over from the other.
+ * The instance is a persistent znode, so that it outlives the session of every platform.
  */
 export class LeaseWrites {
   readonly #client: Client;

@@ -10,7 +10,7 @@ const PATH = '/corral/stops';
 
 /** An approval is also stored for each service that it has judged. No id contains a slash, because an id is the name of a znode. */
 const idInService = (service: string, id: string): string => `${service}/${id}`;
-/** While this key has the same end as the id, the approval holds in no other service. A direct client of 0.3.0 ignores that, and so reserves more. */
+/** While this key has the same end as the id, the approval holds in no other service. */
 const limitOf = (id: string): string => `/${id}`;
 
 export interface ApprovedStops {

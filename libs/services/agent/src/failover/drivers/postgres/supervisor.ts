@@ -218,7 +218,7 @@ export class Supervisor {
       notes?.archive !== undefined &&
         (progress === undefined || commands.archive + commands.library === '') &&
         'it would not archive WAL as a primary; set archive_mode and archive_command as on the primary',
-      notes?.clientRulesHash !== undefined &&
+      notes !== undefined &&
         notes.clientRulesHash !== configuration.clientRulesHash &&
         "its client rules in pg_hba.conf differ from the primary's, so it may refuse applications after a failover; make them equal, and reload PostgreSQL",
       !hasSlot && NO_SLOT_LEFT,

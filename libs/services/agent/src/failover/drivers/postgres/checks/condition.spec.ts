@@ -70,13 +70,15 @@ it.each([
   [{ synced: true, invalidation_reason: 'rows_removed' }, true],
   [{ synced: false }, true],
 ])('takes the copy %j of a logical slot for missing: %s', (copy, isMissing) => {
-  const notes = { keptSegment: 0, timelineMax: 1, logicalSlots: ['cdc'] };
+  const notes = { keptSegment: 0, clientRulesHash: '', settingHashes: {}, timelineMax: 1, logicalSlots: ['cdc'] };
   expect(whySlotsAreMissing(seen({ slots: [slot('cdc', copy)] }), notes) !== undefined).toBe(isMissing);
 });
 
 it('is not ready once the archive is further behind than a standby keeps WAL', () => {
   const notes = (to: number) => ({
     keptSegment: 0,
+    clientRulesHash: '',
+    settingHashes: {},
     timelineMax: 1,
     logicalSlots: [],
     archive: { timeline: 1, from: 0, to, histories: 1 },

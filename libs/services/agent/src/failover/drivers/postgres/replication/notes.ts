@@ -11,13 +11,12 @@ export interface Notes {
   /** The logical slots that have to survive a failover. */
   readonly logicalSlots: readonly string[];
   readonly timelineMax: number;
-  /** See `Configuration.clientRulesHash`. Agents of earlier releases do not send it. */
-  readonly clientRulesHash?: string;
-  /** Agents of release 0.2.0 and earlier do not send these hashes. */
-  readonly settingHashes?: SettingHashes;
+  /** See `Configuration.clientRulesHash`. */
+  readonly clientRulesHash: string;
+  readonly settingHashes: SettingHashes;
 }
 
-/** Parses the notes. The agent of a primary of an earlier release sends none. */
+/** Parses the notes. A primary sends none until it has examined its database. */
 export function readNotes(text: string | undefined): Notes | undefined {
   const notes = decodeRecord<Notes>(text ?? '');
   return Array.isArray(notes?.logicalSlots) ? notes : undefined;

@@ -6,7 +6,7 @@ import { NO_SENDERS, type Senders } from '../server/server.js';
 
 const STEP_MS_MAX = 5000;
 
-/** Standbys without one of the agent's slots may belong to agents of an earlier release, which archive nothing. */
+/** Standbys without one of the agent's slots may run without an agent, and then archive nothing. */
 const BEFORE = `
   select pg_current_wal_flush_lsn(), (select pid from pg_stat_activity where backend_type = 'archiver'),
     (select bool_and(starts_with(slot_name, 'corral_') is true) from pg_stat_replication left join pg_replication_slots on active_pid = pid

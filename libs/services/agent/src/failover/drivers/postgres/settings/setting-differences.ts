@@ -31,7 +31,7 @@ export const SETTING_HASHES_QUERY = `
 export const comparedOf = (hashes: SettingHashes): SettingHashes =>
   Object.fromEntries(Object.entries(hashes).filter(([name]) => !NOT_COMPARED.test(name)));
 
-/** Warns about settings that differ from the primary's. A primary of an earlier release reports no settings, and causes no warning. */
+/** Warns about settings that differ from the primary's. A primary that has not reported yet causes no warning. */
 export function differenceWarning(own: SettingHashes, primary: SettingHashes | undefined): string | false {
   if (primary === undefined) return false;
   const names = Object.keys(comparedOf({ ...own, ...primary })).filter((name) => own[name] !== primary[name]);
