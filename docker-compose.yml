@@ -77,7 +77,7 @@ services:
     ports: ['127.0.0.1:2283:2281']
     volumes: [coordinator-3:/data, { <<: *configuration, volume: { subpath: member-3 } }]
 
-  # Gives everyone their role, each time; then it is there for `docker compose run`.
+  # Gives the demo its roles, each time; then it is there for `docker compose run`.
   operator:
     <<: *corral
     restart: 'no'

@@ -94,6 +94,10 @@ security:
   # The superuser, who bypasses all ACLs: super:<base64 of the SHA-1 of "super:<password>">.
   # [DigestAuthenticationProvider.superDigest]
   # superDigest: super:xQJmxLMiHGwaqBvst5y6rkB6HQs=
+  # The roles with which a new tree begins, and the credentials of one of their admins. `corral init` writes both. Later changes are
+  # made with `corral acl close`. [corral.initialRolesFile, corral.initialRolesAuthFile]
+  # initialRolesFile: acl.yaml
+  # initialRolesAuthFile: platform.auth
   # The hash of passwords in digest ACLs. It must be the same on all members. Keep SHA1 if you use `corral init` or
   # `corral acl identity`, because they write digests of that kind.
   # [DigestAuthenticationProvider.digestAlg]

@@ -87,9 +87,9 @@ it('writes secrets that only their owner can read, once', async () => {
   expect(again).toMatchObject({ code: 1, output: expect.stringContaining('is not empty') as unknown });
 });
 
-it('closes the ensemble: the operator may do everything, a service registers itself, others may not write', async () => {
-  const roles = join(directory, 'operator', 'acl.yaml');
-  expect(await corral('operator', 'acl', 'close', roles, '--apply')).toMatchObject({ code: 0 });
+it('begins closed: the operator may do everything, a service registers itself, others may not write', async () => {
+  const plan = () => corral('operator', 'acl', 'close', join(directory, 'operator', 'acl.yaml'));
+  await until('the members close the tree', plan, ({ output }) => output.includes('all ACLs are as they should be'));
   expect(await corral('operator', 'create', '/orders', 'x')).toMatchObject({ code: 0 });
   expect(await corral('pricing', 'create', '/services/pricing/1', '{}', '--parents')).toMatchObject({ code: 0 });
   const denied = { code: 1, output: expect.stringContaining('not permitted') as unknown };
@@ -130,12 +130,14 @@ it('has no problems that the doctor could find', async () => {
   }
 });
 
-it('reports the root of another environment until that is closed too', async () => {
+it('closes the root of another environment until it has roles of its own', async () => {
   const staging = ['--server', `${environment('operator')['CORRAL_SERVER']}/staging`];
   await corral('operator', 'create', '/staging');
   expect(await corral('operator', 'config', 'set', 'shop/pricing', 'a=1', ...staging)).toMatchObject({ code: 0 });
-  expect((await corral('operator', 'doctor')).output).toContain('corral acl close FILE --server MEMBERS/staging');
+  const read = () => corral('pricing', 'ls', '/staging/corral');
+  expect((await read()).output).toContain('not permitted');
   await corral('operator', 'acl', 'close', join(directory, 'operator', 'acl.yaml'), '--apply', ...staging);
+  expect(await read()).toMatchObject({ code: 0 });
   expect((await corral('operator', 'doctor')).output).not.toContain('/staging');
 });
 

@@ -2,6 +2,7 @@ import { type Client, NoAuthError, NodeExistsError } from '@corral/client';
 import { ACL_POLICY_PATH, AclPolicy, decodeAclPolicy, encodeAclPolicy } from '@corral/client/internal';
 import { springWritersPath } from '@corral/live-config/internal';
 import { OPEN_ACL, Perms } from '@corral/model';
+import { isDeepStrictEqual } from 'node:util';
 import type { AccessRoles } from './access-file.js';
 import { policyOfRoles, SPRING_ROOT_DEFAULT } from './policy-of-roles.js';
 import { type AclChanges, walkAcls } from './walk-acls.js';
@@ -27,6 +28,26 @@ export async function closeTree(client: Client, roles: AccessRoles): Promise<Acl
   await checkIsAdmin(client, roles);
   const policy = await policyFor(client, roles);
   await writePolicy(client, policy);
+  return enforce(client, policy);
+}
+
+/**
+ * Closes a tree whose root has never had an ACL set, and returns whether it was such a tree. Several members do this at once, and an operator
+ * may apply other roles meanwhile, so a policy that exists is never replaced, and the last walk is one with the policy that is in force.
+ */
+export async function closeNewTree(client: Client, roles: AccessRoles): Promise<boolean> {
+  await client.sync();
+  if ((await client.exists('/'))?.aversion !== 0) return false;
+  await checkIsAdmin(client, roles);
+  await createPolicy(client, await policyFor(client, roles));
+  for (let walked: AclPolicy | undefined; ;) {
+    const policy = await policyInForce(client);
+    if (policy === undefined || isDeepStrictEqual(policy.rules, walked?.rules)) return true;
+    await enforce(client, (walked = policy));
+  }
+}
+
+async function enforce(client: Client, policy: AclPolicy): Promise<AclChanges> {
   for (const path of policy.keptPaths) await client.ensurePath(path, { mode: 'persistent', parents: 'persistent' });
   return walkUntilDone(client, policy);
 }
@@ -87,15 +108,20 @@ async function checkIsAdmin(client: Client, { admins }: AccessRoles): Promise<vo
 }
 
 async function writePolicy(client: Client, policy: AclPolicy): Promise<void> {
-  const acl = policy.aclOf(ACL_POLICY_PATH);
-  const data = encodeAclPolicy(policy);
+  if (await createPolicy(client, policy)) return;
+  await client.setAcl(ACL_POLICY_PATH, policy.aclOf(ACL_POLICY_PATH) ?? OPEN_ACL);
+  await client.set(ACL_POLICY_PATH, encodeAclPolicy(policy));
+}
+
+/** Returns false if there is a policy already. */
+async function createPolicy(client: Client, policy: AclPolicy): Promise<boolean> {
   await client.ensurePath('/corral', { mode: 'persistent', acl: policy.aclOf('/corral') });
   try {
-    await client.create(ACL_POLICY_PATH, data, { acl });
+    await client.create(ACL_POLICY_PATH, encodeAclPolicy(policy), { acl: policy.aclOf(ACL_POLICY_PATH) });
+    return true;
   } catch (error) {
-    if (!(error instanceof NodeExistsError)) throw error;
-    await client.setAcl(ACL_POLICY_PATH, acl ?? OPEN_ACL);
-    await client.set(ACL_POLICY_PATH, data);
+    if (error instanceof NodeExistsError) return false;
+    throw error;
   }
 }
 

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { storageLayoutOf } from '@corral/coordinator';
 import { formatZxid } from '@corral/primitives';
 import {
@@ -14,11 +14,15 @@ import { type OutputOptions, show } from '../output/output-option.js';
 import { DECISIONS } from '../recovery/decisions.js';
 import { newHistoryLines, newHistoryOf } from '../recovery/new-history.js';
 import { nextEpoch } from '../recovery/next-epoch.js';
+import { generatedKeysOf, writeKeyFile } from '../keys/generated-key.js';
+import { type KeyOptions, requireKeys } from './needed-keys.js';
 import { RestoredEpoch } from './restored-epoch.js';
+import { type RevokedTokens, withoutRevokedTokens } from './revoked-tokens.js';
 
 const MEMBERS_PATH = '/zookeeper/config';
 
-export interface DataDirectoryRestore {
+export interface DataDirectoryRestore extends KeyOptions {
+  readonly revoked: RevokedTokens;
   readonly from: string;
   readonly outDirectory: string;
   readonly until: PointInTime | undefined;
@@ -38,6 +42,7 @@ interface RestoredDirectory {
 /** Makes a data directory, and tells the operator what to do with it. */
 export async function restoreDataDirectory(restore: DataDirectoryRestore & OutputOptions): Promise<void> {
   const { facts, lines } = await writeDataDirectory(restore);
+  if (restore.keyFile !== undefined) writeKeyFile(restore.outDirectory, readFileSync(restore.keyFile, 'utf8'));
   const undone = DECISIONS.map(({ text }) => text);
   await show(restore, { directory: restore.outDirectory, ...facts, undone }, () => [
     `${restore.outDirectory}: ${lines[0]}`,
@@ -49,7 +54,16 @@ export async function restoreDataDirectory(restore: DataDirectoryRestore & Outpu
 
 /** Makes a data directory that continues from a backup in a new epoch, with the further changes that `rewritesOf` returns. */
 export async function writeDataDirectory(
-  { afterEpoch, from, hasNewMembers, outDirectory, recordedWith = [from], until }: DataDirectoryRestore,
+  {
+    afterEpoch,
+    from,
+    hasNewMembers,
+    outDirectory,
+    recordedWith = [from],
+    revoked,
+    until,
+    ...keys
+  }: DataDirectoryRestore,
   rewritesOf: (tree: BackupTree) => ZnodeRewrite[] = () => [],
 ): Promise<RestoredDirectory> {
   checkUnused(outDirectory);
@@ -60,8 +74,9 @@ export async function writeDataDirectory(
   const { zxid } = tree;
   let newHistory: NewHistory;
   try {
+    await requireKeys(generatedKeysOf(tree.znodes('/')), keys);
     const history = newHistoryOf(tree, epoch, Date.now());
-    const rewrites = [...history.rewrites, ...rewritesOf(tree)];
+    const rewrites = [...history.rewrites, ...rewritesOf(tree), ...withoutRevokedTokens(tree.znodes('/'), revoked)];
     const members = hasNewMembers ? tree.get(MEMBERS_PATH) : undefined;
     if (members !== undefined) rewrites.push({ path: MEMBERS_PATH, data: Buffer.alloc(0), version: members.version });
     newHistory = { ...history, rewrites };

@@ -9,6 +9,7 @@ import { withDirectoryLock } from '../lock-directory.js';
 import { type OutputOptions, show } from '../output/output-option.js';
 import { backUpToDirectory } from './back-up-to-directory.js';
 import { listDatedBackups } from './dated-backups.js';
+import { generatedKeysInUse, keysNote } from './needed-keys.js';
 import { RateLimit } from './rate-limit.js';
 import { streamSnapshotFile } from './snapshot-stream.js';
 
@@ -30,14 +31,15 @@ export async function runBackup(target: string, options: BackupOptions): Promise
   if (target === '-' && options.output !== 'table') throw new UsageError('--output requires a file or a directory');
   await withClient(options, async (client) => {
     try {
-      if (target === '-') return await toStandardOutput(client, rate);
+      const note = keysNote(await generatedKeysInUse(client));
+      if (target === '-') return await toStandardOutput(client, rate, note);
       if (keep !== undefined) {
         const { backUpWithRetention } = await import('./back-up-with-retention.js');
         const steps = await backUpWithRetention(client, target, keep, rate);
-        return await show(options, { target, steps }, () => steps);
+        return await show(options, { target, steps: [...steps, ...note] }, () => [...steps, ...note]);
       }
       const steps = await (isDirectory ? toDirectory(target, client, full, rate) : toFile(target, client, rate));
-      await show(options, { target, steps }, () => steps);
+      await show(options, { target, steps: [...steps, ...note] }, () => [...steps, ...note]);
     } catch (error) {
       throw explained(error);
     }
@@ -52,11 +54,11 @@ async function toDirectory(target: string, client: Client, full: boolean, rate: 
   return withDirectoryLock(target, inUse, () => backUpToDirectory({ client, directory, full, rate }));
 }
 
-async function toStandardOutput(client: Client, rate: RateLimit): Promise<void> {
+async function toStandardOutput(client: Client, rate: RateLimit, note: readonly string[]): Promise<void> {
   if (process.stdout.isTTY) throw new UsageError('a backup is binary: name a file, or redirect the output');
   const { chunks, summary } = await streamSnapshotFile(client, rate);
   await pipeline(chunks, process.stdout, { end: false });
-  console.error(summary());
+  console.error([summary(), ...note].join('\n'));
 }
 
 async function toFile(target: string, client: Client, rate: RateLimit): Promise<string[]> {

@@ -17,11 +17,14 @@ import { type OutputOptions, show } from '../output/output-option.js';
 import { undoneLines } from '../recovery/decisions.js';
 import { epochOfAfter } from '../recovery/next-epoch.js';
 import { resolveBackup } from './dated-backups.js';
+import { generatedKeysOf } from '../keys/generated-key.js';
+import { generatedKeysInUse, type KeyOptions, requireKeys } from './needed-keys.js';
 import { restoreDataDirectory } from './restore-data-directory.js';
 import { planRestore, type RestoreCounts, restoreZnodes } from './restore-znodes.js';
 
 /** The options of `corral restore`. */
-export interface RestoreOptions extends ConnectionOptions, OutputOptions {
+export interface RestoreOptions extends ConnectionOptions, KeyOptions, OutputOptions {
+  readonly revoked?: readonly string[] | undefined;
   readonly until?: string | undefined;
   readonly after?: string | undefined;
   readonly dataDir?: string | undefined;
@@ -60,7 +63,19 @@ export function explainBackupError(error: unknown): unknown {
 
 async function toDataDirectory(
   from: string,
-  { after, dataDir = '', dryRun, newMembers, output, overwrite, path, to }: RestoreOptions,
+  {
+    after,
+    dataDir = '',
+    dryRun,
+    keyFile,
+    newMembers,
+    output,
+    overwrite,
+    path,
+    revoked,
+    to,
+    withoutKey,
+  }: RestoreOptions,
   until: PointInTime | undefined,
 ): Promise<void> {
   const [wrong] = Object.entries({ path, to, overwrite, 'dry-run': dryRun }).find(([, value]) => value) ?? [];
@@ -72,6 +87,9 @@ async function toDataDirectory(
     until,
     afterEpoch: epochOfAfter(after),
     hasNewMembers: newMembers === true,
+    keyFile,
+    revoked,
+    withoutKey,
   });
 }
 
@@ -81,10 +99,17 @@ async function toEnsemble(backup: string, options: RestoreOptions, until: PointI
   if (options.after !== undefined)
     throw new UsageError('--after requires --data-dir: a running ensemble keeps its zxids');
   if (options.newMembers === true) throw new UsageError('--new-members requires --data-dir');
+  if (options.revoked !== undefined)
+    throw new UsageError('--revoked requires --data-dir: a running ensemble keeps its tokens');
   const tree = await BackupTree.open(backup, until);
   try {
     if (!tree.has(from)) throw new CommandFailedError(`the backup has no znode ${from} as of ${formatZxid(tree.zxid)}`);
     await withClient(options, async (client) => {
+      const needed =
+        from === '/' || /\/corral(?:$|\/config|\/identity)/.test(from) ? generatedKeysOf(tree.znodes('/')) : [];
+      const inUse = needed.length === 0 ? [] : await generatedKeysInUse(client);
+      const foreign = needed.filter((id) => !inUse.includes(id));
+      await requireKeys(foreign, options);
       const inputs = { client, tree, from, to, overwrite };
       const { applications, counts, undone } = await planRestore(inputs);
       if (!isPlan) await restoreZnodes(inputs);
@@ -95,6 +120,7 @@ async function toEnsemble(backup: string, options: RestoreOptions, until: PointI
         `${isPlan ? 'would restore' : 'restored'} ${to} as of ${formatZxid(tree.zxid)}: ${textOfCounts(counts)}`,
         ...(applications.length > 0 ? [`applications that get another release: ${applications.join(', ')}`] : []),
         ...(counts.created + counts.changed > 0 ? [REPEATS] : []),
+        ...foreign.map((id) => `The restored secrets need the key ${id} in the key file of every platform.`),
         ...undoneLines(undone),
       ]);
     });

@@ -15,8 +15,8 @@ const RUNTIME_PATHS = /\/corral\/(?:(?:journal|leases|registry\/(?:leases|record
 /** Recognizes the runtime state of Corral's modules. Most roots are configurable, so it goes by names, data and neighbours. */
 export function treatmentOf({ data, path }: BackupZnode, tree: Pick<BackupTree, 'has'>): Treatment {
   if (RUNTIME_PATHS.test(path) || isLeasedPath(path) || isLeasedInstance(path, data)) return 'skip';
-  // Old records would revive revoked tokens and a replaced CA.
-  if (/\/corral\/(?:tokens|cluster|backup)$/.test(path)) return 'if-missing';
+  // Old records would revive revoked tokens and a replaced CA, and forget which keys are secrets.
+  if (/\/corral\/(?:tokens|cluster|backup)$|\/_secrets\/[^/]+$/.test(path)) return 'if-missing';
   const [, group, part, child] = /^(.+)\/(orders|roster|assignment)(\/[^/]+)?$/.exec(path) ?? [];
   if (group !== undefined && tree.has(`${group}/definition`) && tree.has(`${group}/orders`)) {
     // Old orders would give a running worker shards that another one owns by now.

@@ -126,6 +126,8 @@ export interface Facts {
   readonly adminTokens: readonly AdminTokenFacts[];
   readonly members: readonly MemberFacts[];
   readonly names: readonly NameFacts[];
+  /** The keys of each scope that look like secrets, and are stored as plain text. */
+  readonly plainSecrets: readonly { readonly scope: string; readonly keys: readonly string[] }[];
   readonly unservedVersions: readonly UnservedVersion[];
 }
 
@@ -148,6 +150,7 @@ export function joinFacts(settingsFile: SettingsFile, parts: readonly PartialFac
     adminTokens: parts.flatMap(({ adminTokens = [] }) => adminTokens),
     members: parts.flatMap(({ members = [] }) => members),
     names: parts.flatMap(({ names = [] }) => names),
+    plainSecrets: parts.flatMap(({ plainSecrets = [] }) => plainSecrets),
     unservedVersions: parts.flatMap(({ unservedVersions = [] }) => unservedVersions),
   };
 }

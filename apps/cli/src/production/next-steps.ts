@@ -7,8 +7,7 @@ export function nextSteps(directory: string, { members }: Installation, isLocal:
       `wrote ${directory}. Next:`,
       '  1. copy member-N/ to its machine, and start it: corral serve corral.yaml',
       '  2. copy platform/ to the machines of the platforms: corral platform platform.yaml',
-      '  3. with operator/, close the tree: corral acl close acl.yaml --apply',
-      '  4. take ca/ offline; it can issue certificates that every port accepts',
+      '  3. take ca/ offline; it can issue certificates that every port accepts',
     ];
   }
   return [
@@ -18,7 +17,6 @@ export function nextSteps(directory: string, { members }: Installation, isLocal:
     'Then:',
     `  set -a; . ${directory}/operator/env; set +a`,
     '  corral status',
-    `  corral acl close ${directory}/operator/acl.yaml --apply`,
     `  curl --cacert ${directory}/operator/ca.pem -H "Authorization: Bearer $CORRAL_TOKEN" \\`,
     '    https://127.0.0.1:8181/v1/registry/services',
   ];

@@ -61,12 +61,15 @@ export async function productionFiles(installation: Installation): Promise<Produ
       { path: `${name}/tls.pem`, text: cert + key },
     ];
   };
+  const roles = aclYaml([platform.entry, operator.entry], serviceIdentities);
   return [
     ...members.flatMap((_member, at) => {
       const name = `member-${at + 1}`;
       return [
         { path: `${name}/corral.yaml`, text: memberYaml(installation, at, superDigest) },
         { path: `${name}/ensemble-secret`, text: ensembleSecret },
+        { path: `${name}/initial-roles.yaml`, text: roles },
+        { path: `${name}/platform.auth`, text: `${platform.credentials}\n` },
         ...withCertificates(name),
       ];
     }),
@@ -75,7 +78,7 @@ export async function productionFiles(installation: Installation): Promise<Produ
     { path: 'platform/tokens.yaml', text: tokensYaml(token) },
     { path: 'platform/keys.txt', text: `1:${randomBytes(32).toString('base64')}\n` },
     ...withCertificates('platform'),
-    { path: 'operator/acl.yaml', text: aclYaml([platform.entry, operator.entry], serviceIdentities) },
+    { path: 'operator/acl.yaml', text: roles },
     { path: 'operator/env', text: environment(configDirectoryOf('operator'), connect, operator, token) },
     { path: 'operator/operator.auth', text: `${operator.credentials}\n` },
     { path: 'operator/super-digest', text: `${superDigest}\n` },
@@ -107,7 +110,12 @@ function memberYaml(installation: Installation, at: number, superDigest: string)
     ),
     admin: { address: '127.0.0.1', port: adminPort },
   });
-  return `# Member ${at + 1} of ${members.length}: corral serve ${layout.directory}/corral.yaml\n${render(settings)}`;
+  const security = {
+    superDigest,
+    initialRolesFile: `${layout.directory}/initial-roles.yaml`,
+    initialRolesAuthFile: `${layout.directory}/platform.auth`,
+  };
+  return `# Member ${at + 1} of ${members.length}: corral serve ${layout.directory}/corral.yaml\n${render({ ...settings, security })}`;
 }
 
 function platformYaml(installation: Installation, connect: string): string {

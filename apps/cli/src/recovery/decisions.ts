@@ -14,7 +14,7 @@ export const DECISIONS: readonly Decision[] = [
   },
   {
     paths: /\/corral\/tokens$/,
-    text: 'Stored tokens: one that was revoked or rotated later works again, and later ones are gone. Check "corral token list".',
+    text: 'Stored tokens: later ones are gone, and the others are as they were then, unless --revoked has named them. Check "corral token list".',
   },
   {
     paths: /\/corral\/acl$/,

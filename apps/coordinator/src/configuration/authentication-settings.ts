@@ -11,6 +11,14 @@ export class AuthenticationSettings extends TracingSettings {
   )
   superDigest: string | undefined = undefined;
 
+  /** The roles with which a new tree begins, as for `corral acl close`. They have no effect once the ACL of the root has been set. */
+  @TextSetting({ zooCfg: 'corral.initialRolesFile', yaml: 'security.initialRolesFile' }, /\S/, 'a file')
+  initialRolesFile: string | undefined = undefined;
+
+  /** The credentials of one of the admins of those roles. */
+  @TextSetting({ zooCfg: 'corral.initialRolesAuthFile', yaml: 'security.initialRolesAuthFile' }, /\S/, 'a file')
+  initialRolesAuthFile: string | undefined = undefined;
+
   /** The hash in digest ids. All members need the same one, and ACLs with another hash no longer match. */
   @ChoiceSetting({ zooCfg: 'DigestAuthenticationProvider.digestAlg', yaml: 'security.digestAlgorithm' }, [
     'SHA1',

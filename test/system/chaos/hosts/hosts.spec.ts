@@ -101,12 +101,15 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
       corral backup backups --keep 7d
       CORRAL_CA_FILE=first-ca.pem corral cluster rotate-token shop
       cp leaked.yaml disk-a/tokens.yaml`);
-    expect(await site.run(`cp -r shop copy; corral cluster restore copy backups --hosts ${SPARE} 2>&1`)).toContain(
-      'still serves',
-    );
+    const restore = `corral cluster restore copy backups --hosts ${SPARE}`;
+    await expect(site.run(`cp -r shop copy; ${restore}`)).rejects.toThrow(/still serves.*--rehearse/);
+    // This copy stands for the directory of a cluster whose hosts are gone.
+    await site.run(`sed -i -E 's/"host": ?"[a-z]"/"host":"${SPARE}"/g' copy/cluster.json`);
+    await expect(site.run(restore)).rejects.toThrow(/the tokens .*app.*--revoked/);
+    await site.run(`${restore} --revoked none`);
     // Another host's backups have no record of that restore.
     const epoch = Number(await site.run('cat backups/*restored-epoch; rm -r backups/*restored-epoch'));
-    await site.run(`rm -r copy/hosts; corral cluster restore copy backups --hosts ${SPARE}`);
+    await site.run(`rm -r copy/hosts; ${restore} --revoked none`);
     await site.run(`corral cluster restore shop backups --hosts ${SPARE} --rehearse drill`);
     expect(Number(await site.run('cat backups/*restored-epoch'))).toBe(epoch + 1000);
     const spare = site.start(`exec corral serve drill/hosts/${SPARE}`, SPARE);
@@ -223,7 +226,7 @@ describeWith('a cluster of three hosts under load', [needsCorral, needsNamespace
       180_000,
     );
     for (const host of ['d', 'e', 'f']) await site.cutPower(host);
-    await site.run('corral cluster restore shop disk-d/backups --hosts x,y,z');
+    await site.run('corral cluster restore shop disk-d/backups --hosts x,y,z --revoked none');
     for (const host of ['x', 'y', 'z']) site.install(host);
     expect((await site.untilWhole()).sort()).toEqual(['x', 'y', 'z']);
     await expect(site.run(`${through('x', 'leaked')} corral token list`)).rejects.toThrow('rejected the token');

@@ -164,7 +164,7 @@ describe('the supervisor', () => {
     [{ partner: '{encrypt}tea-4-two' }, 0o644, [], 0o600],
     [{ partner: '{encrypt}tea-4-two' }, 0o640, [], 0o640],
     [{ partner: '{encrypt}tea-4-two' }, 0o644, ['--file-mode', '644'], 0o644],
-    [{ partner: 'public', tokenTtl: 3600 }, 0o644, [], 0o644],
+    [{ greeting: 'public', tokenTtl: 3600 }, 0o644, [], 0o644],
   ])('closes a public file that gets a secret: %j, mode %d, %j', async (values, before, flags, after) => {
     const path = file('modes.json');
     writeFileSync(path, '{}');

@@ -4,6 +4,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { explainBackupError } from '../../backup/run-restore.js';
 import { writeDataDirectory } from '../../backup/restore-data-directory.js';
 import { resolveBackup } from '../../backup/dated-backups.js';
+import type { RevokedTokens } from '../../backup/revoked-tokens.js';
 import { CommandFailedError } from '../../command.js';
 import { readTextFile } from '../../config-import/read-text-file.js';
 import { tokensYaml } from '../../production/production-files.js';
@@ -54,6 +55,7 @@ export interface Restore {
   /** These hosts become the only members. */
   readonly hosts: readonly string[];
   readonly afterEpoch: number;
+  readonly revoked: RevokedTokens;
 }
 
 export interface Restored {
@@ -62,25 +64,31 @@ export interface Restored {
 }
 
 /** Restores the cluster itself, so that the directory leads to the new hosts from now on. */
-export async function restoreCluster(
-  directory: OperatorDirectory,
-  restore: Restore,
-  warn: (text: string) => void,
-): Promise<Restored> {
+export async function restoreCluster(directory: OperatorDirectory, restore: Restore): Promise<Restored> {
   const serving = (await askKnownHosts(directory)).find(({ state }) => isServing(state));
-  const restored = await writeRestored(directory, directory.readCluster(), restore, restoredRecord);
-  // This is no error, because a script may stop the old hosts afterwards, or rehearse with a copy of the directory.
-  if (serving !== undefined)
-    warn(
-      `${serving.host} still serves the old cluster, which commands with ${directory.path} no longer reach, so a token that you revoke stays valid there. ` +
-        'Stop the old hosts. To go back instead, copy cluster.json from one of them, run "corral cluster status", and try the backup with --rehearse DIR',
+  if (serving !== undefined) {
+    throw new CommandFailedError(
+      `${serving.host} still serves the cluster, which commands with ${directory.path} would no longer reach after a restore; stop the old hosts first, or try the backup with --rehearse DIR`,
     );
-  return restored;
+  }
+  const known = directory.readCluster();
+  const { directories, lines } = await writeRestored(directory, known, restore, restoredRecord);
+  const isWithdrawn = ({ name }: { readonly name: string }): boolean =>
+    !known.record.clients.some((each) => each.name === name);
+  const returned = directory
+    .readCluster()
+    .record.clients.filter(isWithdrawn)
+    .map(
+      ({ name }) =>
+        `The direct client ${name} has its login again. If you have withdrawn it, repeat "corral cluster client ${directory.path} ${name} --delete".`,
+    );
+  return { directories, lines: [...lines, ...returned] };
 }
 
 /**
  * Restores a backup as a cluster of its own, with the operator's directory `trial`. Its identity is a new CA, so TLS keeps the commands, hosts
- * and services of either cluster from reaching the other. It gets no settings, because those may name production's webhooks and backups.
+ * and services of either cluster from reaching the other. It gets no settings, because those may name production's webhooks and backups,
+ * and no tokens, because a revoked one could read production's secrets there.
  */
 export async function rehearseRestore(
   directory: OperatorDirectory,
@@ -96,7 +104,7 @@ export async function rehearseRestore(
     trial.write('keys.txt', directory.readRequired('keys.txt'));
     trial.write('operator.token', `${token}\n`);
     trial.write('tokens.yaml', tokensYaml(token));
-    return await writeRestored(trial, known, { ...restore, isRehearsal: true }, (saved) => ({
+    return await writeRestored(trial, known, { ...restore, isRehearsal: true, revoked: 'all' }, (saved) => ({
       ...saved,
       authority,
       names: [],
@@ -115,7 +123,7 @@ export async function rehearseRestore(
 async function writeRestored(
   directory: OperatorDirectory,
   known: Cluster,
-  { afterEpoch, backup, hosts, isRehearsal }: Restore & { readonly isRehearsal?: boolean },
+  { afterEpoch, backup, hosts, isRehearsal, revoked }: Restore & { readonly isRehearsal?: boolean },
   recordOf: (saved: ClusterRecord, known: ClusterRecord) => ClusterRecord,
 ): Promise<Restored> {
   const dataOf = (host: string): string => directory.hostDirectory(host).pathOf('data');
@@ -128,7 +136,7 @@ async function writeRestored(
   let cluster = known;
   try {
     const { lines } = await writeDataDirectory(
-      { from, outDirectory, until: undefined, afterEpoch, hasNewMembers: true, recordedWith },
+      { from, outDirectory, until: undefined, afterEpoch, hasNewMembers: true, recordedWith, revoked },
       (tree) => {
         const znode = tree.get(CLUSTER_PATH);
         if (znode === undefined)

@@ -51,12 +51,18 @@ function defineCreation(group: Command): void {
     .argument('<backup>', 'a backup, or a directory whose newest backup is used')
     .requiredOption('--hosts <hosts>', 'comma-separated names or IP addresses', hostList)
     .option('--after <zxid>', 'continue above this zxid or fencing token')
+    .option('--revoked <names>', 'the tokens that were revoked since the backup, or none', listed)
     .option('--rehearse <dir>', 'leave the cluster alone, and make a separate one with this new directory')
     .action(async (path, backup, options) => {
       const [operator, directory] = await open(path);
-      const restore = { backup, hosts: options.hosts, afterEpoch: epochOfAfter(options.after) };
+      const restore = {
+        backup,
+        hosts: options.hosts,
+        afterEpoch: epochOfAfter(options.after),
+        revoked: options.revoked,
+      };
       const { directories, lines } = await (options.rehearse === undefined
-        ? operator.restoreCluster(directory, restore, warn)
+        ? operator.restoreCluster(directory, restore)
         : operator.rehearseRestore(directory, new operator.OperatorDirectory(options.rehearse), restore));
       await show(options, { directories }, () => [...lines, ...startLines(directories)]);
       warnOfClients(operator, directory);

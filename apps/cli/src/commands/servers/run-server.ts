@@ -1,5 +1,6 @@
 import {
   type Companion,
+  type CoordinatorConfig,
   type MemberPlace,
   type OpenTokens,
   serve as serveCoordinator,
@@ -20,13 +21,25 @@ export async function runServer(file: string | undefined): Promise<void> {
     const host = await prepareHost(file);
     // Loading takes about as long as the others wait for a heartbeat, so it must be over before this member can lead.
     await import('@corral/platform');
-    return serveCoordinator(host.file, async () => host.around(await preparePlatform(host.file)), openTokens);
+    return serveCoordinator(
+      host.file,
+      async (member) => host.around(await preparePlatform(host.file, member)),
+      openTokens,
+    );
   }
-  await serveCoordinator(file, mayHavePlatform(file) ? () => preparePlatform(file) : undefined, openTokens);
+  const prepare = async (member: CoordinatorConfig): Promise<StartCompanion | undefined> => {
+    const startPlatform = mayHavePlatform(file) ? await preparePlatform(file, member) : undefined;
+    if (member.initialRolesFile === undefined) return startPlatform;
+    return (await import('../../acls/initial-roles.js')).withInitialRoles(member, startPlatform);
+  };
+  await serveCoordinator(file, prepare, openTokens);
 }
 
 /** Without a file, there is a platform; with one, it has to ask for it. */
-async function preparePlatform(file: string | undefined): Promise<StartCompanion | undefined> {
+async function preparePlatform(
+  file: string | undefined,
+  member: CoordinatorConfig,
+): Promise<StartCompanion | undefined> {
   const { checkPlatformFiles, loadPlatformConfiguration } = await import('@corral/platform/internal');
   const config = await loadPlatformConfiguration({ file, environment: process.env });
   if (file !== undefined && config.enabled === undefined) {
@@ -36,7 +49,14 @@ async function preparePlatform(file: string | undefined): Promise<StartCompanion
   }
   if (!(config.enabled ?? file === undefined)) return undefined;
   await checkPlatformFiles(config);
-  return (member) => startPlatformBeside(config, member);
+  const { ensureKeyFile, keyFileIn } = await import('../../keys/generated-key.js');
+  const generatedKeyFile = keyFileIn(member.dataDirectory);
+  const hasKeys = config.keyFile !== undefined || Boolean(process.env['CORRAL_CONFIG_KEYS']?.trim());
+  return (place) => {
+    // The platforms of an ensemble need one key between them, which none of them can make up by itself.
+    if (!hasKeys && member.ensemble === undefined) ensureKeyFile(member.dataDirectory);
+    return startPlatformBeside(existsSync(generatedKeyFile) ? { ...config, generatedKeyFile } : config, place);
+  };
 }
 
 /** The ZooKeeper port accepts the tokens of the platform, without the platform. */

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type StorageLayout, storageLayoutOf } from '@corral/coordinator';
 import { errorCodeOf, formatZxid } from '@corral/primitives';
@@ -6,6 +6,7 @@ import { exportForApache } from '@corral/storage';
 import { CommandFailedError } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
+import { keyFileIn, writeKeyFile } from '../../keys/generated-key.js';
 import { withDirectoryLock } from '../../lock-directory.js';
 import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
 
@@ -28,6 +29,8 @@ export const exportCommand: DefineCommand = (command) =>
       const layout = storageLayoutOf({ dataDirectory: from, logDirectory: resolve(logDir ?? from) });
       try {
         await exportFrom(layout, to, options);
+        // A server that is started on the export must not generate another key.
+        if (existsSync(keyFileIn(from))) writeKeyFile(to, readFileSync(keyFileIn(from), 'utf8'));
       } catch (error) {
         if (error instanceof RangeError) throw new CommandFailedError(error.message, { cause: error });
         if (['ENOENT', 'ENOTDIR'].includes(errorCodeOf(error) ?? '') && !existsSync(layout.homeDirectory)) {

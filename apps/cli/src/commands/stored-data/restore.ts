@@ -1,5 +1,6 @@
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
+import { listed } from '../../command-line/parsers.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { outputOption } from '../../output/output-option.js';
 
@@ -18,6 +19,9 @@ export const restore: DefineCommand = (command) =>
     .option('--data-dir <dir>', 'make the dataDir of a member; it must not hold data')
     .option('--after <zxid>', 'with --data-dir: continue above this zxid or fencing token')
     .option('--new-members', 'with --data-dir: take the members from their files, not from the backup')
+    .option('--revoked <names>', 'with --data-dir: the tokens that were revoked since the backup, or none', listed)
+    .option('--key-file <file>', 'keys.txt of the server that was backed up, if it has generated its key')
+    .option('--without-key', 'restore although that key is lost, and with it the secrets')
     .option('--path <path>', 'restore only this znode and those below it')
     .option('--to <path>', 'restore them there')
     .option('--overwrite', 'replace znodes with other data or another ACL')

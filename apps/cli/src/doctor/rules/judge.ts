@@ -5,7 +5,14 @@ import { judgeMembers } from './member-rules.js';
 import { judgeMesh } from './mesh-rules.js';
 import { judgeNames } from './name-rules.js';
 import { judgePorts, judgeQuorum } from './port-rules.js';
-import { judgeMirrors, judgeSettings, judgeTokens, judgeTrees, judgeWords } from './setting-rules.js';
+import {
+  judgeMirrors,
+  judgePlainSecrets,
+  judgeSettings,
+  judgeTokens,
+  judgeTrees,
+  judgeWords,
+} from './setting-rules.js';
 
 /** All findings, problems first. `nowMs` is the time since 1970. */
 export function judge(facts: Facts, nowMs: number): Finding[] {
@@ -21,6 +28,7 @@ export function judge(facts: Facts, nowMs: number): Finding[] {
     ...judgeCertificates(facts, nowMs),
     ...judgeTokens(facts),
     ...judgeMembers(facts),
+    ...judgePlainSecrets(facts),
     ...judgeNames(facts),
     ...judgeMesh(facts),
   ];

@@ -79,3 +79,13 @@ export function judgeTokens({ adminTokens }: Facts): Finding[] {
     fix: `corral token create ${JSON.stringify(name)} --role ROLE, with the namespace and prefixes that it needs`,
   }));
 }
+
+export function judgePlainSecrets({ plainSecrets }: Facts): Finding[] {
+  return plainSecrets.map(({ keys, scope }) => ({
+    severity: 'warning',
+    where: scope,
+    // A publisher chooses these names, so they must not reach a terminal as control characters.
+    why: `These look like secrets, and viewers and backups have them as plain text: ${keys.join(', ').replaceAll(/\p{Cc}/gu, '?')}.`,
+    fix: `change each secret, and publish the new value, which is encrypted: corral config set ${scope} KEY=VALUE`,
+  }));
+}

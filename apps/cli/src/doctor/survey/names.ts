@@ -6,11 +6,12 @@ import { readNameCollisions } from '@corral/recipes/internal';
 import { loadUnservedVersions } from '@corral/xds/internal';
 import type { PartialFacts } from '../facts.js';
 import type { Credentials } from './client-port.js';
+import { readPlainSecrets } from './plain-secrets.js';
 
 const ANSWER_MS_MAX = 5000;
 
 /**
- * Adds the name collisions and the unserved versions to the facts, if a member has allowed the survey to read its tree. `connect` defaults
+ * Adds the name collisions, the secrets in plain text and the unserved versions to the facts, if a member has allowed the survey to read its tree. `connect` defaults
  * to that member.
  */
 export async function withNames(
@@ -33,7 +34,8 @@ export async function withNames(
     const unservedVersions = await readUnservedVersions(client, roots, AbortSignal.timeout(ANSWER_MS_MAX)).catch(
       () => [],
     );
-    return [...found, { names: [{ place, collisions }], unservedVersions }];
+    const plainSecrets = await readPlainSecrets(client, roots.configRoot).catch(() => []);
+    return [...found, { names: [{ place, collisions }], plainSecrets, unservedVersions }];
   } catch {
     // A secured ensemble is meant to show nothing to a survey without a login, so that is no finding.
     return own.auth?.length ? [...found, { names: [{ place, collisions: undefined }] }] : [...found];

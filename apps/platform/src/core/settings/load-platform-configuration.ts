@@ -24,6 +24,8 @@ export interface PlatformConfig extends Readonly<PlatformSettings> {
   readonly memberTls?: (() => ConnectionOptions) | undefined;
   /** Returns the metrics of the member in the same process, if there is one. */
   readonly scrapeMember?: (() => Promise<string>) | undefined;
+  /** The key that the server in the same process has generated. It encrypts only while no other key is configured. */
+  readonly generatedKeyFile?: string | undefined;
   /** Identifies the member in the same process, and is the same after a restart. */
   readonly memberHome?: string | undefined;
 }

@@ -5,13 +5,14 @@ import {
   editProperties,
   ENCRYPT_MARK,
   isEncrypted,
+  unmarkedSecretsOf,
   isLarge,
   isTree,
   parseInBackground,
   parseNewContent,
   propertiesText,
 } from '@corral/live-config/internal';
-import { EditedDocuments, refusalOf } from './edited-documents.js';
+import { type EditedDocument, EditedDocuments, refusalOf } from './edited-documents.js';
 import { guessDataFormat, isLooseScope, type KeyPlace, placeOfKey } from './key-place.js';
 import { linesOf } from './key-release.js';
 import { KeySchemas } from './key-schemas.js';
@@ -202,7 +203,6 @@ class KeyEditor {
     const isTaken = this.#documents.get(target) !== undefined && !this.#isAbandoned(target);
     if (isTaken && !isLinked && (!ownsDocument || this.#table.hidden.has(documentId(target)))) return undefined;
     const before = isTaken ? this.keys.own.document(target) : undefined;
-    this.native.checkReplaceable(key, before, '');
     const content = isPlainText(value) ? value : undefined;
     const format = place.file === 'data' ? guessDataFormat(content ?? '') : place.file!;
     const count = content === undefined ? undefined : await countValues(format, content);
@@ -212,12 +212,17 @@ class KeyEditor {
       if (other !== undefined)
         throw refusalOf(key, `is a whole file, which the schema ${other} cannot check; write single keys instead`);
       if (!isTaken) this.#table.hidden.add(documentId(target));
-      this.#documents.set(target, { format, content });
+      // A client must read back the bytes that it wrote, and the encryption of single values would change their quotes.
+      const secretsIn = (document: EditedDocument): string[] =>
+        unmarkedSecretsOf({ ...target, ...document, encrypted: false }).map(({ text }) => text);
+      const known = new Set(before === undefined ? [] : secretsIn(this.#documents.get(target)!));
+      const hasNewSecret = secretsIn({ format, content }).some((text) => !known.has(text));
+      this.#documents.set(target, { format, content, ...(hasNewSecret && { encrypted: true }) });
       return { link: 'file' };
     }
     if (before === undefined) return undefined;
     this.#checkNoSchema(key);
-    if (!isLinked || before.isEncrypted)
+    if (!isLinked || hasSecrets(before))
       throw refusalOf(key, `shows the document ${documentId(target)}, so its value must be a map in ${format}`);
     // The value stays in the row, so that Corral's own subscribers keep the last document that could be parsed.
     return { link: 'file', value, replaces: digestOfText(before.content) };

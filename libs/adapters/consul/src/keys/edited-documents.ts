@@ -5,6 +5,8 @@ import type { KeyRelease } from './key-release.js';
 export interface EditedDocument {
   readonly format: DocumentFormat;
   readonly content: string;
+  /** If set, the document is encrypted as a whole from now on. */
+  readonly encrypted?: true;
 }
 
 const emptyContentOf = (format: DocumentFormat): string => (format === 'properties' ? '' : '{}\n');

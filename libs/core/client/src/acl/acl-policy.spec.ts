@@ -97,6 +97,23 @@ describe('a client with credentials', () => {
     expect([await isOpen('/a'), await isOpen('/b')]).toEqual([true, false]);
   });
 
+  it('closes a new root to all but itself and the admins, and follows the rule of a listed tree', async () => {
+    const rules = [
+      { paths: ['/'], acl: aclOf('digest:admin:x:cdrwa world:anyone:r') },
+      { paths: ['/orders'], acl: aclOf('digest:team:x:cdrwa world:anyone:r'), isKept: true },
+    ];
+    await done(operator.ensurePath(ACL_POLICY_PATH, { data: encodeAclPolicy(new AclPolicy(rules)) }));
+    const inRoot = async (root: string): Promise<string | undefined> => {
+      await done(operator.create(root));
+      const rooted = await ensemble.connect({ connect: `127.0.0.1:2181${root}`, auth: 'digest:ann:secret' });
+      await done(rooted.create('/a'));
+      const { acl } = await done(rooted.getAcl('/a').finally(() => rooted.close()));
+      return textOf(acl);
+    };
+    expect(await inRoot('/staging')).toMatch(/^digest:admin:x:cdrwa digest:ann:\S+:cdrwa$/);
+    expect(await inRoot('/orders')).toBe('digest:team:x:cdrwa world:anyone:r');
+  });
+
   it('without credentials, znodes are open as before', async () => {
     await done(operator.ensurePath(ACL_POLICY_PATH, { data: policy }));
     await done(operator.create('/a'));

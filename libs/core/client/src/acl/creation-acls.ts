@@ -20,6 +20,7 @@ interface ZnodeReader extends CallClient {
     call?: CallOptions,
     watch?: Omit<WatchRegistration, 'path'>,
   ): Promise<Result>;
+  ask<Body, Result>(operation: Operation<Body, Result>, path: string, body: Body): Promise<Result>;
 }
 
 /**
@@ -64,13 +65,34 @@ export class CreationAcls {
     try {
       const isThere = (await reader.read(exists, ACL_POLICY_PATH, undefined, watch)) !== undefined;
       const znode = isThere ? await reader.read(getDataIfAny, ACL_POLICY_PATH) : undefined;
-      this.#policy = znode && decodeAclPolicy(znode.data);
+      this.#policy = znode === undefined ? await this.#inherited(reader) : decodeAclPolicy(znode.data);
     } catch (error) {
       this.#becomeUnknown(error);
       // Without the permission to read there is no watch either, so the next create asks again.
       if (error instanceof NoAuthError) return;
     }
     this.isOutdated = this.#changeCount !== changeCount;
+  }
+
+  /**
+   * Returns the policy of a chroot that has none of its own. On a secured ensemble, such a root begins closed to all but the admins and the
+   * creator, unless the ensemble's roles list it as a tree that services share.
+   */
+  async #inherited(reader: ZnodeReader): Promise<Pick<AclPolicy, 'aclOf'> | undefined> {
+    const { chroot } = this.#settings.servers;
+    if (chroot === '') return undefined;
+    const body = { path: ACL_POLICY_PATH, watch: false };
+    const znode = await reader.ask(getDataIfAny, ACL_POLICY_PATH, body).catch((error: unknown) => {
+      // Credentials that the ensemble's roles do not know belong to another program, which has ACLs of its own.
+      if (error instanceof NoAuthError) return undefined;
+      throw error;
+    });
+    if (znode === undefined) return undefined;
+    const top = decodeAclPolicy(znode.data);
+    if (top.keptPaths.some((path) => `${chroot}/`.startsWith(`${path}/`)))
+      return { aclOf: (path) => top.aclOf(path === '/' ? chroot : chroot + path) };
+    const admins = top.aclOf('/')?.filter(({ perms }) => perms === Perms.all) ?? [];
+    return { aclOf: () => [...admins, ...CREATOR_ONLY] };
   }
 
   #becomeUnknown(error: unknown): void {

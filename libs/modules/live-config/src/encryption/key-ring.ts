@@ -37,6 +37,7 @@ export class KeyRing {
   #keys: ReadonlyMap<string, Buffer>;
   /** Absent unless it follows a file. `stamp` identifies the content that was last read. */
   #file: { readonly path: string; stamp: string } | undefined;
+  #earlier: KeyRing | undefined;
 
   /** @throws KeyRingError when there is no key, an id is invalid or used twice, or a key does not have 32 bytes. */
   constructor(keys: readonly EncryptionKey[]) {
@@ -106,9 +107,14 @@ export class KeyRing {
     return text === undefined || text.trim() === '' ? undefined : KeyRing.parse(text);
   }
 
+  /** Adds the keys of another ring, which only decrypt. @internal */
+  alsoDecryptWith(earlier: KeyRing): void {
+    this.#earlier = earlier;
+  }
+
   /** The key of that name, if it is in the ring. */
   key(id: string): Uint8Array | undefined {
-    return this.#current().get(id);
+    return this.#current().get(id) ?? this.#earlier?.key(id);
   }
 
   /** The key that encrypts. Use this instead of `primaryId` with `primaryKey`, between which the file may change. */
@@ -133,7 +139,8 @@ export class KeyRing {
 
   /** Returns only the ids of the keys, so that the keys themselves never appear in a log. */
   toJSON(): unknown {
-    const ids = [...this.#current().keys()];
+    const earlier = this.#earlier === undefined ? [] : this.#earlier.#current().keys();
+    const ids = [...new Set([...this.#current().keys(), ...earlier])];
     return { primaryId: ids[0], ids };
   }
 
@@ -163,4 +170,4 @@ function stampOf(path: string): string {
 }
 
 export const KEYS_REMEDY =
-  'start the server with CORRAL_CONFIG_KEYS or platform.config.keyFile, and publish with CORRAL_URL (docs/guide/secrets.md); on a direct connection, set the option keys, --key-file or CORRAL_CONFIG_KEYS';
+  'publish through a platform with CORRAL_URL, and give every platform of an ensemble the same CORRAL_CONFIG_KEYS or platform.config.keyFile (docs/guide/secrets.md); on a direct connection, set the option keys, --key-file or CORRAL_CONFIG_KEYS';

@@ -1,9 +1,11 @@
 /** Finds the values of a document by the keys under which subscribers get them, however the document spells those keys. */
 import { parseContent } from '../formats/parse.js';
 import { replaceScalars, scalarsOf, type WrittenScalar } from '../formats/rewrite.js';
-import { documentId } from '../names.js';
+import { documentId, KEY_TABLE } from '../names.js';
 import { leavesOf } from '../values/json-pointer.js';
 import type { EncryptableDocument } from './encrypted-document.js';
+import { isEncrypted } from './encrypted-value.js';
+import { isNumericPassword, looksSecret, mayLookSecret } from './secret-names.js';
 
 export interface NamedValue extends WrittenScalar {
   /** The keys that have this value, such as `db.hosts.0`. A YAML alias gives one value several keys. */
@@ -30,6 +32,18 @@ export function namedValuesOf(document: EncryptableDocument): NamedValue[] {
     if (typeof index === 'string' || typeof index === 'number') values[Number(index)]?.names.push(nameOf(pointer));
   }
   return values;
+}
+
+/** Returns the values that a document has as plain text although they look like secrets. @throws as `parseContent` */
+export function unmarkedSecretsOf(document: EncryptableDocument): NamedValue[] {
+  if (document.encrypted || document.name === KEY_TABLE || !mayLookSecret(document.name + ' ' + document.content))
+    return [];
+  return namedValuesOf(document).filter((value) => !isEncrypted(value.text) && isSecretByItself(value));
+}
+
+/** Whether the name or the text of a value says that it is a secret. */
+export function isSecretByItself({ kind, names, text }: NamedValue): boolean {
+  return kind !== 'other' && names.some((name) => (kind === 'string' ? looksSecret : isNumericPassword)(name, text));
 }
 
 /** Returns the keys of the objects and lists in which the document has written a value. */

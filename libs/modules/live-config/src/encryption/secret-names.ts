@@ -30,3 +30,11 @@ export function passwordIn(text: string): string | undefined {
 export function looksSecret(name: string, text: string): boolean {
   return !HARMLESS_TEXT.test(text) && (namesSecret(name) || passwordIn(text) !== undefined);
 }
+
+/** A password of digits is a number in YAML. Shorter numbers, and those of other names, are limits and counts. */
+export const isNumericPassword = (name: string, text: string): boolean =>
+  /pass(?:word|wd|phrase)$/iu.test(name) && /^\d{4,}$/u.test(text);
+
+/** Whether `looksSecret` may hold for a value of a document. Parsing a long one takes time, and this search takes none. */
+export const mayLookSecret = (content: string): boolean =>
+  /pass|pwd|secret|token|credential|keys?\b|:\/\/[^/\s]{0,256}:[^/\s]{1,1024}@|\\[u/]/iu.test(content);

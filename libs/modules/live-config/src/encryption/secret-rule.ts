@@ -1,16 +1,17 @@
 /**
- * This is the rule that keeps a secret key secret. A value that replaces or overrides an encrypted one is encrypted too, unless it has
- * `UNENCRYPTED_MARK`, and `MASK` stands for the secret that the key has now. The functions do no I/O.
+ * This is the rule for which values are encrypted. A new or changed string is a secret if it is marked, if its name or its URL says so
+ * (`secret-names.ts`), or if its key has been a secret in the namespace. `UNENCRYPTED_MARK` opts out, and `MASK` stands for the secret that
+ * the key has now. A value that is stored as plain text stays so until it changes, because its readers may have no key. The functions do no I/O.
  */
 import type { Pace } from '../background/pace.js';
 import { IntegrityError, InvalidInputError } from '../errors.js';
 import { literalOf, replaceScalars } from '../formats/rewrite.js';
-import { describeScope, documentId, type Scope } from '../names.js';
+import { describeScope, documentId, KEY_TABLE, type Scope } from '../names.js';
 import { ENCRYPT_MARK, type EncryptableDocument, placeOf, UNENCRYPTED_MARK } from './encrypted-document.js';
 import { decryptText, isEncrypted, keyIdOf, MASK } from './encrypted-value.js';
 import { type KeyRing, KEYS_REMEDY } from './key-ring.js';
 import { type ListItems, listItemsOf, mayHaveMoved, shapeOf } from './list-items.js';
-import { enclosingNamesOf, type NamedValue } from './named-values.js';
+import { enclosingNamesOf, isSecretByItself, type NamedValue } from './named-values.js';
 import { beginningsOf } from '../values/dotted-keys.js';
 import { REMOVE_MARK } from '../values/removals.js';
 
@@ -22,8 +23,6 @@ export interface SecretHolder {
   readonly scope: Scope;
   readonly document: EncryptableDocument;
   readonly secrets: ReadonlyMap<string, NamedValue>;
-  /** The shapes of the keys whose values are not encrypted; see `shapeOf`. */
-  readonly plainShapes: ReadonlySet<string>;
 }
 
 /** A document that is about to be stored, and what is known about its keys. */
@@ -39,8 +38,17 @@ export interface SecretRuleInput {
   readonly plainBefore: ReadonlyMap<string, string>;
   /** The other documents with secrets, in the scope and in its defaults. The one with the highest precedence comes first. */
   readonly others: readonly SecretHolder[];
+  /** What the namespace remembers of its secrets. */
+  readonly memory: SecretMemory;
   /** If true, a value that cannot be encrypted gets a warning instead of a refusal, because the history has it in plain text anyway. */
   readonly isRestored: boolean;
+}
+
+export interface SecretMemory {
+  /** The shapes of the keys that have been secrets; see `shapeOf`. */
+  readonly shapes: ReadonlySet<string>;
+  /** Whether the namespace is mirrored for Spring's programs without its secrets. */
+  readonly hasPlainMirror: boolean;
 }
 
 interface Secret {
@@ -56,8 +64,8 @@ interface Context extends SecretRuleInput {
   readonly shapes: ReadonlyMap<string, Secret>;
   /** The texts that the replaced version has without encryption, by the shapes of their keys. */
   readonly plainShapes: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Finds a secret above or below a key. A dotted key below another document's secret does not replace it, because both stay readable. */
-  readonly findRestructured: (name: string) => { readonly secret: Secret; readonly isReplaced: boolean } | undefined;
+  /** The shapes of the sections that hold those secrets. */
+  readonly sections: ReadonlySet<string>;
   readonly lists: { readonly before: ListItems; readonly after: ListItems } | undefined;
 }
 
@@ -96,11 +104,7 @@ export async function applySecretRule(
 
 async function contextOf(input: SecretRuleInput, pace: Pace): Promise<Context> {
   const { document, others, plainBefore, previous, values } = input;
-  // A profile's secret binds only that profile, because its subscribers may be the only ones that have a key ring.
-  const overridden = others.filter(
-    ({ document: { profile } }) => profile === undefined || profile === document.profile,
-  );
-  const holders = [...(previous === undefined ? [] : [previous]), ...overridden];
+  const holders = [...(previous === undefined ? [] : [previous]), ...others];
   const shapes = new Map<string, Secret>();
   for (const holder of holders.toReversed()) {
     // A document that is encrypted as a whole does not say which of its values are secrets, so only its exact keys count.
@@ -129,35 +133,16 @@ async function contextOf(input: SecretRuleInput, pace: Pace): Promise<Context> {
         ),
       }
     : undefined;
-  const findRestructured = await restructuredSecretsOf(input, shapes, pace);
-  return { ...input, holders, shapes, plainShapes, lists, findRestructured };
-}
-
-async function restructuredSecretsOf(
-  { plainBefore, previous, values }: SecretRuleInput,
-  shapes: Context['shapes'],
-  pace: Pace,
-): Promise<Context['findRestructured']> {
-  if (shapes.size === 0) return () => undefined;
-  const gone = new Map(shapes);
-  await pace.forEach(values, ({ names }) => names.forEach((name) => gone.delete(shapeOf(name))));
-  const sections = new Map(
-    [...gone].flatMap(([shape, secret]) => beginningsOf(shape).map((each) => [each, secret] as const)),
-  );
-  return (name) => {
-    if (gone.size === 0) return undefined;
-    const shape = shapeOf(name);
-    const secret = sections.get(shape) ?? beginningsOf(shape).flatMap((each) => gone.get(each) ?? [])[0];
-    if (secret === undefined || secret.holder.plainShapes.has(shape)) return undefined;
-    return { secret, isReplaced: !plainBefore.has(name) && (sections.has(shape) || secret.holder === previous) };
-  };
+  const sections = new Set([...shapes.keys()].flatMap(beginningsOf));
+  return { ...input, holders, shapes, plainShapes, lists, sections };
 }
 
 function judge(value: NamedValue, input: Context): Verdict {
-  const { document, holders, keys, plainShapes, previous, shapes } = input;
+  const { document, holders, keys, plainShapes, previous } = input;
   const { kind, names, text } = value;
   // A restored document is a stored one, in which a mask or this mark is ordinary text.
-  if (isMask(text) && !input.isRestored) return unmask(value, findSecret(holders, value), input);
+  if (isMask(text) && !input.isRestored)
+    return unmask(value, findSecret(holders.filter(isVisibleFrom(document)), value), input);
   if (text.startsWith(UNENCRYPTED_MARK) && !input.isRestored) {
     const wasSecret = !document.encrypted && previous?.secrets.has(names[0]!) === true;
     const literal = literalOf(document.format, text.slice(UNENCRYPTED_MARK.length));
@@ -176,47 +161,50 @@ function judge(value: NamedValue, input: Context): Verdict {
   if (plainTexts.some((texts) => texts.has(text))) return {};
   // The writer has ended the encryption of the whole document, or this rule would not be asked about its plain values.
   const binding = holders.filter((holder) => holder !== previous || !holder.document.encrypted);
-  const exact = findSecret(binding, value, 'string');
-  const secret = exact ?? names.flatMap((name) => shapes.get(shapeOf(name)) ?? [])[0];
-  if (secret === undefined) return text === '' ? {} : judgeOtherKey(value, input);
-  // A list may mix secrets with plain values, which keep their types, and which a publisher without keys may go on adding.
-  const isMixed = names.some((name) => secret.holder.plainShapes.has(shapeOf(name)));
-  if (isMixed && exact === undefined && !repeatsSecret(value, secret.holder, keys)) return staysPlain(secret);
-  const wasPlain = names.some((name) => input.plainBefore.has(name));
-  const mayBePlain = wasPlain || (isMixed && secret.holder !== previous);
-  if (mayBePlain && kind === 'number') return staysPlain(secret);
-  if (keys !== undefined) return encrypt(value, secret, input);
-  if (text === '') return {};
-  if (mayBePlain || input.isRestored) return staysPlain(secret);
-  throw new InvalidInputError(
-    documentId(document) + value.pointer,
-    `is encrypted in ${describe(secret)}, and there is no key ring for its new value: ${KEYS_REMEDY}, or put ${UNENCRYPTED_MARK} before a value that viewers may read`,
+  const secret = findSecret(binding, value, 'string');
+  // Encryption turns a number into a string, so a number is encrypted only in the place of a secret, which is a string already.
+  const isReplacing =
+    kind === 'string'
+      ? secret !== undefined || takesPlaceOfSecret(value, input)
+      : secret !== undefined && !names.some((name) => input.plainBefore.has(name));
+  if (!isReplacing && !isNewSecret(value, input)) return {};
+  const place = documentId(document) + value.pointer;
+  const optOut = `put ${UNENCRYPTED_MARK} before a value that viewers and backups may have`;
+  if (keys === undefined) {
+    if (text === '') return {};
+    if (input.isRestored) return { warning: 'is a secret, and is restored as plain text' };
+    throw new InvalidInputError(place, `is a secret, and there is no key ring: ${KEYS_REMEDY}; or ${optOut}`);
+  }
+  if (!isReplacing && input.memory.hasPlainMirror) {
+    throw new InvalidInputError(
+      place,
+      `is a secret, which the mirror for Spring Cloud Zookeeper would leave out; set platform.spring.decrypt, or put ${ENCRYPT_MARK} before a value that Spring does not need, or ${optOut}`,
+    );
+  }
+  const isKept = secret !== undefined && isSame(value, secret, input);
+  const literal = literalOf(document.format, isKept ? secret.value.text : ENCRYPT_MARK + text);
+  return { literal };
+}
+
+/** A mask never stands for the secret of another profile, which would carry production's password into `dev`. */
+const isVisibleFrom =
+  ({ profile }: EncryptableDocument) =>
+  ({ document }: SecretHolder): boolean =>
+    document.profile === undefined || document.profile === profile;
+
+/** Whether a value stands where a secret or its section stood. A secret that holds JSON becomes an object if it is not quoted. */
+function takesPlaceOfSecret(value: NamedValue, { sections, shapes }: Context): boolean {
+  const isSecret = (name: string): boolean => shapes.has(shapeOf(name));
+  return (
+    value.names.some((name) => isSecret(name) || sections.has(shapeOf(name))) || enclosingNamesOf(value).some(isSecret)
   );
 }
 
-/** Judges a value whose own key is no secret. A secret that holds JSON, such as a service account, becomes an object if it is not quoted. */
-function judgeOtherKey(value: NamedValue, input: Context): Verdict {
-  const restructured = input.findRestructured(value.names[0]!);
-  const enclosing =
-    enclosingNamesOf(value).flatMap((name) => input.shapes.get(shapeOf(name)) ?? [])[0] ??
-    (restructured?.isReplaced === true ? restructured.secret : undefined);
-  if (enclosing !== undefined && input.keys !== undefined && value.kind === 'string')
-    return encrypt(value, enclosing, input);
-  if (enclosing === undefined && restructured !== undefined)
-    return staysPlain(restructured.secret, restructured.secret.value.pointer);
-  const related = enclosing ?? findSecret(input.others, value, 'string');
-  return related === undefined ? {} : staysPlain(related);
-}
-
-/** Whether the value is one of the holder's secrets that has moved to another position of its list. */
-function repeatsSecret(value: NamedValue, holder: SecretHolder, keys: KeyRing | undefined): boolean {
-  const shape = shapeOf(value.names[0]!);
-  return [...holder.secrets].some(
-    ([name, secret]) =>
-      shapeOf(name) === shape &&
-      keyIdOf(secret.text) === keys?.primaryId &&
-      reveals({ holder, value: secret }, keys, value),
-  );
+/** A rollback makes no new secrets, and the table of Consul's keys is a record of Corral's own. */
+function isNewSecret(value: NamedValue, { document, isRestored, memory }: Context): boolean {
+  const { kind, names, text } = value;
+  if (isRestored || text === '' || document.name === KEY_TABLE) return false;
+  return isSecretByItself(value) || (kind === 'string' && names.some((name) => memory.shapes.has(shapeOf(name))));
 }
 
 /** The same value keeps its ciphertext, so that a file that is published again changes nothing. */
@@ -225,16 +213,6 @@ function isSame(value: NamedValue, secret: Secret, input: SecretRuleInput): bool
   return (
     isInPlace(value, secret, input) && keyIdOf(secret.value.text) === keys?.primaryId && reveals(secret, keys, value)
   );
-}
-
-function encrypt(value: NamedValue, secret: Secret, input: SecretRuleInput): Verdict {
-  const { document, previous } = input;
-  const literal = literalOf(
-    document.format,
-    isSame(value, secret, input) ? secret.value.text : ENCRYPT_MARK + value.text,
-  );
-  if (secret.holder === previous) return { literal };
-  return { literal, warning: `is stored encrypted, as it is in ${describe(secret)}` };
 }
 
 function unmask(value: NamedValue, secret: Secret | undefined, input: Context): Verdict {
@@ -296,7 +274,3 @@ function reveals(secret: Secret, keys: KeyRing | undefined, { text }: NamedValue
 
 const describe = ({ holder }: Secret): string =>
   `the document ${documentId(holder.document)} of ${describeScope(holder.scope)}`;
-
-const staysPlain = (secret: Secret, subject: string = 'it'): Verdict => ({
-  warning: `is stored as plain text, although ${subject} is encrypted in ${describe(secret)}; put ${ENCRYPT_MARK} before it if it is a secret`,
-});

@@ -26,6 +26,7 @@ import { type ConfigClient, withSignal } from './client-port.js';
 import { recoverCurrentRelease } from './current-release-recovery.js';
 import { recordCache, textCache } from './content-cache.js';
 import { childrenOf } from './ensure-znodes.js';
+import { SecretRecords } from './secret-records.js';
 
 /** A current release, with the znode version that a write must expect. The version is `undefined` while the znode is absent. */
 export interface CurrentZnode {
@@ -41,10 +42,12 @@ const OWNER_MS_MAX = 180 * 24 * 3_600_000;
 export class ScopeReader {
   readonly #client: ConfigClient;
   readonly root: string;
+  readonly secrets: SecretRecords;
 
   constructor(client: ConfigClient, root: string = ROOT_DEFAULT) {
     this.#client = checkClient(client);
     this.root = root;
+    this.secrets = new SecretRecords(client, root);
   }
 
   paths(scope: Scope): ScopePaths {

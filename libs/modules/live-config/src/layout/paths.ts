@@ -55,6 +55,11 @@ export function removedPath(root: string): string {
   return `${root}/_removed`;
 }
 
+/** The parent of each namespace's record of its secrets. */
+export function secretsPath(root: string): string {
+  return `${root}/_secrets`;
+}
+
 /** The controllers of rollouts stand for election below this znode. */
 export function controllerElectionPath(root: string): string {
   return `${root}/_controllers`;

@@ -181,14 +181,14 @@ it('refuses a plain override of a new secret if a schema puts its application fi
   const on = stage.store(client, { keys });
   await apply([app(undefined, 'host: a'), app('cart', '{}', { required: ['host'] })], { on });
   const change = (own: string) => [
-    app(undefined, 'password: "{encrypt}a"'),
+    app(undefined, 'pin: "{encrypt}a"'),
     app('cart', `host: a\n${own}`, { required: ['host'] }),
   ];
   const errorsOf = async (own: string) => (await plan(change(own), {}, on)).scopes.flatMap(({ errors }) => errors);
-  expect(await errorsOf('password: own')).toEqual([expect.stringContaining('with {encrypt}')]);
+  expect(await errorsOf('pin: own')).toEqual([expect.stringContaining('with {encrypt}')]);
   expect(await errorsOf('user: own')).toEqual([]);
-  await apply(change('password: "{encrypt}own"'), { on });
-  expect((await stage.run(on.getDocument('shop/cart', { name: 'main' }))).content).toMatch(/password: .\{aes-gcm/);
+  await apply(change('pin: "{encrypt}own"'), { on });
+  expect((await stage.run(on.getDocument('shop/cart', { name: 'main' }))).content).toMatch(/pin: .\{aes-gcm/);
 });
 
 it('lets the defaults go first, without a warning, for an application that neither exists nor runs', async () => {

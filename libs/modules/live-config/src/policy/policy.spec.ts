@@ -61,13 +61,13 @@ describe('required approval', () => {
 
   it('outdates the proposal of a plain value once its key has become a secret', async () => {
     const keyed = stage.store(client, { keys: new KeyRing([{ id: 'k', key: Buffer.alloc(32, 1) }]) });
-    await stage.publish(keyed, 'password: old\npool: 1');
+    await stage.publish(keyed, 'pin: old\npool: 1');
     await stage.run(store.setPolicy('shop', { requireApproval: true }));
     const set = (name: string, text: string, more: object) =>
       keyed.publish({ scope: SCOPE, changes: [], edits: [{ name, text }], ...more });
-    const [password, pool] = [await idOf(set('password', 'new', as('ada'))), await idOf(set('pool', '2', as('ada')))];
-    await stage.run(set('password', '{encrypt}old', { emergency: 'viewers can read it' }));
-    await expect(stage.run(keyed.approvals.approve('shop', password, as('bob')))).rejects.toThrow('is outdated');
+    const [pin, pool] = [await idOf(set('pin', 'new', as('ada'))), await idOf(set('pool', '2', as('ada')))];
+    await stage.run(set('pin', '{encrypt}old', { emergency: 'viewers can read it' }));
+    await expect(stage.run(keyed.approvals.approve('shop', pin, as('bob')))).rejects.toThrow('is outdated');
     await stage.run(keyed.approvals.approve('shop', pool, as('bob')));
   });
 

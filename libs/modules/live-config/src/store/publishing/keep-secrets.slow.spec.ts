@@ -30,8 +30,8 @@ describe('a document that is encrypted whole', () => {
     await expect(write(store, 'password: leaked')).rejects.toThrow(
       'main is encrypted as a whole, and there is no key ring',
     );
-    await write(store, 'password: public', { encrypted: false });
-    expect((await stored()).content).toBe('password: public');
+    await write(store, 'user: public', { encrypted: false });
+    expect((await stored()).content).toBe('user: public');
   });
 
   it('is recognized when its stored text is published again', async () => {

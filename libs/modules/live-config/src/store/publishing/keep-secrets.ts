@@ -10,7 +10,8 @@ import { budgetOf } from '../../background/run-in-background.js';
 import type { EncryptableDocument } from '../../encryption/encrypted-document.js';
 import { isEncrypted, keyIdOf } from '../../encryption/encrypted-value.js';
 import { KEYS_REMEDY } from '../../encryption/key-ring.js';
-import { applySecretRule, hasRuleMarks, type SecretHolder } from '../../encryption/secret-rule.js';
+import { applySecretRule, hasRuleMarks, type SecretHolder, type SecretMemory } from '../../encryption/secret-rule.js';
+import { mayLookSecret } from '../../encryption/secret-names.js';
 import { InvalidInputError } from '../../errors.js';
 import { encodeLargeContent } from '../../layout/content.js';
 import type { DocumentEntry, ReleaseRecord } from '../../layout/record.js';
@@ -22,6 +23,7 @@ import { holdersAmong, readInherited, readIntact, type SecretsContext, unlessUnr
 interface Surroundings extends SecretsContext {
   readonly before: ReadonlyMap<string, EncryptableDocument>;
   readonly holders: readonly SecretHolder[];
+  readonly memory: SecretMemory;
   readonly pace: Pace;
 }
 
@@ -100,13 +102,22 @@ async function surroundingsOf(
 ): Promise<Surroundings> {
   const { keys, scope } = context;
   const pace = new Pace();
-  const stored = await readIntact(base.documents, context);
+  const [stored, memory] = await Promise.all([
+    readIntact(base.documents, context),
+    context.reader.secrets.read(scope.namespace, context.signal),
+  ]);
   const holders = [
     // A document needs no comparison with itself, so a single one is not parsed again.
     ...(await holdersAmong([...(written.length > 1 ? written : []), ...stored], scope, keys, pace)),
     ...(await holdersAmong(inherited, { namespace: scope.namespace }, keys, pace)),
   ];
-  return { ...context, before: new Map(stored.map((document) => [documentId(document), document])), holders, pace };
+  return {
+    ...context,
+    before: new Map(stored.map((document) => [documentId(document), document])),
+    holders,
+    memory,
+    pace,
+  };
 }
 
 async function keep(change: PreparedWrite, base: ReleaseRecord, around: Surroundings): Promise<PreparedWrite> {
@@ -146,11 +157,12 @@ async function haveSameSecret(
 
 async function ruleOn(
   document: EncryptableDocument,
-  { before, holders, keys, pace, scope }: Surroundings,
+  { before, holders, keys, memory, pace, scope }: Surroundings,
   isRestored: boolean,
 ): Promise<{ content: string; warnings: string[] }> {
-  const { content, encrypted } = document;
-  if (!hasRuleMarks(content) && (encrypted || holders.length === 0)) return { content, warnings: [] };
+  const { content, encrypted, name } = document;
+  const mayHaveSecret = holders.length + memory.shapes.size > 0 || mayLookSecret(name) || mayLookSecret(content);
+  if (!hasRuleMarks(content) && (encrypted || !mayHaveSecret)) return { content, warnings: [] };
   const id = documentId(document);
   const old = before.get(id);
   await pace.before(2 * rewriteWorkOf(document));
@@ -164,6 +176,7 @@ async function ruleOn(
     previous: holders.find((holder) => holder.document === old),
     plainBefore: new Map(plain.flatMap(({ names, text }) => names.map((name) => [name, text] as const))),
     others: holders.filter((holder) => holder.scope !== scope || documentId(holder.document) !== id),
+    memory,
     isRestored,
   };
   return applySecretRule(input, pace);

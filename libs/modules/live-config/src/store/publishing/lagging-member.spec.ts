@@ -108,7 +108,7 @@ describe('a release at a follower that lags', () => {
     for (const content of earlier) await stage.publish(prompt, content, { scope });
     const encrypt = () => keyed.publish(request('pin: "{encrypt}1234"', { scope }));
     const published = publishBehind('shop/_defaults/current', encrypt, request('pin: typed'));
-    await expect(published).rejects.toThrow('main/pin is encrypted in the document main of shop');
+    await expect(published).rejects.toThrow('main/pin is a secret');
   });
 
   it('is validated with the newest defaults', async () => {

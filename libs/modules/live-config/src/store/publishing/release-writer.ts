@@ -24,6 +24,7 @@ import { abortRollout, type RolloutState } from '../../rollout/state.js';
 import { type JudgingOptions, startWatch } from '../../rollout/watch/release-watch.js';
 import { changesBetween, type Draft, type DraftBuilder } from './draft.js';
 import { operationOf, type Precondition, withinJointSize } from './precondition.js';
+import { rememberSecrets } from './remember-secrets.js';
 import { ScopeIndex } from '../maintenance/scope-index.js';
 import type { ReleaseOrigin } from '../types.js';
 
@@ -329,6 +330,7 @@ export class ReleaseWriter {
     const writes = currentReleaseWrites(paths, isJoint ? { ...next, inline: {} } : next, from.version);
     const sizeBytes = checkedSize(writes, encoded);
     await ensureScope(this.#client, paths, signal);
+    await rememberSecrets(draft, scope, this.#reader, signal);
     for (const { path, version } of preconditions) {
       if (version === undefined) await ensureZnode(this.#client, parentPath(path), signal);
     }

@@ -5,7 +5,6 @@ import type { Pace } from '../../background/pace.js';
 import { type EncryptableDocument, hasEncryptedValues } from '../../encryption/encrypted-document.js';
 import { isEncrypted } from '../../encryption/encrypted-value.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
-import { shapeOf } from '../../encryption/list-items.js';
 import type { NamedValue } from '../../encryption/named-values.js';
 import type { SecretHolder } from '../../encryption/secret-rule.js';
 import { hasCode } from '../../ensemble/client-port.js';
@@ -80,14 +79,13 @@ export async function holdersAmong(
     if (!knownHolders.has(document)) {
       await pace.before(rewriteWorkOf(document));
       const values = (await valuesOf(document, scope, keys).catch(unlessUnreadable)) ?? [];
-      const [secrets, plainShapes] = [new Map<string, NamedValue>(), new Set<string>()];
+      const secrets = new Map<string, NamedValue>();
       await pace.forEach(values, (value) => {
         for (const name of value.names) {
           if (document.encrypted || isEncrypted(value.text)) secrets.set(name, value);
-          else plainShapes.add(shapeOf(name));
         }
       });
-      knownHolders.set(document, { scope, document, secrets, plainShapes });
+      knownHolders.set(document, { scope, document, secrets });
     }
     holders.push(knownHolders.get(document)!);
   }

@@ -4,6 +4,7 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import { SCOPE } from '../../config-stage.fake.js';
 import type { DocumentChange, DocumentWrite, SourceFormat } from '../../documents.js';
 import { KeyRing } from '../../encryption/key-ring.js';
+import { SecretRecords } from '../../ensemble/secret-records.js';
 import type { Scope } from '../../names.js';
 import { valueAt } from '../../values/look-up.js';
 import type { ConfigStore } from '../config-store.js';
@@ -12,6 +13,7 @@ const keys = new KeyRing([{ id: 'k', key: randomBytes(32) }]);
 const DEFAULTS = { namespace: SCOPE.namespace };
 const SECRET = 'db: { password: "{encrypt}first" }';
 const TYPED = 'db: { password: second }';
+const PLAIN = 'db: { password: "{unencrypted}second" }';
 const CIPHERTEXT = expect.stringMatching(/^\{aes-gcm:k\}/);
 let keyed: ConfigStore;
 
@@ -88,13 +90,11 @@ describe('a value that replaces a secret', () => {
   });
 
   it('is refused without keys, unless it says that it is no secret', async () => {
-    await expect(write(store, TYPED)).rejects.toThrow(
-      /main\/db\/password is encrypted in .*--key-file.*\{unencrypted\}/,
-    );
+    await expect(write(store, TYPED)).rejects.toThrow(/main\/db\/password is a secret, .*--key-file.*\{unencrypted\}/);
     const { warnings } = await write(store, 'db: { password: "{unencrypted}public" }');
     expect(warnings).toEqual([expect.stringContaining('is no longer encrypted')]);
-    await write(store, TYPED);
-    expect(await password()).toEqual(['second', 'second']);
+    await write(store, 'db: { password: public }\nport: 1');
+    expect(await password()).toEqual(['public', 'public']);
   });
 
   it('is encrypted when its document gets another name', async () => {
@@ -144,11 +144,8 @@ describe('a value that overrides a secret', () => {
   it.each(LAYERS)('%s, is encrypted', async (_where, secret, override) => {
     await write(keyed, 'port: 1', { name: 'other' });
     await write(keyed, SECRET, secret);
-    const { warnings } = await write(keyed, TYPED, override);
-    expect([await password('prod'), warnings]).toEqual([
-      [CIPHERTEXT, 'second'],
-      [expect.stringContaining('is stored encrypted')],
-    ]);
+    await write(keyed, TYPED, override);
+    expect(await password('prod')).toEqual([CIPHERTEXT, 'second']);
   });
 
   it.each(LAYERS)('%s, has that secret if it is the mask', async (_where, secret, override) => {
@@ -167,13 +164,12 @@ describe('a value that overrides a secret', () => {
     expect(JSON.stringify(await stage.run(keyed.plan({ ...DEFAULTS, scopes })))).not.toMatch(/first|second/);
   });
 
-  it('stays plain text if it has been so, and a pipeline without keys can go on changing it', async () => {
-    await write(store, TYPED);
+  it('stays plain text while it is unchanged, because its readers may have no key', async () => {
+    await write(store, PLAIN);
     await write(keyed, SECRET, { scope: DEFAULTS });
     expect((await write(keyed, `${TYPED}\nport: 1`)).warnings).toBeUndefined();
     expect(await password()).toEqual(['second', 'second']);
-    const { warnings } = await write(store, 'db: { password: third }');
-    expect([await password(), warnings]).toEqual([['third', 'third'], [expect.stringContaining('as plain text')]]);
+    await expect(write(store, 'db: { password: third }')).rejects.toThrow('there is no key ring');
     await write(keyed, 'db: { password: fourth }');
     expect(await password()).toEqual([CIPHERTEXT, 'fourth']);
   });
@@ -185,14 +181,66 @@ describe('a value that overrides a secret', () => {
   });
 });
 
-it.each([
-  ['another profile', SCOPE, { profile: 'dev' }],
-  ['the layer below', SCOPE, {}],
-  ['an application that inherits it', DEFAULTS, {}],
-])("a profile's secret leaves the value of %s readable for subscribers without keys", async (_where, scope, place) => {
-  await write(keyed, SECRET, { scope, profile: 'prod' });
-  const { warnings } = await write(keyed, TYPED, place);
-  expect([await password('dev'), warnings]).toEqual([['second', 'second'], [expect.stringContaining('as plain text')]]);
+describe('a value without a mark', () => {
+  const effective = async (decrypt: boolean, scope: Scope = SCOPE) =>
+    (await stage.run(keyed.effective(scope, { decrypt }))).values;
+
+  it.each([
+    ['DB_PASSWORD', 'tea-4-two'],
+    ['dbPass', 'tea-4-two'],
+    ['client-secret', 'tea-4-two'],
+    ['AWS_SECRET_ACCESS_KEY', 'tea-4-two'],
+    ['apiKey', 'tea-4-two'],
+    ['GITHUB_TOKEN', 'tea-4-two'],
+    ['url', 'postgres://app:tea-4-two@db/shop'],
+    ['cache', 'redis://:tea@two@cache'],
+    ['jdbc', 'jdbc:mysql://db/shop?user=app&password=tea-4-two'],
+    ['password', 12_345_678],
+  ])('is encrypted if it is %s: %s', async (name, value) => {
+    await write(keyed, JSON.stringify({ [name]: value }));
+    expect([await effective(false), await effective(true)]).toEqual([{ [name]: CIPHERTEXT }, { [name]: `${value}` }]);
+  });
+
+  it('stays as it is, even without keys, if it only has to do with a secret', async () => {
+    const values = {
+      ...{ tokenTtl: 3600, passwordMinLength: 8, maxToken: 4096, requirePassword: true, USE_PASSWORD: 'false' },
+      ...{ TOKEN_URL: 'https://login:8443/a@b', passwordFile: '/run/pw', cacheKey: 'carts', bypass: 'yes' },
+      ...{ proxy_pass: 'http://web', password: '${DB_PASSWORD}', secret: '' },
+    };
+    await write(store, JSON.stringify(values));
+    expect(await effective(false)).toEqual(values);
+  });
+
+  it('is encrypted if its key has been a secret anywhere in the namespace, unless it is a number', async () => {
+    const [sibling, stranger] = [
+      { ...SCOPE, application: 'till' },
+      { ...SCOPE, namespace: 'bank' },
+    ];
+    await write(keyed, 'pin: "{encrypt}one"\nport: "{encrypt}5432"', { profile: 'prod' });
+    await publish(keyed, [{ name: 'main', profile: 'prod', delete: true }]);
+    for (const scope of [SCOPE, sibling, stranger]) await write(keyed, 'pin: two\nport: 80', { scope });
+    expect([await effective(false), await effective(false, sibling), await effective(false, stranger)]).toEqual([
+      { pin: CIPHERTEXT, port: 80 },
+      { pin: CIPHERTEXT, port: 80 },
+      { pin: 'two', port: 80 },
+    ]);
+  });
+
+  it("is refused while Spring's mirror would leave it out", async () => {
+    await stage.run(
+      new SecretRecords(client, '/corral/config').markPlainMirror(SCOPE.namespace, new AbortController().signal),
+    );
+    await expect(write(keyed, TYPED)).rejects.toThrow('set platform.spring.decrypt');
+    for (const content of [PLAIN, SECRET, TYPED]) await write(keyed, content);
+    expect(await password()).toEqual([CIPHERTEXT, 'second']);
+  });
+});
+
+it('a mask does not stand for the secret of another profile', async () => {
+  await write(keyed, SECRET, { profile: 'prod' });
+  await expect(write(keyed, 'db: { password: "{encrypted}" }', { profile: 'dev' })).rejects.toThrow(
+    'no secret to keep',
+  );
 });
 
 it.each([
@@ -253,22 +301,10 @@ describe('the secrets of a list', () => {
     await expect(write(keyed, `tokens: ["${MASK}"]`)).rejects.toThrow('its list has changed');
   });
 
-  it('do not bind the plain values of a mixed list, but stay secret when they move in it', async () => {
+  it('make the new strings of a mixed list secrets too, and leave its numbers and its plain values', async () => {
     await write(keyed, 'env: [80, info, "{encrypt}pw-a"]');
-    await write(store, 'env: [81, debug, extra]', { profile: 'prod' });
-    expect(valueAt((await stage.run(keyed.effective(SCOPE, { profiles: ['prod'] }))).values, 'env')).toEqual([
-      81,
-      'debug',
-      'extra',
-    ]);
-    await write(keyed, 'env: [pw-a, debug]');
-    expect(await stored()).toMatch(/^env: \["\{aes-gcm:k\}.*", debug\]$/);
-  });
-
-  it('leave its plain values plain when they move, and let a publisher without keys add more', async () => {
-    await write(keyed, 'args: ["{encrypt}pw", quiet]');
-    await write(store, `args: ["${MASK}", loud, quiet]`);
-    expect(await stored()).toMatch(/^args: \["\{aes-gcm:k\}.*", loud, quiet\]$/);
+    await write(keyed, 'env: [81, pw-a, debug, info]');
+    expect(await stored()).toMatch(/^env: \[81, "\{aes-gcm:k\}.*", "\{aes-gcm:k\}.*", info\]$/);
   });
 });
 
@@ -285,7 +321,7 @@ describe('the masks of a document that is encrypted as a whole', () => {
   });
 
   it('do not hide from a plan that the encryption ends', async () => {
-    const documents = [yaml('db: { password: first }', { encrypted: false })];
+    const documents = [yaml('db: { password: "{unencrypted}first" }', { encrypted: false })];
     const { scopes } = await stage.run(
       keyed.plan({ ...DEFAULTS, scopes: [{ application: SCOPE.application, documents }] }),
     );
@@ -296,7 +332,7 @@ describe('the masks of a document that is encrypted as a whole', () => {
 describe('a rollback to a release in which a secret key was plain text', () => {
   const warned = [expect.stringContaining('as plain text')];
 
-  beforeEach(() => write(keyed, TYPED));
+  beforeEach(() => write(keyed, PLAIN));
 
   it.each([{}, { encrypted: true }])('encrypts the value that it restores (%j)', async (how) => {
     await write(keyed, SECRET, how);
@@ -310,7 +346,7 @@ describe('a rollback to a release in which a secret key was plain text', () => {
     ['in an emergency', () => keyed.emergencyRollback(SCOPE, 1, 'the keys are lost')],
   ])('restores it as it was %s', async (_when, rollBack) => {
     await write(keyed, SECRET);
-    expect([(await stage.run(rollBack())).warnings, await stored()]).toEqual([warned, TYPED]);
+    expect([(await stage.run(rollBack())).warnings, await stored()]).toEqual([warned, 'db: { password: "second" }']);
   });
 
   it('restores it as it was for a subscriber that lacks the keys', async () => {
@@ -340,26 +376,10 @@ describe('an object in place of a secret', () => {
     expect(await password()).toEqual([CIPHERTEXT, 'second']);
   });
 
-  it('is encrypted if it is written with dots, unlike new keys beside a secret that stays', async () => {
-    await write(keyed, SECRET);
-    await write(keyed, 'db=main\ndb.password=first\ndb.password.encoder=bcrypt\n', { format: 'properties' });
-    expect(await stored()).toMatch(/db=main\n.*\ndb.password.encoder=bcrypt/);
-    await write(keyed, 'db.password.key=second\ndb.password.encoder=argon\n', { format: 'properties' });
-    expect(await stored()).toMatch(/key=.*aes-gcm.*\ndb.password.encoder=argon/);
-  });
-
   it('is encrypted if it is a string that overrides the section of one', async () => {
     await write(keyed, SECRET, { scope: DEFAULTS });
     await write(keyed, `db: '{"password":"second"}'`);
     expect(await stored()).toMatch(/^db: .\{aes-gcm:k\}/);
-  });
-
-  it('gets a warning if it is a dotted key below an inherited one', async () => {
-    await write(keyed, SECRET, { scope: DEFAULTS });
-    for (const value of ['second', 'third']) {
-      const { warnings } = await write(keyed, `db.password.key: ${value}`);
-      expect(warnings).toContainEqual(expect.stringContaining('plain text, although /db/password is encrypted'));
-    }
   });
 
   it('stays plain if it overrides a plain key beside a secret', async () => {
@@ -368,9 +388,9 @@ describe('an object in place of a secret', () => {
     expect(await stored()).toBe('db.password.encoder: argon\ndb.host: main');
   });
 
-  it('gets a warning if its publisher has no keys', async () => {
+  it('is refused if its publisher has no keys', async () => {
     await write(keyed, SECRET);
-    expect((await write(store, OBJECT)).warnings).toContainEqual(expect.stringContaining('stored as plain text'));
+    await expect(write(store, OBJECT)).rejects.toThrow('there is no key ring');
   });
 
   it('is not a dotted key that only begins with the name of the secret', async () => {
