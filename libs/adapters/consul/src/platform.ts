@@ -43,6 +43,8 @@ export abstract class ConsulPlatform {
   abstract readonly config: {
     readonly bodyBytesMax: number;
     readonly configRoot: string;
+    readonly consulAddress: string | undefined;
+    readonly httpAddress: string;
     readonly consulDatacenter: string;
     readonly consulDataFormat: DataFormat;
     readonly consulReconnectTimeoutMs: number;

@@ -18,7 +18,7 @@ export {
   type ProcessIdentity,
   type ProcessPlace,
 } from './process/process-identity.js';
-export { addressTowards, LOOPBACK_WARNING } from './process/route-address.js';
+export { addressTowards } from './process/route-address.js';
 export { isFit, OVERDUE_AFTER_MS, type ProcessCondition, whyUnfit } from './process/process-condition.js';
 export { Settling } from './process/settling.js';
 export {
@@ -46,3 +46,4 @@ export * from './jobs/job-turn.js';
 export * from './names/name-collisions.js';
 export * from './names/name-users.js';
 export { useName } from './names/use-name.js';
+export { Reach, withConfigScope } from './process/reach.js';

@@ -117,3 +117,4 @@ export { NO_VERDICT } from './pool/call-instance.js';
 export { limitConnecting } from './pool/connect-limit.js';
 export { wasNotSent } from './pool/http.js';
 export { watchRedirects } from './pool/redirects.js';
+export { isOfferedAt } from './instance/offered.js';

@@ -18,6 +18,9 @@ function serversOf(options: PlatformOptions): HostAddress[] {
   });
 }
 
+export const namesOnlyLoopback = (options: PlatformOptions): boolean =>
+  serversOf(options).every(({ host }) => isLoopback(host));
+
 /** Whether a command reaches all its servers by loopback, so that there is probably only one machine. */
 export async function isAllLocal(options: PlatformOptions): Promise<boolean> {
   const others = serversOf(options).filter(({ host }) => !isLoopback(host));

@@ -1,7 +1,7 @@
 import { lastKnownLookup } from '@corral/client/internal';
 import type { ConfigSpec, FileSpec, RunSettings, Timing } from '@corral/agent/internal';
 import type { Probe } from '@corral/probes';
-import { defaultProcessName } from '@corral/recipes/internal';
+import { defaultProcessName, withConfigScope } from '@corral/recipes/internal';
 import { resolve } from 'node:path';
 import { UsageError } from '../../command.js';
 import { hostOf } from '../../host/system-host.js';
@@ -66,6 +66,7 @@ export function runOptionsOf(flags: RunFlags, words: readonly string[], place: P
     ([, value]) => value !== undefined,
   );
   const { region } = flags;
+  const config = configOf(flags, id);
   const metadata = { ...(region !== undefined && { region }), ...pairsOf('--metadata', flags.metadata) };
   return {
     command,
@@ -74,9 +75,9 @@ export function runOptionsOf(flags: RunFlags, words: readonly string[], place: P
     instance:
       service === undefined
         ? undefined
-        : { service, id, address: place.address, metadata, ...Object.fromEntries(details) },
+        : withConfigScope({ service, id, address: place.address, metadata, ...Object.fromEntries(details) }, config),
     check: checkOf(flags, place.address),
-    config: configOf(flags, id),
+    config,
     metrics: metricsOf(flags, place.address),
     exportsEnv: flags.env === true,
     env: { prefix: flags.envPrefix ?? '', allowed: flags.envAllow ?? [] },

@@ -2,16 +2,16 @@ import { isStalledByReload, RunFailedError, runProcess, type RunSettings } from 
 import { type Api, directApi, type RemoteApi, remoteApi } from '@corral/api';
 import type { Client } from '@corral/client';
 import type { KeyRing } from '@corral/live-config';
-import { isLoopback, type Logger } from '@corral/primitives';
+import type { Logger } from '@corral/primitives';
 import { hostname } from 'node:os';
-import { LOOPBACK_WARNING, ownHostName } from '@corral/recipes/internal';
+import { ownHostName } from '@corral/recipes/internal';
 import { CommandFailedError, UsageError } from '../../command.js';
 import { variablesOf } from '../../ensemble/connection-options.js';
 import { hostLogger } from '../../host/host-logger.js';
 import { hostOf } from '../../host/system-host.js';
 import { platformUrlsOf } from '../../platform/platform-options.js';
 import { upstreamsOf } from './flag-values.js';
-import { isAllLocal, ownAddress } from './own-address.js';
+import { namesOnlyLoopback, ownAddress } from './own-address.js';
 import { runOptionsOf } from './run-options.js';
 import type { RunFlags } from './run-flags.js';
 
@@ -24,11 +24,6 @@ export async function startRun(flags: RunFlags, command: readonly string[]): Pro
   const urls = platformUrlsOf(flags);
   const { service } = flags;
   const address = flags.address ?? (service === undefined ? '127.0.0.1' : await ownAddress(flags));
-  // The lookup serves only this warning, so the start does not wait for a slow name server.
-  if (service !== undefined && isLoopback(address))
-    void isAllLocal(flags).then((isLocal) => {
-      if (!isLocal) hostLogger(hostOf(flags), 'run')('warn', LOOPBACK_WARNING, { service, address });
-    });
   const place = { address, hostname: hostname(), host: flags.host ?? ownHostName(), pid: process.pid };
   if (!flags.mesh) return runWith(flags, urls, runOptionsOf(flags, command, place));
   const { withSidecar } = await import('./mesh-sidecar.js');
@@ -55,7 +50,7 @@ async function runWith(flags: RunFlags, urls: readonly string[] | undefined, set
       // commands inherit it, as the program does.
       if (flags.hideCredentials !== false) for (const name of CREDENTIALS) delete process.env[name];
       const run = (incarnation?: string): Promise<number> =>
-        runProcess({ ...settings, api, host, incarnation, keys, logger });
+        runProcess({ ...settings, api, host, incarnation, keys, logger, isCorralLocal: namesOnlyLoopback(flags) });
       if (upstreams.length === 0) return await run(settings.incarnation);
       const { withUpstreams } = await import('./with-upstreams.js');
       return await withUpstreams(upstreams, settings, { ...connection, logger }, run);

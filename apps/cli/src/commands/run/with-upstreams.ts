@@ -9,7 +9,7 @@ import { preferSpeed } from '../../start/program.js';
 /** Listens on the ports of `--upstream` from before the program starts until it has stopped. @throws RunFailedError */
 export async function withUpstreams(
   specs: readonly UpstreamSpec[],
-  { caller, command, incarnation, localCopy: directory, region, timing }: RunSettings,
+  { caller, command, config, incarnation, localCopy: directory, region, timing }: RunSettings,
   { logger, ...connection }: ({ readonly api: RemoteApi } | { readonly client: Client }) & { readonly logger: Logger },
   run: (incarnation: string) => Promise<number>,
 ): Promise<number> {
@@ -17,7 +17,11 @@ export async function withUpstreams(
   const own = { ...caller, incarnation: incarnation ?? identity.incarnation };
   const registry = { caller: own, region, ...(directory !== undefined && { localCopy: { directory } }) };
   const upstreams = new (await loadUpstreams()).Upstreams(
-    await openPorts({ ...connection, registry }, identity, logger),
+    await openPorts(
+      { ...connection, registry, config: config && { namespace: config.namespace, application: config.application } },
+      identity,
+      logger,
+    ),
     logger,
   );
   preferSpeed();

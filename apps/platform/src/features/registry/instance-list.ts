@@ -1,4 +1,5 @@
 import type { InstanceList } from '@corral/api';
+import { isOfferedAt } from '@corral/registry/internal';
 import { type InstanceFilter as LibraryFilter, matchesFilter, type ServiceInstance } from '@corral/registry';
 import type { FeedEvent } from '../../core/feeds/feed.js';
 import type { ServiceState } from './service-feed.js';
@@ -33,14 +34,21 @@ export class InstanceSelection implements FeedEvent {
 }
 
 /** Returns the same object for the same state and filter, so that its encoded bytes are shared. */
-export function selectionOf(service: string, state: ServiceState, filter: InstanceFilter): InstanceSelection {
+export function selectionOf(
+  service: string,
+  state: ServiceState,
+  filter: InstanceFilter,
+  listenAddress: string,
+): InstanceSelection {
   let known = selections.get(state);
   if (known === undefined) selections.set(state, (known = new Map<string, InstanceSelection>()));
   const key = filterKey(filter);
   let selection = known.get(key);
   if (selection === undefined) {
     const { preserved, revision } = state;
-    const instances = [...state.instances.values()].filter((instance) => fits(instance, filter));
+    const instances = [...state.instances.values()].filter(
+      (instance) => fits(instance, filter) && (filter.healthy !== true || isOfferedAt(listenAddress, instance)),
+    );
     selection = new InstanceSelection({ service, revision, preserved, instances });
     if (known.size < SELECTIONS_MAX) known.set(key, selection);
   }

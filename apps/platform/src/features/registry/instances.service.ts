@@ -8,7 +8,9 @@ import {
 } from '@corral/api/internal';
 import { Registry } from '@corral/registry';
 import type { InstanceSelector } from '@corral/registry/internal';
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
+import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
+import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call, FeedState, Wait } from '../../core/operations/call.js';
@@ -53,6 +55,7 @@ export class InstancesService extends ApiService<InstanceOperations> {
   };
 
   constructor(
+    @Inject(PLATFORM_CONFIG) private readonly config: PlatformConfig,
     ensemble: Ensemble,
     private readonly registry: Registry,
     private readonly feeds: RegistryFeeds,
@@ -90,7 +93,7 @@ export class InstancesService extends ApiService<InstanceOperations> {
 
   #select(state: ServiceState, request: ServiceRef & InstanceFilter): FeedState {
     return {
-      event: selectionOf(request.service, state, request),
+      event: selectionOf(request.service, state, request, this.config.httpAddress),
       isCurrent: this.ensemble.isConnected && !state.stale,
     };
   }

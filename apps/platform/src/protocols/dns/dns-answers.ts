@@ -1,7 +1,7 @@
 import { type Endpoint, endpointsOf } from '@corral/api/internal';
 import { keepTrying, type RetryPolicy } from '@corral/client/internal';
-import type { Registry } from '@corral/registry';
-import { consulStatusOf, type DnsFilter } from '@corral/registry/internal';
+import type { Registry, ServiceInstance } from '@corral/registry';
+import { consulStatusOf, type DnsFilter, isOfferedAt } from '@corral/registry/internal';
 import type { Answer, Question } from 'dns-packet';
 import { isIP } from 'node:net';
 import type { Logger } from 'pino';
@@ -61,6 +61,7 @@ const ROLES_BY_TAG = new Map<string | undefined, readonly ('active' | 'standby')
 /** Answers queries for the names in one domain, from the current state of the registry and the failover groups. */
 export class DnsAnswers {
   readonly #sources: DnsSources;
+  readonly #address: string;
   readonly #domain: string;
   readonly #consulDatacenter: string | undefined;
   readonly #ttlS: number;
@@ -73,6 +74,7 @@ export class DnsAnswers {
   constructor(sources: DnsSources, { domain, ttlS, address, consulDatacenter }: DnsZone) {
     this.#consulDatacenter = consulDatacenter;
     this.#sources = sources;
+    this.#address = address;
     this.#domain = domain.toLowerCase();
     this.#ttlS = ttlS;
     this.#random = sources.ensemble.client.lifetime.host.random;
@@ -191,10 +193,14 @@ export class DnsAnswers {
     return [this.#authority(domain), nameServer].filter((record) => type === 'ANY' || type === record.type);
   }
 
+  #offered(instances: ReadonlyMap<string, ServiceInstance> | undefined): ServiceInstance[] {
+    return [...(instances?.values() ?? [])].filter((each) => isOfferedAt(this.#address, each));
+  }
+
   #service(subject: ServiceSubject, type: string, options: RecordOptions): Promise<Records> {
     const { services, ensemble, registry } = this.#sources;
     return services.during(subject.service, ensemble.deadline(), async ({ state }) => {
-      const instances = chooseInstances(state?.instances.values() ?? [], subject, this.#random, registry.region);
+      const instances = chooseInstances(this.#offered(state?.instances), subject, this.#random, registry.region);
       // A client can ask for any filter, so only one that has found something is remembered.
       if (state?.instances.size) this.#sawRead(subject.service, instances.length > 0 ? subject : undefined);
       else this.#sources.callers.sawLookupOfMissing(subject.service);
@@ -230,7 +236,7 @@ export class DnsAnswers {
       service === undefined
         ? undefined
         : await services.during(service, ensemble.deadline(), async ({ state }) => {
-            const usable = [...(state?.instances.values() ?? [])].filter((each) => consulStatusOf(each) !== 'critical');
+            const usable = this.#offered(state?.instances).filter((each) => consulStatusOf(each) !== 'critical');
             const filter = { tags: tag === undefined ? [] : [tag] };
             const chosen = chooseInstances(usable, filter, this.#random, registry.region);
             this.#sawRead(service, chosen.length > 0 ? filter : undefined);

@@ -3,6 +3,8 @@ import { Registry } from '@corral/registry';
 import { MeshGroups, MeshReleases, MeshServices, SecretSources } from '@corral/xds/internal';
 import { Module, type OnApplicationShutdown } from '@nestjs/common';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
+import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
+import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { ConfigModule } from '../../features/config/config.module.js';
 import { FailoverModule } from '../../features/failover/failover.module.js';
 import { IdentityModule } from '../../features/identity/identity.module.js';
@@ -19,7 +21,11 @@ import { XdsGrpcController } from './xds.grpc-controller.js';
   imports: [RegistryModule, ConfigModule, FailoverModule, IdentityModule],
   controllers: [XdsGrpcController, ...apiControllers(MESH_STATUS, MeshStatusService)],
   providers: [
-    { provide: MeshServices, inject: [Registry], useFactory: (registry: Registry) => new MeshServices(registry) },
+    {
+      provide: MeshServices,
+      inject: [Registry, PLATFORM_CONFIG],
+      useFactory: (registry: Registry, { grpcAddress }: PlatformConfig) => new MeshServices(registry, grpcAddress),
+    },
     { provide: SecretSources, useClass: IdentitySecrets },
     { provide: MeshGroups, inject: [Failover], useFactory: (failover: Failover) => new MeshGroups(failover) },
     MeshReleases,

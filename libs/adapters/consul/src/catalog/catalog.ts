@@ -1,7 +1,7 @@
 import { type Caller, mayDo, onceForEach, type Subject } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { Registry, type ServiceInstance, type ServiceView } from '@corral/registry';
-import { AllServices, hasHostAnswered, type StoredResult, storedResults } from '@corral/registry/internal';
+import { AllServices, hasHostAnswered, isOfferedAt, type StoredResult, storedResults } from '@corral/registry/internal';
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { AgentIndex } from '../agent/agent-index.js';
 import type { Answer } from '../http/answer.js';
@@ -24,6 +24,7 @@ export class Catalog implements OnApplicationShutdown, ViewSource {
   /** The topics of these views are the names of services, in lower case. */
   readonly views: DerivedViews<Answer>;
   readonly rowOf: (instance: ServiceInstance) => HealthRow;
+  readonly #isOffered: (instance: ServiceInstance) => boolean;
   readonly #services: AllServices;
   readonly #groups: AllGroups;
   /** The listings by their name in lower case, because Consul's names ignore case, and then by their subject. */
@@ -38,6 +39,7 @@ export class Catalog implements OnApplicationShutdown, ViewSource {
     { config, libraryLogger, log }: ConsulPlatform,
   ) {
     this.rowOf = onceForEach((instance: ServiceInstance) => healthRow(instance, config.consulDatacenter));
+    this.#isOffered = (instance) => isOfferedAt(config.consulAddress ?? config.httpAddress, instance);
     this.views = new DerivedViews(this, ensemble.clock);
     this.#services = new AllServices(registry, libraryLogger('registry'), (view, change) =>
       this.#changed(view, change ? [...change.added, ...change.updated] : view.instances, change?.removed ?? []),
@@ -92,7 +94,7 @@ export class Catalog implements OnApplicationShutdown, ViewSource {
     return named
       .flatMap((listings) => [...(listings?.values() ?? [])])
       .filter(({ subject }) => mayDo(caller, 'reader', subject))
-      .flatMap(({ source }) => source.instances.map((instance) => this.rowOf(instance)))
+      .flatMap(({ source }) => source.instances.filter(this.#isOffered).map((instance) => this.rowOf(instance)))
       .sort(
         ({ Node: n, Service: s }, { Node: m, Service: t }) =>
           compare(n.Node, m.Node) ||

@@ -10,7 +10,7 @@ import {
 } from '@corral/mesh';
 import { Listeners } from '@corral/primitives';
 import type { Registry, ServiceInstance, ServiceView } from '@corral/registry';
-import { isServiceName } from '@corral/registry/internal';
+import { isOfferedAt, isServiceName } from '@corral/registry/internal';
 import { EncodedResource } from '../resources/resource-encoder.js';
 import { isServedBy, meshInstance, type Reach, reachOf } from './mesh-instances.js';
 
@@ -53,12 +53,15 @@ interface NamesWatch {
  */
 export class MeshServices {
   readonly #registry: Registry;
+  readonly #listenAddress: string;
   readonly #listeners = new Listeners<[tell: (listener: ServicesListener) => void]>();
   readonly #followed = new Map<string, WatchedService>();
   #names: ReadonlySet<string> | undefined;
   #watching: NamesWatch | undefined;
 
-  constructor(registry: Registry) {
+  /** `listenAddress` is that of the port at which proxies connect. */
+  constructor(registry: Registry, listenAddress = '127.0.0.1') {
+    this.#listenAddress = listenAddress;
     this.#registry = registry;
   }
 
@@ -116,7 +119,7 @@ export class MeshServices {
     if (instances.length === 0) return noEndpoints(cluster);
     const message = loadAssignment(
       cluster,
-      instances.flatMap((each) => meshInstance(each, target, isStrict)),
+      instances.flatMap((each) => (isOfferedAt(this.#listenAddress, each) ? meshInstance(each, target, isStrict) : [])),
       order,
     );
     const made = new EncodedResource('endpoints', cluster, message);

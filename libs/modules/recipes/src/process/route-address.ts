@@ -35,9 +35,6 @@ export async function addressTowards(
   return mayListenOnLoopback ? local : (outward ?? local);
 }
 
-export const LOOPBACK_WARNING =
-  'registered a loopback address, which callers on other hosts cannot reach; listen on all interfaces, and register one that they can';
-
 async function routeTo({ host, port }: HostAddress): Promise<Readonly<Record<'address' | 'own', string>>> {
   const { address, family } = await lookup(host);
   const socket = createSocket(family === 6 ? 'udp6' : 'udp4');

@@ -1,6 +1,7 @@
 import type { CallOptions, Timers } from '@corral/client';
 import { keyText } from '@corral/primitives';
 import { isServing } from '@corral/probes';
+import type { Reach } from '@corral/recipes/internal';
 import type { Balancer, PoolEntry } from '../balancing/balancer.js';
 import { AnswerStreaks } from '../balancing/answer-streaks.js';
 import { Ejector } from '../balancing/ejection.js';
@@ -26,6 +27,7 @@ export interface PoolParts {
   readonly closed: AbortSignal;
   /** The region of the consumer. */
   readonly region?: string | undefined;
+  readonly reach: Reach;
 }
 
 /** Where a pool gets its instances from. `instances` must be a new array after each change, because the pool caches by its identity. */
@@ -37,10 +39,17 @@ export interface InstanceSource extends Pick<ServiceView, 'close' | 'instances' 
 export class ViewPool implements InstancePool {
   readonly #view: InstanceSource;
   readonly #caller: PoolCaller;
+  readonly #reach: Reach;
   readonly #filter: InstanceFilter | undefined;
   readonly #portName: string | undefined;
   /** The instances that match the filter. `of` is the list from which they were taken, which is a new array after every change. */
-  #matching: { readonly of: readonly ServiceInstance[]; readonly instances: readonly ServiceInstance[] } | undefined;
+  #matching:
+    | {
+        readonly of: readonly ServiceInstance[];
+        readonly revision: number;
+        readonly instances: readonly ServiceInstance[];
+      }
+    | undefined;
   /** The reason why no instance is available. It is cached, because every call asks for it during an outage. */
   #reason: { readonly of: readonly ServiceInstance[]; readonly text: string } | undefined;
   readonly #balancer: Balancer;
@@ -68,6 +77,7 @@ export class ViewPool implements InstancePool {
     caller: PoolCaller,
   ) {
     this.#caller = caller;
+    this.#reach = parts.reach;
     const { closed, random, region, timers } = parts;
     this.#view = view;
     this.#filter = options.filter;
@@ -80,7 +90,7 @@ export class ViewPool implements InstancePool {
       region === undefined ? near : new RegionFirst(region, near, makeBalancer(options.strategy, random));
     this.#ejector = options.ejection === false ? undefined : new Ejector(options.ejection);
     this.#mayEjectAll = options.ejection !== false && options.ejection?.shareMax === 1;
-    this.#stopListening = view.onChange(() => {
+    this.#stopListening = this.onChange(() => {
       this.#isOutdated = true;
     });
   }
@@ -91,12 +101,14 @@ export class ViewPool implements InstancePool {
 
   get instances(): readonly ServiceInstance[] {
     const [all, filter, portName] = [this.#view.instances, this.#filter, this.#portName];
-    if (filter === undefined && portName === undefined) return all;
-    if (this.#matching?.of !== all) {
+    const { revision } = this.#reach;
+    if (this.#matching?.of !== all || this.#matching.revision !== revision) {
       const matches = (instance: ServiceInstance): boolean =>
         matchesFilter(instance, filter ?? {}) &&
         (portName === undefined || namedPort(instance, portName) !== undefined);
-      this.#matching = { of: all, instances: all.filter(matches) };
+      const reached = this.#reach.select(all);
+      const instances = filter === undefined && portName === undefined ? reached : reached.filter(matches);
+      this.#matching = { of: all, revision, instances };
     }
     return this.#matching.instances;
   }
@@ -108,13 +120,15 @@ export class ViewPool implements InstancePool {
   async ready(call?: CallOptions): Promise<void> {
     if (this.#isReady) return;
     await this.#view.ready(call);
+    if (this.#reach.select(this.#view.instances) !== this.#view.instances) await this.#reach.settled();
     // The first state does not count as a change, so no listener has marked the candidates as outdated.
     this.#isReady = true;
     this.#isOutdated = true;
   }
 
   onChange(listener: () => void): () => void {
-    return this.#view.onChange(listener);
+    const stops = [this.#view.onChange(listener), this.#reach.changes.add(listener)];
+    return () => stops.forEach((stop) => stop());
   }
 
   close(): void {
@@ -164,7 +178,16 @@ export class ViewPool implements InstancePool {
     const { instances } = this;
     if (this.#reason?.of !== instances)
       this.#reason = { of: instances, text: whyNoWork(instances, 'ejected or already tried') };
-    return new NoInstanceError(this.service, instances.length, conditions, this.#reason.text);
+    const all = this.#view.instances;
+    const withheld = all.length - this.#reach.select(all).length;
+    if (withheld === 0) return new NoInstanceError(this.service, instances.length, conditions, this.#reason.text);
+    const reasons = [this.#reason.text, `${withheld} of another namespace, or on the loopback of another host`];
+    return new NoInstanceError(
+      this.service,
+      instances.length + withheld,
+      conditions,
+      reasons.filter(Boolean).join(', '),
+    );
   }
 
   #done(candidate: PoolEntry, outcome: CallOutcome): void {

@@ -116,6 +116,8 @@ export interface RunOptions {
   readonly host: RunHost;
   /** The servers behind the API need not be reachable yet. */
   readonly api: Api;
+  /** Whether the run reaches Corral by loopback. Default: true. */
+  readonly isCorralLocal?: boolean | undefined;
   /** The keys for secrets that come from the ensemble, or from its local copy. */
   readonly keys?: KeyRing | undefined;
   /** The program to supervise. A sidecar has none. */

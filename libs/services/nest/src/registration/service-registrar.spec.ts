@@ -64,10 +64,7 @@ describe('the registration of a process', () => {
     expect(await registrar.register()).toBe(await registrar.whenRegistered);
     timers.pass(60_000);
     expect(registry.registered).toMatchObject([{ address: '127.0.0.1', port: 4000 }]);
-    // The ensemble is on another machine, and nothing else deserves a warning.
-    expect(lines.filter((line) => line.startsWith('warn'))).toEqual([
-      expect.stringContaining('registered a loopback address'),
-    ]);
+    expect(lines.filter((line) => line.startsWith('warn'))).toEqual([]);
   });
 
   it('has the port that a microservice announces directly after listen()', async () => {

@@ -9,6 +9,7 @@ import { DirectConnection } from '../direct/direct-connection.js';
 import { DirectCoordination } from '../direct/direct-coordination.js';
 import type { CorralProcess } from '../lifecycle/corral-process.js';
 import { openPlatformPorts } from '../platform/platform-ports.js';
+import { placeCaller } from '../ports/place-caller.js';
 import type { Ports } from '../ports/ports.js';
 import { checkServiceOptions } from '../registration/check-service-options.js';
 import { type DirectOptions, isThroughPlatforms, type ResolvedOptions } from './resolve-connection.js';
@@ -30,7 +31,7 @@ export async function openPorts(options: ResolvedOptions, identity: CorralProces
 /** Provides the ports through the module libraries, on a session with the ensemble. */
 export function directPorts({ client, failover, registry }: Session, options: DirectOptions, log: Logger): Ports {
   const api = directApi(client, { registry, keys: options.config?.keys, logger: log });
-  return {
+  const ports: Ports = {
     api,
     connection: new DirectConnection(client, registry, options, api),
     discovery: registry,
@@ -42,6 +43,7 @@ export function directPorts({ client, failover, registry }: Session, options: Di
     },
     coordination: new DirectCoordination(client, failover),
   };
+  return placeCaller(ports, options.config);
 }
 
 /** The client connects in the background, so that an application with a local copy starts without the ensemble. */

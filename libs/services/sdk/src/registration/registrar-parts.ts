@@ -1,6 +1,6 @@
 import { systemTimers } from '@corral/client';
 import type { Logger } from '@corral/primitives';
-import { addressTowards, ownHostAddresses, type ProcessIdentity } from '@corral/recipes/internal';
+import { addressTowards, ownHostAddresses, type ProcessIdentity, withConfigScope } from '@corral/recipes/internal';
 import { networkProbes } from '@corral/registry/internal';
 import type { ServerActivity } from '../lifecycle/server-activity.js';
 import type { Ports } from '../ports/ports.js';
@@ -15,9 +15,18 @@ export function registrarParts(
 ): RegistrarParts {
   return {
     registry: {
-      register: (spec, call) => {
+      register: async (spec, call) => {
         const hostAddresses = ownHostAddresses().filter((address) => address !== spec.address);
-        return discovery.register({ ...spec, host, hostAddresses, incarnation }, call);
+        const { reach } = discovery;
+        const made = await discovery.register(
+          withConfigScope({ ...spec, host, hostAddresses, incarnation }, reach.config),
+          call,
+        );
+        const update = made.update.bind(made);
+        // New metadata replaces the old, and must not take the scope with it.
+        made.update = (patch, options) =>
+          update(patch.metadata ? withConfigScope(patch, reach.config) : patch, options);
+        return made;
       },
     },
     activity,

@@ -1,7 +1,6 @@
 import type { Timers } from '@corral/client';
 import { keepTrying } from '@corral/client/internal';
 import { isLoopback, Listeners, type Logger, messageOf } from '@corral/primitives';
-import { LOOPBACK_WARNING } from '@corral/recipes/internal';
 import { type InstanceSpec, type Registration, servingOf } from '@corral/registry';
 import { allChecks, hasChecks, type Probes, reportActivity } from '@corral/registry/internal';
 import type { Server } from 'node:net';
@@ -228,8 +227,6 @@ export class Registrar {
     this.#state = 'registered';
     this.#tellRegistered(registration);
     this.#parts.log('info', 'registered service', { service: name, address, port });
-    if (isLoopback(address) && !isLoopback(towardsEnsemble ?? address))
-      this.#parts.log('warn', LOOPBACK_WARNING, { service: name, address });
     if (this.#listeners.length > listenerCount) this.#updatePorts(registration);
     return registration;
   }

@@ -1,3 +1,4 @@
+import { Reach } from '@corral/recipes/internal';
 import type { CallerIdentity, InstancePool, PoolOptions, RegistryOptions } from '@corral/registry';
 import {
   checkCaller,
@@ -15,6 +16,7 @@ import { WatchedInstances, type WatchedInstancesParts } from './watched-instance
 
 /** Opens the instance pools of the registry library, with instances that come from a platform. */
 export class RemotePools {
+  readonly reach: Reach;
   readonly #context: RoleContext;
   readonly #identity: CallerIdentity;
   readonly #region: string | undefined;
@@ -24,6 +26,7 @@ export class RemotePools {
   /** @throws InvalidInstanceError */
   constructor(context: RoleContext, { caller, localCopy, region }: RegistryOptions) {
     this.#context = context;
+    this.reach = new Reach(context.connection.clock);
     this.#identity = checkCaller(caller);
     this.#region = region;
     if (localCopy === undefined) return;
@@ -43,7 +46,13 @@ export class RemotePools {
       progress.pool = { filter, portName };
       progress.set({ released: [], confirms });
       const source = new WatchedInstances(this.#context, service, { caller, progress, localCopy: this.#localCopy });
-      const parts = { timers: connection.clock, random: connection.random, closed, region: this.#region };
+      const parts = {
+        timers: connection.clock,
+        random: connection.random,
+        closed,
+        region: this.#region,
+        reach: this.reach,
+      };
       return new ViewPool(source, checked, parts, caller);
     });
   }

@@ -84,6 +84,10 @@ export class RemoteRoles {
     return this.#context.connection.reachability;
   }
 
+  get reach(): RemotePools['reach'] {
+    return this.#pools.reach;
+  }
+
   get isClosed(): boolean {
     return this.#handles.closed.aborted;
   }

@@ -3,7 +3,7 @@ import { keepTrying, pauseUnlessAborted } from '@corral/client/internal';
 import type { GroupStatus } from '@corral/failover';
 import { decodeRecord, encodeRecord, messageOf } from '@corral/primitives';
 import { isServing } from '@corral/probes';
-import { FileCopy, LocalCopy } from '@corral/recipes/internal';
+import { FileCopy, LocalCopy, ownHostName, Reach } from '@corral/recipes/internal';
 import type { ServiceInstance } from '@corral/registry';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -27,7 +27,17 @@ export type ListedInstance = Pick<
 
 type DiscoveryOptions = Pick<
   RunOptions,
-  'api' | 'caller' | 'confirm' | 'reload' | 'host' | 'localCopy' | 'logger' | 'region' | 'timing'
+  | 'api'
+  | 'caller'
+  | 'config'
+  | 'isCorralLocal'
+  | 'confirm'
+  | 'reload'
+  | 'host'
+  | 'localCopy'
+  | 'logger'
+  | 'region'
+  | 'timing'
 >;
 type Views = Partial<Record<Subject, unknown>>;
 
@@ -43,6 +53,7 @@ interface Watch {
 /** Watches the services and groups that templates use, and keeps a local copy of them. */
 export class Discovery {
   readonly #options: DiscoveryOptions;
+  readonly #reach: Reach;
   readonly #staleness: StalenessLog;
   readonly #onChange: () => void;
   readonly #copy: LocalCopy<Views> | undefined;
@@ -51,7 +62,14 @@ export class Discovery {
   #isClosed = false;
 
   constructor(options: DiscoveryOptions, staleness: StalenessLog, onChange: () => void) {
-    const { host, localCopy, logger } = options;
+    const { api, caller, config, host, isCorralLocal = true, localCopy, logger } = options;
+    this.#reach = new Reach(host.clock, {
+      name: () => caller?.host ?? ownHostName(),
+      addresses: () => host.addresses?.() ?? [],
+    });
+    this.#reach.isCorralLocal = isCorralLocal;
+    if (config !== undefined)
+      this.#reach.useConfig({ ...config, statusOf: (scope, call) => api.config.status(scope, call) });
     this.#staleness = staleness;
     this.#options = options;
     this.#onChange = onChange;
@@ -172,7 +190,8 @@ export class Discovery {
       if (update.stale && watch.value !== undefined) continue;
       const instances = [...known.values()];
       const unused = instances.filter(({ status }) => status !== 'UP').map(({ id }) => id);
-      const isChanged = this.#set(watch, serviceView(instances, region));
+      if (this.#reach.select(instances) !== instances) await this.#reach.settled();
+      const isChanged = this.#set(watch, serviceView(this.#reach.select(instances), region));
       watch.template?.received(update.revision, unused, isChanged);
     }
   }

@@ -1,0 +1,12 @@
+import { expect, it } from '@jest/globals';
+import type { ServiceInstance } from './instance.js';
+import { isOfferedAt } from './offered.js';
+
+it.each([
+  ['0.0.0.0', '127.0.0.1', 'DYNAMIC', false],
+  ['::', 'localhost', 'PERMANENT', true],
+  ['0.0.0.0', '10.0.0.1', 'DYNAMIC', true],
+  ['127.0.0.1', '127.0.0.1', 'DYNAMIC', true],
+])('a server at %s offers %s of the type %s: %s', (listenAddress, address, serviceType, isOffered) => {
+  expect(isOfferedAt(listenAddress, { address, serviceType } as ServiceInstance)).toBe(isOffered);
+});
