@@ -11,7 +11,7 @@ const CONFIGURATION = `platform:
   enabled: true
   dns: { address: 0.0.0.0, port: 53 }
 `;
-const INSTANCE = JSON.stringify({ id: 'p1', address: '127.0.0.7', port: 8080, ttlMs: 60_000 });
+const INSTANCE = JSON.stringify({ id: 'p1', address: '10.9.8.7', port: 8080, ttlMs: 60_000 });
 
 describeWith('getent on another host', [needsNamespaces, needsCorral], () => {
   let network: VirtualNetwork;
@@ -39,6 +39,6 @@ describeWith('getent on another host', [needsNamespaces, needsCorral], () => {
       async () => client.execute(['getent', 'ahostsv4', 'pricing']),
       isThere,
     );
-    expect(found).toContain('127.0.0.7');
+    expect(found).toContain('10.9.8.7');
   });
 });

@@ -56,7 +56,7 @@ export function encryptionSuite(stage: InterfaceStage): void {
     });
 
     it('get a warning if the mark is in the middle of a value', async () => {
-      const warning = 'main/url is stored as plain text: {encrypt} works only at the start';
+      const warning = 'main/url keeps the mark as a part of its text: {encrypt} works only at the start';
       const { stderr } = await config(`set marks-${way}/web url=pg://cart:{encrypt}hunter2@db`);
       expect([stderr, stderr.includes('hunter2')]).toEqual([expect.stringContaining(warning), false]);
       const folder = join(stage.home, `marks-${way}`);

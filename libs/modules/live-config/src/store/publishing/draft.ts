@@ -172,7 +172,7 @@ function misplacedMarks(id: string, value: ConfigValue): string[] {
     .slice(0, WARNINGS_MAX)
     .map(
       ([pointer]) =>
-        `${id}${pointer} is stored as plain text: ${ENCRYPT_MARK} works only at the start of a value; move it there${pointer === '' ? ', or encrypt a plain text as a whole' : ''}`,
+        `${id}${pointer} keeps the mark as a part of its text: ${ENCRYPT_MARK} works only at the start of a value; move it there${pointer === '' ? ', or encrypt a plain text as a whole' : ''}`,
     );
 }
 

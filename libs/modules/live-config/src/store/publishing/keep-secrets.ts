@@ -141,7 +141,7 @@ async function keep(change: PreparedWrite, base: ReleaseRecord, around: Surround
   const isAsGiven = content === given.content && encrypted === given.encrypted;
   const kept = isAsGiven ? change : await prepareWrite({ ...given, content, encrypted }, scope, keys, budgetOf(scope));
   if (keys === undefined) await checkCarriedAlong(kept.stored, around);
-  return { ...kept, warnings: [...kept.warnings, ...warnings] };
+  return { ...kept, warnings: [...change.warnings, ...warnings] };
 }
 
 /** A file that is published again keeps its ciphertext, or a rollback would take the second release for the last change. */
