@@ -1,9 +1,9 @@
-import type { LookupAddress } from 'node:dns';
+import { LastKnown } from '@corral/primitives';
+import dns, { type LookupAddress } from 'node:dns';
 import http, { type ClientRequest, type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { isIP, type LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { KnownAddresses } from './known-addresses.js';
 import type { PlatformClientOptions } from './options.js';
 import { type PlatformTimers, TimeoutError, timersOf } from './timers.js';
 import { openOutsideTraces } from './untraced.js';
@@ -59,14 +59,17 @@ export class Transport {
   readonly #pools: Readonly<Record<Scheme, http.Agent>>;
   /** A name may have an address for each platform. Those that have failed come last, in the order of their failures. */
   readonly #failed = new Set<string>();
-  readonly #addresses: KnownAddresses;
+  readonly #addresses: LastKnown<LookupAddress>;
   #lastAddress: string | undefined;
   #brokenAtMs = -Infinity;
 
   constructor(options: TransportOptions, timers: PlatformTimers) {
     this.#options = options;
     this.#timers = timers;
-    this.#addresses = new KnownAddresses(timers);
+    this.#addresses = new LastKnown({
+      lookUp: (name, done) => dns.lookup(name, { all: true, hints: dns.ADDRCONFIG }, done),
+      after: (ms, run) => void timersOf({ isBackground: true }, timers).setTimeout(run, ms),
+    });
     this.#pools = { http: this.#agent('http', true), https: this.#agent('https', true) };
   }
 
@@ -187,7 +190,7 @@ export class Transport {
       if (options.all === true) done(null, sorted);
       else done(null, sorted[0]!.address, sorted[0]!.family);
     };
-    this.#addresses.addressesOf(name, options).then(answer, (error: NodeJS.ErrnoException) => done(error, ''));
+    this.#addresses.addressesOf(name, (error, found) => (error === null ? answer(found) : done(error, '')));
   };
 
   #agent(scheme: Scheme, keepAlive: boolean): http.Agent {

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { LastKnown } from './last-known.js';
 
-it('prefers a quick answer, falls back to the last one, and forgets a name that is gone', () => {
+it('prefers a quick answer, and falls back to the last one however a lookup fails', () => {
   const lookups: ((error: Error | null, addresses: string[]) => void)[] = [];
   const timers: (() => void)[] = [];
   const names = new LastKnown<string>({
@@ -24,7 +24,7 @@ it('prefers a quick answer, falls back to the last one, and forgets a name that 
     fail(code);
   }
   for (const run of timers) run();
-  expect(answers).toEqual(['first', 'first', 'moved', 'moved', 'ENOTFOUND']);
+  expect(answers).toEqual(['first', 'first', 'moved', 'moved', 'moved']);
 });
 
 it('forgets the oldest name when it knows too many', () => {

@@ -13,6 +13,7 @@ export interface LastKnownInputs<Address> {
 
 /**
  * Looks names up each time, because a server may have moved, but answers with the last known addresses if the lookup is slow or fails.
+ * Only another answer replaces them, because with `myhostname` in nsswitch.conf, glibc reports an outage of DNS as an unknown name.
  * A lookup outlives the attempt that began it, so the next attempt succeeds even if every lookup takes longer than the time to connect.
  */
 export class LastKnown<Address> {
@@ -27,6 +28,11 @@ export class LastKnown<Address> {
     return [...this.#waiting.keys()].filter((name) => !this.#known.has(name));
   }
 
+  /** The number of addresses that a name had at its last lookup, or 1 before the first. */
+  countOf(name: string): number {
+    return this.#known.get(name)?.length ?? 1;
+  }
+
   addressesOf(name: string, done: OnAddresses<Address>): void {
     const waiting = this.#waiting.get(name) ?? new Set();
     waiting.add(done);
@@ -37,8 +43,6 @@ export class LastKnown<Address> {
     this.inputs.lookUp(name, (error, found) => {
       if (this.#known.size >= NAMES_MAX && !this.#known.has(name)) this.#known.delete(this.#known.keys().next().value!);
       if (error === null) this.#known.set(name, found);
-      // The address of a name that no longer exists may belong to another machine by now.
-      else if (error.code === 'ENOTFOUND') this.#known.delete(name);
       this.#waiting.delete(name);
       const addresses = this.#known.get(name);
       for (const each of waiting)
