@@ -75,6 +75,18 @@ describe('the audit trail of a member', () => {
     ]);
   });
 
+  it('leaves out the renewal of a lease, unless it fails', () => {
+    for (const path of ['/holder', '/corral', '/corral/leases', '/corral/leases/a'])
+      ask(client, 'create', createOf(path));
+    audited();
+    for (const lease of ['a', 'ended'])
+      ask(client, 'multi', [
+        { type: OpCode.setData, ...setOf('/holder', '') },
+        { type: OpCode.setData, ...setOf(`/corral/leases/${lease}`, '') },
+      ]);
+    expect(audited()).toEqual(['setData /holder failure rolledBack', 'setData /corral/leases/ended failure noNode']);
+  });
+
   it('has logins, refused reads and wrong session passwords, and other reads when they are wanted', () => {
     ask(client, 'auth', { type: 0, scheme: 'digest', auth: Buffer.from('alice:secret') });
     ask(client, 'create', createOf('/a', CreateFlag.persistent, closedTo('alice')));

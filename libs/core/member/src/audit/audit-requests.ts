@@ -23,12 +23,18 @@ export function auditWrite({ record }: AuditTrail, pending: PendingRequest): voi
     });
     return;
   }
-  if (transaction === undefined) return;
+  if (transaction === undefined || isRenewal(transaction)) return;
   for (const operation of effectsOf(transaction)) {
     const isOwnDelete = operation.operation === 'delete' && transaction.change.type === OpCode.closeSession;
     const reason = cause ?? (isOwnDelete ? 'sessionClosed' : undefined);
     record(eventOf(caller, operation, undefined, reason, transaction.header));
   }
+}
+
+/** A platform renews the lease of a grant every few seconds, by touching the holder's znode and the lease's record. That changes nothing. */
+function isRenewal({ change }: Transaction): boolean {
+  const last = change.type === OpCode.multi && change.changes.length === 2 ? change.changes[1] : undefined;
+  return last?.type === OpCode.setData && last.path.startsWith('/corral/leases/');
 }
 
 function effectsOf({ change }: Transaction): AuditedOperation[] {
