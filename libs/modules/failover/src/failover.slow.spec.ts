@@ -149,6 +149,26 @@ describe('a switchover', () => {
     await rejected;
     expect(await stage.done(observer.exists(`/failover/${GROUP}/request`))).toBeUndefined();
   });
+
+  it('does not happen after an outage in which it has failed, although the next one does', async () => {
+    const candidates = [await stage.candidate('db-1'), await stage.candidate('db-2')];
+    await stage.ensemble.pass(1000);
+    stage.takeEvents();
+    for (const { client } of candidates) stage.ensemble.silence(client);
+    const rejected = expect(failover.switchover(GROUP, { askedBy, timeoutMs: 5000 })).rejects.toThrow(CallTimeoutError);
+    await stage.ensemble.settle();
+    stage.ensemble.stop();
+    stage.ensemble.cut(observer);
+    await stage.ensemble.pass(120_000);
+    await rejected;
+    for (const { client } of candidates) stage.ensemble.heal(client);
+    stage.ensemble.restart();
+    await stage.ensemble.pass(20_000);
+    const other = (await stage.observer()).failover;
+    expect((await stage.done(other.status(GROUP))).transitions.map(({ cause }) => cause)).not.toContain('switchover');
+    const { active } = await stage.done(other.status(GROUP));
+    expect((await stage.done(other.switchover(GROUP, { askedBy }))).from).toBe(active!.id);
+  });
 });
 
 it('an active that holds its grant cannot be confirmed as fenced', async () => {

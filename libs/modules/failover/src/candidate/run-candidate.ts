@@ -55,7 +55,7 @@ export async function runCandidate<T>(
   action: (term: ActiveTerm) => Promise<T> | T,
 ): Promise<T> {
   const { seat, timers, tree } = access;
-  const view = new GroupView(tree, layout);
+  const view = new GroupView(tree, layout, settings.wallClockMs);
   const stops = [
     view.onChange(() => {
       if (view.failure !== undefined) stopping.abort(view.failure);

@@ -16,6 +16,9 @@ import {
 } from './znode-data.js';
 import { covers, EVACUATED } from './evacuated.js';
 
+/** A view that was stale for this long has been through an outage. An election among the members is shorter. */
+const OUTAGE_MS = 3000;
+
 /** The znodes of a group, kept current. The last known state remains while the ensemble is not reachable. */
 export class GroupView {
   readonly layout: Layout;
@@ -25,12 +28,16 @@ export class GroupView {
   #lastRecord: GroupRecord | undefined;
   /** This error is set while a later release owns the record, because this release can then neither decide by the record nor replace it. */
   #newerRecord: NewerRecordError | undefined;
+  #staleSinceMs: number | undefined;
+  /** The transaction that created a request which an outage has made void. */
+  #voidRequest: number | undefined;
 
   static of(client: Client, layout: Layout): GroupView {
     return new GroupView(new SessionTree(client, layout), layout);
   }
 
-  constructor(tree: GroupTree, layout: Layout) {
+  /** A candidate passes its clock, so that it does not act on a request from before an outage. */
+  constructor(tree: GroupTree, layout: Layout, wallClockMs?: () => number) {
     this.layout = layout;
     this.#tree = tree;
     tree.onChange((change) => {
@@ -39,8 +46,22 @@ export class GroupView {
         this.#lastRecord = (znode && readRecord(znode)) ?? this.#lastRecord;
         this.#newerRecord = znode && newerRecordError(path, znode.data.toString('utf8'));
       }
+      if (wallClockMs !== undefined) this.#noteOutage(wallClockMs());
       this.#listeners.emit();
     });
+  }
+
+  /**
+   * An operator whose switchover meets an outage is told that it has failed, but the request can be withdrawn only after the outage, when
+   * the candidates may see it first. So they ignore a request that is older than the end of an outage.
+   */
+  #noteOutage(nowMs: number): void {
+    if (!this.isFilled) return;
+    if (this.isStale) return void (this.#staleSinceMs ??= nowMs);
+    const stat = this.find(this.layout.request)?.stat;
+    const laterMs = Math.max(this.#staleSinceMs ?? nowMs, stat?.ctimeMs ?? nowMs);
+    if (nowMs - laterMs >= OUTAGE_MS) this.#voidRequest = stat?.czxid;
+    this.#staleSinceMs = undefined;
   }
 
   /** Calls the listener when the group may have changed. The returned function removes it. */
@@ -108,7 +129,7 @@ export class GroupView {
         })
         .sort((a, b) => a.token - b.token),
       record: this.#lastRecord ?? (tree.get(record) === undefined ? NEW_GROUP : 'damaged'),
-      request: requestZnode && readRequest(requestZnode),
+      request: requestZnode?.stat.czxid === this.#voidRequest ? undefined : requestZnode && readRequest(requestZnode),
       reseed: readStandbyRequest(tree.get(reseed)),
       restart: readStandbyRequest(tree.get(restart)),
       paused: pauseZnode && readPause(pauseZnode),
