@@ -10,6 +10,7 @@ export {
   writeUnlessChanged,
 } from './group/group-tree.js';
 export { GroupView } from './group/group-view.js';
+export { deleteEndedGroup } from './group/ended-group.js';
 export type { Layout } from './group/layout.js';
 export { isPlainRecord, isPlainReport } from './group/plain-data.js';
 export { type CandidateSettings, layoutOf, resolveCandidate } from './options.js';

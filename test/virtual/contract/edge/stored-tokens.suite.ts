@@ -66,6 +66,18 @@ describe('tokens in the cluster', () => {
       });
     });
 
+    it('stay listed for 30 days after they have expired, and then go', async () => {
+      await Promise.all([issue('pipeline', { expiresInMs: 3_600_000 }), issue('web')]);
+      const namesAfter = async (days: number) => {
+        for (const { host } of two.platforms) host.wallClockOffsetMs += days * 86_400_000;
+        await two.stage.sleep(610_000);
+        const { tokens } = (await admin('GET', '')).body as { tokens: { name: string; source: string }[] };
+        return tokens.filter(({ source }) => source === 'cluster').map(({ name }) => name);
+      };
+      expect(await namesAfter(29)).toEqual(['pipeline', 'web']);
+      expect(await namesAfter(2)).toEqual(['web']);
+    });
+
     it('end the streams and instances of a revoked token, and no others', async () => {
       const tokens = await Promise.all([issue('gone'), issue('kept')]);
       for (const [at, token] of tokens.entries())

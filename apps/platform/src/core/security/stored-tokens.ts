@@ -18,6 +18,8 @@ import { TokenIndex } from './token-index.js';
 const TOKENS_PATH = '/corral/tokens';
 /** All tokens share one znode, so that a change is atomic. This leaves room for about 3,000. */
 const RECORD_BYTES_MAX = 900_000;
+/** An expired token stays listed for this long, so that an operator can see why a program is refused, and rotate its token. */
+const EXPIRED_RETAINED_MS = 30 * 86_400_000;
 const RETRY_MS = 5000;
 const LOOKUP_MS_MAX = 2000;
 
@@ -101,7 +103,11 @@ export class StoredTokens {
     for (;;) {
       await client.sync('/', { signal });
       const znode = await client.getOrUndefined(TOKENS_PATH, { signal });
-      const data = Buffer.from(encodeRecord({ tokens: change(tokensIn(znode)) }));
+      const nowMs = this.#ensemble.clock.wallClockMs();
+      const tokens = change(validAfter(nowMs - EXPIRED_RETAINED_MS, tokensIn(znode)));
+      let data = Buffer.from(encodeRecord({ tokens }));
+      // Expired tokens give way at once when a valid one needs their room.
+      if (data.length > RECORD_BYTES_MAX) data = Buffer.from(encodeRecord({ tokens: validAfter(nowMs, tokens) }));
       if (data.length > RECORD_BYTES_MAX)
         throw new ProblemError('too-large', 'the cluster has no room for more tokens; revoke some');
       try {
@@ -119,6 +125,12 @@ export class StoredTokens {
         if (!(error instanceof BadVersionError || error instanceof NodeExistsError)) throw error;
       }
     }
+  }
+
+  /** Deletes the tokens that expired long ago. */
+  async deleteExpired(signal: AbortSignal): Promise<void> {
+    const kept = validAfter(this.#ensemble.clock.wallClockMs() - EXPIRED_RETAINED_MS, this.#tokens);
+    if (kept.length < this.#tokens.length) await this.change((tokens) => tokens, signal);
   }
 
   close(): void {
@@ -166,6 +178,13 @@ function tokensIn(znode: Znode | undefined): readonly StoredToken[] {
   throw (
     newerRecordError(TOKENS_PATH, text) ??
     new ProblemError('conflict', `${TOKENS_PATH} is damaged; delete it, and restore it from a backup`)
+  );
+}
+
+/** Returns the tokens of which some secret works after this time. */
+function validAfter(timeMs: number, tokens: readonly StoredToken[]): readonly StoredToken[] {
+  return tokens.filter((token) =>
+    [token, ...(token.replaced ?? [])].some(({ expiresAtMs = Infinity }) => expiresAtMs > timeMs),
   );
 }
 

@@ -19,6 +19,7 @@ import { RegistryModule } from '../registry/registry.module.js';
 import { KeptZnodes } from './kept-znodes.js';
 import { ProbeGuard } from './probe-guard.js';
 import { Rebalancer } from './rebalancer.js';
+import { Retention } from './retention.js';
 import { type BackgroundTask, BackgroundTasks } from './background-tasks.js';
 
 /** The injection token of the host's probes, restricted to allowed addresses. */
@@ -123,10 +124,16 @@ const PROBES = Symbol('Probes');
           : undefined,
     },
     {
+      provide: Retention,
+      inject: [Ensemble, Registry, SECRETS, LOG],
+      useFactory: (ensemble: Ensemble, registry: Registry, { stored }: Secrets, log: Logger) =>
+        new Retention(ensemble, registry, stored, libraryLogger(log, 'retention')),
+    },
+    {
       provide: BackgroundTasks,
       inject: [
         ...[Ensemble, LOG, RolloutController, LeaseKeeper, HealthChecker, VanishedInstanceProber, SpringMirror],
-        ...[KeptZnodes, Rebalancer],
+        ...[KeptZnodes, Rebalancer, Retention],
       ],
       useFactory: (ensemble: Ensemble, log: Logger, ...tasks: (BackgroundTask | undefined)[]) =>
         new BackgroundTasks(

@@ -37,7 +37,8 @@ export class DamageTracker {
     read: CurrentZnode,
     held: CurrentRelease | undefined,
   ): CurrentRelease | undefined {
-    const isGone = read.current.lastRelease === 0 && (held?.lastRelease ?? 0) > 0;
+    // The znodes of a removed configuration are deleted after a while.
+    const isGone = read.current.lastRelease === 0 && (held?.lastRelease ?? 0) > 0 && held?.removal === undefined;
     const error =
       read.damage ?? (isGone ? new IntegrityError(path, 'is missing, and all releases with it') : undefined);
     if (error === undefined) {
