@@ -4,6 +4,8 @@ import { percentile } from '../../statistics.js';
 /** How much a figure may grow: a share of its earlier value, plus an amount. */
 export const ALLOWANCES = {
   'memory MB': { share: 0.1, amount: 5 },
+  // The young generation, which holds up to 32 MB of garbage, counts as used.
+  'heap MB': { share: 0.1, amount: 32 },
   // Clients move between the platforms at random.
   descriptors: { share: 0.1, amount: 10 },
   znodes: { share: 0.01, amount: 50 },

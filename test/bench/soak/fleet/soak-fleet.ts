@@ -1,8 +1,10 @@
-/** A fleet under churn. It fails if a server's use of a resource grows after the warm-up, or if a live instance or a lock is lost. */
+/** A fleet under churn and backups. It fails if a server's use of a resource grows after the warm-up, or if a live instance or a lock is lost. */
+import { execFile } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { Client } from '@corral/client';
 import { corralProgram } from '../../corral-program.js';
 import { newCorralFleet } from '../../fleet/corral/clients.js';
@@ -16,6 +18,7 @@ import { judge, type Resource } from './flatness.js';
 /** These times are long enough for a machine that runs other tests at the same time. */
 const TIMES = { ttlMs: 60_000, heartbeatMs: 10_000, sessionTimeoutMs: 40_000 };
 const SAMPLES = 120;
+const BACKUPS = 12;
 
 export interface FleetSoakOptions {
   readonly minutes: number;
@@ -63,6 +66,7 @@ export async function soakFleet({ instances, minutes, pace, seed }: FleetSoakOpt
     const [counts] = await Promise.all([
       churn(fleet, performance.now() + durationMs, pace),
       sample(series, cluster.servers, durationMs),
+      takeBackups(cluster, join(directory, 'backups'), durationMs),
     ]);
     console.log(
       `\nCPU of the servers and the generator: ${((cpuUs() - startUs) / durationMs / 10).toFixed(0)} % of a core`,
@@ -92,16 +96,29 @@ async function fillLog({ connect }: CorralCluster): Promise<void> {
   await client.close();
 }
 
+async function takeBackups({ connect }: CorralCluster, directory: string, durationMs: number): Promise<void> {
+  const startMs = performance.now();
+  for (let index = 0; index < BACKUPS; index += 1) {
+    await delay(Math.max(0, startMs + (durationMs * index) / BACKUPS - performance.now()));
+    const command = [corralProgram(), 'backup', directory, '--keep', '7d', '--server', connect];
+    await promisify(execFile)(process.execPath, command);
+  }
+}
+
 /** The size of a server's printed output, which does not count towards the disk use of its data. */
 function outputMb(directory: string): number {
   return (statSync(join(directory, 'server.log')).blocks * 512) / 1e6;
 }
+
+const memoryUsageIn = (directory: string): NodeJS.MemoryUsage =>
+  JSON.parse(readFileSync(`${directory}.memory`, 'utf8')) as NodeJS.MemoryUsage;
 
 function seriesOf(cluster: CorralCluster): Series[] {
   const of = (servers: readonly Server[], resource: Resource, read: (server: Server) => number | Promise<number>) =>
     servers.map((server): Series => ({ server, resource, read: () => read(server), samples: [] }));
   return [
     ...of(cluster.servers, 'memory MB', ({ pid }) => anonymousMemoryMb(pid)),
+    ...of(cluster.servers, 'heap MB', ({ directory }) => memoryUsageIn(directory).heapUsed / 1e6),
     ...of(cluster.servers, 'descriptors', ({ pid }) => readdirSync(`/proc/${pid}/fd`).length),
     ...of(cluster.members, 'znodes', (member) => cluster.znodeCount(member)),
     ...of(cluster.servers, 'disk MB', ({ directory }) => diskUseMb(directory) - outputMb(directory)),
@@ -128,12 +145,10 @@ async function sample(series: readonly Series[], servers: readonly Server[], dur
  * Describes the heap and the buffers of each server. These figures are not judged, but show where memory grows. The rest is native memory.
  */
 function memoryParts(servers: readonly Server[]): string {
-  const usages = servers.map(
-    ({ directory }) => JSON.parse(readFileSync(`${directory}.memory`, 'utf8')) as NodeJS.MemoryUsage,
-  );
+  const usages = servers.map(({ directory }) => memoryUsageIn(directory));
   const figures = (part: keyof NodeJS.MemoryUsage): string =>
     usages.map((usage) => (usage[part] / 1e6).toFixed(0)).join(' ');
-  return `heap MB ${figures('heapTotal')} | buffers MB ${figures('arrayBuffers')}`;
+  return `reserved heap MB ${figures('heapTotal')} | buffers MB ${figures('arrayBuffers')}`;
 }
 
 function printVerdicts(series: readonly Series[]): boolean {
