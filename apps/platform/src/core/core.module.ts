@@ -38,7 +38,7 @@ import type { PlatformConfig } from './settings/load-platform-configuration.js';
 /** How long a shutdown waits for the last entries of the journal. */
 const JOURNAL_MS_MAX = 1_000;
 const MIB = 1_048_576;
-const UNREAD_LIMITS = { perConnectionBytesMax: 16 * MIB, bytesMax: 128 * MIB };
+const UNREAD_LIMITS = { perConnectionBytesMax: 16 * MIB, bytesMax: 128 * MIB, sharedBytesMax: 256 * MIB };
 const QUEUED_BYTES_MAX = 32 * MIB;
 
 function connectTo(

@@ -33,6 +33,7 @@ import { RegistryService } from '../features/registry/registry.service.js';
 import { compressedBody, isCompressed } from '../transport/http/compressed-body.js';
 import { HttpModule } from '../transport/http/http.module.js';
 import { RequestEdge } from '../transport/http/request-edge.js';
+import { endInSlices, isShared } from '../transport/http/sliced-sink.js';
 import { COUNTED_BYTES_MIN, UnreadAnswers } from '../transport/http/unread-answers.js';
 import { HostAddresses } from './dns/host-addresses.js';
 
@@ -45,6 +46,10 @@ class TransportForConsul implements HttpTransport {
   @Inject(UnreadAnswers) readonly answers!: UnreadAnswers;
   @Inject(RequestEdge) readonly edge!: RequestEdge;
   readonly countedBytesMin = COUNTED_BYTES_MIN;
+  readonly endShared: HttpTransport['endShared'] = (response, socket, body) => {
+    if (isShared(body)) endInSlices(response, socket, this.unread, [body]);
+    return isShared(body);
+  };
   readonly isCompressed = isCompressed;
   readonly compressedBody = compressedBody;
   readonly trustedProxies: NetworkList | undefined;

@@ -32,6 +32,8 @@ export const limits = {
   treeDepthMax: 64,
   /** Values in one document. */
   treeValuesMax: 100_000,
+  /** Characters of the full names of all values in a new document. Each name repeats those of its sections. */
+  keyCharactersMax: 16 * 1024 * 1024,
   /** Characters of an author or of a comment. */
   commentLengthMax: 2048,
   /** Characters of the host of a subscriber. */

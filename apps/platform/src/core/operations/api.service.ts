@@ -18,7 +18,7 @@ import { ItemFeed } from '../feeds/item-feed.js';
 import type { StateFeed } from '../feeds/state-feed.js';
 import { readBody } from '../input/input.pipe.js';
 import { requestOfMessage } from '../input/request-of-message.js';
-import type { Call, FeedState, Wait, Watcher } from './call.js';
+import type { Call, FeedState, JsonPieces, Wait, Watcher } from './call.js';
 
 type Fields = Record<string, unknown>;
 
@@ -36,7 +36,7 @@ export type AnswerOf<Method> =
  * The implementation of a table of operations on a platform. It consists of the direct operations, some of them behind a cache, a filter or
  * a worker thread.
  *
- * - An operation returns its result. A `Buffer` is a result that is JSON already.
+ * - An operation returns its result. A `Buffer` or `JsonPieces` is a result that is JSON already.
  * - A cached read returns the state of its feed, after it has awaited `wait`.
  * - A stream returns its items. If many watchers want the same items, it passes a shared feed to `watcher.follow` instead.
  */
@@ -52,7 +52,7 @@ export type Served<Operations> = {
       : (
           request: RequestOf<Operations[Name]>,
           call: ServedCall,
-        ) => ResultOf<Operations[Name]> | Promise<Buffer | ResultOf<Operations[Name]>>;
+        ) => ResultOf<Operations[Name]> | Promise<Buffer | JsonPieces | ResultOf<Operations[Name]>>;
 };
 
 type Method = (request: object, call: ServedCall, waitOrWatcher?: Wait | Watcher) => unknown;

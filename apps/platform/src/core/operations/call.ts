@@ -69,6 +69,15 @@ export interface Watcher {
   readonly follow: (feed: Feed, options?: FollowOptions) => Promise<void>;
 }
 
+/** A result that is JSON already, and whose large pieces are shared with other callers. */
+export class JsonPieces {
+  constructor(
+    readonly pieces: readonly Buffer[],
+    /** Called when the caller has the answer, or is gone. */
+    readonly onSent: () => void,
+  ) {}
+}
+
 /** The whole state of a feed. */
 export interface FeedState {
   readonly event: FeedEvent;

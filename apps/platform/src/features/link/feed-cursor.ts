@@ -1,13 +1,26 @@
 import { onceForEach } from '@corral/api/internal';
 import { createHash } from 'node:crypto';
 import type { Feed, FeedEvent } from '../../core/feeds/feed.js';
+import { SHARED_BYTES_MIN } from '../../core/limits/unread-bytes.js';
 
 /** These events change no revision, and their feed hands each out once. */
 const QUESTIONS: readonly string[] = ['soak', 'preflight'];
 const SEPARATOR = '~';
+const NO_NEWS: readonly LinkNews[] = [];
 
 /** A delta makes its text anew for each reader. */
-const contentOf = onceForEach(({ kind, text }: FeedEvent) => ({ kind, text }));
+const contentOf = onceForEach(({ kind, text }: FeedEvent): Omit<LinkNews, 'revision'> => ({
+  kind,
+  data: text.length < SHARED_BYTES_MIN ? text : Buffer.from(text),
+}));
+const hashOf = onceForEach(({ text }: FeedEvent) => createHash('sha256').update(text).digest('hex').slice(0, 12));
+
+/** An event with a revision of the link. Its JSON is a buffer if it is large, which all links then share. */
+export interface LinkNews {
+  readonly kind: string;
+  readonly revision: string;
+  readonly data: Buffer | string;
+}
 
 /** Returns the revision of the feed in a revision of the link. */
 export const feedRevisionIn = (revision: string | undefined): string | undefined =>
@@ -27,19 +40,18 @@ export class FeedCursor {
     public isResendDue: boolean,
   ) {}
 
-  since(seen: string | undefined): readonly FeedEvent[] {
+  since(seen: string | undefined): readonly LinkNews[] {
     let next = this.feed.since(this.isResendDue ? undefined : feedRevisionIn(seen));
-    if (next.length === 0 && this.#questions.length === 0) return next;
+    if (next.length === 0 && this.#questions.length === 0) return NO_NEWS;
     const steps = seen?.split(SEPARATOR) ?? [];
-    const events: FeedEvent[] = [];
+    const events: LinkNews[] = [];
     const add = (event: FeedEvent): void => void events.push({ ...contentOf(event), revision: steps.join(SEPARATOR) });
     for (; next.length > 0; next = this.feed.since(steps[0])) {
       for (const event of next) {
         const index = QUESTIONS.indexOf(event.kind);
         steps[0] = event.revision;
         if (index < 0) add(event);
-        else
-          this.#questions[index] = { event, hash: createHash('sha256').update(event.text).digest('hex').slice(0, 12) };
+        else this.#questions[index] = { event, hash: hashOf(event) };
       }
     }
     this.#questions.forEach((question, index) => {

@@ -1,10 +1,10 @@
 import type { FollowDto, LinkError } from '@corral/api/internal';
 import { onAbort } from '@corral/client/internal';
 import { isSameJson } from '@corral/primitives';
-import type { Feed, FeedEvent } from '../../core/feeds/feed.js';
+import type { Feed } from '../../core/feeds/feed.js';
 import { followStaleness } from '../../core/feeds/follow-staleness.js';
 import type { Call, FollowOptions } from '../../core/operations/call.js';
-import { FeedCursor, feedRevisionIn } from './feed-cursor.js';
+import { FeedCursor, feedRevisionIn, type LinkNews } from './feed-cursor.js';
 import { FollowReports, type ReportingPart } from './follow-reports.js';
 import { callFor, type LinkContext } from './link-context.js';
 
@@ -47,8 +47,9 @@ export class LinkFollow implements ReportingPart {
     return !this.#link.ensemble.isConnected || this.#cursor === undefined || this.#cursor.feed.isStale === true;
   }
 
-  get hasNews(): boolean {
-    return this.#state === 'ended' || this.error !== undefined || this.#events().length > 0;
+  /** Large events are news only if `mayBeLarge` says that they can be sent now. */
+  hasNews(mayBeLarge: () => boolean): boolean {
+    return this.#state === 'ended' || this.error !== undefined || this.#sendable(mayBeLarge).length > 0;
   }
 
   standsFor(wanted: FollowDto | undefined): boolean {
@@ -65,8 +66,8 @@ export class LinkFollow implements ReportingPart {
   }
 
   /** Returns the events for an answer. */
-  takeEvents(): readonly FeedEvent[] {
-    const events = this.#events();
+  takeEvents(mayBeLarge: () => boolean): readonly LinkNews[] {
+    const events = this.#sendable(mayBeLarge);
     if (events.length === 0) return events;
     this.#expected = events.at(-1)!.revision;
     this.#cursor!.isResendDue = false;
@@ -145,7 +146,12 @@ export class LinkFollow implements ReportingPart {
     });
   }
 
-  #events(): readonly FeedEvent[] {
+  #sendable(mayBeLarge: () => boolean): readonly LinkNews[] {
+    const events = this.#events();
+    return events.every(({ data }) => typeof data === 'string') || mayBeLarge() ? events : [];
+  }
+
+  #events(): readonly LinkNews[] {
     if (!this.isOpen) return [];
     this.#mayBeBehind &&= this.isStale;
     try {

@@ -8,6 +8,7 @@ import { FailoverModule } from '../failover/failover.module.js';
 import { NamesModule } from '../names/names.module.js';
 import { RegistryModule } from '../registry/registry.module.js';
 import { ShardingModule } from '../sharding/sharding.module.js';
+import { BytesInFlight } from './bytes-in-flight.js';
 import { FollowKinds } from './follow-kinds.js';
 import { LinkService } from './link.service.js';
 import { RepeatedMessages } from './repeated-messages.js';
@@ -16,6 +17,6 @@ import { ResumeQueue } from './resume-queue.js';
 @Module({
   imports: [ConfigModule, CoordinationModule, FailoverModule, HttpModule, NamesModule, RegistryModule, ShardingModule],
   controllers: apiControllers(LINK, LinkService),
-  providers: [FollowKinds, LinkService, RepeatedMessages, ResumeQueue],
+  providers: [BytesInFlight, FollowKinds, LinkService, RepeatedMessages, ResumeQueue],
 })
 export class LinkModule {}

@@ -6,7 +6,8 @@
  * lost. A platform therefore acts only for a message that it holds, and never sends a view that is older than the message's revisions.
  *
  * `ProcessLink` decides when to answer. `LinkLeases`, `LinkFollow` and `FollowReports` pass the parts of a message to the operations of
- * the single routes, which `FollowKinds` names. `ResumeQueue` bounds how many processes open their watches at once.
+ * the single routes, which `FollowKinds` names. `ResumeQueue` bounds how many processes open their watches at once, and
+ * `BytesInFlight` how many get a large answer at once.
  */
 import { type InputClass, invalidField, LINK, type LinkMessageDto, type LinkOperations } from '@corral/api/internal';
 import { isSameJson } from '@corral/primitives';
@@ -16,6 +17,7 @@ import { OpenStreams } from '../../core/limits/open-streams.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
 import { InstanceLeases } from '../registry/instance-leases.js';
+import { BytesInFlight } from './bytes-in-flight.js';
 import { FollowKinds } from './follow-kinds.js';
 import { ProcessLink } from './process-link.js';
 import { ResumeQueue } from './resume-queue.js';
@@ -26,6 +28,7 @@ const HEAD = /^\{"process": ?"([\w-]+)", ?"sequence": ?([1-9]\d{0,14}),/;
 @Injectable()
 export class LinkService extends ApiService<LinkOperations> {
   @Inject(InstanceLeases) private readonly leases!: InstanceLeases;
+  @Inject(BytesInFlight) private readonly inFlight!: BytesInFlight;
   readonly #links = new Map<string, ProcessLink>();
 
   protected readonly operations: Served<LinkOperations> = {
@@ -76,8 +79,10 @@ export class LinkService extends ApiService<LinkOperations> {
     const known = this.#links.get(process);
     if (known?.belongsTo(call.caller) === true) return known;
     known?.close();
-    const { ensemble, kinds, leases, queue, streams } = this;
-    const link = new ProcessLink({ ensemble, kinds, leases, queue, streams }, call, () => this.#links.delete(process));
+    const { ensemble, inFlight, kinds, leases, queue, streams } = this;
+    const link = new ProcessLink({ ensemble, inFlight, kinds, leases, queue, streams }, call, () =>
+      this.#links.delete(process),
+    );
     this.#links.set(process, link);
     return link;
   }

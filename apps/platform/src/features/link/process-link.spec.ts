@@ -20,6 +20,7 @@ it('answers the next message at once with a lease that was renewed too late for 
   const renewals = [clock.sleep(6000).then(() => view), view];
   const dependencies = {
     ensemble: { clock, isConnected: true, onConnection: () => () => undefined },
+    inFlight: { leave: () => undefined },
     leases: { start: () => renewals.shift() },
     queue: { remove: () => undefined },
     streams: { enter: () => ({ leave: () => undefined }) },

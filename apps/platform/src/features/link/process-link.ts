@@ -11,8 +11,10 @@ import { isSameJson } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';
-import type { Call } from '../../core/operations/call.js';
+import { SHARED_BYTES_MIN } from '../../core/limits/unread-bytes.js';
+import { type Call, JsonPieces } from '../../core/operations/call.js';
 import type { InstanceLeases } from '../registry/instance-leases.js';
+import type { BytesInFlight } from './bytes-in-flight.js';
 import type { FollowKinds } from './follow-kinds.js';
 import { LinkAbsence } from './link-absence.js';
 import type { LinkContext } from './link-context.js';
@@ -31,9 +33,14 @@ const TICK = { everyMs: 200, waitMsMin: 2000 };
 const POSTPONED = { kinds: ['election', 'name'], forMsMax: 15_000 };
 /** A link counts as one stream for each so many watches, so that the limits on streams still bound the memory. */
 const FOLLOWS_PER_STREAM = 16;
+/** An answer takes no further watch's events beyond this size. They are news for the next message. */
+const ANSWER_BYTES_MAX = 1024 * 1024;
+
+type Answer = Buffer | JsonPieces | LinkAnswer;
 
 export interface LinkDependencies {
   readonly ensemble: Ensemble;
+  readonly inFlight: BytesInFlight;
   readonly kinds: FollowKinds;
   readonly leases: InstanceLeases;
   readonly queue: ResumeQueue;
@@ -48,7 +55,7 @@ interface HeldMessage {
   readonly isUrgent: boolean;
   dueAtMs: number;
   timer: unknown;
-  resolve(answer: Buffer | LinkAnswer): void;
+  resolve(answer: Answer): void;
   reject(error: Error): void;
 }
 
@@ -97,7 +104,7 @@ export class ProcessLink implements LinkContext, Resumable {
     return caller === this.caller || isDeepStrictEqual(caller, this.caller);
   }
 
-  exchange(message: LinkMessageDto, call: Call): Promise<Buffer | LinkAnswer> {
+  exchange(message: LinkMessageDto, call: Call): Promise<Answer> {
     const { instances = [], isUrgent = false, sequence, waitMs = LINK_WAIT_MS } = message;
     if (sequence < this.#sequence) return Promise.resolve(this.#noNews());
     this.#letGo()?.resolve(this.#noNews());
@@ -140,6 +147,7 @@ export class ProcessLink implements LinkContext, Resumable {
     else this.#letGo()?.reject(reason);
     this.absence.cancel();
     this.#dependencies.queue.remove(this);
+    this.#dependencies.inFlight.leave(this.#check);
     for (const follow of this.#follows.values()) follow.close();
     for (const stream of this.#streams) stream.leave();
     for (const stop of this.#stops.splice(0)) stop();
@@ -170,18 +178,32 @@ export class ProcessLink implements LinkContext, Resumable {
     }
   }
 
+  readonly #mayBeLarge = (): boolean => this.#dependencies.inFlight.admits(this.#check);
+
+  /** An error ends only this link, because the check runs from timers and from the changes of feeds that others share. */
   readonly #check = (): void => {
     this.#isCheckScheduled = false;
+    try {
+      this.#answerIfDue();
+    } catch (error) {
+      this.close(error as Error);
+    }
+  };
+
+  #answerIfDue(): void {
     if (this.#held === undefined) return;
     const { isUrgent, leases } = this.#held;
     const { isConnected } = this.ensemble;
     const follows = [...this.#follows.values()];
     if (isConnected && follows.some((each) => each.isWaiting)) this.#dependencies.queue.add(this);
-    const hasNews = isConnected !== this.#wasCurrent || leases.gone.length > 0 || follows.some((each) => each.hasNews);
+    const hasNews =
+      isConnected !== this.#wasCurrent ||
+      leases.gone.length > 0 ||
+      follows.some((each) => each.hasNews(this.#mayBeLarge));
     if (leases.isWorking || follows.some((each) => each.isWorking)) {
       if (hasNews && !this.#dependencies.queue.isCrowded) this.#answerWithin(GATHER_MS);
     } else if (hasNews || isUrgent || !isSameJson(this.#answered, this.#stateWith(leases))) this.#answer();
-  };
+  }
 
   #answerWithin(delayMs: number): void {
     const { clock } = this.ensemble;
@@ -200,30 +222,48 @@ export class ProcessLink implements LinkContext, Resumable {
     return held;
   }
 
-  /** The JSON is put together by hand, because the text of an event is shared by all processes that get it. */
   readonly #answer = (): void => {
+    try {
+      const answer = this.#compose(this.#held!);
+      const held = this.#letGo()!;
+      this.absence.begin(held.call, this.#sequence);
+      held.resolve(answer);
+    } catch (error) {
+      this.close(error as Error);
+    }
+  };
+
+  /** The JSON is put together by hand, because the data of an event is shared by all processes that get it. */
+  #compose({ leases }: HeldMessage): Answer {
     const { isConnected } = this.ensemble;
-    const held = this.#letGo()!;
-    const events: string[] = [];
+    const pieces: Buffer[] = [];
+    let text = '{"events":[';
+    let sizeBytes = 0;
     const outcomes = {
       isCurrent: isConnected,
-      gone: held.leases.gone,
+      gone: leases.gone,
       reported: [] as string[],
       errors: [] as LinkError[],
     };
     for (const [key, follow] of this.#follows) {
-      for (const { kind, revision, text } of follow.takeEvents())
-        events.push(`${JSON.stringify({ key, kind, revision }).slice(0, -1)},"data":${text}}`);
+      for (const { data, kind, revision } of sizeBytes < ANSWER_BYTES_MAX ? follow.takeEvents(this.#mayBeLarge) : []) {
+        text += `${sizeBytes === 0 ? '' : ','}${JSON.stringify({ key, kind, revision }).slice(0, -1)},"data":`;
+        sizeBytes += data.length;
+        if (typeof data !== 'string') pieces.push(Buffer.from(text), data);
+        text = typeof data === 'string' ? `${text}${data}}` : '}';
+      }
       if (follow.reports.isStored) outcomes.reported.push(key);
       if (follow.error !== undefined) outcomes.errors.push(follow.error);
       follow.error = undefined;
     }
-    const { renewed, stale } = (this.#answered = this.#stateWith(held.leases));
+    const { renewed, stale } = (this.#answered = this.#stateWith(leases));
     const state = `"stale":${stale},"renewed":[${renewed.join()}]`;
     this.#wasCurrent = isConnected;
-    this.absence.begin(held.call, this.#sequence);
-    held.resolve(Buffer.from(`${JSON.stringify(outcomes).slice(0, -1)},${state},"events":[${events.join()}]}`));
-  };
+    const last = Buffer.from(`${text}],${state},${JSON.stringify(outcomes).slice(1)}`);
+    if (sizeBytes < SHARED_BYTES_MIN) return last;
+    this.#dependencies.inFlight.leave(this.#check);
+    return new JsonPieces([...pieces, last], this.#dependencies.inFlight.add(sizeBytes));
+  }
 
   /** The result is a copy, because a renewal that ends after the answer is news for the next message. */
   #stateWith({ renewed }: LinkLeases): LinkState {

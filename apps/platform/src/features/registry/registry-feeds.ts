@@ -2,6 +2,7 @@ import { FeedPool } from '@corral/api/internal';
 import { HostClock } from '@corral/client/internal';
 import { type InstanceFilter, Registry } from '@corral/registry';
 import { Injectable } from '@nestjs/common';
+import { getHeapStatistics } from 'node:v8';
 import { ServiceFeed } from './service-feed.js';
 
 export type WatchFilter = Pick<InstanceFilter, 'healthy' | 'metadata' | 'tags'>;
@@ -25,7 +26,8 @@ class WatchedFeed extends ServiceFeed {
   }
 }
 
-const SERVICES_MAX = 10_000;
+/** A watch takes about 40 kB even for a service that does not exist, so a small heap has room for fewer. */
+const SERVICES_MAX = Math.min(10_000, Math.floor(getHeapStatistics().heap_size_limit / 160_000));
 const IDLE_MS = 600_000;
 
 /** The services that clients of this platform read or watch: one watch on the ensemble for each. */

@@ -72,7 +72,6 @@ export class GrpcTransport extends ServerGrpc {
     const method = methodNameOf(path);
     const { limits, records } = this.#parts;
     return (stream: CallStream & { readonly request?: unknown }, callback?: sendUnaryData<unknown>): void => {
-      // Most messages of a stream are small changes, for which looking for a shared frame costs more than it saves.
       if (callback !== undefined) shareFrames(stream);
       const call = new GrpcCall(method, stream, limits);
       const ended = (): void => {

@@ -8,6 +8,7 @@ import { type OpenStreams, REBALANCING } from '../../core/limits/open-streams.js
 import { PLATFORM_VERSION } from '../../core/version.js';
 import type { HttpReply } from './exchange.js';
 import { CURRENT, prefers } from './preferences.js';
+import { SlicedSink } from './sliced-sink.js';
 
 /** A comment now and then tells proxies and the watcher that the stream lives. */
 const HEARTBEAT_MS = 25_000;
@@ -42,6 +43,8 @@ export async function sendEvents(feed: Feed, events: EventStream): Promise<void>
   raw.once('close', gone);
   until?.addEventListener('abort', over, { once: true });
   if (until?.aborted === true) over();
+  // Once the head is out, the body is what the socket sends: Node's HTTP would cork and uncork it for each event.
+  const sink = new SlicedSink(raw.socket ?? raw, reply.call.socket, reply.call.unread);
   let stopHeartbeat: (() => void) | undefined;
   let stopMarks: (() => void) | undefined;
   try {
@@ -51,8 +54,6 @@ export async function sendEvents(feed: Feed, events: EventStream): Promise<void>
     begin(reply);
     // HEAD is answered by now.
     if (reply.request.method === 'HEAD') return;
-    // Once the head is out, the body is what the socket sends: Node's HTTP would cork and uncork it for each event.
-    const sink = raw.socket ?? raw;
     stopHeartbeat = ensemble.clock.every(HEARTBEAT_MS, () => {
       // Events that wait for a slow watcher show that the stream lives.
       if (!sink.writableNeedDrain) sink.write(': alive\n\n');
@@ -68,7 +69,8 @@ export async function sendEvents(feed: Feed, events: EventStream): Promise<void>
     stream.leave();
     raw.off('close', gone);
     until?.removeEventListener('abort', over);
-    if (raw.headersSent) raw.end(stream.signal.reason === REBALANCING ? ': rebalance\n\n' : undefined);
+    const last = stream.signal.reason === REBALANCING ? ': rebalance\n\n' : undefined;
+    if (raw.headersSent) sink.whenWritten(() => raw.end(last));
   }
 }
 

@@ -18,7 +18,11 @@ async function arrivedCall() {
     if (!raw.closed) await once(raw, 'close');
     server.close();
   };
-  return { call: new HttpCall({ request, raw } as never, streams as never, undefined as never), hangUp, raw };
+  return {
+    call: new HttpCall({ request, raw } as never, streams as never, undefined as never, undefined as never),
+    hangUp,
+    raw,
+  };
 }
 
 it('begins no work for a caller that has already hung up, because nothing would undo that work', async () => {

@@ -11,12 +11,13 @@ import type { Socket } from 'node:net';
 import type { Admission, ArrivingCall } from '../../core/admission/admission-control.js';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { OpenStreams } from '../../core/limits/open-streams.js';
-import type { Call, FeedState, Wait, Watcher } from '../../core/operations/call.js';
+import type { UnreadBytes } from '../../core/limits/unread-bytes.js';
+import { type Call, type FeedState, JsonPieces, type Wait, type Watcher } from '../../core/operations/call.js';
 import { KEEPALIVE_MS, sendEvents, WatcherGoneError } from './event-stream.js';
 import { type HttpReply, type HttpRequest, pathOf } from './exchange.js';
 import { waitForChange } from './long-poll.js';
 import { endDeferred, isDeferred, showProgress } from './preferences.js';
-import { answerOf, sendJson, sendState } from './send-state.js';
+import { answerOf, sendJson, sendPieces, sendState } from './send-state.js';
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -55,7 +56,12 @@ export class HttpCall implements Call, ArrivingCall {
   readonly #streams: OpenStreams;
   readonly #ensemble: Ensemble;
 
-  constructor(reply: HttpReply, streams: OpenStreams, ensemble: Ensemble) {
+  constructor(
+    reply: HttpReply,
+    streams: OpenStreams,
+    ensemble: Ensemble,
+    readonly unread: UnreadBytes,
+  ) {
     this.#ensemble = ensemble;
     this.#reply = reply;
     this.#streams = streams;
@@ -188,6 +194,7 @@ export class HttpCall implements Call, ArrivingCall {
         this.#reply.statusCode,
         Buffer.isBuffer(result) ? result.toString() : (JSON.stringify(result) ?? ''),
       );
+    else if (result instanceof JsonPieces) sendPieces(this.#reply, result);
     else if (result === undefined) void this.#reply.send();
     else sendJson(this.#reply, Buffer.isBuffer(result) ? result : JSON.stringify(result), this.#isStale);
   }

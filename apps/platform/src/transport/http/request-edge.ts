@@ -7,6 +7,7 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { problemOf } from '../../core/errors/problem-of.js';
 import { EarlyReturns } from '../../core/limits/early-returns.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
+import { UnreadBytes } from '../../core/limits/unread-bytes.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { isConsoleRoute } from './console/serve-console.js';
 import type { HttpReply, HttpRequest } from './exchange.js';
@@ -25,6 +26,7 @@ export class RequestEdge {
   @Inject(PLATFORM_CONFIG) private readonly config!: PlatformConfig;
   @Inject(Ensemble) private readonly ensemble!: Ensemble;
   @Inject(EarlyReturns) private readonly earlyReturns!: EarlyReturns;
+  @Inject(UnreadBytes) private readonly unread!: UnreadBytes;
   /** The last `Host` header that passed the check. It is cached, because nearly all callers use the same name. */
   #lastOwnHost: string | undefined;
 
@@ -37,7 +39,7 @@ export class RequestEdge {
   /** The Fastify hook that runs once a request has been routed. */
   readonly handle = (request: HttpRequest, reply: HttpReply, next: () => void): void => {
     const startedAtMs = this.ensemble.clock.nowMs();
-    request.call = reply.call = new HttpCall(reply, this.streams, this.ensemble);
+    request.call = reply.call = new HttpCall(reply, this.streams, this.ensemble, this.unread);
     // Fastify builds these options anew for each read.
     const { routeOptions } = request;
     request.call.admission = admissionFor(request.method, routeOptions);

@@ -1,8 +1,10 @@
 import { onceForEach } from '@corral/api/internal';
 import { unpooled } from '@corral/client/internal';
 import type { FeedEvent } from '../../core/feeds/feed.js';
+import type { JsonPieces } from '../../core/operations/call.js';
 import { compressedBody, isCompressed } from './compressed-body.js';
 import type { HttpReply } from './exchange.js';
+import { endInSlices, isShared } from './sliced-sink.js';
 import { COUNTED_BYTES_MIN } from './unread-answers.js';
 
 /** A state, serialized as the body of a response. */
@@ -50,8 +52,18 @@ export function sendJson(reply: HttpReply, json: Buffer | string, hasHeaders: bo
   else end(reply.hijack(), ['X-Request-Id', reply.request.id, 'Content-Type', JSON_TYPE], json);
 }
 
-function end({ raw }: HttpReply, headers: string[], body: Buffer | string): void {
+export function sendPieces(reply: HttpReply, { onSent, pieces }: JsonPieces): void {
+  const { call, raw, request } = reply.hijack();
+  if (raw.destroyed) return onSent();
+  const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
+  raw.once('close', onSent);
+  raw.writeHead(raw.statusCode, { 'X-Request-Id': request.id, 'Content-Type': JSON_TYPE, 'Content-Length': length });
+  endInSlices(raw, call.socket, call.unread, pieces);
+}
+
+function end({ call, raw }: HttpReply, headers: string[], body: Buffer | string): void {
   headers.push('Content-Length', String(Buffer.byteLength(body)));
   raw.writeHead(raw.statusCode, headers);
-  raw.end(body);
+  if (isShared(body)) endInSlices(raw, call.socket, call.unread, [body]);
+  else raw.end(body);
 }

@@ -35,6 +35,8 @@ export interface HttpTransport {
   /** Counts the bytes that callers have yet to read, in answers of at least `countedBytesMin`. */
   readonly unread: Record<'read' | 'written', (socket: Socket, bytes: number) => void>;
   readonly countedBytesMin: number;
+  /** Ends a response with a body that is large enough to be sent in slices, and returns whether it was. */
+  readonly endShared: (response: ServerResponse, socket: Socket, body: Buffer) => boolean;
   readonly answers: { admits(socket: Socket, response: ServerResponse): boolean };
   readonly edge: { checkBrowser(request: { method: string; headers: IncomingMessage['headers'] }): void };
   readonly trustedProxies: { has(address: string): boolean } | undefined;
@@ -181,12 +183,14 @@ export class ConsulCall {
     const { countedBytesMin, unread } = this.http;
     const { socket } = request;
     if (socket.destroyed) return;
+    headers.push('Content-Length', String(body.length));
+    response.writeHead(answer.status, headers);
+    if (this.http.endShared(response, socket, body)) return;
     if (body.length >= countedBytesMin && !charged.has(answer)) {
       charged.add(answer);
       unread.written(socket, body.length);
       response.on('close', () => unread.read(socket, body.length));
     }
-    headers.push('Content-Length', String(body.length));
-    response.writeHead(answer.status, headers).end(body.length === 0 ? undefined : body);
+    response.end(body.length === 0 ? undefined : body);
   }
 }

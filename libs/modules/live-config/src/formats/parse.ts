@@ -1,7 +1,7 @@
 import { ParseError } from '../errors.js';
 import type { DocumentFormat } from '../documents.js';
 import { settleNames } from '../values/merge.js';
-import { type ConfigValue, checkTree } from '../values/tree.js';
+import { type ConfigValue, checkKeyCharacters, checkTree } from '../values/tree.js';
 import { parseJson } from './json.js';
 import { parseProperties } from './properties.js';
 import { asTexts, asValues, type ScalarReading } from './scalars.js';
@@ -28,6 +28,7 @@ export function parseTexts(format: DocumentFormat, content: string, document: st
  */
 export function parseNewContent(format: DocumentFormat, content: string, document: string): ConfigValue {
   const value = read(format, content, document, asValues, true);
+  checkKeyCharacters(value, document);
   if (format === 'text' || (typeof value === 'object' && value !== null)) return value;
   throw ParseError.at(document, content, 0, 'is a single value; write names with values, such as port: 8080');
 }

@@ -59,3 +59,14 @@ export function checkTree(value: unknown, where: string): ConfigValue {
   walk(value, '', 0);
   return value as ConfigValue;
 }
+
+/** Refuses a value whose keys would take too much memory when they are listed, each with its full name. @throws TooLargeError */
+export function checkKeyCharacters(value: ConfigValue, where: string): void {
+  const count = (at: ConfigValue, prefixLength: number): number =>
+    typeof at !== 'object' || at === null
+      ? prefixLength
+      : Object.entries(at).reduce((sum, [key, item]) => sum + count(item, prefixLength + key.length + 1), prefixLength);
+  const characters = count(value, 0);
+  if (characters > limits.keyCharactersMax)
+    throw new TooLargeError(`length of the full names of all keys in ${where}`, characters, limits.keyCharactersMax);
+}

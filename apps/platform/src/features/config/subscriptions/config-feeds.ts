@@ -2,9 +2,11 @@ import { FeedPool } from '@corral/api/internal';
 import type { Scope } from '@corral/live-config';
 import { type Candidates, checkLabels, checkName } from '@corral/live-config/internal';
 import { ConfigTable, type ConfigTableOptions } from '@corral/live-config/server';
+import { getHeapStatistics } from 'node:v8';
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { unknownIfUnanswered } from '../../../core/errors/problem-of.js';
 import { stopping } from '../../../core/limits/open-streams.js';
+import { SharedEvents } from './shared-events.js';
 import { SubscribedFeed } from './subscribed-feed.js';
 import { type SharedFeed, SubscriberFeed } from './subscriber-feed.js';
 
@@ -20,6 +22,8 @@ export interface FeedTarget extends Scope {
 
 /** Each subscriber that names its instance has a feed, so a higher limit on streams raises this one. */
 const FEEDS_MAX = 10_000;
+/** The texts of all feeds may have this many characters for each byte of the heap. Their documents and two-byte texts need the rest. */
+const HEAP_SHARE = 0.2;
 const IDLE_MS = 600_000;
 /** A read waits at most this long for the platform's own writes to become visible. */
 const SHOWN_MS_MAX = 2_000;
@@ -31,6 +35,7 @@ const SHOWN_MS_MAX = 2_000;
 export class ConfigFeeds {
   readonly #pool: FeedPool<SubscriberFeed>;
   readonly #shared = new Map<string, { readonly feed: SubscribedFeed; users: number }>();
+  readonly #events = new SharedEvents(getHeapStatistics().heap_size_limit * HEAP_SHARE, () => this.#pool.sweep(0));
   readonly #ensemble: Ensemble;
   readonly #table: ConfigTable;
   #writes = 0;
@@ -56,16 +61,16 @@ export class ConfigFeeds {
     const { application, masksSecrets = false, namespace, profiles } = view;
     const key = JSON.stringify([namespace, application, profiles, masksSecrets, candidates.own, candidates.defaults]);
     let entry = this.#shared.get(key);
-    if (entry === undefined) {
+    if (entry === undefined || entry.feed.isRefused) {
       const selection = { namespace, application, profiles, masksSecrets, candidates };
-      const feed = new SubscribedFeed(this.#writes, (listener) => this.#table.open(selection, listener));
+      const feed = new SubscribedFeed(this.#writes, this.#events, (listener) => this.#table.open(selection, listener));
       this.#shared.set(key, (entry = { feed, users: 0 }));
     }
     const shared = entry;
     shared.users += 1;
     const release = (): void => {
       if ((shared.users -= 1) > 0) return;
-      this.#shared.delete(key);
+      if (this.#shared.get(key) === shared) this.#shared.delete(key);
       shared.feed.close();
     };
     return { feed: shared.feed, release };
@@ -94,7 +99,12 @@ export class ConfigFeeds {
 
   /** Runs `use` with the target's feed once that has a state, and keeps the feed open until `use` has finished. */
   during<T>(target: FeedTarget, ready: AbortSignal, use: (feed: SubscriberFeed) => Promise<T>): Promise<T> {
-    return this.#pool.during(JSON.stringify(target), async (feed) => {
+    const key = JSON.stringify(target);
+    return this.#pool.during(key, async (feed) => {
+      if (feed.isRefused) {
+        this.#pool.forget(key, feed);
+        return this.during(target, ready, use);
+      }
       if (feed.event === undefined) {
         const isWorking = (): boolean => feed.isLoading;
         await this.#ensemble

@@ -1,11 +1,9 @@
-import type { PreflightQuestion, SoakQuestion } from '@corral/api';
+import type { SoakQuestion } from '@corral/api';
 import type { ChangeListener } from '@corral/api/internal';
-import type { ConfigSnapshot } from '@corral/live-config';
 import type { HostedConnection, Questions } from '@corral/live-config/server';
 import type { Feed, FeedEvent } from '../../../core/feeds/feed.js';
-import { effectiveDocument } from './effective-document.js';
 
-type Preflight = NonNullable<Questions['preflight']>;
+export type Preflight = NonNullable<Questions['preflight']>;
 
 /**
  * The feed of one subscriber that confirms soak times and answers preflights. It sends configurations, and between them the events `soak`
@@ -14,14 +12,14 @@ type Preflight = NonNullable<Questions['preflight']>;
  */
 export class QuestionsFeed implements Feed {
   readonly #configs: Feed;
-  readonly #load: (request: Preflight) => Promise<ConfigSnapshot>;
-  /** The text of the newest unsent event of each kind. */
-  readonly #due = new Map<string, string>();
+  readonly #load: (request: Preflight) => Promise<FeedEvent>;
+  /** The newest unsent event of each kind. */
+  readonly #due = new Map<string, FeedEvent>();
   #listener: ChangeListener | undefined;
   #soaks: string | undefined;
   #preflightId: string | undefined;
 
-  constructor(configs: Feed, connection: HostedConnection, load: (request: Preflight) => Promise<ConfigSnapshot>) {
+  constructor(configs: Feed, connection: HostedConnection, load: (request: Preflight) => Promise<FeedEvent>) {
     this.#configs = configs;
     this.#load = load;
     connection.onQuestions?.((questions) => this.#ask(questions));
@@ -37,11 +35,11 @@ export class QuestionsFeed implements Feed {
 
   since(revision: string | undefined): readonly FeedEvent[] {
     const configs = this.#configs.since(revision);
-    const [due] = this.#due;
+    const [due] = this.#due.values();
     if (configs.length > 0 || due === undefined || revision === undefined) return configs;
-    const [kind, text] = due;
-    this.#due.delete(kind);
-    return [{ revision, kind, text }];
+    this.#due.delete(due.kind);
+    // Transports encode an event once for each object, so a preflight that subscribers share must stay the same object.
+    return [due.revision === revision ? due : { ...due, revision }];
   }
 
   onChange(listener: ChangeListener): () => void {
@@ -59,22 +57,18 @@ export class QuestionsFeed implements Feed {
       ...(counts.length > 0 && { counts }),
       takesAbilities: true,
     } satisfies SoakQuestion);
-    if (text !== this.#soaks) this.#send('soak', (this.#soaks = text));
+    if (text !== this.#soaks) this.#send({ revision: '', kind: 'soak', text: (this.#soaks = text) });
     if (preflight === undefined || preflight.id === this.#preflightId) return;
-    const id = (this.#preflightId = preflight.id);
+    this.#preflightId = preflight.id;
     this.#load(preflight).then(
-      (snapshot) =>
-        this.#send(
-          'preflight',
-          JSON.stringify({ id, config: effectiveDocument(snapshot) } satisfies PreflightQuestion),
-        ),
+      (event) => this.#send(event),
       // If the configuration cannot be loaded, the subscriber is not asked, and the preflight lists it as unknown.
       () => undefined,
     );
   }
 
-  #send(kind: string, text: string): void {
-    this.#due.set(kind, text);
+  #send(event: FeedEvent): void {
+    this.#due.set(event.kind, event);
     this.#listener?.changed();
   }
 }

@@ -1,5 +1,6 @@
 import type { ServedConfig } from '@corral/live-config/server';
 import { describe, expect, it } from '@jest/globals';
+import { SharedEvents } from './shared-events.js';
 import { SubscribedFeed } from './subscribed-feed.js';
 
 function stage() {
@@ -7,7 +8,7 @@ function stage() {
   const config = {
     caughtUp: () => new Promise<void>((resolve, reject) => reads.push({ resolve, reject })),
   } as ServedConfig;
-  const feed = new SubscribedFeed(0, () => config);
+  const feed = new SubscribedFeed(0, new SharedEvents(Infinity, () => undefined), () => config);
   return { feed, reads };
 }
 

@@ -11,11 +11,17 @@ import {
 import type { ConfigListener, ServedConfig } from '@corral/live-config/server';
 import { Listeners } from '@corral/primitives';
 import type { FeedEvent } from '../../../core/feeds/feed.js';
-import { ConfigFeed } from './config-feed.js';
+import { ConfigFeed, eventOf } from './config-feed.js';
+import type { SharedEvents } from './shared-events.js';
 
 /** A feed with the row of the `ConfigTable` that drives it. All readers who are to see the same releases share one. */
 export class SubscribedFeed extends ConfigFeed implements ConfigListener {
+  /** Whether the feed has ended because its configuration does not fit into the memory that feeds may take. */
+  isRefused = false;
   readonly #config: ServedConfig;
+  readonly #events: SharedEvents;
+  /** The event that this feed has taken from the shared ones, and must release. */
+  #taken: FeedEvent | undefined;
   #isUnservable = false;
   /** The calls of `started` that wait. */
   #waiting: (() => void)[] | undefined;
@@ -27,8 +33,9 @@ export class SubscribedFeed extends ConfigFeed implements ConfigListener {
   #current: CurrentReleases | undefined;
   readonly #rolloutListeners = new Listeners();
 
-  constructor(writes: number, open: (listener: ConfigListener) => ServedConfig) {
+  constructor(writes: number, events: SharedEvents, open: (listener: ConfigListener) => ServedConfig) {
     super();
+    this.#events = events;
     this.#config = open(this);
     this.#shownWrites = writes;
   }
@@ -127,7 +134,15 @@ export class SubscribedFeed extends ConfigFeed implements ConfigListener {
 
   onSnapshot(snapshot: ConfigSnapshot): void {
     const isFallback = this.event === undefined && this.#config.failure !== undefined;
-    this.accept(snapshot);
+    this.#releaseEvent();
+    try {
+      this.#taken = this.#events.take(eventOf(snapshot));
+    } catch (error) {
+      this.isRefused = true;
+      this.end(error);
+      return this.onUnservable();
+    }
+    this.put(this.#taken);
     if (isFallback) this.#fallback = this.event;
     this.#wake();
   }
@@ -138,12 +153,18 @@ export class SubscribedFeed extends ConfigFeed implements ConfigListener {
   }
 
   onClosed(): void {
+    this.#releaseEvent();
     this.end(new DOMException('the watch has ended', 'AbortError'));
     this.onUnservable();
   }
 
   close(): void {
     this.#config.close();
+  }
+
+  #releaseEvent(): void {
+    if (this.#taken !== undefined) this.#events.release(this.#taken);
+    this.#taken = undefined;
   }
 
   #wake(): void {

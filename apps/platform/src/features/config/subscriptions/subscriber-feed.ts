@@ -50,6 +50,10 @@ export class SubscriberFeed extends ConfigFeed {
     return this.#present.feed.isDamaged;
   }
 
+  get isRefused(): boolean {
+    return this.#present.feed.isRefused || this.#next?.feed.isRefused === true;
+  }
+
   get isLoading(): boolean {
     return this.#present.feed.isLoading;
   }

@@ -1,3 +1,4 @@
+import type { PreflightQuestion } from '@corral/api';
 import { applicationOf, hasRole, invalidField, numbersOf, ownerOf, theNamespace } from '@corral/api/internal';
 import type { ConfigSnapshot, Scope } from '@corral/live-config';
 import { limits } from '@corral/live-config/internal';
@@ -10,17 +11,18 @@ import {
 } from '@corral/live-config/server';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import type { Feed } from '../../../core/feeds/feed.js';
+import type { Feed, FeedEvent } from '../../../core/feeds/feed.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call, FeedState, Wait, Watcher } from '../../../core/operations/call.js';
 import { type ConfigFeed, eventOf } from './config-feed.js';
 import { ConfigFeeds, type FeedTarget } from './config-feeds.js';
+import { effectiveDocument } from './effective-document.js';
 import { FallbackFeed } from './fallback-feed.js';
 import { checkSubscriber, instanceOf, resumeFrom } from './hosted-watch.js';
 import type { AcknowledgementDto, EffectiveQuery, SubscriberQuery } from './inputs.js';
 import { MissedStarts } from './missed-starts.js';
 import { registerUnlessOutage } from './outage-registration.js';
-import { QuestionsFeed } from './questions-feed.js';
+import { type Preflight, QuestionsFeed } from './questions-feed.js';
 import { type SubscriberRef, type SubscriptionOperations, SUBSCRIPTIONS } from './subscriptions.table.js';
 
 /** How a reader that counts as a subscriber connects. */
@@ -28,6 +30,9 @@ interface SubscriberOptions extends Pick<Arrival, 'confirms' | 'heartbeats' | 'h
   /** Whether the subscriber already has a configuration. */
   readonly isResuming: boolean;
 }
+
+/** The subscribers of a platform hear of a preflight within this time of each other. */
+const PREFLIGHT_SHARED_MS = 1000;
 
 const runsNothing = (registration: SubscriberRegistration | undefined): boolean =>
   registration?.known.release === 0 && registration.known.defaultsRelease === 0;
@@ -47,6 +52,8 @@ const asSeenBy = ({ caller }: Call, target: FeedTarget): FeedTarget =>
 @Injectable()
 export class SubscriptionsService extends ApiService<SubscriptionOperations> {
   readonly #missedStarts: MissedStarts;
+  /** The preflights that are being loaded or have just been. All subscribers that see the same releases share one. */
+  readonly #preflights = new Map<string, Promise<FeedEvent>>();
 
   protected readonly operations: Served<SubscriptionOperations> = {
     effective: (request, { call }, wait) => {
@@ -180,10 +187,25 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
   }
 
   #withQuestions(configs: ConfigFeed, target: FeedTarget, connection: HostedConnection): Feed {
-    return new QuestionsFeed(configs, connection, (request) => {
-      const reading = { masksSecrets: target.masksSecrets === true, signal: this.ensemble.deadline() };
-      return this.hosted.starts.preflight(instanceOf(target), request, reading);
-    });
+    return new QuestionsFeed(configs, connection, (request) =>
+      this.#preflight(target, configs.event!.revision, request),
+    );
+  }
+
+  #preflight(target: FeedTarget, revision: string, request: Preflight): Promise<FeedEvent> {
+    const { application, masksSecrets = false, namespace, profiles } = target;
+    const key = JSON.stringify([request.id, namespace, application, profiles, masksSecrets, revision]);
+    const known = this.#preflights.get(key);
+    if (known !== undefined) return known;
+    const loading = this.hosted.starts
+      .preflight(instanceOf(target), request, { masksSecrets, signal: this.ensemble.deadline() })
+      .then((snapshot): FeedEvent => {
+        const question: PreflightQuestion = { id: request.id, config: effectiveDocument(snapshot) };
+        return { revision, kind: 'preflight', text: JSON.stringify(question) };
+      })
+      .finally(() => this.ensemble.clock.background.after(PREFLIGHT_SHARED_MS, () => this.#preflights.delete(key)));
+    this.#preflights.set(key, loading);
+    return loading;
   }
 
   /** Registers the caller as a subscriber. `checkSubscriber` has already ensured that the target names its instance. */
