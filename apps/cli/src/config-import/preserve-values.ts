@@ -17,10 +17,6 @@ import { contentOf, noteOn, some, type Source } from './source.js';
 export const PRECEDENCE = 'zz-precedence';
 const HEADING = '# Written by the import: in the source system these values override those of other documents.\n';
 const DIFFERENCES_MAX = 10;
-// Both match JSON text, so that they also find the entries of a list. They skip marked values and placeholders.
-const PASSWORD_BY_NAME =
-  /(?:passw(?:or)?d|pwd|secret|(?:secret|private|api).?key|token)":(?:\d|"(?!\{[\w-]+[}:]|\$\{|ENC\(|"))/iu;
-const PASSWORD_IN_URL = /"[a-z][\w:+]*:\/\/(?:[^"/:@]*:[^"/@$][^"/@]*@|[^"]*[?&;]password=[^"&$])/iu;
 
 export interface Preserved {
   readonly documents: readonly ParsedDocument[];
@@ -164,27 +160,6 @@ export function notPreserved(differences: readonly string[], remedy: string | un
   const lines = [...differences.slice(0, DIFFERENCES_MAX), ...(more > 0 ? [`and ${more} more`] : [])];
   const text = `nothing was imported, because values would differ:${lines.map((line) => `\n  ${line}`).join('')}`;
   return new NotPreservedError(remedy === undefined ? text : `${text}\n${remedy}`, lines);
-}
-
-/**
- * Guesses which values are plain passwords. Encrypting one after its import comes too late, because the history keeps the imported
- * release. Each document is read alone, because a value that another document overrides is stored all the same.
- */
-export function noteOnPasswords(documents: readonly ParsedDocument[]): string[] {
-  const places = documents.flatMap(({ application, profile, name: document, value }) => {
-    const names = [...flatKeysOf(value)].flatMap(([name, each]) => {
-      const text = JSON.stringify({ [name]: each });
-      return PASSWORD_BY_NAME.test(text) || PASSWORD_IN_URL.test(text) ? name : [];
-    });
-    const view = describeView({ application, profiles: profile === undefined ? [] : [profile] });
-    return names.length === 0 ? [] : `  ${view}, document ${document}: ${names.join(', ')}`;
-  });
-  if (places.length === 0) return [];
-  return [
-    'these values look like passwords, and there may be others. The history will show them to viewers, ' +
-      'unless they replace a secret or have {encrypt} before them:',
-    ...places,
-  ];
 }
 
 function notesOn(documents: readonly ParsedDocument[]): string[] {

@@ -6,7 +6,7 @@ import { fromConsul } from './consul/from-consul.js';
 import { fromNacos } from './from-nacos.js';
 import { fromSpring } from './from-spring.js';
 import type { SourceFile } from './imported-document.js';
-import { noteOnPasswords, preserveValues } from './preserve-values.js';
+import { preserveValues } from './preserve-values.js';
 import type { Source } from './source.js';
 
 type Texts = Readonly<Record<string, string>>;
@@ -54,38 +54,6 @@ describe('the directory of a Spring Cloud Config server', () => {
       'web eu main yaml',
     ]);
     expect(source.notes).toContain('skipped files that are neither YAML nor properties: web.json');
-  });
-
-  const passwordsIn = (texts: Texts) =>
-    noteOnPasswords(preserveValues(fromSpring(files(texts))).documents)
-      .slice(1)
-      .map((line) => line.trim());
-
-  it('names the passwords that would be stored as plain text', () => {
-    const text = 'db.password: pig\nsecret: 1234\na.password: "{encrypt}x"\nb.password: ${PW}\nc.password: ""';
-    expect(passwordsIn({ 'web.yml': text })).toEqual(['web, document main: db.password, secret']);
-  });
-
-  it('names a plain password although another application has encrypted its own', () => {
-    expect(passwordsIn({ 'mail.yml': 'db.password: pig', 'web.yml': 'db.password: "{encrypt}pig"' })).toEqual([
-      'mail, document main: db.password',
-    ]);
-  });
-
-  it.each([
-    ['oss.secretKey: abc', true],
-    ['pay.appPrivateKey: abc', true],
-    ['sources: [{ name: a, password: abc }]', true],
-    ['url: "redis://:abc@cache:6379"', true],
-    ['url: "jdbc:mysql://db/shop?user=a&password=abc"', true],
-    ['url: "{encrypt}redis://:abc@cache:6379"', false],
-    ['url: "redis://a:${PW}@cache:6379"', false],
-    ['url: "http://billing:8080/users/@me"', false],
-    ['db.pwd: $ecret', true],
-    ['db.password: ENC(abc)', false],
-    ['token.ttl: 30', false],
-  ])('takes %s for a password: %s', (text, isNamed) => {
-    expect(passwordsIn({ 'web.yml': text })).toHaveLength(isNamed ? 1 : 0);
   });
 
   it.each([

@@ -7,7 +7,7 @@ import { fromCorral, schemasFromCorral } from '../../config-import/from-corral.j
 import { fromNacos, type NacosOptions } from '../../config-import/from-nacos.js';
 import { fromSpring, type SpringOptions } from '../../config-import/from-spring.js';
 import type { SourceFile } from '../../config-import/imported-document.js';
-import { noteOnPasswords, preserveValues } from '../../config-import/preserve-values.js';
+import { preserveValues } from '../../config-import/preserve-values.js';
 import { readFiles } from '../../config-import/read-files.js';
 import { some, type Source } from '../../config-import/source.js';
 import { outputOption } from '../../output/output-option.js';
@@ -95,7 +95,7 @@ export function defineImport(parent: Command): void {
         preserved === undefined
           ? { documents: fromCorral(files), schemas: schemasFromCorral(files) }
           : { documents: preserved.documents, schemas: [] };
-      printNotes(preserved && [...preserved.notes, ...noteOnPasswords(preserved.documents)]);
+      printNotes(preserved?.notes);
       for (const { application = '_defaults', content, format, name: document, profile } of preserved?.documents ?? [])
         warnOfDoubts(format, content, [application, profile, document].filter(Boolean).join('/'));
       if (imported.documents.length + imported.schemas.length === 0)

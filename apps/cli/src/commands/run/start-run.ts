@@ -9,6 +9,7 @@ import { CommandFailedError, UsageError } from '../../command.js';
 import { variablesOf } from '../../ensemble/connection-options.js';
 import { hostLogger } from '../../host/host-logger.js';
 import { hostOf } from '../../host/system-host.js';
+import { localPlatformUrl } from '../../platform/local-platform.js';
 import { platformUrlsOf } from '../../platform/platform-options.js';
 import { upstreamsOf } from './flag-values.js';
 import { namesOnlyLoopback, ownAddress } from './own-address.js';
@@ -20,7 +21,10 @@ const BLIND_CHECK_WARNING =
   'a TCP check passes while gunicorn loads, so a release stalls all replicas at once; pass --check /PATH to let slow ones take turns';
 
 /** Resolves with the exit code. */
-export async function startRun(flags: RunFlags, command: readonly string[]): Promise<number> {
+export async function startRun(given: RunFlags, command: readonly string[]): Promise<number> {
+  // On a laptop, only the platform has the key that the server has generated.
+  const needsKey = given.config !== undefined && given.keyFile === undefined;
+  const flags = { ...given, url: given.url ?? (needsKey ? await localPlatformUrl(given) : undefined) };
   const urls = platformUrlsOf(flags);
   const { service } = flags;
   const address = flags.address ?? (service === undefined ? '127.0.0.1' : await ownAddress(flags));

@@ -3,8 +3,9 @@
 /** Only the end of a name counts, so `passwordMinLength`, `tokenTtl` and `secret.file` are no secrets. */
 const SECRET_ENDING =
   /(?:pass(?:word|wd|phrase)s?|(?:^|(?<!proxy) )(?:pass|pwd)|secrets?|token|credentials?|(?:api|access|account|app|auth|client|encryption|hmac|jwt|license|master|private|secret|session|shared|signing) ?keys?|secret key base)$/u;
-/** A password before the host, as in `postgres://app:pw@db`, or as a parameter, as in JDBC's URLs and in connection strings. */
-const URL_PASSWORD = /:\/\/[^/:@\s]{0,256}:([^/\s]{1,1024})@|[?&;] ?(?:password|pwd)=([^&;\s]+)/iu;
+/** A password before the host, as in `postgres://app:pw@db` and `app:pw@tcp(db)/shop`, or as a parameter, as in JDBC's URLs and in connection strings. */
+const URL_PASSWORD =
+  /:\/\/[^/:@\s]{0,256}:([^/\s]{1,1024})@|^\w{1,256}:(\S{1,1024})@tcp\(|(?:^|[?&;\s])(?:password|pwd)=([^&;\s]+)/iu;
 /** A properties or `.env` file has only strings, and a switch or a reference to a variable gives nothing away. */
 const HARMLESS_TEXT = /^(?:true|false|\$\{[\w.-]+:?\})?$/iu;
 /** The end of a name decides, and the limit keeps the patterns quick. */
@@ -22,7 +23,7 @@ export function namesSecret(name: string): boolean {
 
 /** Returns the password in a URL or a connection string, if the text has one. */
 export function passwordIn(text: string): string | undefined {
-  const [, beforeHost, password = beforeHost] = URL_PASSWORD.exec(text) ?? [];
+  const password = URL_PASSWORD.exec(text)?.slice(1).find(Boolean);
   return password === undefined || HARMLESS_TEXT.test(password) ? undefined : password;
 }
 
@@ -37,4 +38,4 @@ export const isNumericPassword = (name: string, text: string): boolean =>
 
 /** Whether `looksSecret` may hold for a value of a document. Parsing a long one takes time, and this search takes none. */
 export const mayLookSecret = (content: string): boolean =>
-  /pass|pwd|secret|token|credential|keys?\b|:\/\/[^/\s]{0,256}:[^/\s]{1,1024}@|\\[u/]/iu.test(content);
+  /pass|pwd|secret|token|credential|keys?\b|:\/\/[^/\s]{0,256}:[^/\s]{1,1024}@|@tcp\(|\\[u/]/iu.test(content);

@@ -1,6 +1,7 @@
 /** Reads `.env` files, which have no specification. Where their readers disagree, the file names its dialect, or is rejected. */
-import { ENCRYPT_MARK } from '../encryption/encrypted-document.js';
+import { ENCRYPT_MARK, UNENCRYPTED_MARK } from '../encryption/encrypted-document.js';
 import { isEncrypted } from '../encryption/encrypted-value.js';
+import { looksSecret } from '../encryption/secret-names.js';
 import { ParseError, TooLargeError } from '../errors.js';
 import { limits } from '../limits.js';
 import { type EnvCursor, pythonValue, readRaw, shellValue } from './env-values.js';
@@ -34,6 +35,11 @@ export async function parseEnv(text: string, document: string): Promise<Record<s
       if (doubt !== undefined) cursor.fail(`${doubt}; ${REMEDY}`, start);
       values.set(name, dialect === 'python' ? pythonValue(raw, cursor) : nodeValue(raw));
     }
+    const value = values.get(name)!;
+    const isMarked = [ENCRYPT_MARK, UNENCRYPTED_MARK].some((mark) => value.startsWith(mark));
+    // A password must not become plain text by being quoted in a value that has a harmless name.
+    if (cursor.expandedSecrets.splice(0).length > 0 && !isMarked && !looksSecret(name, value))
+      values.set(name, ENCRYPT_MARK + value);
     if (!cursor.take(BLANK)) cursor.fail('unexpected text after the closing quote');
   }
   return Object.fromEntries(values);
@@ -52,6 +58,8 @@ class Cursor implements EnvCursor {
   at = 0;
   /** The variable that is being read. */
   name: string | undefined;
+  /** The variables that this value refers to, and that look like secrets. */
+  readonly expandedSecrets: string[] = [];
   #expandedLength = 0;
 
   constructor(
@@ -80,6 +88,7 @@ class Cursor implements EnvCursor {
     const value =
       orElse(known) ??
       this.fail('it refers to a variable that no earlier line sets; Corral does not read the environment');
+    if (value === known && looksSecret(name, value)) this.expandedSecrets.push(name);
     // References to references grow exponentially.
     this.#expandedLength += value.length;
     if (this.#expandedLength <= limits.documentBytesMax) return value;

@@ -195,10 +195,17 @@ describe('a value without a mark', () => {
     ['url', 'postgres://app:tea-4-two@db/shop'],
     ['cache', 'redis://:tea@two@cache'],
     ['jdbc', 'jdbc:mysql://db/shop?user=app&password=tea-4-two'],
+    ['dsn', 'app:tea-4-two@tcp(db:3306)/shop'],
+    ['conninfo', 'host=db password=tea-4-two'],
     ['password', 12_345_678],
   ])('is encrypted if it is %s: %s', async (name, value) => {
     await write(keyed, JSON.stringify({ [name]: value }));
     expect([await effective(false), await effective(true)]).toEqual([{ [name]: CIPHERTEXT }, { [name]: `${value}` }]);
+  });
+
+  it('is encrypted if it quotes a password of its .env file', async () => {
+    await write(keyed, '# corral-dialect: shell\nDB_PASSWORD=tea-4-two\nARGS="-p $DB_PASSWORD"\nHOST=db\n', { format: 'env' });
+    expect(await effective(false)).toEqual({ DB_PASSWORD: CIPHERTEXT, ARGS: CIPHERTEXT, HOST: 'db' });
   });
 
   it('stays as it is, even without keys, if it only has to do with a secret', async () => {
