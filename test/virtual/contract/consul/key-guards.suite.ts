@@ -94,6 +94,21 @@ describe("writes to keys of Consul's API keep", () => {
     expect(Object.values(await values(own('till/'), viewer))).toEqual(['till', '{encrypted}', '{encrypted}']);
   });
 
+  it('an unmarked password from viewers, and give it back byte for byte', async () => {
+    const viewer = await addViewer();
+    for (const password of ['tea-4-two', 'tea-4-three']) {
+      const written = {
+        [own('till/db/password')]: password,
+        [own('till/db/host')]: 'db',
+        [own('cart/data')]: `# the cart\ndb:\n  password: ${password}\n`,
+      };
+      for (const [key, value] of Object.entries(written)) await set(key, value);
+      expect(await values(own(''))).toMatchObject(written);
+      const seen = await values(own(''), viewer);
+      expect([seen[own('till/db/host')], JSON.stringify(seen).includes('tea-4')]).toEqual(['db', false]);
+    }
+  });
+
   it('away from a rollout, even if they leave the stable release as it is', async () => {
     await set(own('till/mode'), 'old');
     const stages = [{ select: { percent: 50 }, soakMs: 0, promote: 'manual' }];

@@ -1,3 +1,4 @@
 import './connection.suite.js';
 import './flags.suite.js';
 import './jobs.suite.js';
+import './namespaces.suite.js';

@@ -1,5 +1,5 @@
 import { systemTimers } from '@corral/client';
-import type { Logger } from '@corral/primitives';
+import { type Logger, messageOf } from '@corral/primitives';
 import { addressTowards, ownHostAddresses, type ProcessIdentity, withConfigScope } from '@corral/recipes/internal';
 import { networkProbes } from '@corral/registry/internal';
 import type { ServerActivity } from '../lifecycle/server-activity.js';
@@ -18,6 +18,7 @@ export function registrarParts(
       register: async (spec, call) => {
         const hostAddresses = ownHostAddresses().filter((address) => address !== spec.address);
         const { reach } = discovery;
+        const hasConfig = reach.config !== undefined;
         const made = await discovery.register(
           withConfigScope({ ...spec, host, hostAddresses, incarnation }, reach.config),
           call,
@@ -26,6 +27,18 @@ export function registrarParts(
         // New metadata replaces the old, and must not take the scope with it.
         made.update = (patch, options) =>
           update(patch.metadata ? withConfigScope(patch, reach.config) : patch, options);
+        // A program may load its configuration after it has registered.
+        const addScope = (): void => {
+          if (hasConfig || reach.config === undefined) return;
+          stop();
+          made
+            .update({ metadata: made.instance.metadata })
+            .catch((error: unknown) =>
+              log('error', "failed to register the configuration's scope", { error: messageOf(error) }),
+            );
+        };
+        const stop = reach.changes.add(addScope);
+        addScope();
         return made;
       },
     },
