@@ -48,7 +48,7 @@ function* faultsOfRule(rule: unknown): Generator<string> {
   if (operators.length > 1)
     yield `a rule must have one operator, but has ${operators.join(' and ')}; note that profiles and defaults are merged key by key`;
   for (const [operator, operands] of Object.entries(rule)) {
-    if (operator === '$ref') yield `${String(operands)} is not among flags.$evaluators`;
+    if (operator === '$ref') yield `${String(operands)} is not among $evaluators`;
     else if (!isOperator(operator)) yield `targeting has the unknown operator "${operator}"`;
     else yield* faultsOfOperands(operator, Array.isArray(operands) ? operands : [operands]);
     if (operator !== 'preserve') yield* faultsOfRule(operands);

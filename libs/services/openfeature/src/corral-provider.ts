@@ -101,7 +101,7 @@ export class CorralProvider implements Provider {
   }
 
   #flagsOf({ values }: Snapshot): FlagSet {
-    if (!this.#sets.has(values)) this.#sets.set(values, new FlagSet(values['flags']));
+    if (!this.#sets.has(values)) this.#sets.set(values, new FlagSet(values['flags'], values['$evaluators']));
     return this.#sets.get(values)!;
   }
 }

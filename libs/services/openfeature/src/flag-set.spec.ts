@@ -104,3 +104,16 @@ describe('a plain value', () => {
     expect([ask({ f: null }).errorCode, ask([]).errorCode]).toEqual(['FLAG_NOT_FOUND', 'FLAG_NOT_FOUND']);
   });
 });
+
+it("finds flagd's shared rules beside the flags", () => {
+  const flags = new FlagSet({ f: { ...flag, targeting: { if: [{ $ref: 'isAcme' }, 'on'] } } }, { isAcme });
+  expect(flags.resolve('boolean', 'f', false, { tenant: 'acme' }, SILENT).value).toBe(true);
+});
+
+it('gives a numeric id the same share as its text, and none to a missing id', () => {
+  const section = { f: { ...flag, targeting: { fractional: [{ var: 'id' }, ...share(50).fractional] } } };
+  const ids = Array.from({ length: 20 }, (_, id) => id);
+  const answers = ids.map((id) => ask(section, { id }).value);
+  expect([answers, new Set(answers).size]).toEqual([ids.map((id) => ask(section, { id: String(id) }).value), 2]);
+  expect(ask(section, {}).reason).toBe('DEFAULT');
+});

@@ -17,18 +17,19 @@ export class FlagSet {
   readonly #values = new Map<string, unknown>();
   readonly #evaluator = new FlagdCore(undefined, SILENT);
 
-  /** `section` is the value of the key `flags`. */
-  constructor(section: unknown) {
+  /** `section` is the value of the key `flags`, and `shared` that of `$evaluators` beside it, where flagd's files have their rules. */
+  constructor(section: unknown, shared?: unknown) {
     const { $evaluators, ...flags } = isObject(section) ? section : {};
+    const rules = { ...(isObject(shared) && shared), ...(isObject($evaluators) && $evaluators) };
     for (const [name, written] of Object.entries(flags)) {
       if (written === null) continue;
-      const value = resolveReferences(written, isObject($evaluators) ? $evaluators : {});
+      const value = resolveReferences(written, rules);
       const fault = isObject(value) ? findFault(value) : undefined;
       if (fault !== undefined) this.faults.set(name, fault);
       this.#values.set(name, value);
     }
     const definitions = [...this.#values].filter(([, value]) => isLoadable(value));
-    this.#evaluator.setConfigurations(JSON.stringify({ flags: Object.fromEntries(definitions) }));
+    this.#evaluator.setConfigurations(JSON.stringify({ flags: Object.fromEntries(definitions) }, withTextIds));
   }
 
   /** Returns the names of the flags that were added, changed or removed. */
@@ -68,6 +69,15 @@ export class FlagSet {
 
 /** A process that has started on a faulty rule evaluates it as flagd does. */
 const isLoadable = (value: unknown): boolean => isObject(value) && !findFault({ ...value, targeting: undefined });
+
+/** flagd hashes only strings, so a share by a numeric id would select nobody. A missing id stays missing. */
+function withTextIds(key: string, operands: unknown): unknown {
+  if (key !== 'fractional' || !Array.isArray(operands)) return operands;
+  const [id, ...buckets] = operands as unknown[];
+  return isObject(id) && 'var' in id
+    ? [{ if: [{ '===': [id, null] }, null, { cat: [id, ''] }] }, ...buckets]
+    : operands;
+}
 
 function failure<T>(value: T, errorCode: ErrorCode, errorMessage: string): ResolutionDetails<T> {
   return { value, reason: 'ERROR', errorCode, errorMessage };
