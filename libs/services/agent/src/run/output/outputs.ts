@@ -55,7 +55,10 @@ export class Outputs {
     for (const file of options.files) {
       if (!('template' in file)) continue;
       outputs.#engine ??= await import('./template.js');
-      outputs.#templates.set(file.template, outputs.#engine.parseTemplate(readTemplate(file.template), file.template));
+      outputs.#templates.set(
+        file.path,
+        outputs.#engine.parseTemplate(readTemplate(file.template), file.template, file.path),
+      );
     }
     return outputs;
   }
@@ -126,7 +129,7 @@ export class Outputs {
     for (const file of this.#options.files) {
       const text =
         'template' in file
-          ? await this.#render(this.#templates.get(file.template)!, release, checksum, used, signal)
+          ? await this.#render(this.#templates.get(file.path)!, release, checksum, used, signal)
           : formatValues(release.values, file.format, env);
       const content = { path: file.path, bytes: Buffer.from(text), ...fileOwner };
       const closed = fileMode === undefined ? await closedModeOf(content, release) : undefined;
@@ -178,7 +181,7 @@ export class Outputs {
       for (const file of files) staged.set(file.path, stageCopy(file));
       const fill = (word: string): string =>
         word.replaceAll(/\{([^{}]*)\}/g, (all, path: string) => staged.get(path || (files[0]?.path ?? '')) ?? all);
-      const options = { env: { ...process.env, ...variables }, timeoutMs: VALIDATE_MS_MAX, signal };
+      const options = { env: { ...variables, ...process.env }, timeoutMs: VALIDATE_MS_MAX, signal };
       const { host, validators } = this.#options;
       for (const command of validators) await host.processes.runToEnd(command.map(fill), options);
     } catch (cause) {

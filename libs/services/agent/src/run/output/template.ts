@@ -1,8 +1,19 @@
 import { messageOf } from '@corral/primitives';
-import { AssignTag, type Context, Liquid, toValue, type Value } from 'liquidjs';
+import {
+  AssignTag,
+  CaptureTag,
+  type Context,
+  Liquid,
+  Output,
+  type Template as Part,
+  toValue,
+  toValueSync,
+  type Value,
+} from 'liquidjs';
 import type { ListedInstance } from './discovery.js';
 import { DOTENV_DIALECTS, dotenvValue } from './dotenv-value.js';
 import { nginxString, propertiesText, shellWord } from './escaping.js';
+import { escaperFor } from './auto-escape.js';
 
 /** A template controls loops, and a release their length. */
 const RENDER_MS_MAX = 10_000;
@@ -12,6 +23,9 @@ const KEY_STEPS_MAX = 64;
 const REMOVED_TAGS = ['include', 'render', 'layout', 'block', 'echo'];
 const NULL_FILTERS = ['default', 'json'];
 const ESCAPES = { shell: shellWord, nginx: nginxString, properties: propertiesText };
+/** After these filters, a value is written as it is. */
+const FINAL_FILTERS = [...Object.keys(ESCAPES), 'dotenv', 'json', 'escape', 'escape_once', 'xml_escape', 'raw'];
+const MARKUP = /\{\{.*?\}\}|\{%.*?%\}/g;
 
 /** Renders with these variables. @throws Error with the file, the line and the cause */
 export type Template = (variables: object) => string;
@@ -61,8 +75,8 @@ liquid.registerFilter('with_metadata', (instances: unknown, key: string, value: 
   instancesIn(instances).filter((instance) => instance.metadata[key] === textOf(value)),
 );
 
-/** @throws Error with the file, the line and the cause */
-export function parseTemplate(text: string, file: string): Template {
+/** `target` is the path of the rendered file, whose name tells its format. @throws Error with the file, the line and the cause */
+export function parseTemplate(text: string, file: string, target = ''): Template {
   const inFile = <T>(run: () => T): T => {
     try {
       return run();
@@ -71,7 +85,28 @@ export function parseTemplate(text: string, file: string): Template {
     }
   };
   const parsed = inFile(() => liquid.parse(text));
+  escapeOutputs(parsed, text, target);
   return (variables) => inFile(() => liquid.renderSync(parsed, variables) as string);
+}
+
+/** Makes each output escape its value, unless the template does. What a `capture` collects is escaped where it is written. */
+function escapeOutputs(parts: Iterable<Part>, text: string, target: string): void {
+  for (const part of parts) {
+    if (part instanceof CaptureTag) continue;
+    if (!(part instanceof Output)) {
+      escapeOutputs(toValueSync(part.children?.(false, true) ?? []) as Part[], text, target);
+    } else if (!part.value.filters.some(({ name }) => FINAL_FILTERS.includes(name))) {
+      const { begin, end } = part.token;
+      const sides = [text.slice(text.lastIndexOf('\n', begin) + 1, begin), text.slice(end).split('\n', 1)[0]!];
+      const [before = '', after = ''] = sides.map((side) =>
+        side.replaceAll(MARKUP, (all) => (all[1] === '{' ? 'x' : '')),
+      );
+      const escape = escaperFor(target, { before, after });
+      const render = part.render.bind(part);
+      part.render = (context, emitter) =>
+        render(context, { buffer: '', write: (value) => emitter.write(escape(value as string)) });
+    }
+  }
 }
 
 function instancesIn(value: unknown): readonly ListedInstance[] {
