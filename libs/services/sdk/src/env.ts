@@ -7,7 +7,13 @@ import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { isMainThread } from 'node:worker_threads';
 import { isSupervised } from './restarts/messages.js';
-import { loadedVariables, READER, setLoadedVariables } from './variables/loaded-variables.js';
+import {
+  FROM_RELEASE,
+  loadedVariables,
+  ownVariables,
+  READER,
+  setLoadedVariables,
+} from './variables/loaded-variables.js';
 import type { ReadResult } from './variables/read-variables.js';
 
 /** The result has a descriptor of its own, because a preloaded agent may print to the standard output. */
@@ -45,12 +51,10 @@ function load(): void {
     ? (JSON.parse(text) as ReadResult)
     : { error: error?.message ?? `the reader exited with ${status}; keep Corral out of your bundle` };
   if ('error' in result) throw new Error(`failed to load the variables from Corral: ${result.error}`);
-  // A release must win, or it would be reported as applied without being used. A local file yields to the environment, as in dotenv.
-  const isLocal = Boolean(process.env['CORRAL_LOCAL']);
-  const replaced = Object.fromEntries(Object.keys(result.values).map((name) => [name, process.env[name]]));
-  for (const [name, value] of Object.entries(result.values))
-    if (!isLocal || process.env[name] === undefined) process.env[name] = value;
-  setLoadedVariables(isLocal ? {} : { ...result, replaced });
+  const own = ownVariables();
+  const values = Object.fromEntries(Object.entries(result.values).filter(([name]) => !Object.hasOwn(own, name)));
+  Object.assign(process.env, values, { [FROM_RELEASE]: Object.keys(values).join() });
+  setLoadedVariables(process.env['CORRAL_LOCAL'] ? {} : { values, own });
 }
 
 async function answer(): Promise<void> {

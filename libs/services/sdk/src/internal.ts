@@ -50,5 +50,5 @@ export * from './restarts/supervisor-link.js';
 export * from './variables/config-of-environment.js';
 export * from './variables/loaded-variables.js';
 export * from './variables/protected-variables.js';
-export { warnOfOverrides } from './variables/variables.js';
 export { checkDefaultScope } from './names/check-default-scope.js';
+export { Environment } from './variables/variables.js';

@@ -6,7 +6,7 @@ import cluster from 'node:cluster';
 import { isMainThread } from 'node:worker_threads';
 import { isSupervised, SUPERVISOR, type SupervisorInfo } from './restarts/messages.js';
 import { reportToSupervisor } from './restarts/report-to-supervisor.js';
-import { loadedVariables, READER, setLoadedVariables } from './variables/loaded-variables.js';
+import { ownVariables, READER, setLoadedVariables } from './variables/loaded-variables.js';
 
 const CLUSTER_BELOW_SUPERVISOR =
   '/restart cannot see the workers of node:cluster, so a bad variable reaches every replica; use /env instead';
@@ -21,8 +21,6 @@ async function loadIntoWorker(): Promise<void> {
   const pm2 = JSON.parse(process.env['pm2_env'] ?? '{}') as { readonly env?: object };
   Object.assign(process.env, pm2.env);
   await import('./env.js');
-  const overrides = Object.entries(loadedVariables()?.values ?? {}).filter(([name]) => name in (pm2.env ?? {}));
-  if (overrides.length > 0) process.env['pm2_env'] = JSON.stringify({ ...pm2, ...Object.fromEntries(overrides) });
   await warn('a cluster worker cannot restart itself; restart it by hand when a variable changes');
 }
 
@@ -30,7 +28,10 @@ const described = process.env[SUPERVISOR];
 
 if (described !== undefined) {
   const { pid, variables } = JSON.parse(described) as SupervisorInfo;
-  setLoadedVariables({ values: Object.fromEntries(variables.map((name) => [name, process.env[name] ?? ''])) });
+  setLoadedVariables({
+    values: Object.fromEntries(variables.map((name) => [name, process.env[name] ?? ''])),
+    own: ownVariables([...variables]),
+  });
   if (pid === process.ppid && isMainThread) reportToSupervisor();
   if (cluster.worker?.id === 1 && isMainThread) await warn(CLUSTER_BELOW_SUPERVISOR);
 } else if (process.env[READER] === undefined && !isSupervised()) {

@@ -14,6 +14,7 @@ import type { ErrorSources, Program, Variables } from './program.js';
 import type { RejectionRetry } from './rejection-retry.js';
 import { numbersOf, type Release, type ReleaseTarget } from './release.js';
 import { Reloader } from './reload/reloader.js';
+import { Environment } from '@corral/sdk/internal';
 
 const SIDECAR_POLL_MS = 250;
 /** Calls outlast a shorter stall in the listen queue, so taking turns would only delay the release. */
@@ -58,6 +59,9 @@ export class Delivery implements ReleaseTarget {
   readonly #parts: DeliveryParts;
   readonly #backoff: Backoff;
   readonly #reloader: Reloader;
+  readonly #environment = new Environment(process.env);
+  /** Why the release in force does not count as applied: it has changed a variable that the environment hides. */
+  hiddenChange: string | undefined;
   /** The release and variables with which the program runs. They are absent before its start. */
   #current: { readonly release: Release; readonly variables: Variables } | undefined;
   /** Whether the program is known to have loaded the files in place. */
@@ -206,6 +210,7 @@ export class Delivery implements ReleaseTarget {
   async #startProcess(release: Release, output: Output, superseded: AbortSignal): Promise<void> {
     const { options, outputs, program, stopping } = this.#parts;
     const restore = outputs.write(output);
+    this.#environment.logHidden(output.variables, options.logger);
     program.start(output.variables);
     if (options.command !== undefined) this.#outcome = 'applied';
     if (options.once) return;
@@ -276,7 +281,12 @@ export class Delivery implements ReleaseTarget {
     const prepare = (): Promise<Output> =>
       outputs.prepare(release, signal).catch((error: unknown) => validated ?? Promise.reject(error as Error));
     let output = await prepare();
-    const hasNewVariables = !isDeepStrictEqual(output.variables, this.#current!.variables);
+    const hasNewVariables = !isDeepStrictEqual(
+      ...([output, this.#current!].map(({ variables }) => this.#environment.visible(variables)) as [
+        Variables,
+        Variables,
+      ]),
+    );
     const inTurn = async (take: 'takeTurn' | 'takeTurnUnlessDrained', change: () => Promise<void>): Promise<void> => {
       const restart = { from: numbersOf(this.#current!.release), to: numbersOf(release) };
       const signals = [signal, ...(superseded ? [superseded] : [])];
@@ -304,6 +314,9 @@ export class Delivery implements ReleaseTarget {
         await program.changing(() => this.#reload(output, signal, superseded));
       else await inTurn('takeTurn', () => this.#reloadOutOfService(output, signal, superseded));
     }
+    // A release that changes nothing comes from a command that was run again, which must get the same answer.
+    if (!isDeepStrictEqual(release.values, this.#current!.release.values))
+      this.hiddenChange = this.#environment.hiddenChange(this.#current!.variables, output.variables);
     this.#hasFailed = false;
     this.#current = { release, variables: output.variables };
     if (superseded !== undefined) rejectionRetry.reset();

@@ -1,5 +1,4 @@
 import { type HostClock, pauseUnlessAborted, withLimit } from '@corral/client/internal';
-import { warnOfOverrides } from '@corral/sdk/internal';
 import { withOutput } from '../process/output-tail.js';
 import type { StartedProcess } from '../process/processes.js';
 import type { ProcessExit } from '../process/supervised-process.js';
@@ -105,8 +104,7 @@ export class Program {
   start(variables: Variables): void {
     const { keepsOutput, onExit, options, monitor, sharesTerminal } = this.#parts;
     if (options.command === undefined) return;
-    warnOfOverrides(variables, options.logger);
-    const env = { ...process.env, ...variables };
+    const env = { ...variables, ...process.env };
     const alive = (this.#alive = new AbortController());
     this.#isStopping = false;
     this.#process = options.host.processes.start(options.command, {

@@ -3,7 +3,7 @@ import { type Reservations, restartReason, valueAt } from '@corral/live-config/i
 import type { Logger } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
 import type { Subscription } from '../ports/configuration.js';
-import { type Variables, variablesOf } from '../variables/variables.js';
+import { type Environment, type Variables, variablesOf } from '../variables/variables.js';
 import type { ConfigIssue } from './config-errors.js';
 import { covers, type StartReads } from './start-reads.js';
 import { changesBetween, type TreeChange, withValue } from './tree-changes.js';
@@ -14,6 +14,7 @@ export interface PendingRestartParts {
   readonly startReads?: StartReads | undefined;
   /** The variables that this process has loaded at its start, if it loads any. */
   readonly variables: Variables | undefined;
+  readonly environment: Environment;
   /** Whether a supervisor can start this process on the variables of a rollout. */
   readonly isSupervised: boolean;
   /** Tells whether the program may not use some value of a snapshot. */
@@ -47,7 +48,9 @@ export class PendingRestart {
 
   readonly validate = async (release: ConfigSnapshot): Promise<readonly ConfigIssue[]> => {
     const issues = [...(await this.#issuesOf(release)), ...(await this.#canaryIssuesOf(release))];
-    if (issues.length === 0) this.#splits.set(release, await this.#split(release));
+    if (issues.length > 0) return issues;
+    const split = await this.#split(release);
+    this.#splits.set(release, { ...split, restartReason: split.restartReason ?? this.#hiddenChange(release) });
     return issues;
   };
 
@@ -90,6 +93,14 @@ export class PendingRestart {
       isRestartPending: waiting.length > 0,
       isUnconfirmed: this.#parts.isUnconfirmed?.(view),
     };
+  }
+
+  /** A release that changes nothing comes from a command that was run again, which must get the same answer. */
+  #hiddenChange(release: ConfigSnapshot): string | undefined {
+    const last = this.#source?.current;
+    if (this.#parts.variables === undefined || last === undefined) return undefined;
+    if (isDeepStrictEqual(release.values, last.values)) return this.#splits.get(last)?.restartReason;
+    return this.#parts.environment.hiddenChange(variablesOf(last.values), variablesOf(release.values));
   }
 
   #logWaiting(taken: ConfigSnapshot): void {
@@ -144,7 +155,7 @@ export class PendingRestart {
   #changedVariables(release: ConfigSnapshot, running: ConfigSnapshot | undefined): TreeChange[] {
     const { variables: loaded } = this.#parts;
     if (loaded === undefined) return [];
-    const changes = changesBetween(loaded, variablesOf(release.values));
+    const changes = changesBetween(loaded, this.#parts.environment.visible(variablesOf(release.values)));
     return changes.map((change) => ({ ...change, before: (running?.values ?? loaded)[nameOf(change)] }));
   }
 

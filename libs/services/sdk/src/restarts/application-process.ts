@@ -4,7 +4,7 @@ import { restartReason } from '@corral/live-config/internal';
 import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { changesBetween } from '../config/tree-changes.js';
-import { type Variables, variablesOf } from '../variables/variables.js';
+import { type Environment, type Variables, variablesOf } from '../variables/variables.js';
 import { HEARTBEAT_MS, type Message, type Questions, type SentSnapshot, type Verdict } from './messages.js';
 
 /** An application's event loop counts as blocked when so many of its heartbeats are missing. */
@@ -33,6 +33,7 @@ export class ApplicationProcess {
   readonly #child: ChildProcess;
   readonly #clock: HostClock;
   readonly #variables: Variables;
+  readonly #environment: Environment;
   readonly #waiting = new Map<number | undefined, { readonly question: string; settle(answer: unknown): void }>();
   /** When the application last got each signal from someone else. */
   readonly #signalledAtMs = new Map<unknown, number>();
@@ -47,11 +48,12 @@ export class ApplicationProcess {
   #missedHeartbeats = 0;
   #drained: Promise<unknown> | undefined;
 
-  constructor(child: ChildProcess, release: ConfigSnapshot, clock: HostClock) {
+  constructor(child: ChildProcess, release: ConfigSnapshot, clock: HostClock, environment: Environment) {
+    this.#environment = environment;
     this.#child = child;
     this.#clock = clock;
     this.#release = release;
-    this.#variables = variablesOf(release.values);
+    this.#variables = this.#environment.visible(variablesOf(release.values));
     this.#subscribesByMs = clock.nowMs() + SUBSCRIBE_MS;
     // Heartbeats are counted instead of timed, so that a pause of the supervisor is not blamed on the application.
     const stopCounting = clock.every(HEARTBEAT_MS, () => {
@@ -99,7 +101,9 @@ export class ApplicationProcess {
     const verdict = await this.ask('apply', toSend(release));
     if (verdict?.error === undefined) this.#release = release;
     if (verdict !== undefined || this.exitCode !== undefined) return verdict;
-    const names = changesBetween(this.#variables, variablesOf(release.values)).map(({ keys }) => keys.join('.'));
+    const names = changesBetween(this.#variables, this.#environment.visible(variablesOf(release.values))).map(
+      ({ keys }) => keys.join('.'),
+    );
     return names.length > 0 ? { isRestartPending: true, restartReason: restartReason(names) } : { isUnconfirmed: true };
   }
 

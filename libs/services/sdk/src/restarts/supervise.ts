@@ -1,7 +1,7 @@
 /** Turns this process into a supervisor, which its own parent must be able to take for the application. */
 import { spawn } from 'node:child_process';
 import { Server } from 'node:net';
-import { loadedVariables } from '../variables/loaded-variables.js';
+import { FROM_RELEASE } from '../variables/loaded-variables.js';
 import { openOwnConnection } from '../variables/own-connection.js';
 import { SIGNALS, SUPERVISED } from './messages.js';
 import { Supervisor } from './supervisor.js';
@@ -36,10 +36,7 @@ export async function supervise(): Promise<never> {
 
 /** A preload may have imported `/env` in this process too. Every later application would inherit those variables, even removed ones. */
 function unloadVariables(): void {
-  for (const [name, value] of Object.entries(loadedVariables()?.replaced ?? {})) {
-    if (value === undefined) delete process.env[name];
-    else process.env[name] = value;
-  }
+  for (const name of [...(process.env[FROM_RELEASE]?.split(',') ?? []), FROM_RELEASE]) delete process.env[name];
 }
 
 /**

@@ -9,7 +9,7 @@ import type { ConfigIssue } from '../config/config-errors.js';
 import type { FullSubscription } from '../ports/configuration.js';
 import type { OwnConnection } from '../variables/own-connection.js';
 import { checkIsReleased } from '../variables/read-variables.js';
-import { type Variables, variablesOf, warnOfOverrides } from '../variables/variables.js';
+import { Environment, type Variables, variablesOf } from '../variables/variables.js';
 import { ApplicationProcess, type Exit, exitBy, toSend } from './application-process.js';
 import { type ApplicationStatus, SUPERVISOR, type SupervisorInfo } from './messages.js';
 import { Stagger } from './stagger.js';
@@ -30,6 +30,7 @@ const TIMER_MS_MAX = 0x7fff_ffff;
 /** Runs the application, and restarts it for values that it cannot change while it runs. */
 export class Supervisor {
   readonly #own: OwnConnection;
+  readonly #environment = new Environment({ ...process.env });
   readonly #spawn: (variables: Variables) => ChildProcess;
   readonly #stopping = new AbortController();
   readonly #reservations = new WeakMap<ConfigSnapshot, Reservations>();
@@ -107,13 +108,14 @@ export class Supervisor {
   readonly #apply = async (release: ConfigSnapshot, superseded: AbortSignal): Promise<void> => {
     this.#cancelRetry?.();
     if (this.#good === undefined) return this.#replace(release, superseded);
+    const hidden = this.#environment.hiddenChange(variablesOf(this.#good.values), variablesOf(release.values));
     const verdict = await this.#application?.apply(release);
     if (verdict === undefined) return this.#replace(release);
     if (verdict.error !== undefined) throw new Error(verdict.error);
-    this.#reservations.set(release, verdict);
+    this.#reservations.set(release, { ...verdict, restartReason: verdict.restartReason ?? hidden });
     if (verdict.isRestartPending !== true) return void (this.#good = release);
     const obstacle = await this.#restartInTurn(release, superseded);
-    if (obstacle === undefined) return void this.#reservations.delete(release);
+    if (obstacle === undefined) return void this.#reservations.set(release, { restartReason: hidden });
     if (superseded.aborted) return;
     const restartReason = verdict.restartReason && `${verdict.restartReason}, and ${obstacle}`;
     this.#reservations.set(release, { ...verdict, restartReason });
@@ -221,15 +223,15 @@ export class Supervisor {
     signal.throwIfAborted();
     const withdrawal = withdrawalOf(superseded);
     withdrawal.throwIfAborted();
-    const variables = variablesOf(release.values);
-    warnOfOverrides(variables, log);
+    const variables = this.#environment.visible(variablesOf(release.values));
+    this.#environment.logHidden(variablesOf(release.values), log);
     const info: SupervisorInfo = {
       pid: process.pid,
       processName: this.#own.identity.name,
       variables: Object.keys(variables),
     };
     const child = this.#spawn({ ...variables, [SUPERVISOR]: JSON.stringify(info) });
-    const application = (this.#application = new ApplicationProcess(child, release, clock));
+    const application = (this.#application = new ApplicationProcess(child, release, clock, this.#environment));
     this.#status = undefined;
     void this.#watch(application);
     const isReady = (): boolean =>
@@ -260,7 +262,7 @@ export class Supervisor {
     const { application, namespace, profiles } = this.#own.config;
     return this.#own.api.config
       .effective({ namespace, application, profiles })
-      .then(({ values }) => !isDeepStrictEqual(variablesOf(values), variables))
+      .then(({ values }) => !isDeepStrictEqual(this.#environment.visible(variablesOf(values)), variables))
       .catch(() => false);
   }
 

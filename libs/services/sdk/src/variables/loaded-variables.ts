@@ -7,11 +7,19 @@ const LOADED = Symbol.for('corral:loaded-variables');
 /** This variable is set in the process that reads the variables for `@corral/sdk/env`. */
 export const READER = 'CORRAL_READS_VARIABLES';
 
+/** This variable lists those that have come from a release, so that a child process does not take them for its deployment's. */
+export const FROM_RELEASE = 'CORRAL_LOADED_VARIABLES';
+
+/** Returns the environment without the variables that have come from a release. */
+export function ownVariables(loaded = process.env[FROM_RELEASE]?.split(',') ?? []): Record<string, string | undefined> {
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !loaded.includes(name)));
+}
+
 export interface LoadedVariables {
   /** The values are absent in the local mode, in which they never change. */
   readonly values?: Variables | undefined;
-  /** What the environment had in their place before `@corral/sdk/env` ran. */
-  readonly replaced?: Readonly<Record<string, string | undefined>>;
+  /** The variables that the process has been given by others than Corral. They win over a release. */
+  readonly own?: Readonly<Record<string, string | undefined>>;
 }
 
 export const loadedVariables = (): LoadedVariables | undefined =>

@@ -4,7 +4,8 @@ import { messageOf } from '@corral/primitives';
 import { warnIfStale } from '../config/warn-if-stale.js';
 import type { ConfigOptions } from '../corral-options.js';
 import { openOwnConnection } from './own-connection.js';
-import { type Variables, variablesOf, warnOfOverrides } from './variables.js';
+import { Environment, type Variables, variablesOf } from './variables.js';
+import { ownVariables } from './loaded-variables.js';
 
 export type ReadResult = { readonly values: Variables } | { readonly error: string };
 
@@ -20,7 +21,7 @@ export async function readVariables(): Promise<ReadResult> {
     await own.connection.close();
     checkIsReleased(current, own.config);
     const values = variablesOf(current.values);
-    if (!process.env['CORRAL_LOCAL']) warnOfOverrides(values, logWarnings);
+    if (!process.env['CORRAL_LOCAL']) new Environment(ownVariables()).logHidden(values, logWarnings);
     return { values };
   } catch (error) {
     return { error: messageOf(error) };

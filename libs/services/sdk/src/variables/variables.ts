@@ -1,6 +1,7 @@
 import type { ConfigTree } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 import { PROTECTED_VARIABLES } from './protected-variables.js';
+import { hiddenReason } from '@corral/live-config/internal';
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -22,8 +23,38 @@ export function variablesOf(values: ConfigTree): Variables {
   return Object.fromEntries(entries);
 }
 
-/** Logs the variables of this process's environment to which a release gives another value. The values may be secrets, so it logs names. */
-export function warnOfOverrides(variables: Variables, log: Logger): void {
-  const names = Object.keys(variables).filter((name) => (process.env[name] ?? variables[name]) !== variables[name]);
-  if (names.length > 0) log('warn', 'the release overrides variables of the environment', { names: names.join(',') });
+/**
+ * The environment wins over a release, as it does with dotenv. A change of such a variable has no effect, so it must never be reported as
+ * applied.
+ */
+export class Environment {
+  readonly #own: Readonly<Record<string, string | undefined>>;
+
+  /** `own` are the variables that the process has been given by others than Corral. */
+  constructor(own: Readonly<Record<string, string | undefined>>) {
+    this.#own = own;
+  }
+
+  /** Returns the variables that take effect. */
+  visible(variables: Variables): Variables {
+    return Object.fromEntries(Object.entries(variables).filter(([name]) => !Object.hasOwn(this.#own, name)));
+  }
+
+  /** Returns why a release is not applied, if it changes a variable that the environment hides. */
+  hiddenChange(before: Variables, after: Variables): string | undefined {
+    const names = this.#hidden(after).filter((name) => before[name] !== after[name]);
+    return names.length === 0 ? undefined : hiddenReason(names);
+  }
+
+  /** The values may be secrets, so only the names are logged. */
+  logHidden(variables: Variables, log: Logger): void {
+    const names = this.#hidden(variables).join(',');
+    if (names !== '') log('warn', 'the environment hides variables of the release', { names });
+  }
+
+  #hidden(variables: Variables): string[] {
+    return Object.keys(variables).filter(
+      (name) => Object.hasOwn(this.#own, name) && this.#own[name] !== variables[name],
+    );
+  }
 }

@@ -79,6 +79,8 @@ export interface ConfigSubscriptionHandle extends AsyncDisposable {
   countRequest(outcome: RequestOutcome | boolean, count?: number, route?: string, durationMs?: number): void;
   /** Says why the process cannot count its requests, which plans and outcomes then show. `undefined` says that it can again. */
   setCountProblem?(problem: string | undefined): void;
+  /** Lets the process say that it runs a release, but cannot use all of its values. @hidden */
+  setReservations?(reservationsOf: () => { readonly restartReason?: string | undefined }): void;
   /** Whether a gate is reading the counts now. A process that has to fetch its counts should then do so every second. */
   readonly isAskedForCounts?: boolean;
   /** Validates the newest release again, if `validate` has rejected it. Call it when the cause may have passed. */

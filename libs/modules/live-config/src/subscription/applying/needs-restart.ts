@@ -8,6 +8,10 @@ const NEEDS_RESTART = 'needs a restart';
 /** The rejection of a release that changes values which the process has read at its start. */
 export const restartReason = (paths: readonly string[]): string => `${NEEDS_RESTART} to apply ${paths.join(', ')}`;
 
+/** The report of a release that changes variables which the process has got from its environment. */
+export const hiddenReason = (names: readonly string[]): string =>
+  `${NEEDS_RESTART} without ${names.join(', ')} in its environment, which wins over the release`;
+
 /** Such a rejection does not count against the release. A new process still starts on the release, and a rollout waits for that. */
 export const needsRestart = (error: string): boolean => error.startsWith(NEEDS_RESTART);
 
