@@ -82,9 +82,6 @@ export interface paths {
       readonly 200: components['schemas']['NamespacePlan'];
     };
   };
-  readonly '/v1/config/namespaces/{namespace}/claim': {
-    readonly post: { readonly body: components['schemas']['ClaimDto']; readonly 204: undefined };
-  };
   readonly '/v1/config/namespaces/{namespace}/policy': {
     readonly get: { readonly 200: components['schemas']['NamespacePolicy'] };
     readonly put: {
@@ -962,18 +959,10 @@ export interface components {
       readonly prune?: boolean;
       readonly partial?: boolean;
       readonly reapply?: boolean;
+      readonly force?: boolean;
       readonly resumes?: string;
       readonly rollout?: components['schemas']['RolloutDto'];
       readonly strategy?: string;
-    };
-    readonly ClaimedScopeDto: {
-      readonly application?: string;
-      readonly documents: readonly string[];
-      readonly matched?: number;
-    };
-    readonly ClaimDto: {
-      readonly scopes: readonly components['schemas']['ClaimedScopeDto'][];
-      readonly prune?: boolean;
     };
     readonly PolicyDto: {
       readonly strategies?: { readonly [key: string]: unknown };
@@ -994,18 +983,7 @@ export interface components {
       readonly isNumber?: boolean;
       readonly unset?: boolean;
     };
-    readonly KeptKeyDto: {
-      readonly document: string;
-      readonly name: string;
-      readonly cause: 'abort' | 'emergency' | 'rollback';
-      readonly release: number;
-      readonly outdated: readonly number[];
-    };
-    readonly SourceDto: {
-      readonly plan: string;
-      readonly commit?: string;
-      readonly kept?: readonly components['schemas']['KeptKeyDto'][];
-    };
+    readonly SourceDto: { readonly plan: string; readonly commit?: string };
     readonly WaitDto: { readonly share?: number; readonly timeoutMs?: number; readonly confirmed?: boolean };
     readonly PublishDto: {
       readonly author?: string;
@@ -1014,6 +992,9 @@ export interface components {
       readonly fence?: components['schemas']['FenceDto'];
       readonly changes: readonly components['schemas']['ChangeDto'][];
       readonly edits?: readonly components['schemas']['KeyEditDto'][];
+      readonly file?: string;
+      readonly reapply?: boolean;
+      readonly force?: boolean;
       readonly promotedFrom?: string;
       readonly schemas?: { readonly [key: string]: unknown };
       readonly strategy?: string;
@@ -1028,11 +1009,15 @@ export interface components {
     readonly CheckReleaseDto: {
       readonly changes: readonly components['schemas']['ChangeDto'][];
       readonly schemas?: { readonly [key: string]: unknown };
+      readonly force?: boolean;
     };
     readonly PlannedRollbackDto: { readonly release?: number; readonly withSchemas?: boolean };
     readonly PlanReleaseDto: {
       readonly changes?: readonly components['schemas']['ChangeDto'][];
       readonly edits?: readonly components['schemas']['KeyEditDto'][];
+      readonly file?: string;
+      readonly reapply?: boolean;
+      readonly force?: boolean;
       readonly schemas?: { readonly [key: string]: unknown };
       readonly rollback?: components['schemas']['PlannedRollbackDto'];
       readonly strategy?: string;
@@ -1042,15 +1027,18 @@ export interface components {
     readonly PreflightDto: {
       readonly changes: readonly components['schemas']['ChangeDto'][];
       readonly schemas?: { readonly [key: string]: unknown };
+      readonly force?: boolean;
       readonly timeoutMs?: number;
       readonly defaults?: readonly components['schemas']['ChangeDto'][];
       readonly source?: components['schemas']['SourceDto'];
+      readonly reapply?: boolean;
     };
     readonly RollbackDto: {
       readonly author?: string;
       readonly comment?: string;
       readonly expectedRelease?: number;
       readonly fence?: components['schemas']['FenceDto'];
+      readonly force?: boolean;
       readonly rollout?: components['schemas']['RolloutDto'];
       readonly withSchemas?: boolean;
       readonly strategy?: string;
@@ -1060,6 +1048,7 @@ export interface components {
       readonly wait?: components['schemas']['WaitDto'];
     };
     readonly EmergencyRollbackDto: {
+      readonly force?: boolean;
       readonly reason: string;
       readonly author?: string;
       readonly wait?: components['schemas']['WaitDto'];
@@ -2043,12 +2032,6 @@ export interface components {
     readonly KeyTable: {
       readonly release: number;
       readonly rollingOut?: number;
-      readonly owner?: {
-        readonly documents: readonly string[];
-        readonly prune: boolean;
-        readonly matched: number;
-        readonly appliedAtMs: number;
-      };
       readonly keys: readonly components['schemas']['EffectiveKey'][];
       readonly profiles: readonly string[];
       readonly otherDocuments: readonly string[];
@@ -2168,7 +2151,6 @@ export interface components {
       readonly hash: string;
       readonly scopes: readonly components['schemas']['ScopePlan'][];
       readonly unchanged: number;
-      readonly matched?: readonly { readonly application?: string; readonly release: number }[];
     };
     readonly NamespacePolicy: {
       readonly strategies: {
@@ -2199,8 +2181,8 @@ export interface components {
         readonly author: string;
         readonly comment: string;
         readonly keys?: readonly string[];
-        readonly isOtherToken?: true;
       }[];
+      readonly kept?: readonly { readonly document: string; readonly name: string }[];
       readonly documents: readonly components['schemas']['DocumentDiff'][];
       readonly instances: readonly string[];
       readonly requiresApproval: boolean;
@@ -2239,17 +2221,7 @@ export interface components {
     };
     readonly Reencryption: { readonly release?: components['schemas']['Release']; readonly strategySkipped?: string };
     readonly Release: {
-      readonly source?: {
-        readonly plan: string;
-        readonly commit?: string;
-        readonly kept?: readonly {
-          readonly document: string;
-          readonly name: string;
-          readonly cause: 'abort' | 'emergency' | 'rollback';
-          readonly release: number;
-          readonly outdated: readonly number[];
-        }[];
-      };
+      readonly source?: { readonly plan: string; readonly commit?: string };
       readonly promotedFrom?: string;
       readonly approvedBy?: string;
       readonly emergency?: true;
@@ -2283,6 +2255,7 @@ export interface components {
         readonly stage?: number;
         readonly evidence?: 'health' | 'presence' | 'requests';
       }[];
+      readonly kept?: readonly { readonly document: string; readonly name: string }[];
       readonly warnings?: readonly string[];
     };
     readonly RevealedValue: { readonly value: unknown };
@@ -2405,19 +2378,11 @@ export interface components {
         readonly author: string;
         readonly comment: string;
         readonly keys?: readonly string[];
-        readonly isOtherToken?: true;
       }[];
       readonly instances: readonly string[];
-      readonly kept?: readonly {
-        readonly document: string;
-        readonly name: string;
-        readonly cause: 'abort' | 'emergency' | 'rollback';
-        readonly release: number;
-        readonly outdated: readonly number[];
-      }[];
-      readonly adopted?: readonly string[];
+      readonly drift?: readonly { readonly document: string; readonly name: string }[];
+      readonly news?: readonly string[];
       readonly held?: string;
-      readonly isBlockedByKept?: true;
       readonly rollingOut?: number;
       readonly errors: readonly string[];
       readonly warnings?: readonly string[];

@@ -62,9 +62,10 @@ export class ConfigStage {
     return this.ensemble.pass(ms);
   }
 
-  /** Publishes one YAML document. */
+  /** Publishes one YAML document without asking the subscribers, because specs freeze them, or want to see them reject it. */
   publish(store: ConfigStore, content: string, more: Partial<ReleaseRequest> = {}): Promise<ReleaseResult> {
-    return this.run(store.publish({ scope: SCOPE, changes: [{ name: 'main', format: 'yaml', content }], ...more }));
+    const changes = [{ name: 'main', format: 'yaml' as const, content }];
+    return this.run(store.publish({ scope: SCOPE, changes, force: true, ...more }));
   }
 }
 

@@ -40,6 +40,8 @@ export class TestCorral {
     await this.#server.settle();
     const result = await publish(this.client, scope, values, {
       wait: { share: 1, timeoutMs: WAIT_MS_MAX },
+      // A test may want to see how its application rejects a release.
+      force: true,
       ...options,
     });
     await this.#server.settle();

@@ -101,10 +101,11 @@ describe.each(['direct', 'remote'] as const)('among processes that subscribe (%s
 
   it('good defaults are not blamed for a bad release of the application', async () => {
     await fleet.start('a', { labels: CANARY, rejects: 2 });
-    await fleet.publish(2, { stage: BY_LABEL });
+    await fleet.publish(2, { stage: BY_LABEL, force: true } as object);
     const changes = [{ name: 'main', format: 'yaml', content: 'zone: eu' }];
     await two.apis[1].send('POST', `${NAMESPACE}/applications/_defaults/releases`, {
       changes,
+      force: true,
       rollout: { stages: [BY_LABEL] },
     });
     await sleep(2 * SOAK_MS);
@@ -174,7 +175,7 @@ describe.each(['direct', 'remote'] as const)('among processes that subscribe (%s
     await fleet.start('a', { platform: 1 });
     await sleep(7000);
     expect(await fleet.names()).toEqual(['a', 'a']);
-    const { acknowledgement } = await fleet.publish(2, { wait: {} });
+    const { acknowledgement } = await fleet.publish(2, { wait: {}, force: true } as object);
     expect(acknowledgement).toMatchObject({ reached: false, acknowledged: 1, failed: [{ instanceId: 'a' }] });
     await sleep(120_000);
     expect((await two.apis[0].get(`${CART}/subscribers`)).body).toMatchObject({ subscribers: [{}, {}], ended: [] });

@@ -13,6 +13,8 @@ describe('a stage', () => {
   const two = new TwoPlatforms();
   const publish = (limit: number, stage?: object) =>
     two.apis[1].send('POST', `${APP}/releases`, {
+      // One test is about what follows a rejection, which a plan would foresee.
+      force: true,
       changes: [{ name: 'main', format: 'yaml', content: `limit: ${limit}` }],
       ...(stage && { rollout: { stages: [stage] } }),
     });

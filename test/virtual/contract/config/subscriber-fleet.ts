@@ -16,6 +16,8 @@ export function fleetOf(two: TwoPlatforms) {
     (
       await two.apis[1].send('POST', `${NAMESPACE}/applications/${application}/releases`, {
         changes: [{ name: 'main', format: 'yaml', content: `limit: ${limit}` }],
+        // Some tests are about what follows a rejection, which a plan would foresee.
+        force: true,
         ...(stage && { rollout: { stages: [stage] } }),
       })
     ).body as { release: { staged?: boolean }; strategySkipped?: unknown };

@@ -14,17 +14,16 @@ export function commandsSuite(stage: InterfaceStage): void {
     const text = (line: string): Promise<string> => stage.outputOf(line.split(' '), environment());
     const json = async (line: string): Promise<Body> => JSON.parse(await text(`${line} -o json`));
 
-    it('warns of a new application or namespace whose name is like another', async () => {
+    it('refuses a new application or namespace whose name is like another', async () => {
       const warningOf = async (scope: string) =>
         (await stage.corral(['config', 'set', scope, 'n=1'], environment())).stderr;
       const namespace = `typos-of-the-${way}`;
       await warningOf(`${namespace}/pricing`);
-      expect(await warningOf(`${namespace}/princing`)).toBe(
-        `corral: ${namespace}/princing is new; did you mean ${namespace}/pricing?\n`,
-      );
+      expect(await warningOf(`${namespace}/princing`)).toContain(`differs by one letter from ${namespace}/pricing`);
+      await text(`config set ${namespace}/princing n=2 --force`);
       expect(await warningOf(`${namespace}/princing`)).toBe('');
       expect(await warningOf(`${namespace}/search`)).toBe('');
-      expect(await warningOf(`${namespace}s/pricing`)).toContain(`did you mean ${namespace}/pricing?`);
+      expect(await warningOf(`${namespace}s/pricing`)).toContain('the same scope in another namespace');
     });
 
     it('names the values that would arrive as something else, and refuses an empty file', async () => {
@@ -36,13 +35,14 @@ export function commandsSuite(stage: InterfaceStage): void {
       expect(await stderrOf('a: 1\ndebug: off', 'publish', scope, file)).toContain(
         `${file}:2: debug: the value is delivered as a string`,
       );
-      expect(await stderrOf('', 'set', scope, 'tag=1.10')).toContain('tag is set to a string');
+      expect(await stderrOf('', 'set', scope, 'tag=1.10')).toBe('');
+      expect(await stderrOf('a: 1.10', 'publish', scope, file)).toContain('would lose its spelling');
       expect(await stderrOf('---\n# failed\n', 'publish', scope, file)).toContain('is empty');
       expect(await stderrOf('', 'policy', way, file)).toContain('is empty');
       expect(await json(`config get ${scope}`)).toMatchObject({ debug: 'off', tag: '1.10' });
     });
 
-    it('sets a value in the document that has it, and warns if a named document is overridden', async () => {
+    it('sets a value in the document that has it, and refuses a named document that is overridden', async () => {
       const scope = `${way}/overridden`;
       const warningOf = async (...words: string[]) =>
         (await stage.corral(['config', 'set', scope, ...words], environment())).stderr;
@@ -134,10 +134,10 @@ export function commandsSuite(stage: InterfaceStage): void {
       expect(stderr).toMatch(/no keys to import below billing\/; omit --namespace/);
     });
 
-    it('ends with the keys that it has skipped', async () => {
+    it('imports nothing if it would skip keys', async () => {
       const { code, stderr, stdout } = await importKeys('billing/app/rate', 'top');
-      expect([code, stdout]).toEqual([0, expect.stringMatching(/billing\/app +properties consul-keys +release 1\n$/)]);
-      expect(stderr).toMatch(/1 not imported: top; .*omit --namespace.*\n$/);
+      expect([code, stdout]).toEqual([1, '']);
+      expect(stderr).toMatch(/1 not imported: top; .*omit --namespace.*--force\n$/);
       expect((await importKeys('billing/app/rate')).stderr).toBe('');
     });
   });

@@ -53,18 +53,18 @@ export function deliverySuite(stage: InterfaceStage): void {
       expect(await json('history prod/web')).toMatchObject([{ source: { commit: git('rev-parse HEAD').trim() } }]);
     });
 
-    it('flags an outside edit, rejects the plan from before it, and prunes only on request', async () => {
+    it('keeps an outside edit unless it is reapplied, rejects the plan from before it, and prunes no application', async () => {
       const { hash } = await json(`plan ${inProd}`);
       await text('set prod/pricing percent=11 -m hotfix', 'bob');
       await text('set prod/old a=1', 'bob');
       expect((await run(`plan ${inProd}`)).stdout).toMatch(
-        /~ percent: 11 -> 10[^]*outside the folder: release 2 by .*bob.*hotfix/,
+        /kept.*percent in main[^]*outside the folder: release 2 by .*bob.*hotfix/,
       );
       await expect(text(`apply ${inProd} --plan ${hash}`)).rejects.toThrow('is stale');
       await text(`apply ${inProd}`);
-      expect(await json('documents prod/old')).toHaveLength(1);
-      await text(`apply ${inProd} --prune`);
-      expect(await json('documents prod/old')).toEqual([]);
+      expect(await text(`apply ${inProd} --reapply`)).toContain('~ percent: 11 -> 10');
+      await expect(text(`apply ${inProd} --prune`)).rejects.toThrow('corral config delete prod/old --all');
+      await text('delete prod/old --all', 'root');
     });
 
     it('releases nothing if the token may not change a schema of the folder', async () => {
@@ -89,7 +89,8 @@ export function deliverySuite(stage: InterfaceStage): void {
       const listed = () => json('subscribers resumed/cart', 'root');
       await stage.until('it is listed', listed, (all) => all.length === 1);
       write('resumed/cart/main.yaml', 'port: 0');
-      await text(apply, 'root');
+      await expect(text(apply, 'root')).rejects.toThrow('cart-1 would reject port: is zero');
+      await text(`${apply} --force`, 'root');
       await expect(text(`${apply} --wait`, 'root')).rejects.toThrow(/0 to change[^]*rejected by cart-1/);
 
       // The preflight sees the end state: the application's value moves to the defaults.
@@ -169,7 +170,7 @@ export function deliverySuite(stage: InterfaceStage): void {
       const { stdout } = await stage.until('an instance answers in time', preflight, ({ code }) => code === 1);
       expect(stdout).toMatch(/affects p\d, p\d[^]*error: p\d would reject .*too high/);
       await expect(text(`apply ${inProd} --rollout fast`)).rejects.toThrow('requires the strategy canary');
-      await expect(text('set prod/pricing percent=90 --wait')).rejects.toThrow(
+      await expect(text('set prod/pricing percent=90 --force --wait')).rejects.toThrow(
         /rolling out[^]*rolled back: p1 rejected it/,
       );
       expect(percents()).toEqual([10, 10]);
@@ -181,7 +182,7 @@ export function deliverySuite(stage: InterfaceStage): void {
     });
 
     it('gRPC starts, follows and promotes a rollout', async () => {
-      await text(`policy prod ${write('policy.yaml', CANARY)}`, 'root');
+      await text(`policy prod ${write('policy.yaml', `${CANARY}requiredStrategy: null`)}`, 'root');
       const api = grpcAs('ci');
       const scope = { namespace: 'prod', application: 'pricing' };
       const changes = [{ name: 'main', format: 'yaml', content: 'percent: 30' }];

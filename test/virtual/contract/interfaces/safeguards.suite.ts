@@ -137,35 +137,12 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       await scene.config(`rollback ${scene.web}`);
       scene.write(7, 'worker');
       expect([await scene.apply(), await scene.ports()]).toMatchObject([
-        { code: 1, stdout: expect.stringMatching(/kept server.port in main: the rollback[^]*released \S+worker 1/) },
+        { code: 0, stdout: expect.stringMatching(/kept.*server.port in main[^]*released \S+worker 1/) },
         [1, 1],
       ]);
       scene.write(port);
       expect([(await scene.apply(flags)).code, await scene.ports()]).toEqual([0, [port, port]]);
     });
-
-    it.each(['web', '_defaults'])(
-      'release nothing that may depend on a change of %s that was rolled back',
-      async (name) => {
-        const [own, web] = [scene.write(1, name), scene.write(1)];
-        for (const host of ['old', 'new']) {
-          writeFileSync(own, `host: ${host}\npw: old`);
-          await scene.apply();
-        }
-        await scene.config(`rollback ${name === 'web' ? scene.web : scene.namespace}`);
-        writeFileSync(web, name === 'web' ? 'host: new\npw: new' : 'pw: new');
-        const values = async () => {
-          // The platform reads at another member than the command.
-          await stage.sleep(1000);
-          return (await scene.send('GET', 'applications/web/effective')).values as unknown;
-        };
-        expect([await scene.apply(), await values()]).toMatchObject([{ code: 1 }, { host: 'old', pw: 'old' }]);
-        expect([await scene.apply('--emergency down'), await values()]).toMatchObject([
-          { code: 0, stderr: expect.stringContaining('releases again what was taken back: host of') },
-          { host: 'new', pw: 'new' },
-        ]);
-      },
-    );
 
     it('let the rollback of an application point to defaults that are newer', async () => {
       const hint = async () => {
@@ -201,17 +178,16 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       const apply = async (port: number) => (scene.write(port), (await scene.apply()).stderr);
       expect([await apply(2), await apply(2)].join()).not.toContain('config reject');
       const [{ id }] = (await scene.send('GET', 'approvals')).approvals;
-      for (const port of [1, 3]) expect(await apply(port)).toContain(`config reject ${scene.namespace} ${id} REASON`);
+      expect(await apply(3)).toContain(`config reject ${scene.namespace} ${id} REASON`);
     });
 
     it('release no defaults under an application that is held back', async () => {
       const [defaults, web] = [scene.write(1, '_defaults'), scene.write(1)];
       writeFileSync(defaults, 'host: old');
-      for (const pw of ['old', 'new']) {
-        writeFileSync(web, `pw: ${pw}`);
-        await scene.apply();
-      }
-      await scene.config(`rollback ${scene.web}`);
+      writeFileSync(web, 'pw: old');
+      await scene.apply();
+      await scene.config(`set ${scene.web} other=1 --canary`);
+      writeFileSync(web, 'pw: right');
       writeFileSync(defaults, 'host: new');
       const apply = async () => {
         const { code } = await scene.apply();
@@ -219,7 +195,7 @@ export function safeguardsSuite(stage: InterfaceStage): void {
         return [code, (await scene.send('GET', 'applications/web/effective')).values as unknown];
       };
       expect(await apply()).toMatchObject([1, { host: 'old', pw: 'old' }]);
-      writeFileSync(web, 'pw: right');
+      await scene.config(`rollback ${scene.web}`);
       expect(await apply()).toMatchObject([0, { host: 'new', pw: 'right' }]);
     });
 
@@ -234,21 +210,20 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       };
       await apply(2, 'first');
       await scene.config(`set ${scene.web} server.port=5 --emergency overload`);
-      for (const title of ['second', 'third']) expect(await apply(2, title)).toEqual([1, [5, 5], title]);
+      for (const title of ['second', 'third']) expect(await apply(2, title)).toEqual([0, [5, 5], title]);
       expect(await apply(5, 'third')).toEqual([0, [5, 5], 'third']);
       expect(await apply(2, 'third')).toEqual([0, [2, 2], 'third']);
     });
 
-    it('keep an emergency through the emergency of another application, and warn before --reapply', async () => {
+    it('keep an emergency through the emergency of another application', async () => {
       scene.write(2);
       await scene.apply();
       await scene.config(`set ${scene.web} server.port=5 --emergency overload`);
       scene.write(7, 'worker');
       expect([await scene.apply('--emergency down'), await scene.ports()]).toMatchObject([
-        { code: 1, stdout: expect.stringMatching(/released \S+worker 1/) },
+        { code: 0, stdout: expect.stringMatching(/released \S+worker 1/) },
         [5, 5],
       ]);
-      expect((await scene.apply('--reapply')).stderr).toContain(`an emergency has set: server.port of ${scene.web}`);
     });
 
     it('let set put a new key into main, where the next apply leaves it', async () => {
@@ -259,7 +234,7 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       await scene.config(`set ${scene.namespace}/worker server.port=3`);
       await scene.apply();
       const { values } = await scene.send('GET', 'applications/worker/effective');
-      expect(values).toEqual({ 'server.port': 2, server: { password: 's' } });
+      expect(values).toEqual({ 'server.port': 3, server: { password: 's' } });
     });
 
     it('let set store an array as a string in a new key of properties, and replace a list', async () => {
@@ -291,15 +266,15 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       expect(whole).toMatchObject({ code: 0, stderr: expect.stringContaining('hides the inherited list') });
     });
 
-    it('warn that JSON in a new variable is split, and let a writer without keys edit beside a secret document', async () => {
+    it('let a writer without keys edit beside a secret document', async () => {
       const changes = [{ name: 'secrets', format: 'yaml', content: 'pw: s', encrypted: true }];
-      await scene.send('POST', 'applications/web/releases', { changes });
+      await scene.send('POST', 'applications/web/releases', { changes, force: true });
       await stage.sleep(1000);
       const edits = [{ name: 'ORIGINS', text: '["a"]', document: 'main' }];
-      const { warnings } = await stage.wait(
-        new ConfigStore(stage.client).publish({ scope: scene.web, changes: [], edits }),
+      const { release } = await stage.wait(
+        new ConfigStore(stage.client).publish({ scope: scene.web, changes: [], edits, force: true }),
       );
-      expect(warnings).toContainEqual(expect.stringContaining('--type string'));
+      expect(release.changes).toEqual([{ name: 'main', kind: 'changed' }]);
     });
 
     it('say after each rollback what is in force, and how to go further', async () => {
@@ -309,15 +284,16 @@ export function safeguardsSuite(stage: InterfaceStage): void {
         expect((await scene.config(`rollback ${scene.web} --emergency down`)).stderr).toContain(hint);
     });
 
-    it('warn when a file switches a rule of the policy off', async () => {
+    it('let a file change only the rules of the policy that it names', async () => {
       await scene.send('PUT', 'policy', { requireApproval: true });
       await stage.sleep(1000);
       const file = join(stage.home, 'policy.yaml');
       writeFileSync(file, 'environmentKeys: ["d\\u202Eb"]');
       const setPolicy = () => stage.corral(['config', 'policy', scene.namespace, file], stage.as('root'));
-      expect((await setPolicy()).stderr).toMatch(
-        /~ requireApproval: true -> false\n\+ environmentKeys: \["d\?b"\]\n.*no longer require approval/,
-      );
+      expect(await setPolicy()).toMatchObject({
+        stdout: expect.stringContaining('requireApproval: true'),
+        stderr: '+ environmentKeys: ["d?b"]\n',
+      });
       expect((await setPolicy()).stderr).toBe('');
     });
 
@@ -333,10 +309,10 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       ]);
     });
 
-    it('warn of a null over an inherited section, which the mark removes', async () => {
-      await scene.config(`set ${scene.namespace} proxy.host=old proxy.password={encrypt}s3cret`);
-      expect((await scene.config(`set ${scene.web} proxy=null --dry-run`)).stdout).toContain(
-        'keeps the inherited values',
+    it('refuse a null over an inherited section, which the mark removes', async () => {
+      await scene.config(`set ${scene.namespace} proxy.host=old proxy.password={encrypt}s3cret --force`);
+      expect((await scene.config(`set ${scene.web} proxy=null --dry-run`)).stderr).toContain(
+        'keep the inherited values',
       );
       for (const [key, expected] of [
         ['proxy.password', { host: 'old' }],
@@ -344,6 +320,7 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       ] as const) {
         await scene.send('POST', 'applications/web/releases', {
           changes: [{ name: 'main', format: 'yaml', content: `${key}: '{corral:remove}'` }],
+          force: true,
         });
         await scene.ports();
         expect((await scene.send('GET', 'applications/web/effective?secrets=masked')).values.proxy).toEqual(expected);
@@ -368,7 +345,7 @@ export function incidentsSuite(stage: InterfaceStage): void {
     };
 
     it.each(['a rollback', 'an abort', 'an emergency'])(
-      'hold back only the application whose schema rejects what %s has left',
+      'release the other applications if the schema of the folder rejects what %s has left',
       async (how) => {
         commit('server.port: 1', {});
         await applyAsAdmin();
@@ -381,19 +358,20 @@ export function incidentsSuite(stage: InterfaceStage): void {
         if (how !== 'an emergency') expect((await scene.config(`rollback ${scene.web}`)).code).toBe(0);
         scene.write(7, 'worker');
         expect([await applyAsAdmin(), await scene.ports()]).toMatchObject([
-          { code: 1, stdout: expect.stringMatching(/held back[^]*released \S+worker 1/) },
+          { code: how === 'an emergency' ? 1 : 0, stdout: expect.stringMatching(/kept[^]*released \S+worker 1/) },
           how === 'an emergency' ? [9, 9] : [1, 1],
         ]);
       },
     );
 
     it.each(['', ' 2', ' --emergency too'])(
-      'let "rollback%s" show its values, and name the emergency that it undoes',
+      'let "rollback%s" show its values, and undo the emergency of a colleague only with --force',
       async (words) => {
         await scene.publish(500);
         await scene.send('POST', 'applications/web/releases', { changes: changesOf(1), emergency: 'overload' }, 'bob');
         await stage.sleep(1000);
-        expect(await scene.config(`rollback ${scene.web}${words}`)).toEqual({
+        expect(await scene.config(`rollback ${scene.web}${words}`)).toMatchObject({ code: 1, stdout: '' });
+        expect(await scene.config(`rollback ${scene.web}${words} --force`)).toEqual({
           code: 0,
           stdout: `released ${scene.web} 4\n`,
           stderr: expect.stringMatching(
@@ -406,35 +384,12 @@ export function incidentsSuite(stage: InterfaceStage): void {
     it("tell one's own emergency from that of another token on the same login", async () => {
       await scene.config(`set ${scene.web} server.port=2 --emergency down`);
       await stage.sleep(1000);
-      const planFor = (token: string) => scene.send('POST', 'applications/web/release-plan', { rollback: {} }, token);
-      expect((await planFor('bob')).undoneEmergencies).toMatchObject([{ isOtherToken: true }]);
-      expect((await planFor('ada')).undoneEmergencies[0]).not.toHaveProperty('isOtherToken');
+      const rollBackAs = async (token: string) =>
+        (await stage.corral(['config', 'rollback', scene.web], stage.as(token))).code;
+      expect([await rollBackAs('bob'), await rollBackAs('ada')]).toEqual([1, 0]);
     });
 
-    it('let a folder that has never changed a scope own it, and name the edits that it overwrites', async () => {
-      const set = async (words: string) => (await scene.config(`set ${scene.web} ${words}`)).stderr;
-      scene.write(1);
-      expect((await scene.apply()).stdout).toContain('0 to change');
-      expect(await set('other=1 --document extra')).toBe('');
-      for (const words of ['server.port=2', 'key={encrypt}s']) expect(await set(words)).toContain('is managed by');
-      expect((await scene.apply()).stdout).toMatch(
-        /release 4 by .*ada.*overwrites key\n.*release 3 by .*ada.*overwrites server.port\n/,
-      );
-      await stage.until(
-        'the timeline names the edits',
-        async () =>
-          JSON.stringify(
-            (
-              await stage
-                .http(stage.platform.url, tokenOf('root'))
-                .get('/v1/events?service=web&kinds=release.published&limit=1000')
-            ).body,
-          ),
-        (text) => /Release 5 was published, and overwrote the edits by hand of key \(release 4 by .*ada/.test(text),
-      );
-    });
-
-    it('end the protection of a rollback once a run has found the folder in force', async () => {
+    it('release a value that was rolled back once the folder changes to it', async () => {
       scene.write(1);
       await scene.publish(2);
       await stage.sleep(1000);

@@ -14,7 +14,7 @@ import { durationMs } from '../../command-line/parsers.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
-import { groupLine, printable, releasePlanLines, skippedInWords } from './as-code/plan-lines.js';
+import { driftLines, groupLine, printable, releasePlanLines, skippedInWords } from './as-code/plan-lines.js';
 import { awaitRelease, waitingOf } from './await-release.js';
 import { readSpec } from './read-spec.js';
 import { type StoreOptions, withStore } from './with-store.js';
@@ -47,12 +47,13 @@ export interface ReleaseOptions extends OutputOptions {
   readonly allowRefusals?: boolean | undefined;
   readonly allowSlower?: boolean | undefined;
   readonly watch?: number | undefined;
+  readonly force?: boolean | undefined;
 }
 
 export const waitOption = () =>
   new Option(
     '--wait [duration]',
-    'wait until 95 % of the subscribers have applied it; by default, while there is progress',
+    'wait until 95 % of the subscribers have applied it, and none rejects it; by default, while there is progress',
   ).argParser(durationMs);
 
 export const emergencyOption = (description = 'skip approval and strategy, and abort a running rollout') =>
@@ -64,12 +65,19 @@ export const confirmedOption = () =>
 export const canaryOption = () =>
   new Option('--canary', 'try it on a few replicas first, and roll back if they fail').conflicts('rollout');
 
-type StageFlags = Pick<ReleaseOptions, 'allowRefusals' | 'allowSlower' | 'canary' | 'rollout' | 'watch'>;
+export const forceOption = () =>
+  new Option('--force', 'accept a change that seems unable to take effect, as one that running replicas reject');
+
+export const reapplyOption = () =>
+  new Option('--reapply', 'make the values equal to the file, also those that were changed elsewhere');
+
+type StageFlags = Pick<ReleaseOptions, 'allowRefusals' | 'allowSlower' | 'canary' | 'force' | 'rollout' | 'watch'>;
 
 /** Returns the fields of a release that say how it is rolled out. @throws as `stagesOf` */
 export const rolloutOf = (
   flags: StageFlags,
-): Pick<ReleaseRequest, 'allowRefusals' | 'allowSlower' | 'rollout' | 'strategy' | 'watchMs'> => ({
+): Pick<ReleaseRequest, 'allowRefusals' | 'allowSlower' | 'force' | 'rollout' | 'strategy' | 'watchMs'> => ({
+  force: flags.force,
   ...stagesOf(flags),
   allowRefusals: flags.allowRefusals,
   allowSlower: flags.allowSlower,
@@ -98,6 +106,7 @@ export function releasing<Args extends unknown[], Own extends OptionValues>(
       durationMs,
     )
     .option('--rollout <strategy>', 'release in stages: a strategy of the namespace, or a YAML file')
+    .addOption(forceOption())
     .addOption(waitOption())
     .addOption(confirmedOption())
     .addOption(outputOption()) as never;
@@ -124,6 +133,7 @@ export async function printRelease(
     show(options, { ...result, acknowledgement }, () => [
       `${staged ? 'rolling out' : 'released'} ${scope} ${release}${isDefaults ? `: the defaults of all applications in namespace ${scope}` : ''}`,
       ...(result.strategySkipped === undefined ? [] : [skippedInWords(result.strategySkipped)]),
+      ...driftLines(result.kept).map(printable),
     ]);
   printWarnings(result.warnings);
   // Scripts read the release from standard output, so the canaries are shown with the progress.

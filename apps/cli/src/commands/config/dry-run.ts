@@ -10,8 +10,18 @@ export function publishOrPlan(
   { dryRun }: { readonly dryRun?: boolean | undefined },
   request: RequestOf<ConfigApi['publish']>,
 ): Promise<ReleasePlan | ReleaseResult> {
-  const { application, changes, edits, emergency, namespace, rollout, strategy } = request;
-  return dryRun === true
-    ? store.planRelease({ namespace, application, changes, edits, emergency, rollout, strategy })
-    : store.publish(request);
+  if (dryRun !== true) return store.publish(request);
+  const { application, changes, edits, emergency, file, force, namespace, reapply, rollout, strategy } = request;
+  return store.planRelease({
+    namespace,
+    application,
+    changes,
+    edits,
+    emergency,
+    file,
+    force,
+    reapply,
+    rollout,
+    strategy,
+  });
 }

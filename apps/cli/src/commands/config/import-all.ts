@@ -20,6 +20,7 @@ export interface ImportTarget {
   readonly comment: string;
   /** Whether the import only reports what it would release. */
   readonly isPlan: boolean;
+  readonly force?: boolean | undefined;
 }
 
 /** What has become of an application. */
@@ -37,14 +38,14 @@ export async function importAll(store: ConfigApi, imported: Imported, target: Im
   if (target.isPlan) return plans.map(({ row }) => row);
   const progress = new Progress('applications', plans.length);
   const results: ImportResult[] = [];
-  for (const { changed, row } of plans) {
+  for (const { changed, force, row } of plans) {
     if (changed === undefined) results.push(row);
     else if (isInvalid) results.push({ ...row, result: 'not released, because others failed' });
     else if (results.some((each) => lacksSecrets(each, row, plans)))
       results.push({ ...row, result: 'not released, because the defaults must be encrypted first', isFailed: true });
     else {
       const note = { comment: target.comment, expectedRelease: imported.expectedReleases?.get(row.scope) };
-      const publishing = store.publish({ ...checkScope(row.scope), ...requestOf(changed), ...note });
+      const publishing = store.publish({ ...checkScope(row.scope), ...requestOf(changed), force, ...note });
       results.push(
         await publishing.then(
           ({ release }) => ({
@@ -71,6 +72,7 @@ function lacksSecrets(defaults: ImportResult, { scope }: ImportResult, plans: re
 interface Plan {
   /** The documents and schemas that differ. The field is absent if there is nothing to release. */
   readonly changed?: Imported;
+  readonly force?: true | undefined;
   readonly row: ImportResult;
 }
 
@@ -78,7 +80,7 @@ interface Plan {
 async function planAll(
   store: ConfigApi,
   { documents, schemas }: Imported,
-  { isPlan, namespace }: ImportTarget,
+  { force: isForced, isPlan, namespace }: ImportTarget,
 ): Promise<Plan[]> {
   const scopeOf = (place: Pick<ImportedDocument, 'application' | 'namespace'>): string =>
     describeScope({ namespace: place.namespace ?? namespace, application: place.application });
@@ -99,7 +101,9 @@ async function planAll(
         plans.push({ row });
         continue;
       }
-      const violation = await store.check({ ...checkScope(scope), ...requestOf(changed) }).then(
+      // The source vouches for the name and the values of an application that is new here.
+      const force = isForced === true || (await store.status(checkScope(scope))).lastRelease === 0 || undefined;
+      const violation = await store.check({ ...checkScope(scope), ...requestOf(changed), force }).then(
         () => undefined,
         (error: unknown) => {
           // A schema may need the new defaults, so a violation is final only after they have been released.
@@ -108,14 +112,16 @@ async function planAll(
         },
       );
       // The check has decided, so the plan is asked only for its warnings.
-      const plan = await store.planRelease({ ...checkScope(scope), ...requestOf(changed) }).catch(() => undefined);
+      const plan = await store
+        .planRelease({ ...checkScope(scope), ...requestOf(changed), force: true })
+        .catch(() => undefined);
       printWarnings(plan?.warnings.map((warning) => `${scope}: ${warning}`));
       const isWaiting = (await store.status(checkScope(scope))).rollout !== undefined;
       const result = isWaiting
         ? 'has to wait for the end of a gradual release'
         : `would be released${violation === undefined ? '' : ` if the new defaults fix this: ${violation}`}`;
       if (isWaiting && !isPlan) plans.push({ row: { ...row, result: `failed: ${result}`, isFailed: true } });
-      else plans.push({ changed, row: { ...row, documents: namesOf(changed), result } });
+      else plans.push({ changed, force, row: { ...row, documents: namesOf(changed), result } });
     } catch (error) {
       plans.push({ row: failed(row, error) });
     }

@@ -19,7 +19,7 @@ import { viaPlatform } from '../../platform/platform-options.js';
 import { keyFileOption } from './document-options.js';
 import { importAll, type Imported } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
-import { printNotes, showImport } from './import-output.js';
+import { importForceOption, printNotes, refuseSkipping, showImport } from './import-output.js';
 import { PresentScopes } from './present-scopes.js';
 import { withWritableStore } from './with-store.js';
 
@@ -35,6 +35,7 @@ export function defineConsulImport(group: Command): void {
     .argument('<path>', WHAT)
     .option('--namespace <name>', 'import only the keys below the prefix, with this name in its place')
     .option('--dry-run', 'preview without publishing')
+    .addOption(importForceOption())
     .addOption(keyFileOption())
     .addOption(outputOption())
     .option('--applications <names>', 'all applications; needed if a file name is ambiguous', listed)
@@ -52,6 +53,12 @@ export function defineConsulImport(group: Command): void {
       }
       const namespace = options.namespace ?? scopeOfKey(selected[0]!.key).namespace;
       const warnings: string[] = [];
+      const left =
+        skipped.length === 0
+          ? []
+          : [`${skipped.length} not imported: ${some(skipped)}; they are not below ${prefix}, so ${remedy}`];
+      // A prefix that the user has named says that the other keys are not wanted.
+      if (options.prefix === undefined) refuseSkipping(left, options);
       const results = await withWritableStore(options, namespace, async (store) => {
         checkScope(namespace);
         const imported = await planImport(store, selected, options, warnings);
@@ -59,11 +66,10 @@ export function defineConsulImport(group: Command): void {
           namespace,
           comment: 'imported from consul',
           isPlan: options.dryRun === true,
+          force: options.force,
         });
       });
-      if (skipped.length > 0)
-        warnings.push(`${skipped.length} not imported: ${some(skipped)}; they are not below ${prefix}, so ${remedy}`);
-      await showImport(options, results, warnings);
+      await showImport(options, results, [...warnings, ...left]);
     });
 }
 

@@ -1,4 +1,5 @@
-import { Exit } from '../../command.js';
+import { Option } from '@commander-js/extra-typings';
+import { CommandFailedError, Exit } from '../../command.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
@@ -25,4 +26,18 @@ export async function showImport(
 
 export function printNotes(lines: readonly string[] = []): void {
   for (const line of lines) console.error(`corral: ${withoutControls(line)}`);
+}
+
+export const importForceOption = () =>
+  new Option('--force', 'import although some keys or files are skipped, or running replicas reject the result');
+
+/** @throws CommandFailedError if an import would leave something out, and its user has not accepted that */
+export function refuseSkipping(
+  skipped: readonly string[],
+  options: { readonly dryRun?: boolean; readonly force?: boolean },
+): void {
+  if (skipped.length > 0 && options.force !== true && options.dryRun !== true)
+    throw new CommandFailedError(
+      withoutControls(`${skipped.join('; ')}; nothing was released. To import the rest, pass --force`),
+    );
 }

@@ -16,7 +16,7 @@ import { keyFileOption } from './document-options.js';
 import { importAll } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
 import { defineConsulImport } from './import-consul.js';
-import { printNotes, showImport } from './import-output.js';
+import { importForceOption, printNotes, refuseSkipping, showImport } from './import-output.js';
 import { withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';
 
@@ -78,6 +78,7 @@ export function defineImport(parent: Command): void {
       .argument('<path>', what)
       .requiredOption('--namespace <name>', 'target namespace')
       .option('--dry-run', 'preview without publishing')
+      .addOption(importForceOption())
       .addOption(keyFileOption())
       .addOption(outputOption())
       .addHelpText(
@@ -102,11 +103,18 @@ export function defineImport(parent: Command): void {
         throw new CommandFailedError(
           `${path} has no configuration to import; check the options, and that it is ${what}`,
         );
+      const skipped = source === undefined ? [] : skippedSummary(source);
+      refuseSkipping(skipped, options);
       const results = await withWritableStore(options, namespace, async (store) => {
         printNotes(preserved && (await checkExisting(store, namespace, preserved)));
-        return importAll(store, imported, { namespace, comment: `imported from ${name}`, isPlan: dryRun });
+        return importAll(store, imported, {
+          namespace,
+          comment: `imported from ${name}`,
+          isPlan: dryRun,
+          force: options.force,
+        });
       });
-      await showImport(options, results, source === undefined ? [] : skippedSummary(source));
+      await showImport(options, results, skipped);
     });
   }
   defineConsulImport(group);

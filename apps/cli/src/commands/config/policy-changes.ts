@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { NamespacePolicy } from '@corral/live-config';
+import type { ConfigValue, NamespacePolicy } from '@corral/live-config';
+import { isTree } from '@corral/live-config/internal';
 
 const rulesOf = ({ strategies, ...rules }: NamespacePolicy): Map<string, unknown> =>
   new Map([
@@ -18,20 +19,14 @@ export function policyChangeLines(before: NamespacePolicy, after: NamespacePolic
   });
 }
 
-/** A file replaces the whole policy, so a rule that it leaves out is switched off. */
-export function removedSafeguards(before: NamespacePolicy, after: NamespacePolicy): string[] {
-  const unmarked = (before.environmentKeys ?? []).filter((each) => after.environmentKeys?.includes(each) !== true);
-  return [
-    before.requireApproval && !after.requireApproval && 'releases no longer require approval',
-    before.requiredStrategy !== undefined &&
-      after.requiredStrategy === undefined &&
-      `releases no longer require the strategy ${before.requiredStrategy}`,
-    before.emergencyRequiresAdmin === true &&
-      after.emergencyRequiresAdmin !== true &&
-      'emergencyRequiresAdmin is switched off',
-    before.watchMs !== undefined && after.watchMs === undefined && 'releases are no longer rolled back by a watch',
-    unmarked.length > 0 && `environmentKeys no longer has ${unmarked.join(', ')}`,
-  ].flatMap((loss) =>
-    loss === false ? [] : `${loss}; the file replaces the whole policy, so add the rule to keep it`,
-  );
+/** A file changes only the rules and the strategies that it names, and `null` removes one. */
+export function withRules(before: NamespacePolicy | undefined, file: unknown): unknown {
+  if (!isTree(file as ConfigValue)) return file;
+  const laidOver = (old: object | undefined, named: object): Record<string, unknown> =>
+    Object.fromEntries(Object.entries({ ...old, ...named }).filter(([, value]) => value !== null));
+  const { strategies } = file as Record<string, ConfigValue>;
+  return laidOver(before, {
+    ...(file as object),
+    ...(isTree(strategies) && { strategies: laidOver(before?.strategies, strategies) }),
+  });
 }

@@ -1,4 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
+import { isProblem } from '@corral/api';
 import type { Approval, NamespacePolicy } from '@corral/live-config';
 import { checkPolicy, describeScope, documentId } from '@corral/live-config/internal';
 import { Exit } from '../../command.js';
@@ -9,7 +10,7 @@ import { tableOf } from '../../table.js';
 import { diffLines, printable, stageLines } from './as-code/plan-lines.js';
 import { awaitRelease, waitingOf } from './await-release.js';
 import { confirmedOption, keyFileOption, printWarnings, waitOption } from './document-options.js';
-import { policyChangeLines, removedSafeguards } from './policy-changes.js';
+import { policyChangeLines, withRules } from './policy-changes.js';
 import { readSpec } from './read-spec.js';
 import { withStore } from './with-store.js';
 
@@ -20,20 +21,23 @@ const ofNamespace = (parent: Command, name: string, summary: string) =>
 export function definePolicy(parent: Command): void {
   ofNamespace(parent, 'policy', 'print or set the release rules of a namespace')
     .description(
-      'Print the policy of a namespace, or replace it with a file that has strategies, requiredStrategy, requireApproval, emergencyRequiresAdmin and environmentKeys.',
+      'Print the policy of a namespace, or change the rules that a file names: strategies, requiredStrategy, requireApproval, emergencyRequiresAdmin, environmentKeys and watchMs. The value null removes one.',
     )
     .argument('[file]', 'YAML or JSON')
     .addHelpText('after', notes({ examples: ['corral config policy shop'] }))
     .action(async (namespace, file, options) => {
       const policy = await withStore(options, async (store) => {
         if (file === undefined) return store.policy({ namespace });
-        const wanted = checkPolicy(readSpec(file) as NamespacePolicy);
+        const rules = readSpec(file);
         // A damaged policy cannot be read, and setting it again is the repair.
-        const before = await store.policy({ namespace }).catch(() => undefined);
+        const before = await store.policy({ namespace }).catch((error: unknown) => {
+          if (!isProblem(error, 'ensemble-refused')) throw error;
+          return undefined;
+        });
+        const wanted = checkPolicy(withRules(before, rules) as NamespacePolicy);
         const after = await store.setPolicy({ namespace, ...wanted });
         // Scripts read the policy from standard output.
         for (const line of before ? policyChangeLines(before, after) : []) console.error(printable(line));
-        printWarnings(before && removedSafeguards(before, after));
         return after;
       });
       await show({ output: options.output === 'table' ? 'yaml' : options.output }, policy, () => []);

@@ -7,6 +7,7 @@ import {
   SOURCE_FORMATS,
   type StoredDocument,
 } from '@corral/live-config/internal';
+import { basename } from 'node:path';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { sourceFormatOf } from '../../config-import/format-of.js';
@@ -16,24 +17,26 @@ import {
   keyOf,
   ofScope,
   printRelease,
+  reapplyOption,
   releasing,
   rolloutOf,
 } from './document-options.js';
 import { dryRunOption, publishOrPlan } from './dry-run.js';
 import { readText } from './read-text.js';
 import { isSectionOf, springSections } from './spring-sections.js';
-import { documentIfAny, warnIfSimilar, withWritableStore } from './with-store.js';
+import { documentIfAny, withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';
 
 export function definePublish(parent: Command): void {
   releasing(ofScope(parent, 'publish', 'release a file as a document'))
     .description(
-      'Release a file as a document. It replaces the document of the same name and profile; all others stay.',
+      'Release what has changed in a file since it was last published under its name. Keys from other files and edits by hand stay.',
     )
     .argument('<file>', 'the document, or - for standard input')
     .option('--document <name>', 'its name', 'main')
     .option('--profile <name>', 'only applications with this profile see it')
     .addOption(new Option('--format <format>', 'inferred from the file name by default').choices(SOURCE_FORMATS))
+    .addOption(reapplyOption())
     .addOption(dryRunOption())
     .addOption(emergencyOption())
     .addOption(keyFileOption())
@@ -56,7 +59,6 @@ export function definePublish(parent: Command): void {
       let isSplit = false;
       const result = await withWritableStore(options, scope, async (store) => {
         const status = await store.status(checkScope(scope));
-        await warnIfSimilar(store, status);
         if (given === undefined && format === 'text') checkIsText(file, await documentIfAny(store, scope, key));
         const sections = (format === 'yaml' || format === 'properties'
           ? springSections(content, file, key, format)
@@ -71,6 +73,8 @@ export function definePublish(parent: Command): void {
             ...sections.map((section) => ({ ...section, format })),
             ...outdated.map((each) => ({ name: each.name, profile: each.profile, delete: true })),
           ],
+          file: basename(file),
+          reapply: options.reapply,
           comment,
           emergency: options.emergency,
           ...rolloutOf(options),

@@ -1,12 +1,10 @@
 import type { Command } from '@commander-js/extra-typings';
 import { type ConfigApi } from '@corral/api';
-import { localAuthor } from '@corral/api/internal';
 import type { ReleaseInfo, ReleasePlan, ReleaseResult, ScopeStatus } from '@corral/live-config';
 import { checkScope } from '@corral/live-config/internal';
 import { CommandFailedError, Exit, UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { wholeNumber } from '../../command-line/parsers.js';
-import { ask } from '../../output/ask.js';
 import { show } from '../../output/output-option.js';
 import { diffLines, printable } from './as-code/plan-lines.js';
 import { awaitRelease, waitingOf } from './await-release.js';
@@ -32,7 +30,7 @@ interface RollbackFlags extends ReleaseOptions, StoreOptions {
 export function defineRollback(parent: Command): void {
   releasing(ofScope(parent, 'rollback', 'roll back to an earlier release'))
     .description(
-      "Without a number, go back to the previous release at once, or abort the rollout that is running. Shows the values that change. On a terminal, asks before it undoes somebody else's emergency.",
+      "Without a number, go back to the previous release at once, or abort the rollout that is running. Shows the values that change. It undoes somebody else's emergency only with --force.",
     )
     .argument('[release]', 'its number; 0 removes all documents', wholeNumber)
     .option('--with-schemas', 'also restore its schemas')
@@ -79,12 +77,12 @@ async function rollBack(
     ]);
     return awaitInForce(store, name, plan.base, flags);
   }
-  if (plan !== undefined) await showAndConfirm(release, plan);
+  if (plan !== undefined) showPlan(release, plan);
   if (release === 0 && emergency === undefined) await warnOfEmptying(store, name, flags);
   const expectedRelease = given === undefined ? plan?.base : undefined;
   const made = await (emergency === undefined
     ? store.rollback({ ...scope, release, comment, withSchemas, expectedRelease, ...rolloutOf(flags) })
-    : store.emergencyRollback({ ...scope, release, reason: emergency }));
+    : store.emergencyRollback({ ...scope, release, reason: emergency, force: flags.force }));
   // A program reads the warnings from the result, whereas a person has seen those of the plan already.
   if (flags.output !== 'table') return made;
   return { ...made, warnings: made.warnings?.filter((each) => plan?.warnings.includes(each) !== true) };
@@ -97,28 +95,15 @@ async function planRollback(
   flags: RollbackFlags,
 ): Promise<ReleasePlan> {
   const { emergency, withSchemas } = flags;
-  const request = { ...checkScope(name), rollback: { release, withSchemas }, ...stagesOf(flags) };
-  return store.planRelease({ ...request, emergency });
+  return store.planRelease({ ...checkScope(name), rollback: { release, withSchemas }, ...stagesOf(flags), emergency });
 }
 
-/** The plan goes to standard error, because scripts read the release from standard output. @throws CommandFailedError if the user declines */
-async function showAndConfirm(
-  release: number,
-  { documents, undoneEmergencies = [], warnings }: ReleasePlan,
-): Promise<void> {
+/** The plan goes to standard error, because scripts read the release from standard output. */
+function showPlan(release: number, { documents, warnings }: ReleasePlan): void {
   console.error(`corral: going back to release ${release}`);
   for (const line of documents.length === 0 ? ['no value changes'] : diffLines(documents))
     console.error(`  ${printable(line)}`);
   printWarnings(warnings);
-  // A platform appends the name of the token to the author.
-  if (
-    undoneEmergencies.every(
-      ({ author, isOtherToken }) => !isOtherToken && `${author} (`.startsWith(`${localAuthor()} (`),
-    )
-  )
-    return;
-  if ((await ask("Undo somebody else's emergency? (y)es, (n)o: ", ['y', 'n'])) === 'n')
-    throw new CommandFailedError('nothing was rolled back');
 }
 
 /** A release that only encrypts anew hides the change before it, which is then still in force. @throws CommandFailedError */

@@ -1,7 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { type ConfigApi, isProblem, unlessMissing } from '@corral/api';
-import type { KeyEdit } from '@corral/live-config';
-import { checkScope, isWithin, jsonIn, quotedPathIn } from '@corral/live-config/internal';
+import { checkScope } from '@corral/live-config/internal';
 import { notes } from '../../command-line/help-text.js';
 import {
   emergencyOption,
@@ -13,11 +11,11 @@ import {
   rolloutOf,
 } from './document-options.js';
 import { dryRunOption, publishOrPlan } from './dry-run.js';
-import { documentIfAny, warnIfSimilar, withWritableStore } from './with-store.js';
+import { withWritableStore } from './with-store.js';
 
 const DESCRIPTION = `Set keys in the documents that have them, and publish the result. Other values and
-comments are kept. Text that replaces a string stays a string, except for true and false, and
-unless a schema or --type says otherwise. Any other text is read as JSON if possible. A value that is encrypted stays
+comments are kept. The text is read as the type that the key has, or is refused; --type changes
+the type. For a new key, it is read as JSON if possible. A value that is encrypted stays
 encrypted. Put a step with dots in quotes: 'limits."api.example.com"=5'.`;
 
 export function defineSet(parent: Command): void {
@@ -41,55 +39,19 @@ export function defineSet(parent: Command): void {
     )
     .action(async (scope, values, { comment, document, emergency, profile, type, ...options }) => {
       const key = document === undefined ? { name: undefined, profile } : keyOf(document, profile);
-      const given = values.map(({ name, value: text }) => {
-        const path = quotedPathIn(name);
-        return { name: path?.join('.') ?? name, path, text, type, document: key.name, profile: key.profile };
-      });
-      const result = await withWritableStore(options, scope, async (store) => {
-        const edits = await withDefaults(store, scope, given);
-        const request = { ...checkScope(scope), changes: [], edits, comment, emergency, ...rolloutOf(options) };
-        const made = await publishOrPlan(store, options, request);
-        const lastRelease = 'base' in made ? made.base : made.release.parent;
-        await warnIfSimilar(store, { scope: checkScope(scope), lastRelease });
-        return made;
-      });
+      const edits = values.map(({ name, value: text }) => ({
+        name,
+        text,
+        type,
+        document: key.name,
+        profile: key.profile,
+      }));
+      const request = { changes: [], edits, comment, emergency };
+      const result = await withWritableStore(options, scope, (store) =>
+        publishOrPlan(store, options, { ...checkScope(scope), ...request, ...rolloutOf(options) }),
+      );
       await printRelease(options, scope, result);
     });
-}
-
-/** Unlike the API, this command puts a new key into `main`, and stores a JSON array as a string in a new key of a properties document. */
-async function withDefaults(store: ConfigApi, scope: string, edits: readonly KeyEdit[]): Promise<KeyEdit[]> {
-  const mayBeList = ({ text = '', type }: KeyEdit): boolean => type === undefined && Array.isArray(jsonIn(text));
-  const { document: named, profile } = edits[0]!;
-  if (named !== undefined && !edits.some(mayBeList)) return [...edits];
-  const profiles = profile === undefined ? [] : [profile];
-  // ACLs may keep a writer from the defaults, which the table includes.
-  const table = await store
-    .keys({ ...checkScope(scope), profiles })
-    .catch((error: unknown) => (isProblem(error, 'ensemble-refused') ? undefined : unlessMissing(error)));
-  const own = table?.keys.filter((each) => each.profile === profile && each.isInherited !== true) ?? [];
-  const holdersOf = ({ name }: KeyEdit): string[] =>
-    own
-      .filter(
-        (each) =>
-          isWithin(each.name, name) || (Array.isArray(each.value) && isWithin(name.replaceAll('[', '.'), each.name)),
-      )
-      .map((each) => each.document);
-  const isNew = (edit: KeyEdit): boolean => holdersOf(edit).length === 0;
-  const document = named ?? 'main';
-  const isNewList = (edit: KeyEdit): boolean =>
-    isNew(edit) &&
-    mayBeList(edit) &&
-    table?.keys.some(({ name, value }) => name === edit.name && Array.isArray(value)) !== true;
-  const isUntyped =
-    edits.some(isNewList) && (await documentIfAny(store, scope, { name: document, profile }))?.format === 'properties';
-  return edits.map((edit) => {
-    if (isNew(edit))
-      return { ...edit, document, text: isUntyped && isNewList(edit) ? JSON.stringify(edit.text) : edit.text };
-    // An edit that names its document needs no keys for the encrypted ones beside it.
-    const [holder, ...others] = new Set(holdersOf(edit));
-    return { ...edit, document: named ?? (others.length === 0 ? holder : undefined) };
-  });
 }
 
 interface Assignment {

@@ -1,8 +1,7 @@
 import { type ConfigApi, isProblem, type ProblemError, unlessMissing } from '@corral/api';
 import { configProblem } from '@corral/api/internal';
-import { type DocumentKey, KeyRing, type ScopeStatus } from '@corral/live-config';
-import { checkScope, describeScope, type StoredDocument } from '@corral/live-config/internal';
-import { nearest } from '@corral/primitives';
+import { type DocumentKey, KeyRing } from '@corral/live-config';
+import { checkScope, type StoredDocument } from '@corral/live-config/internal';
 import { CommandFailedError, ExitCode, UsageError } from '../../command.js';
 import { localPlatformUrl } from '../../platform/local-platform.js';
 import { type PlatformOptions, platformUrlsOf } from '../../platform/platform-options.js';
@@ -99,30 +98,4 @@ export async function editableDocument(
 ): Promise<StoredDocument | undefined> {
   const document = await documentIfAny(store, scope, key);
   return document?.encrypted === true ? store.revealDocument({ ...checkScope(scope), ...key }) : document;
-}
-
-/** A first release creates its application, so a mistyped name would succeed without a word. It may have been made already. */
-export async function warnIfSimilar(
-  store: ConfigApi,
-  { lastRelease, scope: { application, namespace } }: Pick<ScopeStatus, 'lastRelease' | 'scope'>,
-): Promise<void> {
-  if (lastRelease > 0) return;
-  // The hint must not fail a command whose token may not list the names, or whose release has been made.
-  const listed = await store.applications({ namespace }).catch(() => undefined);
-  const siblings = listed?.applications.filter((each) => each !== application) ?? [];
-  const isNewNamespace = siblings.length === 0;
-  const known = isNewNamespace ? ((await store.namespaces().catch(() => undefined))?.namespaces ?? []) : siblings;
-  const name = isNewNamespace ? namespace : application;
-  const similar =
-    name === undefined
-      ? undefined
-      : nearest(
-          name,
-          known.filter((each) => each !== name),
-        );
-  if (similar === undefined) return;
-  const meant = describeScope(
-    isNewNamespace ? { namespace: similar, application } : { namespace, application: similar },
-  );
-  console.error(`corral: ${describeScope({ namespace, application })} is new; did you mean ${meant}?`);
 }

@@ -1,11 +1,4 @@
-import type {
-  ConfigStoreOptions,
-  DocumentChange,
-  ReleasePlan,
-  ReleaseRequest,
-  RolloutSpec,
-  Scope,
-} from '@corral/live-config';
+import type { ConfigStoreOptions, DocumentChange, ReleaseRequest, RolloutSpec, Scope } from '@corral/live-config';
 import {
   CALLER,
   choicesUnder,
@@ -124,60 +117,56 @@ const keys = (store: ConfigStore, recorded: Recorder, mayRead: ScopeFilter): Imp
 });
 
 const releases = (store: ConfigStore, recorded: Recorder): Implementation<ReleaseOperations> => ({
-  publish: async ({ edits, emergency, promotedFrom, rollout, source, strategy, wait, ...request }, call) => {
+  publish: async (
+    { edits, emergency, file, promotedFrom, reapply, rollout, source, strategy, wait, ...request },
+    call,
+  ) => {
     const { signal, ...note } = noteOf(request, call);
     const staging = { ...judgingOf(request), emergency, rollout: rollout as RolloutSpec, strategy };
     const result = await store.publish(
-      { ...contentOf(request), ...note, ...staging, edits, promotedFrom, source },
+      { ...contentOf(request), ...note, ...staging, edits, file, promotedFrom, reapply, source },
       { wait, signal },
     );
     if (emergency === undefined) return result;
     return recorded(scopeOf(request), call, `forced release ${result.release.release} in an emergency`, result);
   },
   check: (request, { signal }) => store.check(contentOf(request), { signal }),
-  planRelease: async ({ changes, edits, emergency, rollback, rollout, strategy, ...request }, { actor, signal }) => {
+  planRelease: ({ changes, edits, emergency, file, reapply, rollback, rollout, strategy, ...request }, { signal }) => {
     const content = { ...contentOf({ ...request, changes: [] }), changes: changes?.map(changeOf) };
-    const plan = await store.planRelease(
-      { ...content, edits, emergency, rollback, rollout: rollout as RolloutSpec, strategy },
+    return store.planRelease(
+      { ...content, edits, emergency, file, reapply, rollback, rollout: rollout as RolloutSpec, strategy },
       { signal },
     );
-    return withOtherTokens(plan, actor);
   },
   releaseChoices: async ({ namespace }, { signal }) => choicesUnder(await store.policy(namespace, { signal })),
-  preflight: ({ defaults, source, timeoutMs, ...request }, { signal }) =>
-    store.preflight({ ...contentOf(request), source }, { defaults: defaults?.map(changeOf), timeoutMs, signal }),
+  preflight: ({ defaults, reapply, source, timeoutMs, ...request }, { signal }) =>
+    store.preflight(
+      { ...contentOf(request), reapply, source },
+      { defaults: defaults?.map(changeOf), timeoutMs, signal },
+    ),
   history: async ({ before, limit, ...scope }, { signal }) => ({
     releases: await store.history(scope, { before, limit, signal }),
   }),
   release: ({ release, ...scope }, { signal }) => store.release(scope, release, { signal }),
   acknowledgement: ({ release, ...scope }, { signal }) => store.acknowledgement(scope, release, { signal }),
   diff: ({ from, to, ...scope }, { signal }) => store.diff(scope, from, to, { signal }),
-  rollback: ({ release, rollout, strategy, wait, withSchemas, ...request }, call) =>
+  rollback: ({ force, release, rollout, strategy, wait, withSchemas, ...request }, call) =>
     store.rollback(scopeOf(request), release, {
       ...noteOf(request, call),
       rollout: rollout as RolloutSpec,
       strategy,
       ...judgingOf(request),
+      force,
       wait,
       withSchemas,
     }),
-  emergencyRollback: async ({ author, reason, release, wait, ...scope }, call) => {
-    const options = { author: call.actor.authorOf(author), signal: call.signal, wait };
+  emergencyRollback: async ({ author, force, reason, release, wait, ...scope }, call) => {
+    const options = { author: call.actor.authorOf(author), force, signal: call.signal, wait };
     const result = await store.emergencyRollback(scope, release, reason, options);
     return recorded(scope, call, `made an emergency rollback to release ${release}`, result);
   },
   remove: (request, call) => store.remove(scopeOf(request), { ...noteOf(request, call), force: request.force }),
 });
-
-/** Colleagues may share a login on one machine, so only their tokens tell them apart. An author ends with the name of its token. */
-function withOtherTokens(plan: ReleasePlan, actor: Actor): ReleasePlan {
-  if (plan.undoneEmergencies === undefined || typeof actor.identity !== 'string') return plan;
-  const name = actor.authorOf(undefined);
-  const undoneEmergencies = plan.undoneEmergencies.map((each) =>
-    each.author === name || each.author.endsWith(` (${name})`) ? each : { ...each, isOtherToken: true as const },
-  );
-  return { ...plan, undoneEmergencies };
-}
 
 async function listSubscribers(store: ConfigStore, scope: Scope, { signal }: DirectCall): Promise<SubscriberList> {
   const [{ release, rollout }, all, ended] = await Promise.all([
@@ -217,7 +206,6 @@ const namespaces = (
     }));
     return store.plan({ ...request, scopes, rollout: request.rollout as RolloutSpec }, { signal });
   },
-  claim: (request, { signal }) => store.claim(request, { signal }),
   policy: ({ namespace }, { signal }) => store.policy(namespace, { signal }),
   setPolicy: async ({ namespace, ...policy }, call) => {
     const { requireApproval, requiredStrategy = 'none' } = policy;
@@ -248,9 +236,9 @@ function changeOf({ profile, name, format, content, encrypted, delete: isDeleted
   return { ...key, format, content, encrypted };
 }
 
-function contentOf({ changes, schemas = {}, ...scope }: Scope & CheckReleaseDto): ReleaseRequest {
+function contentOf({ changes, force, schemas = {}, ...scope }: Scope & CheckReleaseDto): ReleaseRequest {
   const bound = Object.entries(schemas).map(([name, schema]) => [name, schema ?? undefined] as const);
-  return { scope: scopeOf(scope), changes: changes.map(changeOf), schemas: Object.fromEntries(bound) };
+  return { scope: scopeOf(scope), changes: changes.map(changeOf), force, schemas: Object.fromEntries(bound) };
 }
 
 function noteOf(

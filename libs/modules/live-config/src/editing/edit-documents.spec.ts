@@ -51,51 +51,44 @@ it.each([
   expect(() => edit('yaml', content, { name, unset: true })).toThrow(message);
 });
 
-it('writes a key into the document of its section, and warns of a profile that hides it', () => {
-  const documents: EditableDocument[] = [
-    { name: 'db', format: 'yaml', content: 'db:\n  host: a\n' },
-    { name: 'main', format: 'yaml', content: 'port: 1\n' },
-    { name: 'main', profile: 'eu', format: 'yaml', content: 'db.pool: 1\n' },
+it('writes a new key into main, and a part of a list into the document that has the list', () => {
+  const documents: EditableDocument[] = [{ name: 'db', format: 'yaml', content: 'db:\n  hosts: [a]\n' }];
+  const edits = [
+    { name: 'db.pool', text: '5' },
+    { name: 'db.hosts[1]', text: 'b' },
   ];
-  expect(run(documents, [{ name: 'db.pool', text: '5' }])).toMatchObject({
-    edited: [{ name: 'db', format: 'yaml', content: 'db:\n  host: a\n  pool: 5\n' }],
-    warnings: ['the document eu/main overrides db.pool; to change its value, set it with --document main --profile eu'],
-  });
+  expect(run(documents, edits).edited.map(({ name, tree }) => [name, tree])).toEqual([
+    ['db', { db: { hosts: ['a', 'b'] } }],
+    ['main', { db: { pool: 5 } }],
+  ]);
 });
 
 it.each(['[\n  "a",\n]', ' [a,b]', '["a"'])(
   'refuses the mistyped list %j in place of a list, unless it is a string',
   (text) => {
-    expect(() => edit('yaml', 'l: [a]', { name: 'l', text })).toThrow('is not valid JSON');
+    expect(() => edit('yaml', 'l: [a]', { name: 'l', text })).toThrow('must be a list in JSON');
     expect(JSON.parse(edit('json', '{"l": ["a"]}', { name: 'l', text, type: 'string' }))).toEqual({ l: text });
   },
 );
 
 it.each([
-  ['true', 'False', 1],
-  ['5', '1,5', 1],
-  ['[a]', 'a,b', 1],
-  ['[a]', '{corral:remove}', 0],
-  ['5', '${other}', 0],
-  ['host', '[::1]', 0],
-  ['1.9', '1.10', 1],
-  ['1.9', '1.11', 0],
-  ['""', '1234', 1],
-  ['""', '{"id":1}', 1],
-  ['auto', 'false', 1],
-  ['""', 'word', 0],
-])('warns if a value changes its type or its spelling: %s to %s', (old, text, count) => {
-  expect(run([{ name: 'main', format: 'yaml', content: `k: ${old}` }], [{ name: 'k', text }]).warnings).toHaveLength(
-    count,
-  );
+  ['true', 'no'],
+  ['true', '0'],
+  ['5', '1,000'],
+  ['5', 'many'],
+  ['5', '"6"'],
+  ['[a]', 'c'],
+  ['[a]', '[::1]:80'],
+  ['off', 'false'],
+  ['""', 'false'],
+])('refuses to replace %s with %s, and names --type', (old, text) => {
+  expect(() => edit('yaml', `k: ${old}`, { name: 'k', text })).toThrow('--type');
 });
 
-it.each([
-  ['properties', 1],
-  ['yaml', 0],
-] as const)('warns that a new key with JSON is split only beside properties: %s', (format, count) => {
-  const documents = [{ name: 'application', format, content: 'a: 1' }];
-  expect(run(documents, [{ name: 'rates', text: '{"vip":5}', document: 'main' }]).warnings).toHaveLength(count);
+it('replaces the definition of a flag whole', () => {
+  const content = 'flags:\n  f: { state: ENABLED, variants: { a: true } }\n  g: true\n';
+  const edited = edit('yaml', content, { name: 'flags.f', text: 'false' });
+  expect(parseContent('yaml', edited, 'main')).toEqual({ flags: { f: false, g: true } });
 });
 
 const SCHEMA = {
@@ -115,14 +108,16 @@ it.each<[string, unknown, Partial<KeyEdit>, unknown]>([
   ['workers', 'auto', { text: '4' }, '4'],
   ['workers', 'auto', { text: '4', type: 'json' }, 4],
   ['workers', 'auto', { text: '4', isNumber: true }, 4],
-  ['maintenance', '', { text: 'false' }, false],
-  ['maintenance', 'off', { text: 'false' }, false],
+  ['express', true, { text: 'False' }, false],
+  ['pool', 5, { text: '${other}' }, '${other}'],
+  ['hosts', ['a'], { text: '{corral:remove}' }, '{corral:remove}'],
+  ['DEBUG', 'no', { text: 'false' }, 'false'],
+  ['ORIGINS', undefined, { text: '["a"]' }, '["a"]'],
   ['maintenance', 'true', { text: 'false' }, 'false'],
   ['maintenance', '', { text: 'false', type: 'string' }, 'false'],
-  ['hosts', '', { text: '["a"]' }, ['a']],
+  ['pin', '', { text: '1234' }, '1234'],
   ['tag', '', { text: '1.10' }, '1.10'],
   ['ACCOUNT', '', { text: '{"id": 1}' }, '{"id": 1}'],
-  ['hosts', ['a'], { text: '[::1]:80' }, '[::1]:80'],
   ['size', 'auto', { text: '4' }, 4],
   ['motto', 1, { text: '"quoted"', type: 'string' }, '"quoted"'],
   ['inherited', undefined, { text: '654321' }, '654321'],

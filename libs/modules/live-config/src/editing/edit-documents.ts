@@ -1,6 +1,6 @@
 /** Decides which document each key edit belongs in, and carries the edits out. The functions do no I/O. */
 import type { DocumentFormat, DocumentWrite } from '../documents.js';
-import { inMergeOrder, overridesDocument, overrideWarning } from '../effective.js';
+import { inMergeOrder } from '../effective.js';
 import { InvalidInputError } from '../errors.js';
 import { parseContent } from '../formats/parse.js';
 import { isWithin } from '../keys/key-names.js';
@@ -11,9 +11,10 @@ import { valueAt } from '../values/look-up.js';
 import { REMOVE_MARK } from '../values/removals.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
 import { editText } from './edit-text.js';
-import { findPath, valueAtPath } from './key-path.js';
+import { findPath, isList, listNamesIn, valueAtPath } from './key-path.js';
 import type { ValueEdit } from './tree-edits.js';
 import { typedValueOf } from './typed-value.js';
+import { isFlagDefinition } from '../values/flags.js';
 
 const WARNINGS_MAX = 10;
 
@@ -88,10 +89,9 @@ export function editDocuments({ documents, edits, inherited, lists, schemas }: E
     if (!targets.includes(target)) targets.push(target);
     const seen = [...inMergeOrder(targets, profile === undefined ? [] : [profile]), target];
     const holder = seen.findLast((each) => has(each, name));
-    const { json, warning } = typedValueOf(edit, text, {
+    const json = typedValueOf(edit, text, {
       replaced: holder === undefined ? inherited.get(name) : valueAt(holder.tree, name),
       schemas: [schemas.get(target.name), schemas.get('*')],
-      isBesideProperties: documents.some(({ format }) => format === 'properties'),
       isUntyped: target.format === 'properties',
     });
     const list = lists?.[i];
@@ -100,10 +100,6 @@ export function editDocuments({ documents, edits, inherited, lists, schemas }: E
     if (list !== undefined && !has(target, list.name) && !target.edits.some((each) => each.name === list.name))
       warnings.push(overrideList(target, list, edits));
     target.edits.push({ name, path, json });
-    if (warning !== undefined) warnings.push(warning);
-    for (const other of targets) {
-      if (overridesDocument(other, target) && has(other, name)) warnings.push(overrideWarning(other, name));
-    }
   }
   const edited = targets.filter((target) => target.edits.length > 0).map(rewrite);
   return { edited, warnings: [...new Set(warnings)].slice(0, WARNINGS_MAX), replaced };
@@ -159,11 +155,12 @@ function chooseTarget(edit: KeyEdit, targets: readonly Target[]): Target {
   const candidates = candidatesOf(edit, targets);
   const exact = candidates.findLast((each) => hasValue(each, name));
   if (exact !== undefined) return exact;
-  for (const section of [name, ...beginningsOf(name).toReversed()]) {
-    const holder = candidates.findLast((each) => has(each, section));
-    if (holder !== undefined) return holder;
-  }
+  // A part of a list or of a flag belongs to that value, whereas a new key of a section does not depend on its neighbours.
+  const isPartOf = ({ tree }: Target, above: string): boolean =>
+    isList(valueAt(tree, above)) || isFlagDefinition(above, valueAt(tree, above));
+  const wholes = [...beginningsOf(name), ...listNamesIn(name)];
   return (
+    candidates.findLast((each) => has(each, name) || wholes.some((above) => isPartOf(each, above))) ??
     candidates.find((each) => each.name === document) ??
     targetOf({ name: document, profile, format: 'yaml', content: '' })
   );

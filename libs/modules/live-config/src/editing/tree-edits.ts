@@ -2,6 +2,7 @@
 import { parseContent } from '../formats/parse.js';
 import { type ConfigTree, type ConfigValue, isTree } from '../values/tree.js';
 import { findPath, isList, nameOfPath, newPath, type Path, pathsToRemove, valueAtPath } from './key-path.js';
+import { isFlagDefinition } from '../values/flags.js';
 
 /** A change of one key in one document. */
 export interface ValueEdit {
@@ -39,6 +40,8 @@ export function editTree(tree: ConfigTree, edit: ValueEdit, isFlat: boolean): Pa
   const given = isFlat ? undefined : edit.path;
   const found = findPath(tree, name);
   const old = found && valueAtPath(tree, found);
+  if (!isFlat && isFlagDefinition(name, old))
+    return [remove(found!), ...editTree(tree, { ...edit, path: found }, false)];
   if (isTree(old) && Object.keys(old).length > 0) {
     if (isFlat) return [{ name, path: found!, json }];
     throw new RangeError(`${name} has several values; name one of them, or edit the document`);

@@ -4,8 +4,9 @@ import { InvalidInputError } from '../errors.js';
 import { jsonIn } from '../keys/key-names.js';
 import type { KeyEdit } from '../keys/types.js';
 import { REMOVE_MARK } from '../values/removals.js';
-import type { ConfigValue } from '../values/tree.js';
+import { type ConfigValue, isTree } from '../values/tree.js';
 import { isList } from './key-path.js';
+import { isFlagDefinition } from '../values/flags.js';
 
 interface Schema {
   readonly description?: string;
@@ -23,73 +24,68 @@ export interface TypeHints {
   readonly schemas: readonly unknown[];
   /** Properties have no types, but only strings and lists. */
   readonly isUntyped: boolean;
-  /** A program whose other values are properties usually expects JSON as text. */
-  readonly isBesideProperties: boolean;
 }
 
 /** Whether a text could mean something other than a string. */
 export const isAmbiguous = (text: string): boolean => !['string', 'undefined'].includes(typeof jsonIn(text));
 
-/** Returns the value of an edit as JSON, and a warning if the writer may have meant another type. */
+/** Returns the value of an edit as JSON. @throws InvalidInputError if the text cannot be read as the type of its key */
 export function typedValueOf(
   { isNumber, name, type }: KeyEdit,
   text: string,
-  { isBesideProperties, isUntyped, replaced, schemas }: TypeHints,
-): { readonly json: string; readonly warning?: string | undefined } {
-  const [asString, asJson, value] = [{ json: JSON.stringify(text) }, { json: text.trim() }, jsonIn(text)];
+  { isUntyped, replaced, schemas }: TypeHints,
+): string {
+  const [asString, asJson, value] = [JSON.stringify(text), text.trim(), jsonIn(text)];
   if (type === 'string') return asString;
-  if (value === undefined) return { ...asString, warning: doubtOfText(name, text, replaced) };
-  if (type === 'json' || isNumber === true || typeof value === 'string') return asJson;
-  if (isUntyped) return isList(value) && typeof replaced !== 'string' ? asJson : asString;
-  const types = schemas.flatMap((schema) => typesIn(schemaOf(name, schema as Schema | undefined)));
-  const kind = value === null ? 'null' : isList(value) ? 'array' : typeof value;
-  const fits = types.includes(kind) || (kind === 'number' && types.includes('integer'));
-  const part = /^[A-Z][A-Z\d_]*$/u.test(name) ? 'variable' : isBesideProperties ? 'property' : undefined;
-  const isRespelledNumber = isRespelled(text.trim(), value);
-  const asTyped = isRespelledNumber
-    ? {
-        ...asJson,
-        warning: `${name} is a number, and loses its spelling; to keep that, give the type string, as with --type string`,
-      }
-    : asJson;
-  if (fits !== types.includes('string')) return fits ? asTyped : asString;
-  // A program that reads the key as a string would otherwise get another type without notice.
-  const asRetyped = {
-    ...asJson,
-    warning: `${name} was a string and is now read as JSON; to keep a string, give the type string, as with --type string`,
-  };
-  // An empty string is a placeholder that has no type, except among variables and properties, which are all texts.
-  if (typeof replaced === 'string' && replaced !== REMOVE_MARK && (replaced !== '' || part !== undefined)) {
-    if (isAmbiguous(replaced) || isEncrypted(replaced)) return asString;
-    // A word such as `auto` may stand where the program also takes a number. The string "false" would switch a feature on.
-    if (fits) return asTyped;
-    if (typeof value === 'boolean') return asRetyped;
-    return {
-      ...asString,
-      warning: `${name} stays a string; to change its type, give the type json, as with --type json`,
-    };
-  }
-  if (replaced === undefined && typeof value === 'object' && value !== null && part !== undefined)
-    return {
-      ...asJson,
-      warning: `${name} becomes one ${part} for each of its parts; for one ${part} with this text, give the type string, as with --type string`,
-    };
-  if (typeof replaced === 'number' || !isRespelledNumber) return replaced === '' && !fits ? asRetyped : asTyped;
-  return { ...asString, warning: `${name} is set to a string; write a number without trailing zeros or an exponent` };
+  if (value !== undefined && (type === 'json' || isNumber === true)) return asJson;
+  // Marks and placeholders stand for a value of any type, and a secret is always a string.
+  if (/^\{(?:encrypt|encrypted|unencrypted|aes-gcm:.*|corral:remove)\}|^\$\{/u.test(text)) return asString;
+  const asText = typeof value === 'string' ? asJson : asString;
+  if (isUntyped && !isList(replaced)) return asText;
+  const declared = schemas.flatMap((schema) => typesIn(schemaOf(name, schema as Schema | undefined)));
+  const types = declared.length > 0 ? declared : typesOf(name, replaced);
+  // A variable is one text, whatever it looks like.
+  const isText = typeof value === 'object' && value !== null && replaced === undefined && VARIABLE.test(name);
+  if (types.length === 0) return value === undefined || isText || isRespelled(asJson, value) ? asText : asJson;
+  const fits =
+    value !== undefined && (types.includes(kindOf(value)) || (typeof value === 'number' && types.includes('integer')));
+  const wasText = typeof replaced === 'string' && (isAmbiguous(replaced) || isEncrypted(replaced));
+  // In place of a word such as `off`, the string "false" would switch a feature on.
+  if (
+    typeof value === 'boolean' &&
+    declared.length === 0 &&
+    types.includes('string') &&
+    !wasText &&
+    !VARIABLE.test(name)
+  )
+    throw new InvalidInputError(name, `is a string; to say what ${asJson} means, pass --type json or --type string`);
+  if (types.includes('string') && (!fits || wasText)) return asText;
+  if (fits || value === null) return asJson;
+  if (types.includes('boolean') && /^(?:true|false)$/iu.test(asJson)) return asJson.toLowerCase();
+  throw new InvalidInputError(
+    name,
+    `must be ${types.map((each) => EXAMPLES[each] ?? each).join(', or ')}; to change its type, pass --type string or --type json`,
+  );
 }
 
-/** Text that is no JSON becomes a string, which in place of another type is usually a slip. @throws InvalidInputError for a mistyped list */
-function doubtOfText(name: string, text: string, replaced: ConfigValue | undefined): string | undefined {
-  // An address such as [::1]:80 and a pattern such as [a-z]+ go on after their bracket, so they are not meant as lists.
-  if (Array.isArray(replaced) && text.trimStart().startsWith('[') && !/\][^\s,\]"'][^\]]*$/u.test(text))
-    throw new InvalidInputError(
-      name,
-      'is a list, but the new one is not valid JSON; put its strings in double quotes, and no comma after the last item',
-    );
-  const kind = Array.isArray(replaced) ? 'list' : typeof replaced;
-  const isMarkOrPlaceholder = /^\$?\{/u.test(text);
-  if (isMarkOrPlaceholder || !['boolean', 'list', 'number'].includes(kind)) return undefined;
-  return `${name} was a ${kind} and becomes a string, because the text is not valid JSON`;
+const VARIABLE = /^[A-Z][A-Z\d_]*$/u;
+const EXAMPLES: Readonly<Record<string, string>> = {
+  boolean: 'true or false',
+  integer: 'integer, such as 1000',
+  number: 'a number, such as 1000 or 0.5',
+  array: 'a list in JSON, such as ["a", "b"]',
+  object: 'an object in JSON',
+};
+
+const kindOf = (value: ConfigValue | undefined): string =>
+  value === null ? 'null' : isList(value) ? 'array' : typeof value;
+
+/** Returns the types that a key has shown by its value. Null and a removal show none. */
+function typesOf(name: string, replaced: ConfigValue | undefined): string[] {
+  if (isFlagDefinition(name, replaced))
+    return ['object', kindOf(Object.values(replaced['variants']!)[0] as ConfigValue)];
+  const isOpen = replaced == null || replaced === REMOVE_MARK || isTree(replaced);
+  return isOpen ? [] : [kindOf(replaced)];
 }
 
 /** Whether a program would get this number in another spelling, as with the version 1.10 or the commit 12e3. */

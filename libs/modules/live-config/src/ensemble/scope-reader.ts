@@ -1,7 +1,6 @@
 import type { Znode } from '@corral/client';
 import { decodeRecord as decodeJsonRecord } from '@corral/primitives';
 import { checkClient } from '@corral/client/internal';
-import type { FolderOwner } from '../keys/types.js';
 import { IntegrityError, NotFoundError } from '../errors.js';
 import { type ContentRef, decodeContent } from '../layout/content.js';
 import {
@@ -36,7 +35,11 @@ export interface CurrentZnode {
   readonly damage?: IntegrityError;
 }
 
-const OWNER_MS_MAX = 180 * 24 * 3_600_000;
+/** What an `apply` of 0.6.0 has recorded: the documents of its folder, and the last release that it found equal to them. */
+export interface FolderClaim {
+  readonly documents: readonly string[];
+  readonly matched: number;
+}
 
 /** Reads the current release, the records and the contents of scopes. Nothing is returned before its hash has been verified. */
 export class ScopeReader {
@@ -52,6 +55,10 @@ export class ScopeReader {
 
   paths(scope: Scope): ScopePaths {
     return scopePaths(this.root, scope);
+  }
+
+  async namespaces(signal?: AbortSignal): Promise<string[]> {
+    return (await childrenOf(this.#client, this.root, signal)).filter(isApplicationNode);
   }
 
   async applications(namespace: string, signal?: AbortSignal): Promise<string[]> {
@@ -71,14 +78,10 @@ export class ScopeReader {
     return this.pointerIn(scope, znode, signal);
   }
 
-  /** Reads which folder manages a scope. A folder that is no longer applied ceases to count by itself. */
-  async owner(scope: Scope, signal?: AbortSignal): Promise<FolderOwner | undefined> {
+  async claim(scope: Scope, signal?: AbortSignal): Promise<FolderClaim | undefined> {
     const znode = await this.#client.getOrUndefined(this.paths(scope).owner, withSignal(signal));
-    const owner = znode && decodeJsonRecord<FolderOwner>(znode.data.toString());
-    if (owner === undefined || !Array.isArray(owner.documents)) return undefined;
-    const { appliedAtMs, documents, matched, prune } = owner;
-    const isRecent = this.#client.lifetime.host.clock.wallClockMs() - appliedAtMs < OWNER_MS_MAX;
-    return isRecent ? { documents, prune, matched, appliedAtMs } : undefined;
+    const claim = znode && decodeJsonRecord<FolderClaim>(znode.data.toString());
+    return Array.isArray(claim?.documents) ? claim : undefined;
   }
 
   /** Works like `current`, for a znode that has already been read. @throws NewerFormatError */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { toStoredFormat } from './convert.js';
 import { parseContent, parseNewContent } from './parse.js';
+import { parse } from 'dotenv';
 
 async function valuesOf(source: 'env' | 'toml', text: string): Promise<unknown> {
   const { format, content } = await toStoredFormat(source, text, 'main');
@@ -21,6 +22,12 @@ describe('a .env file', () => {
     });
   });
 
+  it('is read as dotenv reads it, with its references, backslashes and stray lines', async () => {
+    const text =
+      'set -a\nAPP=Shop\nFROM="${APP}"\nHASH=$2y$10$x\nJSON="{\\"b\\": 1}"\nDIR=C:\\dir\\\nA="a"b\nB: c\nC= # none\nD=`e`\n';
+    expect(await valuesOf('env', text)).toEqual(parse(text));
+  });
+
   it.each([
     ['shell', { URL: 'pg://db:5432', DIR: 'D:\\new\\n"' }],
     ['python', { URL: 'pg://db:5432', DIR: 'D:\\new\n"' }],
@@ -31,15 +38,10 @@ describe('a .env file', () => {
   });
 
   it.each([
-    ['A=1\nPORT 81\n', 'main:2:1: expected NAME=value'],
-    ['A="open\nB=2\n', 'main:1:3: A: the quote is not closed'],
-    ['A="a"b\n', 'main:1:6: A: unexpected text after the closing quote'],
-    ['PASSWORD=ab#cd\n', 'main:1:12: PASSWORD: "#" may be part of the value'],
-    [
-      'A="{\\"b\\": 1}"',
-      'main:1:3: A: readers disagree about its backslashes; begin the file with "# corral-dialect: shell"',
-    ],
-    ['H=db\nURL=pg://${H}', 'main:2:5: URL: only some readers expand "$"'],
+    ['A="open\nB=2\n', 'A: dotenv would cut the value at the end of this line'],
+    ['KEY=-----BEGIN KEY-----\nabc\n', 'KEY: dotenv would cut the value at the end of this line'],
+    ['PASSWORD=ab#cd\n', 'main:1:12: PASSWORD: dotenv would cut the value at "#"'],
+    ['COLOR=#fff\n', 'COLOR: dotenv would cut the value at "#"'],
     ['# corral-dialect: bash', 'must be shell, node or python'],
     ['# corral-dialect: shell\nA=$HOME', 'A: it refers to a variable that no earlier line sets'],
     ['# corral-dialect: shell\nA="$(id)"', 'A: a shell would not read this as text'],

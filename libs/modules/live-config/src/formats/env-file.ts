@@ -1,4 +1,4 @@
-/** Reads `.env` files, which have no specification. Where their readers disagree, the file names its dialect, or is rejected. */
+/** Reads `.env` files, which have no specification. They are read as the dotenv package reads them, unless they name a dialect. */
 import { ENCRYPT_MARK, UNENCRYPTED_MARK } from '../encryption/encrypted-document.js';
 import { isEncrypted } from '../encryption/encrypted-value.js';
 import { looksSecret } from '../encryption/secret-names.js';
@@ -9,32 +9,32 @@ import { type EnvCursor, pythonValue, readRaw, shellValue } from './env-values.j
 const BLANK = /[^\S\n]*(?:#.*)?(?:\n|$)/uy;
 const DIALECT = /[^\S\n]*#\s*corral-dialect:[ \t]*(\S*)/uy;
 const NAME = /[^\S\n]*(?:export[ \t]+)?([\w.-]+)([ \t]*=[ \t]*)/uy;
+/** One assignment as dotenv finds it, with its value as it is written. */
+const DOTENV =
+  /[^\S\n]*(?:export\s+)?([\w.-]+)(?:[ \t]*=|:[ \t])([ \t]*(["'`])(?:\\\3|(?!\3)[^])*\3(?=[ \t]*(?:#.*)?(?:\n|$))|[^#\n]*)/uy;
+const REST_OF_LINE = /[^\n]*\n?/uy;
+/** A value that goes on in the next line, of which dotenv keeps only the first. */
+const UNFINISHED = /^(["'`])(?!.*\1)|^-----BEGIN [^-]*-----$|^[{[]$|\s\\$/u;
 const DIALECTS = ['shell', 'node', 'python'];
-const REMEDY = 'begin the file with "# corral-dialect: shell", or node or python';
 
 /** `text` has only line feeds. @throws ParseError that names the variable, and never quotes a value | TooLargeError */
 export async function parseEnv(text: string, document: string): Promise<Record<string, string>> {
   const { parse } = await import('dotenv');
-  const nodeValue = (raw: string): string => parse(`V=${raw}`)['V'] ?? '';
   const values = new Map<string, string>();
   const cursor = new Cursor(text, document, values);
-  let dialect: string | undefined;
+  let dialect = 'node';
   while (cursor.at < text.length) {
     cursor.name = undefined;
     dialect = cursor.take(DIALECT)?.[1] ?? dialect;
-    if (dialect !== undefined && !DIALECTS.includes(dialect)) cursor.fail('the dialect must be shell, node or python');
+    if (!DIALECTS.includes(dialect)) cursor.fail('the dialect must be shell, node or python');
     if (cursor.take(BLANK)) continue;
+    if (dialect === 'node') {
+      readAsDotenv(cursor, (name, raw) => values.set(name, parse(`V=${raw}`)['V'] ?? ''));
+      continue;
+    }
     const [, name = '', equals = ''] = cursor.take(NAME) ?? cursor.fail('expected NAME=value');
     cursor.name = name;
-    const start = cursor.at;
-    if (dialect === 'shell') {
-      values.set(name, shellValue(cursor, equals));
-    } else {
-      const raw = readRaw(cursor, { hashIsText: dialect === 'python' });
-      const doubt = dialect === undefined ? doubtAbout(raw, nodeValue(raw), cursor) : undefined;
-      if (doubt !== undefined) cursor.fail(`${doubt}; ${REMEDY}`, start);
-      values.set(name, dialect === 'python' ? pythonValue(raw, cursor) : nodeValue(raw));
-    }
+    values.set(name, dialect === 'shell' ? shellValue(cursor, equals) : pythonValue(readRaw(cursor), cursor));
     const value = values.get(name)!;
     const isMarked = [ENCRYPT_MARK, UNENCRYPTED_MARK].some((mark) => value.startsWith(mark));
     // A password must not become plain text by being quoted in a value that has a harmless name.
@@ -45,13 +45,18 @@ export async function parseEnv(text: string, document: string): Promise<Record<s
   return Object.fromEntries(values);
 }
 
-/** Why the dotenv package, Node.js and python-dotenv would not agree on a value, or a shell would expand it. */
-function doubtAbout(raw: string, inNode: string, cursor: EnvCursor): string | undefined {
-  if ((raw.startsWith("'") ? /\$\{/u : /\$[A-Za-z_{]/u).test(raw)) return 'only some readers expand "$"';
-  if (raw.startsWith('`')) return 'only some readers take "`" for a quote';
-  // Node.js keeps \r, which both libraries decode.
-  const isSame = pythonValue(raw, cursor) === inNode && !(raw.startsWith('"') && raw.includes('\\r'));
-  return isSame ? undefined : 'readers disagree about its backslashes';
+/** Reads one line. dotenv ignores a line that it does not understand, and so does this. Only a value that it would cut is refused. */
+function readAsDotenv(cursor: Cursor, set: (name: string, raw: string) => void): void {
+  const [, name, raw = '', quote] = cursor.take(DOTENV) ?? [];
+  if (name !== undefined) {
+    cursor.name = name;
+    if (quote === undefined && cursor.text[cursor.at] === '#' && !/\s$/u.test(raw))
+      cursor.fail('dotenv would cut the value at "#"; quote the value, or put a space before a comment');
+    if (quote === undefined && UNFINISHED.test(raw.trim()))
+      cursor.fail('dotenv would cut the value at the end of this line; put all of it between quotes');
+    set(name, raw);
+  }
+  cursor.take(REST_OF_LINE);
 }
 
 class Cursor implements EnvCursor {

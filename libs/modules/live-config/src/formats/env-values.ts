@@ -10,8 +10,7 @@ export interface EnvCursor {
   expand(name: string, choose: (value: string | undefined) => string | undefined): string;
 }
 
-const QUOTED = /(["'`])(?:\\\1|(?!\1)[^])*\1/uy;
-const UP_TO_HASH = /[^#\n]*/uy;
+const QUOTED = /(["'])(?:\\\1|(?!\1)[^])*\1/uy;
 const UP_TO_COMMENT = /(?:[^#\n]|(?<=\S)#)*/uy;
 const PYTHON_ESCAPES: Readonly<Record<string, string>> = {
   a: '\x07',
@@ -23,15 +22,13 @@ const PYTHON_ESCAPES: Readonly<Record<string, string>> = {
   v: '\v',
 };
 
-/** A value as it is written for the dotenv libraries, with its quotes. */
-export function readRaw(cursor: EnvCursor, { hashIsText }: { readonly hashIsText: boolean }): string {
+/** A value as it is written for python-dotenv, with its quotes. */
+export function readRaw(cursor: EnvCursor): string {
   const { text } = cursor;
-  if ((hashIsText ? /["']/u : /["'`]/u).test(text[cursor.at] ?? '')) {
-    return cursor.take(QUOTED)?.[0] ?? cursor.fail('the quote is not closed');
-  }
-  const [raw] = cursor.take(hashIsText ? UP_TO_COMMENT : UP_TO_HASH)!;
-  // The dotenv package cuts `a#b` to `a`, where Docker and shells do not. python-dotenv takes a comment after an empty value for the value.
-  if (text[cursor.at] === '#' && (hashIsText ? raw === '' : /\S/u.test(text[cursor.at - 1]!))) {
+  if (/["']/u.test(text[cursor.at] ?? '')) return cursor.take(QUOTED)?.[0] ?? cursor.fail('the quote is not closed');
+  const [raw] = cursor.take(UP_TO_COMMENT)!;
+  // python-dotenv takes a comment after an empty value for the value.
+  if (text[cursor.at] === '#' && raw === '') {
     cursor.fail('"#" may be part of the value or begin a comment; quote the value, and put a space before a comment');
   }
   return raw.trimEnd();

@@ -1,7 +1,7 @@
-import { ParseError } from '../errors.js';
+import { InvalidInputError, ParseError } from '../errors.js';
 import type { DocumentFormat } from '../documents.js';
 import { settleNames } from '../values/merge.js';
-import { type ConfigValue, checkKeyCharacters, checkTree } from '../values/tree.js';
+import { type ConfigTree, type ConfigValue, checkKeyCharacters, checkTree, isTree } from '../values/tree.js';
 import { parseJson } from './json.js';
 import { parseProperties } from './properties.js';
 import { asTexts, asValues, type ScalarReading } from './scalars.js';
@@ -22,7 +22,7 @@ export function parseTexts(format: DocumentFormat, content: string, document: st
 }
 
 /**
- * Reads a new document. What old ones may have is rejected: a key that is there twice in JSON, an unknown tag in YAML, and a single value, such as
+ * Reads a new document. What old ones may have is rejected: a key that is there twice, also as `a.b` beside `b` within `a`, an unknown tag in YAML, and a single value, such as
  * `port 8080` without its colon.
  * @throws as `parseContent`
  */
@@ -42,18 +42,42 @@ function read(
 ): ConfigValue {
   switch (format) {
     case 'json':
-      return settleNames(
-        checkTree(parseJson(content, document, readScalar, isNew ? { onDuplicateKey } : {}), document),
-      );
+      return settle(parseJson(content, document, readScalar, isNew ? { onDuplicateKey } : {}));
     case 'yaml':
-      return settleNames(checkTree(parseYaml(content, document, readScalar, isNew), document));
+      return settle(parseYaml(content, document, readScalar, isNew));
     case 'properties':
       return checkTree(parseProperties(content, document), document);
     case 'text':
       return content;
   }
 
+  function settle(parsed: unknown): ConfigValue {
+    const value = checkTree(parsed, document);
+    const twice = isNew ? findTwofoldName(value) : undefined;
+    if (twice !== undefined)
+      throw new InvalidInputError(
+        document,
+        `has two values for ${twice}, because a dot in a key nests; rename one of them`,
+      );
+    return settleNames(value);
+  }
+
   function onDuplicateKey(key: string, start: number): never {
     throw ParseError.at(document, content, start, `the key ${JSON.stringify(key)} is there twice`);
   }
+}
+
+/** Only a tree with a dotted key can give one name two values. */
+function findTwofoldName(value: ConfigValue, above = '', seen?: Set<string>): string | undefined {
+  if (typeof value !== 'object' || value === null) return undefined;
+  const names = isTree(value)
+    ? (seen ?? (Object.keys(value).some((key) => key.includes('.')) ? new Set<string>() : undefined))
+    : undefined;
+  for (const [key, item] of Object.entries<ConfigValue>(value as ConfigTree)) {
+    if (!isTree(item) && names?.has(above + key) === true) return above + key;
+    if (!isTree(item)) names?.add(above + key);
+    const twice = typeof item === 'object' ? findTwofoldName(item, `${above}${key}.`, names) : undefined;
+    if (twice !== undefined) return twice;
+  }
+  return undefined;
 }

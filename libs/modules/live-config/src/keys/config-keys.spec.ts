@@ -97,10 +97,8 @@ it('warns that the history still shows a value which is encrypted only now', asy
 
 it('notices a mistyped list or number in place of an inherited one', async () => {
   await write('a', 'l: [a]\npool: 5');
-  await expect(edit('a/web', [{ name: 'l', text: '["a",]' }])).rejects.toThrow('is not valid JSON');
-  expect(await edit('a/web', [{ name: 'pool', text: '1O' }])).toMatchObject({
-    warnings: [expect.stringContaining('was a number')],
-  });
+  await expect(edit('a/web', [{ name: 'l', text: '["a",]' }])).rejects.toThrow('must be a list');
+  await expect(edit('a/web', [{ name: 'pool', text: '1O' }])).rejects.toThrow('must be a number');
 });
 
 it("refuses a copy that would hide a profile's list, and a removal mark in a list", async () => {

@@ -72,7 +72,6 @@ export class ConfigKeys {
     return {
       release,
       rollingOut: levels.at(-1)!.rollingOut,
-      owner: await this.#in.reader.owner(scope, signal),
       keys: keys.map(([key, layer]) => ({
         ...key,
         description: describe(key),

@@ -70,26 +70,30 @@ export function effectiveKeysOf(layers: readonly KeyLayer[], scope: Scope): [Eff
   for (const layer of layers)
     for (const name of layer.keys.keys()) setters.set(name, [layer, ...(setters.get(name) ?? [])]);
   const merged = mergeLayers(layers.map(({ tree }) => tree));
-  return [...flatKeysOf(merged).keys()].sort().map((name) => {
-    const [layer, ...weaker] = setters.get(name) as [KeyLayer, ...KeyLayer[]];
-    const { format, name: document, profile } = layer.document;
-    const value = maskedValue(layer, name);
-    const under = weaker.find((each) => each.scope !== layer.scope || each.document.profile !== profile);
-    const overrides = under && textOfValue(maskedValue(under, name), under.document.format);
-    const text = textOfValue(value, format);
-    const key: EffectiveKey = {
-      name,
-      ...(format !== 'properties' && { path: findPath(merged, name)?.map(String) }),
-      value,
-      text,
-      document,
-      ...(profile !== undefined && { profile }),
-      ...(typeof value === 'number' && { isNumber: true }),
-      ...(typeof value === 'string' && isAmbiguous(text) && { isString: true }),
-      ...(layer.scope.application !== scope.application && { isInherited: true }),
-      ...(JSON.stringify(value).includes(`"${MASK}"`) && { isSecret: true }),
-      ...(overrides !== undefined && overrides !== REMOVE_MARK && { overrides }),
-    };
-    return [key, layer];
-  });
+  // A section that has lost all its keys to removals is set by no layer.
+  return [...flatKeysOf(merged).keys()]
+    .filter((name) => setters.has(name))
+    .sort()
+    .map((name) => {
+      const [layer, ...weaker] = setters.get(name) as [KeyLayer, ...KeyLayer[]];
+      const { format, name: document, profile } = layer.document;
+      const value = maskedValue(layer, name);
+      const under = weaker.find((each) => each.scope !== layer.scope || each.document.profile !== profile);
+      const overrides = under && textOfValue(maskedValue(under, name), under.document.format);
+      const text = textOfValue(value, format);
+      const key: EffectiveKey = {
+        name,
+        ...(format !== 'properties' && { path: findPath(merged, name)?.map(String) }),
+        value,
+        text,
+        document,
+        ...(profile !== undefined && { profile }),
+        ...(typeof value === 'number' && { isNumber: true }),
+        ...(typeof value === 'string' && isAmbiguous(text) && { isString: true }),
+        ...(layer.scope.application !== scope.application && { isInherited: true }),
+        ...(JSON.stringify(value).includes(`"${MASK}"`) && { isSecret: true }),
+        ...(overrides !== undefined && overrides !== REMOVE_MARK && { overrides }),
+      };
+      return [key, layer];
+    });
 }

@@ -5,14 +5,14 @@ import { type ConfigValue, isTree } from '../values/tree.js';
 
 export type FlatKeys = ReadonlyMap<string, ConfigValue>;
 
-/** Returns the values of a tree by their dotted names. A list is one value, and an empty section is none. */
+/** Returns the values of a tree by their dotted names. A list is one value, and so is an empty section. */
 export function flatKeysOf(
   tree: ConfigValue,
   above = '',
   keys = new Map<string, ConfigValue>(),
 ): Map<string, ConfigValue> {
   for (const [key, value] of isTree(tree) ? Object.entries(tree) : []) {
-    if (isTree(value)) flatKeysOf(value, `${above}${key}.`, keys);
+    if (isTree(value) && Object.keys(value).length > 0) flatKeysOf(value, `${above}${key}.`, keys);
     else keys.set(above + key, value);
   }
   return keys;

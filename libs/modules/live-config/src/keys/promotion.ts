@@ -73,7 +73,11 @@ function valueOf(source: PortableKey, target: EffectiveKey | undefined): Omit<Ke
   const value = isSecret === true ? {} : { text };
   // Properties have no types, so their text takes the type that it replaces.
   if (isString === true) return { ...value, ...(target === undefined && { type: 'string' }) };
-  if (!isAmbiguous(text)) return value;
+  const replacesOtherType = path !== undefined && target !== undefined && typeof target.value !== 'string';
+  if (!isAmbiguous(text))
+    return replacesOtherType && isSecret !== true
+      ? { text, type: jsonIn(text) === undefined ? 'string' : 'json' }
+      : value;
   if (path !== undefined) return { ...value, type: 'json' };
   // A client of 0.4.0 sends no path, and would reject an edit with a type.
   const replacesString = typeof target?.value === 'string' && typeof jsonIn(text) !== 'number';

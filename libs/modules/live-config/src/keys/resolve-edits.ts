@@ -13,7 +13,6 @@ import {
   type ListInForce,
 } from '../editing/edit-documents.js';
 import { isList, listNamesIn, quotedPathIn } from '../editing/key-path.js';
-import { isAmbiguous } from '../editing/typed-value.js';
 import { valueCache } from '../ensemble/content-cache.js';
 import { hasCode } from '../ensemble/client-port.js';
 import { InvalidInputError, KeyMissingError, TooLargeError } from '../errors.js';
@@ -141,7 +140,7 @@ async function readEditable(
   return documents;
 }
 
-/** Reads what decides the type of a text that could be JSON, and what shows that another text is mistyped. */
+/** Reads what decides the type of a text. */
 async function readTypeHints(
   base: ReleaseRecord,
   edits: readonly KeyEdit[],
@@ -149,7 +148,7 @@ async function readTypeHints(
 ): Promise<Pick<EditTask, 'inherited' | 'schemas'>> {
   const { reader, scope, signal } = context;
   const hints = { schemas: new Map<string, unknown>(), inherited: new Map<string, ConfigValue>() };
-  for (const [name, ref] of edits.some(({ text = '' }) => isAmbiguous(text)) ? Object.entries(base.schemas) : [])
+  for (const [name, ref] of Object.entries(base.schemas))
     hints.schemas.set(name, JSON.parse(await reader.content(scope, ref, {}, signal)));
   for (const { tree } of await readDefaults([...new Set(edits.flatMap(({ profile }) => profile ?? []))], context))
     for (const { name } of edits) {

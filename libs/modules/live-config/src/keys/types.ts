@@ -12,9 +12,9 @@ export interface KeyEdit {
   readonly path?: readonly string[] | undefined;
   /** The profile whose value changes. By default, the value without a profile changes. */
   readonly profile?: string | undefined;
-  /** By default, this is the document that has the key, or else the one that has its section, or else `main`. */
+  /** By default, this is the document that has the key, or else `main`. */
   readonly document?: string | undefined;
-  /** The new value. Text that replaces a string stays a string, unless it is a boolean or that string is empty. Any other is read as JSON if possible. */
+  /** The new value. It is read as the type that the key has, or is refused. For a new key, it is read as JSON if possible. */
   readonly text?: string | undefined;
   /** Says that the text is a `string` exactly as it is, or that it is `json`, whatever it replaces. */
   readonly type?: 'json' | 'string' | undefined;
@@ -72,8 +72,6 @@ export interface KeyTable {
   readonly release: number;
   /** The release that is being rolled out. Its values are listed only once all subscribers get them. */
   readonly rollingOut?: number | undefined;
-  /** Set if `apply` manages the scope, so that its next run undoes a change by hand. */
-  readonly owner?: FolderOwner | undefined;
   readonly keys: readonly EffectiveKey[];
   /** All profiles that have a document in the scope or in its defaults. */
   readonly profiles: readonly string[];
@@ -122,16 +120,4 @@ export interface KeyMatches {
   readonly total: number;
   /** The scopes that are damaged, so that the answer may be incomplete. */
   readonly unreadable: readonly Scope[];
-}
-
-/** The folder that `apply` releases to a scope. */
-export interface FolderOwner {
-  /** The documents that the folder has, as `name` or `profile/name`. */
-  readonly documents: readonly string[];
-  /** Whether it also deletes all other documents. */
-  readonly prune: boolean;
-  /** The last release in which a run found nothing to change, or 0. */
-  readonly matched: number;
-  /** The time of the last run, to within a day. */
-  readonly appliedAtMs: number;
 }

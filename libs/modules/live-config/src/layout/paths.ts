@@ -24,7 +24,7 @@ export interface ScopePaths {
   readonly endings: string;
   /** The candidate that subscribers are asked to validate. This znode is ephemeral. */
   readonly preflight: string;
-  /** The folder that manages the scope. */
+  /** The documents of the folder that an `apply` of 0.6.0 has released. */
   readonly owner: string;
 }
 

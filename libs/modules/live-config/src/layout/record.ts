@@ -2,7 +2,7 @@ import type { DocumentFormat } from '../documents.js';
 import { IntegrityError } from '../errors.js';
 import type { DocumentKey } from '../names.js';
 import type { RolloutOutcome } from '../rollout/state.js';
-import type { DocumentChangeInfo, DocumentKeyName, OutsideEdit, ReleaseInfo, ReleaseOrigin } from '../store/types.js';
+import type { DocumentChangeInfo, DocumentKeyName, ReleaseInfo, ReleaseOrigin, ReleaseSource } from '../store/types.js';
 import { type ContentRef, decodeContent, encodeContent, type EncodedContent } from './content.js';
 
 /** One document of a release: what it is, and where its content lies. */
@@ -12,16 +12,17 @@ export interface DocumentEntry extends DocumentKey {
   readonly content: ContentRef;
 }
 
-/** What only the making of a release can know about it. */
-export interface ReleaseNotes {
-  /** The edits by hand that a release from a folder has overwritten. */
-  readonly overwritten?: readonly OutsideEdit[];
-  /** The keys that an emergency has set to the values that they had, so that `apply` keeps them. */
-  readonly repeated?: readonly DocumentKeyName[];
+/** What a file or a folder has last supplied to a scope. */
+export interface Supply {
+  readonly documents: readonly DocumentEntry[];
+  /** The hashes of its schemas. */
+  readonly schemas: Readonly<Record<string, string | undefined>>;
+  /** The keys whose values in `documents` are not those of the folder, because an `apply` of 0.6.0 had kept a repair. */
+  readonly unknown?: readonly DocumentKeyName[] | undefined;
 }
 
 /** One release: everything that there is to know about it but the contents. Written once, never changed. */
-export interface ReleaseRecord extends ReleaseNotes, ReleaseOrigin {
+export interface ReleaseRecord extends ReleaseOrigin {
   readonly release: number;
   readonly parent: number;
   /** By chance; makes the record of one call of `publish` different from any other, so that it can be found again after a lost reply. */
@@ -36,6 +37,13 @@ export interface ReleaseRecord extends ReleaseNotes, ReleaseOrigin {
   readonly removedRelease?: number;
   /** How the rollout of the release before ended, unless it was completed. The current release keeps only the last outcome. */
   readonly unfinishedBefore?: RolloutOutcome;
+  /** The file that the release came from, or `null` for none. It is absent up to 0.6.0. */
+  readonly file?: string | null;
+  /** The supplies of all files, if the release came from one. */
+  readonly supplied?: Readonly<Record<string, Supply>>;
+  /** The author has insisted on the release, so it stays even if all replicas reject it. */
+  readonly isForced?: true;
+  readonly source?: (ReleaseSource & { readonly kept?: readonly DocumentKeyName[] }) | undefined;
   readonly changes: readonly DocumentChangeInfo[];
   readonly documents: readonly DocumentEntry[];
   /** JSON schemas: by document, or `*` for the merged tree. */
@@ -87,7 +95,7 @@ export function describeRecord(record: ReleaseRecord): ReleaseInfo {
   const schemas = Object.keys(record.schemas);
   const { approvedBy, emergency, isGradual, promotedFrom, source } = record;
   const origin = {
-    ...(source && { source }),
+    ...(source && { source: { plan: source.plan, ...(source.commit && { commit: source.commit }) } }),
     ...(promotedFrom && { promotedFrom }),
     ...(approvedBy && { approvedBy }),
     ...(emergency && { emergency }),

@@ -1,7 +1,6 @@
-/** Finds the earlier changes that a release would undo, so that a rollback can name an emergency, and a folder an edit by hand. */
+/** Finds the emergencies that a rollback would undo. */
 import { isDeepStrictEqual } from 'node:util';
 import type { FlatKeys } from '../keys/key-names.js';
-import type { ReleaseRecord } from '../layout/record.js';
 import { releasesBackwards } from '../store/reading/withdrawals.js';
 import type { OutsideEdit } from '../store/types.js';
 import type { KeyReader } from './key-reader.js';
@@ -16,43 +15,21 @@ interface Change {
 }
 
 /** Returns the emergencies after `target` that a rollback to it undoes. */
-export function undoneEmergencies(change: Change, target: number, history: KeyReader): Promise<OutsideEdit[]> {
-  return findUndone(
-    change,
-    history,
-    ({ release }) => release <= target,
-    ({ emergency }) => emergency === true,
-  );
-}
-
-/** Returns the releases since the last `apply` whose keys a folder overwrites. */
-export async function overwrittenEdits(change: Change, history: KeyReader): Promise<OutsideEdit[]> {
-  const { reader, scope, signal } = history.context;
-  const matched = (await reader.owner(scope, signal))?.matched;
-  return findUndone(
-    change,
-    history,
-    ({ release, source }) => source !== undefined || release === matched,
-    () => true,
-  );
-}
-
-async function findUndone(
+export async function undoneEmergencies(
   { base, keysAfter }: Change,
+  target: number,
   history: KeyReader,
-  isEnd: (record: ReleaseRecord) => boolean,
-  isCounted: (record: ReleaseRecord) => boolean,
 ): Promise<OutsideEdit[]> {
   const { reader, scope, signal } = history.context;
   const edits: OutsideEdit[] = [];
   let count = 0;
   for await (const { record, withdrawal } of releasesBackwards(reader, scope, signal)) {
     if (withdrawal !== undefined) continue;
-    if (isEnd(record) || (isCounted(record) && (count += 1) > EDITS_MAX)) break;
-    if (!isCounted(record)) continue;
-    const { author, comment, release, repeated = [] } = record;
+    if (record.release <= target || (record.emergency === true && (count += 1) > EDITS_MAX)) break;
+    if (record.emergency !== true) continue;
+    const { author, comment, release } = record;
     const keys = new Set<string>();
-    for (const { document, name } of [...(await history.changedBy(record)), ...repeated]) {
+    for (const { document, name } of await history.changedBy(record)) {
       const after = (await keysAfter(document)).get(name);
       const others = [await history.keysIn(base, document), await history.keysIn(release, document)];
       if (others.every((each) => !isDeepStrictEqual(each?.get(name), after))) keys.add(name || document);

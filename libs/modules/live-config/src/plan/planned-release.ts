@@ -4,15 +4,16 @@ import type { DesiredScope, ScopePlan } from './types.js';
 
 /** The release that carries out the plan of a scope. It fails with a `ConflictError` if the scope has changed since. */
 export function plannedRelease(
-  { documents, release, schemas, scope }: ScopePlan,
+  { documents, news = [], release, schemas, scope }: ScopePlan,
   desired: DesiredScope | undefined,
 ): ReleaseRequest {
   const wanted = new Map(desired?.documents.map((document) => [documentId(document), document]));
   return {
     scope,
-    changes: documents.map(
-      ({ name, profile }) => wanted.get(documentId({ name, profile })) ?? { name, profile, delete: true },
-    ),
+    changes: [...new Set([...documents.map(documentId), ...news])].map((id) => {
+      const [name = '', profile] = id.split('/').reverse();
+      return wanted.get(id) ?? { name, profile, delete: true };
+    }),
     schemas: Object.fromEntries(
       schemas.map(({ kind, name }) => [name, kind === 'removed' ? undefined : desired?.schemas?.[name]]),
     ),

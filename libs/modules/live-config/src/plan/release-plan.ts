@@ -4,18 +4,17 @@ import type { DocumentDiff } from '../diff/documents.js';
 import { InvalidInputError } from '../errors.js';
 import { checkScope, documentId } from '../names.js';
 import type { PlannedRelease } from '../store/publishing/publisher.js';
-import { releaseChanges } from '../store/publishing/release-changes.js';
+import { intentOf } from '../store/publishing/release-changes.js';
 import { inlineOf } from '../store/publishing/release-check.js';
 import { rollBackInEmergency, type RollbackMaker, rollBackTo } from '../store/publishing/rollbacks.js';
 import { readIntact, type SecretsContext } from '../store/publishing/secret-holders.js';
-import type { OutsideEdit, ReleaseInfo } from '../store/types.js';
 import type { PlanOptions, ReleasePlan, ReleasePlanRequest } from './types.js';
 
-/** Takes every step of publishing a change except for the write, and describes the result. @throws as `ConfigStore.publish` */
+/** Describes what publishing a change would commit. @throws as `ConfigStore.publish` */
 export async function planRelease(
   { changes, rollback, ...request }: ReleasePlanRequest,
   { signal }: PlanOptions,
-  given: RollbackMaker,
+  maker: RollbackMaker<PlannedRelease>,
 ): Promise<ReleasePlan> {
   const { emergency, rollout, schemas = {}, strategy } = request;
   const scope = checkScope(request.scope);
@@ -27,19 +26,15 @@ export async function planRelease(
     (rollback.withSchemas === true || (rollout ?? strategy) !== undefined)
   )
     throw new InvalidInputError('emergency', 'cannot be combined with withSchemas, a rollout or a strategy');
-  let planned!: PlannedRelease;
-  let undone: readonly OutsideEdit[] = [];
-  const maker: RollbackMaker = {
-    ...given,
-    isRehearsal: true,
-    onPlanned: (each) => void (planned = each),
-    onUndone: (each) => void (undone = each),
-  };
-  const { release, warnings = [] } = await (rollback === undefined
-    ? releaseChanges({ ...request, changes: changes ?? [] }, { signal }, maker)
+  // The plan of a rollback is how a person learns which emergencies it undoes, so those do not refuse it.
+  const how = { force: true, signal };
+  const planned = await (rollback === undefined
+    ? maker.run(intentOf({ ...request, changes: changes ?? [] }, { signal }, maker))
     : emergency !== undefined
-      ? rollBackInEmergency(scope, rollback.release, { reason: emergency, signal }, maker)
-      : rollBackTo(scope, rollback.release, { rollout, strategy, signal, withSchemas: rollback.withSchemas }, maker));
+      ? rollBackInEmergency(scope, rollback.release, { ...how, reason: emergency }, maker)
+      : rollBackTo(scope, rollback.release, { ...how, rollout, strategy, withSchemas: rollback.withSchemas }, maker));
+  const { record: release, warnings } = planned;
+  const { kept = [], undone = [] } = planned.draft.findings ?? {};
   const { state: _state, ...staging } = planned.staging;
   const { current } = await maker.reader.current(scope, signal);
   const context = { ...maker, scope, signal };
@@ -49,7 +44,8 @@ export async function planRelease(
     base: release.parent,
     rollbackOf: release.rollbackOf,
     ...(undone.length > 0 && { undoneEmergencies: undone }),
-    documents: await diffOf(planned, release, context),
+    ...(kept.length > 0 && { kept }),
+    documents: await diffOf(planned, context),
     instances: (await maker.subscribers.list(scope, signal)).flatMap((one) =>
       isAffected(one.profiles) ? one.instanceId : [],
     ),
@@ -61,8 +57,7 @@ export async function planRelease(
 }
 
 async function diffOf(
-  { base, draft }: PlannedRelease,
-  { changes }: ReleaseInfo,
+  { base, draft, record: { changes } }: PlannedRelease,
   context: SecretsContext,
 ): Promise<DocumentDiff[]> {
   const reading = { ...context, inline: inlineOf(draft) };

@@ -1,21 +1,16 @@
-/** Gives the documents of a folder the present values of the keys that `repairs.ts` keeps. A plan and its release both do that here. */
+/** Gives a document the values that a merge has chosen, and keeps its comments and its order where that is possible. */
 import { isDeepStrictEqual } from 'node:util';
-import { rewriteSecrets } from '../background/offload.js';
 import { budgetOf } from '../background/run-in-background.js';
-import { findPath } from '../editing/key-path.js';
 import type { EncryptableDocument } from '../encryption/encrypted-document.js';
 import { isLarge, parseInBackground } from '../ensemble/content-cache.js';
 import { InvalidInputError } from '../errors.js';
 import { parseContent } from '../formats/parse.js';
-import { flatKeysOf } from '../keys/key-names.js';
 import { editInBackground } from '../keys/resolve-edits.js';
 import type { KeyEdit } from '../keys/types.js';
-import type { ReleaseRecord } from '../layout/record.js';
-import { documentId, type Scope } from '../names.js';
-import { type PreparedChange, prepareWrite } from '../store/publishing/draft.js';
-import { readIntact, type SecretsContext } from '../store/publishing/secret-holders.js';
-import type { DocumentKeyName, KeptKey } from '../store/types.js';
-import type { ConfigValue } from '../values/tree.js';
+import type { Scope } from '../names.js';
+import { mergeTrees } from '../values/merge.js';
+import type { ConfigTree, ConfigValue } from '../values/tree.js';
+import { type PlacedKeys, placedKeysOf } from './merge-keys.js';
 
 /** A document without keys, such as a plain text, counts as one key with this name. */
 export const WHOLE_DOCUMENT = '';
@@ -25,60 +20,38 @@ export async function valuesOf({ content, format, name }: EncryptableDocument, s
   return parseInBackground({ how: 'values', format, content, document: name }, budgetOf(scope, Infinity));
 }
 
-/** Returns the stored form of `wanted`, in which the kept keys are as in `present`. If they cannot be edited alone, all of `present` stays. */
-export async function restoreKeys(
-  wanted: EncryptableDocument | undefined,
-  present: EncryptableDocument | undefined,
-  kept: readonly DocumentKeyName[],
-  { keys, scope }: SecretsContext,
-): Promise<EncryptableDocument | undefined> {
-  if (wanted === undefined || kept.some(({ name }) => name === WHOLE_DOCUMENT)) return present;
-  const reveal = async (one: EncryptableDocument): Promise<EncryptableDocument> =>
-    keys === undefined ? one : rewriteSecrets('reveal', one, scope, keys);
-  const before = present === undefined ? {} : await valuesOf(await reveal(present), scope);
-  const values = flatKeysOf(before);
-  const clear = await reveal(wanted);
-  const tree = await valuesOf(clear, scope);
-  const place = { document: wanted.name, profile: wanted.profile };
-  const edits = kept.map(({ name }): KeyEdit => {
-    if (!values.has(name)) return { ...place, name, unset: true };
-    const path = findPath(tree, name) === undefined ? findPath(before, name) : undefined;
-    return { ...place, name, path: path?.map(String), text: JSON.stringify(values.get(name)), type: 'json' };
+/** `document` must not be one ciphertext. If its keys cannot be edited alone, as inside a YAML anchor, it is written anew. */
+export async function withKeys(
+  document: EncryptableDocument,
+  keys: PlacedKeys,
+  scope: Scope,
+): Promise<EncryptableDocument> {
+  const tree = await valuesOf(document, scope);
+  const own = placedKeysOf(tree);
+  const place = { document: document.name, profile: document.profile };
+  const edits = [...new Set([...own.keys(), ...keys.keys()])].flatMap((name): KeyEdit[] => {
+    const wanted = keys.get(name);
+    if (wanted === undefined) return [{ ...place, name, unset: true }];
+    if (isDeepStrictEqual(own.get(name)?.value, wanted.value)) return [];
+    return [{ ...place, name, path: (own.get(name) ?? wanted).path, text: JSON.stringify(wanted.value), type: 'json' }];
   });
+  if (edits.length === 0) return document;
   try {
-    const task = { documents: [{ ...clear, tree }], edits, schemas: new Map(), inherited: new Map() };
+    const task = { documents: [{ ...document, tree }], edits, schemas: new Map(), inherited: new Map() };
     const [edited] = (await editInBackground(task, budgetOf(scope))).edited;
-    if (isDeepStrictEqual(edited!.tree, before)) return present;
-    const encrypted = wanted.encrypted || present?.encrypted === true;
-    return await rewriteSecrets('encrypt', { ...clear, content: edited!.content, encrypted }, scope, keys);
+    if (haveSameValues(placedKeysOf(edited!.tree!), keys)) return { ...document, content: edited!.content };
   } catch (error) {
-    if (error instanceof InvalidInputError) return present;
-    throw error;
+    if (!(error instanceof InvalidInputError)) throw error;
   }
+  const trees = [...keys.values()].map(({ path, value }) =>
+    path.reduceRight((inner, key) => ({ [key]: inner }), value),
+  );
+  return {
+    ...document,
+    format: 'json',
+    content: `${JSON.stringify(mergeTrees(trees as ConfigTree[]), undefined, 2)}\n`,
+  };
 }
 
-/** Does the same for the changes of a release. */
-export async function withKeptKeys(
-  changes: readonly PreparedChange[],
-  kept: readonly KeptKey[],
-  base: ReleaseRecord,
-  context: SecretsContext,
-): Promise<PreparedChange[]> {
-  const { keys, scope } = context;
-  const restored: PreparedChange[] = [];
-  for (const change of changes) {
-    const own = kept.filter(({ document }) => document === change.id);
-    if (own.length === 0) {
-      restored.push(change);
-      continue;
-    }
-    const [present] = await readIntact(
-      base.documents.filter((each) => documentId(each) === change.id),
-      context,
-    );
-    const document = await restoreKeys(change.entry && change.stored, present, own, context);
-    if (document !== undefined && document !== present)
-      restored.push(await prepareWrite(document, scope, keys, budgetOf(scope)));
-  }
-  return restored;
-}
+export const haveSameValues = (one: PlacedKeys, other: PlacedKeys): boolean =>
+  one.size === other.size && [...one].every(([name, { value }]) => isDeepStrictEqual(value, other.get(name)?.value));

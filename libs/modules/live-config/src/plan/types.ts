@@ -3,7 +3,7 @@ import type { DocumentDiff } from '../diff/documents.js';
 import type { DocumentWrite } from '../documents.js';
 import type { Scope } from '../names.js';
 import type { RolloutSpec, StageSpec } from '../rollout/spec.js';
-import type { KeptKey, OutsideEdit, ReleaseRequest } from '../store/types.js';
+import type { DocumentKeyName, OutsideEdit, ReleaseRequest } from '../store/types.js';
 import type { PlannedGroup } from './planned-group.js';
 
 /** The documents and schemas that an application should have. Without `application`, they are the defaults of the namespace. */
@@ -17,12 +17,14 @@ export interface DesiredScope {
 export interface PlanRequest {
   readonly namespace: string;
   readonly scopes: readonly DesiredScope[];
-  /** If true, the plan deletes the documents and schemas that are not among the desired ones. */
+  /** If true, the plan also deletes the documents and schemas that the folder has never had. */
   readonly prune?: boolean | undefined;
-  /** If true, the plan ignores the applications that `scopes` does not name. */
+  /** If true, `scopes` are no folder: their documents replace the stored ones whole, and other applications are ignored. */
   readonly partial?: boolean | undefined;
-  /** If true, the desired state also replaces the keys that an emergency or a rollback has set. */
+  /** Makes the values equal to those of the folder, also where they were changed elsewhere. */
   readonly reapply?: boolean | undefined;
+  /** Accepts changes that seem unable to take effect. */
+  readonly force?: boolean | undefined;
   /** The hash of a plan that is being applied. The releases that it has made do not change the hash. */
   readonly resumes?: string | undefined;
   /** The stages to check against the running instances. Default: those of the required strategy. */
@@ -37,17 +39,6 @@ export interface SchemaChange {
   /** A document, or `*` for the merged tree. */
   readonly name: string;
   readonly kind: DocumentDiff['kind'];
-}
-
-/** Says that a folder has been applied to some scopes of a namespace. */
-export interface FolderClaim extends Pick<PlanRequest, 'namespace' | 'prune'> {
-  readonly scopes: readonly {
-    readonly application?: string | undefined;
-    /** The documents that the folder has, as `name` or `profile/name`. */
-    readonly documents: readonly string[];
-    /** The release that equals the folder, if the plan has listed one in `matched`. */
-    readonly matched?: number | undefined;
-  }[];
 }
 
 /** How a change would reach its subscribers. */
@@ -65,7 +56,7 @@ export interface StagingPlan {
 /** One change of one scope: either documents and schemas, or a rollback. */
 export interface ReleasePlanRequest extends Pick<
   ReleaseRequest,
-  'edits' | 'emergency' | 'rollout' | 'schemas' | 'scope' | 'strategy'
+  'edits' | 'emergency' | 'file' | 'force' | 'reapply' | 'rollout' | 'schemas' | 'scope' | 'strategy'
 > {
   readonly changes?: ReleaseRequest['changes'] | undefined;
   /** Plans a rollback to `release`, by default to the previous one. */
@@ -80,6 +71,8 @@ export interface ReleasePlan extends StagingPlan {
   readonly rollbackOf?: number | undefined;
   /** The emergencies that a rollback would undo. `warnings` describes them too. */
   readonly undoneEmergencies?: readonly OutsideEdit[] | undefined;
+  /** The keys that differ from the file, and stay as they are because the file has not changed them. */
+  readonly kept?: readonly DocumentKeyName[] | undefined;
   /** The differences in the documents, with secrets masked. */
   readonly documents: readonly DocumentDiff[];
   /** The live subscribers that see a changed document. */
@@ -103,21 +96,16 @@ export interface ScopePlan extends StagingPlan {
   readonly schemas: readonly SchemaChange[];
   /** Documents, and schemas as `schema:NAME`, that only `prune` would delete. */
   readonly unmanaged: readonly string[];
-  /** The releases that were not applied from a folder, and that caused a present difference. */
+  /** The latest releases that have changed a document with `drift`, or an `unmanaged` one, since the last release from a file. */
   readonly outsideEdits: readonly OutsideEdit[];
   /** The live subscribers that see a changed document. */
   readonly instances: readonly string[];
-  /** The keys that stay as an emergency or a rollback has set them. `documents` leaves them out; pass them as `source.kept` when publishing. */
-  readonly kept?: readonly KeptKey[];
-  /** The repaired keys that the folder has taken over. A release with `source` records that, and needs no changes. */
-  readonly adopted?: readonly string[];
-  /**
-   * Why these changes must wait, although other scopes can be released. `errors` has this reason too. Kept keys are such a reason only for a
-   * client that does not pass them on.
-   */
+  /** The keys that differ from the folder, and stay as they are because the folder has not changed them. */
+  readonly drift?: readonly DocumentKeyName[];
+  /** The documents that have changed in the folder. Publish them with `source` even if no value changes, so that Corral remembers them. */
+  readonly news?: readonly string[];
+  /** Why these changes must wait, although other scopes can be released. `errors` has this reason too. */
   readonly held?: string | undefined;
-  /** Set if the folder is valid only without the kept keys, so that its other changes cannot be released beside them. */
-  readonly isBlockedByKept?: true;
   /** The release that is being rolled out, if any. The differences then refer to that release. */
   readonly rollingOut?: number;
   readonly errors: readonly string[];
@@ -132,6 +120,4 @@ export interface NamespacePlan {
   readonly scopes: readonly ScopePlan[];
   /** How many scopes are as desired. */
   readonly unchanged: number;
-  /** The desired scopes that equal the folder in every respect, with their releases. */
-  readonly matched?: readonly { readonly application?: string | undefined; readonly release: number }[];
 }

@@ -9,8 +9,8 @@ import { ConflictError, ForbiddenError, LiveConfigError } from '../errors.js';
 import { EMPTY_RECORD, type ReleaseRecord } from '../layout/record.js';
 import { checkName, checkText, documentId } from '../names.js';
 import { readDocuments } from '../store/reading/levels.js';
-import type { Draft } from '../store/publishing/draft.js';
-import type { PlannedRelease, Publisher } from '../store/publishing/publisher.js';
+import type { Draft, DraftBuilder } from '../store/publishing/draft.js';
+import type { Publisher } from '../store/publishing/publisher.js';
 import { isRace } from '../store/publishing/release-writer.js';
 import type { Remover } from '../store/publishing/remover.js';
 import { identitiesOf } from './identity.js';
@@ -100,33 +100,28 @@ export class Approvals {
       documents,
       schemaDiffs,
       ...(isOwn && { isOwn }),
-      ...(await this.#rehearse(proposal, change, signal)),
+      ...(await this.#stagesOf(proposal, change, signal)),
     };
   }
 
   /** Returns the stages that an approval would start now. If it would be refused, there are none, and approving says why. */
-  async #rehearse(
+  async #stagesOf(
     proposal: Proposal,
     { draft, ...how }: ProposedChange,
     signal: AbortSignal | undefined,
   ): Promise<StagingPlan> {
     const { changes, comment, scope, status } = proposal.approval;
     if (draft === undefined || status !== 'pending') return {};
-    let plan: StagingPlan = {};
-    const onPlanned = ({ staging: { state: _state, warnings: _warnings, ...staging } }: PlannedRelease): void =>
-      void (plan = staging);
-    const options = { ...how, comment, signal, onPlanned, isRehearsal: true, skipsValidation: true };
+    const build: DraftBuilder = (current) => this.#draftOn(current, proposal, draft, signal);
+    const intent = { ...how, scope, build, touches: changes.map(documentId), comment, signal };
     try {
-      await this.#in.publisher.make(
-        scope,
-        (current) => this.#draftOn(current, proposal, draft, signal),
-        changes.map(documentId),
-        options,
-      );
+      const { staging } = await this.#in.publisher.plan({ ...intent, force: true, skipsSchemas: true });
+      const { state: _state, warnings: _warnings, ...plan } = staging;
+      return plan;
     } catch (error) {
       if (!(error instanceof LiveConfigError)) throw error;
+      return {};
     }
-    return plan;
   }
 
   /** Returns the proposed draft, merged with the releases of other keys that were made meanwhile. */
@@ -169,15 +164,15 @@ export class Approvals {
       return approved().approval;
     }
     // The approval is read again before each attempt, so that a rejection that came first is reported as such.
-    const make = (current: ReleaseRecord): Promise<Draft> =>
+    const build = (current: ReleaseRecord): Promise<Draft> =>
       this.#pending(namespace, id, signal).then(() => this.#draftOn(current, proposal, draft, signal));
     const approval = { by: decision.by, writes: (release: number) => proposals.deciding(approved(release)) };
-    const options = { ...how, author, comment, approval, promotedFrom, signal };
+    const options = { ...how, scope, build, force, author, comment, approval, promotedFrom, signal };
     // A proposal with keys conflicts only with a change of those, and `make` checks that.
     const made =
       proposal.keys === undefined
-        ? publisher.make(scope, make, changes.map(documentId), { ...options, expectedRelease })
-        : publisher.make(scope, make, [], { ...options, hasEdits: true });
+        ? publisher.make({ ...options, touches: changes.map(documentId), expectedRelease })
+        : publisher.make({ ...options, touches: [] });
     return approved((await made).release.release).approval;
   }
 

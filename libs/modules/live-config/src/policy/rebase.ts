@@ -6,7 +6,7 @@ import { isWithin } from '../keys/key-names.js';
 import type { ReleaseRecord } from '../layout/record.js';
 import { documentId } from '../names.js';
 import { KeyReader } from '../plan/key-reader.js';
-import { restoreKeys, WHOLE_DOCUMENT } from '../plan/restore-keys.js';
+import { valuesOf, WHOLE_DOCUMENT, withKeys } from '../plan/restore-keys.js';
 import {
   applyChanges,
   changesBetween,
@@ -17,6 +17,9 @@ import {
 import { inlineOf } from '../store/publishing/release-check.js';
 import { readIntact, type SecretsContext } from '../store/publishing/secret-holders.js';
 import type { DocumentKeyName } from '../store/types.js';
+import { rewriteSecrets } from '../background/offload.js';
+import type { EncryptableDocument } from '../encryption/encrypted-document.js';
+import { placedKeysOf } from '../plan/merge-keys.js';
 
 /** A list of proposals reads the keys of each. A proposal with more is outdated by any release. */
 const KEYS_MAX = 100;
@@ -93,11 +96,7 @@ export async function rebaseDraft(
     if (overtaken.includes(id)) {
       const [present] = await readIntact(entriesOf(current), context);
       const own = keys.filter(({ document }) => document === id);
-      // A single secret keeps its ciphertext, which fits the same path of the same document.
-      merged = await restoreKeys(present, proposed, own, {
-        ...context,
-        keys: present?.encrypted === true ? context.keys : undefined,
-      });
+      merged = present && proposed && (await withProposed(present, proposed, own, context));
       const [expected, wanted] = [new Map(await history.keysOf(present)), await history.keysOf(proposed)];
       for (const { name } of own)
         if (wanted.has(name)) expected.set(name, wanted.get(name)!);
@@ -115,5 +114,30 @@ export async function rebaseDraft(
     const document = { name, ...(profile !== undefined && { profile }), format, content, encrypted };
     changes.push(await prepareWrite(document, context.scope, context.keys, budgetOf(context.scope)));
   }
-  return applyChanges(current, changes);
+  const { contents, ...rebased } = applyChanges(current, changes);
+  if (draft.supply === undefined) return { ...rebased, contents };
+  const all = new Map([...draft.contents, ...contents].map((each) => [each.ref.hash, each]));
+  return { ...rebased, contents: [...all.values()], supply: draft.supply };
+}
+
+/** A single secret keeps its ciphertext, which fits the same path of the same document. */
+async function withProposed(
+  present: EncryptableDocument,
+  proposed: EncryptableDocument,
+  changed: readonly DocumentKeyName[],
+  { keys, scope }: SecretsContext,
+): Promise<EncryptableDocument> {
+  const open = async (one: EncryptableDocument): Promise<EncryptableDocument> =>
+    one.encrypted ? rewriteSecrets('reveal', one, scope, keys) : one;
+  const clear = await open(present);
+  const [merged, wanted] = [
+    placedKeysOf(await valuesOf(clear, scope)),
+    placedKeysOf(await valuesOf(await open(proposed), scope)),
+  ];
+  for (const name of new Set([...merged.keys(), ...wanted.keys()])) {
+    if (!changed.some((each) => isWithin(each.name, name))) continue;
+    if (wanted.has(name)) merged.set(name, wanted.get(name)!);
+    else merged.delete(name);
+  }
+  return rewriteSecrets('encrypt', await withKeys(clear, merged, scope), scope, keys);
 }

@@ -35,7 +35,7 @@ describe("Spring Cloud Zookeeper's layout", () => {
 
   it('is written from documents: a znode for each property, a context for each profile', async () => {
     const changes = [yaml('server: {port: 8080, hosts: [a, b]}\nflag: true\n'), yaml('server: {port: 1}\n', 'dev')];
-    await stage.run(store.publish({ scope: SCOPE, changes }));
+    await stage.run(store.publish({ scope: SCOPE, changes, force: true }));
     await stage.run(store.publish({ scope: { namespace: 'shop' }, changes: [yaml('motd: hello\n')] }));
     await stage.run(view.write({ namespace: 'shop' }));
     const { contexts } = await stage.run(view.write(SCOPE));

@@ -51,6 +51,9 @@ export const RELEASE_REQUEST: OptionNames<ReleaseRequest> = {
   strategy: true,
   ...JUDGING,
   source: true,
+  file: true,
+  reapply: true,
+  force: true,
   emergency: true,
 };
 
@@ -67,6 +70,7 @@ export const CHANGE: OptionNames<DocumentWrite & DocumentDelete> = {
 const ROLLBACK_OPTIONS: OptionNames<RollbackOptions> = {
   ...NOTE,
   withSchemas: true,
+  force: true,
   rollout: true,
   strategy: true,
   ...JUDGING,

@@ -175,7 +175,7 @@ describe('acknowledgements', () => {
     subscriptions[3]!.onChange(() => Promise.reject(new Error('port is taken')));
     stage.ensemble.silence(clients[7]!);
     const publish = store.publish(
-      { scope: SCOPE, changes: [yaml('main', 'a: 1\n')] },
+      { scope: SCOPE, changes: [yaml('main', 'a: 1\n')], force: true },
       { wait: { share: 0.9, timeoutMs: 3000 } },
     );
     const { acknowledgement } = await stage.runFor(4000, publish);

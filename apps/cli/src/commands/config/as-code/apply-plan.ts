@@ -20,7 +20,16 @@ export interface Applied {
 export interface ApplyOptions extends Waiting, Pick<StoreOptions, 'chosenContext'> {
   readonly note: Pick<
     ReleaseRequest,
-    'allowRefusals' | 'allowSlower' | 'watchMs' | 'comment' | 'emergency' | 'rollout' | 'source' | 'strategy'
+    | 'allowRefusals'
+    | 'allowSlower'
+    | 'watchMs'
+    | 'comment'
+    | 'emergency'
+    | 'force'
+    | 'reapply'
+    | 'rollout'
+    | 'source'
+    | 'strategy'
   >;
 }
 
@@ -37,7 +46,7 @@ export async function applyPlan(
   const { note, say, wait } = options;
   const releaseOf = releasesOf(request);
   const open = plan.scopes.filter(
-    (scope) => hasChanges(scope) || (scope.held ?? scope.rollingOut ?? scope.adopted) !== undefined,
+    (scope) => hasChanges(scope) || (scope.held ?? scope.rollingOut ?? scope.news) !== undefined,
   );
   const rolling = open.find(({ rollingOut }) => rollingOut !== undefined);
   if (note.emergency !== undefined && rolling !== undefined) {
@@ -81,11 +90,11 @@ export async function applyPlan(
   return [...results.values(), ...(wait === undefined ? [] : await awaitUnchanged(store, unchanged, options))];
 }
 
-/** A release without changes only records that the folder has taken a repair over, so it needs no stages. */
-function noteOf(plan: ScopePlan, note: ApplyOptions['note']): ApplyOptions['note'] {
-  const source = note.source && { ...note.source, kept: plan.kept };
-  return hasChanges(plan) ? { ...note, source } : { source, comment: 'the folder has taken over a repair' };
-}
+/** A release without changes only lets Corral remember the folder, so it needs no stages. */
+const noteOf = (plan: ScopePlan, note: ApplyOptions['note']): ApplyOptions['note'] =>
+  hasChanges(plan)
+    ? note
+    : { source: note.source, reapply: note.reapply, force: note.force, comment: 'the folder has changed no value' };
 
 /**
  * Checks the right to change schemas before anything is released. A plan requires only the reader role, so a writer would otherwise release
@@ -133,7 +142,9 @@ async function publish(store: ConfigApi, plan: ScopePlan, request: Release, say:
   try {
     const { release: made, strategySkipped } = await store.publish(request);
     const { release, staged } = made;
-    await say(`${staged ? 'rolling out' : 'released'} ${scope} ${release}`);
+    await say(
+      `${staged ? 'rolling out' : 'released'} ${scope} ${release}${hasChanges(plan) ? '' : ', which changes no value'}`,
+    );
     if (strategySkipped !== undefined) await say(skippedInWords(strategySkipped));
     return { scope, outcome: staged ? 'rolling-out' : 'released', release, strategySkipped };
   } catch (error) {

@@ -37,7 +37,14 @@ export function defineCopy(parent: Command): void {
           documents: await documentsOf(store, checkScope(from), release),
           schemas: await schemasOf(store, checkScope(to)),
         };
-        const request: PlanRequest = { namespace, scopes: [desired], prune, partial: true, ...stagesOf(options) };
+        const request: PlanRequest = {
+          namespace,
+          scopes: [desired],
+          prune,
+          partial: true,
+          force: options.force,
+          ...stagesOf(options),
+        };
         const plan = await store.plan(request);
         await reviewPlan(options, plan);
         await refuseEnvironmentKeys(store, checkScope(from), checkScope(to), plan);

@@ -1,7 +1,7 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { ConfigApi } from '@corral/api';
-import type { NamespacePlan, PlanRequest } from '@corral/live-config';
-import { describeScope, documentId, hasChanges } from '@corral/live-config/internal';
+import type { PlanRequest } from '@corral/live-config';
+import { describeScope, hasChanges } from '@corral/live-config/internal';
 import { CommandFailedError, Exit, ExitCode } from '../../../command.js';
 import { notes } from '../../../command-line/help-text.js';
 import { type OutputOptions, outputOption, show } from '../../../output/output-option.js';
@@ -10,8 +10,10 @@ import { waitingOf } from '../await-release.js';
 import {
   canaryOption,
   emergencyOption,
+  forceOption,
   keyFileOption,
   printWarnings,
+  reapplyOption,
   releasing,
   rolloutOf,
   stagesOf,
@@ -20,7 +22,7 @@ import { type StoreOptions, targetFlagOf, withStore, withWritableStore } from '.
 import { type Applied, applyPlan } from './apply-plan.js';
 import { checkedPlan } from './checked-plan.js';
 import { commitOf } from './commit-of.js';
-import { type CheckedPlan, planLines, printable } from './plan-lines.js';
+import { type CheckedPlan, planLines } from './plan-lines.js';
 import { readFolder } from './read-folder.js';
 
 export const APPLY_EXIT_CODES = { [ExitCode.awaitsApproval]: 'changes await approval' };
@@ -30,9 +32,9 @@ const ofFolder = (parent: Command, name: string, summary: string) =>
     .summary(summary)
     .argument('<folder>', 'with APPLICATION/main.yaml, as "corral config export" writes it')
     .requiredOption('--namespace <name>', 'target namespace')
-    .option('--prune', 'delete documents and schemas that the folder lacks')
-    .option('--reapply', 'also replace the keys that an emergency or a rollback has set')
-    .option('--preflight', 'ask running instances to validate the changes')
+    .option('--prune', 'also delete the documents and schemas that the folder has never had')
+    .addOption(reapplyOption())
+    .option('--preflight', 'fail if the token may not ask the running instances, which requires the writer role')
     .addOption(keyFileOption());
 
 export function definePlanAndApply(parent: Command): void {
@@ -41,6 +43,7 @@ export function definePlanAndApply(parent: Command): void {
       'Validate a folder, and show the changed values, the affected instances and edits made elsewhere. Nothing is written.',
     )
     .addOption(canaryOption())
+    .addOption(forceOption())
     .option('--rollout <strategy>', 'check the stages of a strategy or a YAML file against the running instances')
     .addOption(outputOption())
     .addHelpText(
@@ -51,22 +54,20 @@ export function definePlanAndApply(parent: Command): void {
       }),
     )
     .action(async (folder, { namespace, preflight = false, prune, ...options }) => {
-      const desired = { namespace, scopes: readFolder(folder), prune, reapply: options.reapply };
-      const plan = await withStore(options, async (store) => {
-        const request = { ...desired, ...stagesOf(options) };
-        await warnOfEmergencies(store, request);
-        return checkedPlan(store, request, preflight);
-      });
+      const desired = { namespace, scopes: readFolder(folder), prune, reapply: options.reapply, force: options.force };
+      const plan = await withStore(options, (store) =>
+        checkedPlan(store, { ...desired, ...stagesOf(options) }, preflight),
+      );
       await show(options, plan, () => planLines(plan));
       if (hasErrors(plan)) throw new Exit();
-      if (plan.scopes.some((scope) => hasChanges(scope) || scope.kept)) throw new Exit(ExitCode.hasChanges);
+      if (plan.scopes.some(hasChanges)) throw new Exit(ExitCode.hasChanges);
     });
   releasing(ofFolder(parent, 'apply', 'release a folder'))
     .description(
-      'Validate the whole folder, then make one release for each application that differs. After an interruption, run the same command again.',
+      'Validate the whole folder, then release what has changed in it, with one release for each application. After an interruption, run the same command again.',
     )
     .option('--plan <hash>', 'fail if this plan is stale')
-    .addOption(emergencyOption('skip approval and strategy, and override rollbacks; abort a running rollout first'))
+    .addOption(emergencyOption('skip approval and strategy; abort a running rollout first'))
     .option('--commit <id>', "recorded in the history; the folder's git commit by default")
     .addHelpText(
       'after',
@@ -74,11 +75,17 @@ export function definePlanAndApply(parent: Command): void {
     )
     .action(
       async (folder, { comment, commit, namespace, plan: expected, preflight = false, prune, wait, ...options }) => {
-        const desired = { namespace, scopes: readFolder(folder), prune, resumes: expected, reapply: options.reapply };
+        const desired = {
+          namespace,
+          scopes: readFolder(folder),
+          prune,
+          resumes: expected,
+          reapply: options.reapply,
+          force: options.force,
+        };
         await withWritableStore(options, namespace, async (store) => {
           const request = { ...desired, ...stagesOf(options) };
-          const note = { comment, emergency: options.emergency, ...rolloutOf(options) };
-          await warnOfEmergencies(store, request);
+          const note = { comment, emergency: options.emergency, reapply: options.reapply, ...rolloutOf(options) };
           const plan = await (options.emergency === undefined ? checkedPlan : emergencyPlan)(store, request, preflight);
           await reviewPlan(options, plan);
           if ((expected ?? plan.hash) !== plan.hash) {
@@ -92,7 +99,6 @@ export function definePlanAndApply(parent: Command): void {
             chosenContext: (options as StoreOptions).chosenContext,
             ...waitingOf(options, wait),
           });
-          await claim(store, request, plan);
           await warnOfProposals(store, request, results, options);
           await showResults(options, plan, results);
         });
@@ -100,41 +106,10 @@ export function definePlanAndApply(parent: Command): void {
     );
 }
 
-/** An emergency has no stages. It insists against rollbacks, but must not undo the repair of another emergency. */
+/** An emergency has no stages. */
 async function emergencyPlan(store: ConfigApi, request: PlanRequest, preflight: boolean): Promise<CheckedPlan> {
-  const usual = await store.plan(request);
-  const reapply = keptKeysIn(usual, 'emergency').length === 0;
-  const returning = reapply ? keptKeysIn(usual, 'rollback', 'abort') : [];
-  if (returning.length > 0) printWarnings([`--emergency releases again what was taken back: ${returning.join(', ')}`]);
-  const plan = await checkedPlan(store, { ...request, reapply }, preflight);
+  const plan = await checkedPlan(store, request, preflight);
   return { ...plan, scopes: plan.scopes.map((scope) => ({ ...scope, stages: undefined, groups: undefined })) };
-}
-
-function keptKeysIn({ scopes }: NamespacePlan, ...causes: readonly string[]): string[] {
-  const names = scopes.flatMap(({ kept = [], scope }) =>
-    kept.flatMap(({ cause, document, name }) =>
-      causes.includes(cause) ? `${name || document} of ${describeScope(scope)}` : [],
-    ),
-  );
-  return [...new Set(names)];
-}
-
-/** `--reapply` covers the whole namespace, so a writer who means one application has to learn of the others. */
-async function warnOfEmergencies(store: ConfigApi, request: PlanRequest): Promise<void> {
-  const keys =
-    request.reapply === true ? keptKeysIn(await store.plan({ ...request, reapply: false }), 'emergency') : [];
-  if (keys.length > 0) printWarnings([`--reapply replaces what an emergency has set: ${keys.join(', ')}`]);
-}
-
-/** The releases have been made, so a failure must not fail the command. */
-async function claim(store: ConfigApi, { namespace, prune, scopes }: PlanRequest, plan: NamespacePlan): Promise<void> {
-  const matched = new Map(plan.matched?.map(({ application, release }) => [application, release]));
-  const claimed = scopes.map(({ application, documents }) => ({
-    application,
-    documents: documents.map(documentId),
-    matched: matched.get(application),
-  }));
-  await store.claim({ namespace, prune, scopes: claimed }).catch(() => undefined);
 }
 
 /** A proposal outlives the commit that has made it, so its approval can release what the folder has since reverted. */
@@ -180,14 +155,5 @@ export async function showResults(
   if (having('failed').length > 0) throw new CommandFailedError(`failed to apply ${having('failed').join(', ')}`);
   if (having('held').length > 0)
     throw new CommandFailedError(`held back ${having('held').join(', ')}; the plan says why`);
-  const kept = plan.scopes.flatMap(({ kept: keys, scope }) => (keys === undefined ? [] : describeScope(scope)));
-  const urgent = keptKeysIn(plan, 'emergency').join(', ');
-  const remedy = urgent === '' ? ', or pass --reapply' : `; --reapply would undo the emergency's change of ${urgent}`;
-  if (kept.length > 0)
-    throw new CommandFailedError(
-      printable(
-        `the folder is not fully in force, because repairs of ${kept.join(', ')} were kept; change those keys in the folder${remedy}`,
-      ),
-    );
   if (having('awaiting-approval').length > 0) throw new Exit(ExitCode.awaitsApproval);
 }

@@ -3,11 +3,7 @@ import { describeScope, type DocumentDiff, documentId, hasChanges } from '@corra
 
 const SIGNS = { added: '+', changed: '~', removed: '-' };
 const INSTANCES_MAX = 5;
-const CAUSES = {
-  abort: (release: number) => `its change in release ${release} has failed or was aborted`,
-  emergency: (release: number) => `the emergency release ${release} has set it`,
-  rollback: (release: number) => `the rollback in release ${release} has set it`,
-};
+const DRIFT_MAX = 20;
 
 /** A plan with the answers of the running instances. */
 export interface CheckedPlan extends NamespacePlan {
@@ -30,18 +26,12 @@ function scopeLines(plan: CheckedPlan['scopes'][number]): string[] {
     ...diffLines(documents),
     ...schemas.map(({ kind, name }) => `${SIGNS[kind]} schema ${name}`),
     ...reachLines(plan),
-    ...(plan.kept ?? []).map(
-      ({ cause, document, name, release: number }) =>
-        `kept ${name === '' ? document : `${name} in ${document}`}: ${CAUSES[cause](number)}`,
-    ),
-    ...(plan.adopted === undefined ? [] : [`the folder has taken over the repair of ${plan.adopted.join(', ')}`]),
+    ...driftLines(plan.drift),
     ...(unmanaged.length === 0 ? [] : [`kept, unless --prune is given: ${unmanaged.join(', ')}`]),
-    ...outsideEdits
-      .filter((edit) => edit.keys !== undefined || plan.kept?.some((key) => key.release === edit.release) !== true)
-      .map(
-        (edit) =>
-          `edited outside the folder: release ${edit.release} by ${edit.author}${edit.comment && ` (${edit.comment})`}${edit.keys === undefined ? '' : `; the folder overwrites ${edit.keys.join(', ')}`}`,
-      ),
+    ...outsideEdits.map(
+      (edit) =>
+        `edited outside the folder: release ${edit.release} by ${edit.author}${edit.comment && ` (${edit.comment})`}`,
+    ),
     ...(rollingOut === undefined ? [] : [`release ${rollingOut} is being rolled out`]),
     ...(preflight === undefined ? [] : [`preflight: ${preflight.summary}`]),
     ...(plan.warnings ?? []).map((warning) => `warning: ${warning}`),
@@ -59,6 +49,7 @@ export function releasePlanLines(scope: string, plan: ReleasePlan): string[] {
   const details = [
     ...(rollbackOf === undefined ? [] : [`back to release ${rollbackOf}`]),
     ...diffLines(documents),
+    ...driftLines(plan.kept),
     ...reachLines(plan),
     ...(stages === undefined ? ['all subscribers get it at once'] : []),
     ...(requiresApproval ? ['another writer must approve it'] : []),
@@ -66,6 +57,16 @@ export function releasePlanLines(scope: string, plan: ReleasePlan): string[] {
     ...warnings.map((warning) => `warning: ${warning}`),
   ];
   return [`${scope} (${base === 0 ? 'new' : `release ${base}`})`, ...details.map((line) => `  ${line}`)].map(printable);
+}
+
+export function driftLines(keys: ScopePlan['drift'] = []): string[] {
+  const names = keys
+    .slice(0, DRIFT_MAX)
+    .map(({ document, name }) => (name === '' ? document : `${name} in ${document}`));
+  const more = keys.length > DRIFT_MAX ? ` and ${keys.length - DRIFT_MAX} more` : '';
+  return keys.length === 0
+    ? []
+    : [`kept, unless --reapply is given, because they were changed elsewhere: ${names.join(', ')}${more}`];
 }
 
 export const skippedInWords = (reason: string): string => `the strategy was skipped: ${reason}`;

@@ -83,7 +83,11 @@ function RollBackForm({
         `${apiOf(scope)}/releases/${release}/${isEmergency ? 'emergency-rollback' : 'rollback'}`,
         {
           method: 'POST',
-          body: isEmergency ? { reason: comment } : { comment, ...(current > 0 && { expectedRelease: current }) },
+          body: {
+            ...(isEmergency ? { reason: comment } : { comment, ...(current > 0 && { expectedRelease: current }) }),
+            // The button has then said that it undoes an emergency.
+            ...(planned.data?.undoneEmergencies && { force: true }),
+          },
         },
       );
     },

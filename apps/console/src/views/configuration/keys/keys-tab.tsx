@@ -1,5 +1,5 @@
 import type { EffectiveKey } from '@corral/live-config';
-import { Alert, Button, Checkbox, Skeleton, Stack, Text } from '@mantine/core';
+import { Button, Checkbox, Skeleton, Stack, Text } from '@mantine/core';
 import { mdiPlus } from '@mdi/js';
 import { useMemo } from 'react';
 import { useMay } from '../../../common/access/identity.js';
@@ -70,13 +70,6 @@ export function KeysTab({ scope, revision }: { readonly scope: Scope; readonly r
   return (
     <Stack gap="sm">
       <ProblemNotice problem={problem} retry={reload} />
-      {mayWrite && data.owner && (
-        <Alert color="yellow" p="xs">
-          These documents come from a folder: {data.owner.prune ? 'all' : data.owner.documents.join(', ')}. The next{' '}
-          <code>corral config apply</code> undoes your changes to them, unless you commit them there too, or publish
-          them as an emergency.
-        </Alert>
-      )}
       <Table label="Keys" rows={rows} columns={columns} keyOf={keyOf} textOf={textOf} filters={filters} />
       {rows.length === 0 && <Empty title="No keys yet">Add a key here, or paste a whole file under Documents.</Empty>}
       {data.otherDocuments.length > 0 && (

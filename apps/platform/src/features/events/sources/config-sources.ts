@@ -115,19 +115,11 @@ async function published(
   if (znode === undefined) return [];
   const known = { subject: subjectOf(names), release, atMs: znode.stat.ctimeMs, zxid: znode.stat.czxid };
   try {
-    const {
-      author,
-      comment,
-      emergency,
-      overwritten = [],
-      rollbackOf,
-    } = decodeRecordZnode(znode.data, release, undefined, path);
+    const { author, comment, emergency, rollbackOf } = decodeRecordZnode(znode.data, release, undefined, path);
     const what = rollbackOf === undefined ? 'was published' : `rolled back to release ${rollbackOf}`;
     const kind = rollbackOf === undefined ? 'release.published' : 'release.rolled_back';
     const mark = emergency === true ? 'EMERGENCY: ' : '';
-    const lost = overwritten.map((edit) => `${edit.keys?.join(', ')} (release ${edit.release} by ${edit.author})`);
-    const drift = lost.length === 0 ? '' : `, and overwrote the edits by hand of ${lost.join('; ')}`;
-    return [{ kind, ...known, author, text: `${mark}Release ${release} ${what}${drift}${comment && `: ${comment}`}` }];
+    return [{ kind, ...known, author, text: `${mark}Release ${release} ${what}${comment && `: ${comment}`}` }];
   } catch (error) {
     if (!(error instanceof IntegrityError)) throw error;
     return [{ kind: 'release.published', ...known, text: `Release ${release} was published; its record is damaged` }];

@@ -12,10 +12,10 @@ import {
 } from '../input/fields.js';
 import type { Feature, Nothing, Operation } from '../operation.js';
 import { anyGrant, theNamespace } from '../subject.js';
-import { ChangeDto, WATCH } from './release-inputs.js';
+import { ChangeDto, FORCE, REAPPLY, WATCH } from './release-inputs.js';
 import type { ApprovalList } from './responses.js';
 import { RolloutDto } from './rollouts.js';
-import { NAMESPACE_PATH, type NamespaceRef, RELEASE_MAX, RELEASE_WORK_MS } from './scope.js';
+import { NAMESPACE_PATH, type NamespaceRef, RELEASE_WORK_MS } from './scope.js';
 
 const SCOPES_MAX = 2000;
 const PLAN_WORK_MS = 60_000;
@@ -35,14 +35,20 @@ export class PlanDto {
   @PartsField(() => DesiredScopeDto, { description: 'The desired state', max: SCOPES_MAX })
   readonly scopes!: readonly DesiredScopeDto[];
 
-  @FlagField({ description: 'Plan to delete the documents and schemas that are not desired', optional: true })
+  @FlagField({ description: 'Also delete the documents and schemas that the folder has never had', optional: true })
   readonly prune?: boolean;
 
-  @FlagField({ description: 'Ignore the applications that scopes does not name', optional: true })
+  @FlagField({
+    description: 'The scopes are no folder: replace their documents whole, and ignore other applications',
+    optional: true,
+  })
   readonly partial?: boolean;
 
-  @FlagField({ description: 'Also replace the keys that an emergency or a rollback has set', optional: true })
+  @FlagField(REAPPLY)
   readonly reapply?: boolean;
+
+  @FlagField(FORCE)
+  readonly force?: boolean;
 
   @NameField({
     description: 'The hash of a plan that is being applied; its own releases do not change the hash',
@@ -55,35 +61,6 @@ export class PlanDto {
 
   @NameField({ description: 'A named strategy to check instead of stages. Default: the required one', optional: true })
   readonly strategy?: string;
-}
-
-export class ClaimedScopeDto {
-  @NameField({ description: "Default: the namespace's defaults", optional: true, example: 'pricing' })
-  readonly application?: string;
-
-  @TextsField({
-    description: 'The documents that the folder has, as name or profile/name',
-    max: limits.documentsMax,
-    lengthMax: 2 * limits.nameLengthMax + 1,
-    example: ['main'],
-  })
-  readonly documents!: readonly string[];
-
-  @IntegerField({
-    description: 'Its release, if the plan lists it as matched',
-    optional: true,
-    min: 0,
-    max: RELEASE_MAX,
-  })
-  readonly matched?: number;
-}
-
-export class ClaimDto {
-  @PartsField(() => ClaimedScopeDto, { description: 'The scopes of the folder', max: SCOPES_MAX })
-  readonly scopes!: readonly ClaimedScopeDto[];
-
-  @FlagField({ description: 'The folder is applied with prune', optional: true })
-  readonly prune?: boolean;
 }
 
 export class PolicyDto {
@@ -128,7 +105,6 @@ export interface ApprovalRef extends NamespaceRef {
 /** The operations on a namespace as a whole: its plans, its policy, and the approvals that the policy requires. */
 export interface NamespaceOperations {
   readonly plan: Operation<NamespaceRef & PlanDto, NamespacePlan>;
-  readonly claim: Operation<NamespaceRef & ClaimDto, void>;
   readonly policy: Operation<NamespaceRef, NamespacePolicy>;
   readonly setPolicy: Operation<NamespaceRef & PolicyDto, NamespacePolicy>;
   readonly approvals: Operation<NamespaceRef, ApprovalList>;
@@ -153,17 +129,6 @@ export const NAMESPACE_OPERATIONS: Feature<NamespaceOperations>['operations'] = 
     effect: 'reads',
     workMs: PLAN_WORK_MS,
     isCancellable: true,
-  },
-  claim: {
-    id: 'claimScopes',
-    summary: 'Record that a folder manages these scopes, so that a change by hand gets a warning',
-    http: `POST ${NAMESPACE_PATH}/claim`,
-    input: ClaimDto,
-    status: 204,
-    role: 'writer',
-    on: theNamespace,
-    effect: 'idempotent',
-    workMs: RELEASE_WORK_MS,
   },
   policy: {
     id: 'getPolicy',

@@ -8,7 +8,6 @@ import {
   FromDigits,
   FromWord,
   IntegerField,
-  IntegersField,
   MustBe,
   NameField,
   NumberField,
@@ -45,6 +44,21 @@ export const WATCH = {
   max: WATCH_MS_MAX,
   example: 600_000,
 };
+export const FORCE = {
+  description: 'Accepts a change that seems unable to take effect, such as one that running replicas reject',
+  optional: true,
+};
+export const REAPPLY = {
+  description: 'Makes the values equal to those of the file or folder, also where they were changed elsewhere',
+  optional: true,
+};
+const FILE = {
+  description: 'The name of the file that the changes come from. Only what has changed in that file is then released',
+  optional: true,
+  min: 1,
+  max: limits.hostLengthMax,
+};
+const UNDOES = { description: 'Also undo the emergency of another author', optional: true };
 const EDITS = {
   description: 'Changes of single keys, which apply after the changes of documents',
   optional: true,
@@ -168,30 +182,9 @@ export class CheckReleaseDto {
 
   @ObjectField(SCHEMAS)
   readonly schemas?: Readonly<Record<string, unknown>>;
-}
 
-/** A key that a plan has kept, as the plan lists it. */
-@FastPath()
-export class KeptKeyDto {
-  @TextField({ description: 'The document, as name or profile/name', min: 1, max: 2 * limits.nameLengthMax + 1 })
-  readonly document!: string;
-
-  @TextField({ description: 'The dotted name; empty for a document without keys', max: limits.documentBytesMax })
-  readonly name!: string;
-
-  @ChoiceField({ description: 'What has set the key', choices: ['abort', 'emergency', 'rollback'] })
-  readonly cause!: 'abort' | 'emergency' | 'rollback';
-
-  @IntegerField({ description: 'The release of that cause', min: 1, max: RELEASE_MAX })
-  readonly release!: number;
-
-  @IntegersField({
-    description: 'The releases with the values that were taken back',
-    itemsMax: limits.keysMax,
-    min: 0,
-    max: RELEASE_MAX,
-  })
-  readonly outdated!: readonly number[];
+  @FlagField(FORCE)
+  readonly force?: boolean;
 }
 
 export class SourceDto {
@@ -200,13 +193,6 @@ export class SourceDto {
 
   @TextField({ description: 'The commit of the folder', optional: true, min: 1, max: limits.nameLengthMax })
   readonly commit?: string;
-
-  @PartsField(() => KeptKeyDto, {
-    description: 'The keys that keep their values',
-    optional: true,
-    max: limits.treeValuesMax,
-  })
-  readonly kept?: readonly KeptKeyDto[];
 }
 
 /** A request to publish a release. Either all of its changes are applied, or none. */
@@ -220,6 +206,15 @@ export class PublishDto extends ReleaseNoteDto {
 
   @PartsField(() => KeyEditDto, EDITS)
   readonly edits?: readonly KeyEditDto[];
+
+  @TextField(FILE)
+  readonly file?: string;
+
+  @FlagField(REAPPLY)
+  readonly reapply?: boolean;
+
+  @FlagField(FORCE)
+  readonly force?: boolean;
 
   @TextField({
     description: 'Where promoted values come from, for the history',
@@ -245,7 +240,10 @@ export class PublishDto extends ReleaseNoteDto {
   @IntegerField(WATCH)
   readonly watchMs?: number;
 
-  @PartField(() => SourceDto, { description: 'Marks a release that was applied from a folder', optional: true })
+  @PartField(() => SourceDto, {
+    description: 'Says that the changes come from a folder, which is remembered as a file is',
+    optional: true,
+  })
   readonly source?: SourceDto;
 
   @TextField({
@@ -280,6 +278,15 @@ export class PlanReleaseDto {
   @PartsField(() => KeyEditDto, EDITS)
   readonly edits?: readonly KeyEditDto[];
 
+  @TextField(FILE)
+  readonly file?: string;
+
+  @FlagField(REAPPLY)
+  readonly reapply?: boolean;
+
+  @FlagField(FORCE)
+  readonly force?: boolean;
+
   @ObjectField(SCHEMAS)
   readonly schemas?: Readonly<Record<string, unknown>>;
 
@@ -313,12 +320,18 @@ export class PreflightDto extends CheckReleaseDto {
   })
   readonly defaults?: readonly ChangeDto[];
 
-  @PartField(() => SourceDto, { description: 'The plan of a folder, with the keys that it keeps', optional: true })
+  @PartField(() => SourceDto, { description: 'Says that the changes come from a folder', optional: true })
   readonly source?: SourceDto;
+
+  @FlagField(REAPPLY)
+  readonly reapply?: boolean;
 }
 
 /** A request to publish the content of an earlier release again. */
 export class RollbackDto extends ReleaseNoteDto {
+  @FlagField(UNDOES)
+  readonly force?: boolean;
+
   @PartField(() => RolloutDto, ROLLOUT)
   readonly rollout?: RolloutDto;
 
@@ -345,6 +358,9 @@ export class RollbackDto extends ReleaseNoteDto {
 }
 
 export class EmergencyRollbackDto {
+  @FlagField(UNDOES)
+  readonly force?: boolean;
+
   @TextField({
     description: 'Reason, kept in the history',
     min: 1,

@@ -11,6 +11,8 @@ import { type AudienceSources, readAudience } from '../read-audience.js';
 import { levelOf } from '../trials.js';
 import { isAlerting, type ReleaseWatch } from './release-watch.js';
 import { WatchJudge } from './watch-judge.js';
+import { CONTROLLER } from '../../plan/supplies.js';
+import { RejectionTrial } from './rejection-trial.js';
 
 export interface WatcherParts extends AudienceSources {
   readonly store: Pick<ConfigStore, 'emergencyRollback'>;
@@ -20,12 +22,14 @@ export interface WatcherParts extends AudienceSources {
   readonly logger: Logger;
 }
 
-/** The part of the controller that watches completed releases, and rolls back the suspects that have asked for it. */
+/** The part of the controller that watches completed releases, and rolls back those that all replicas reject, and the suspects that have asked for it. */
 export class ReleaseWatcher {
   /** The scopes whose release in force has recently become a suspect, as of the last round. */
   suspects: readonly Scope[] = [];
   readonly #parts: WatcherParts;
   #judges = new Map<string, WatchJudge>();
+  /** A trial lives as long as the judge of its release. It is `undefined` once it is over. */
+  readonly #trials = new WeakMap<WatchJudge, RejectionTrial | undefined>();
 
   constructor(parts: WatcherParts) {
     this.#parts = parts;
@@ -44,13 +48,50 @@ export class ReleaseWatcher {
     );
     for (const [scope, from] of marked) {
       const { lastRelease, watch } = from.current;
-      if (watch?.status === 'watching') await this.#observe(scope, from, this.#judges.get(keyOf(scope, from))!, signal);
+      const judge = this.#judges.get(keyOf(scope, from))!;
+      const isOnTrial = await this.#try(scope, from, judge, signal);
+      if (watch?.status === 'watching') await this.#observe(scope, from, judge, signal);
       else if (watch?.status === 'suspected' && watch.watchMs !== undefined && watch.rollbackError === undefined)
         await this.#rollBack(scope, from, watch, signal);
       else if (watch !== undefined && isAlerting(watch, clock.wallClockMs())) suspects.push(scope);
-      else if (lastRelease > 0) await rollouts.storeWatch(scope, from, watch, { endsMark: true, signal });
+      else if (lastRelease > 0 && !isOnTrial) await rollouts.unmark(scope, from, signal);
     }
     this.suspects = suspects;
+  }
+
+  /** Withdraws the release in force if all replicas of an application reject it. Returns whether that may still happen. */
+  async #try(scope: Scope, { current }: CurrentZnode, judge: WatchJudge, signal: AbortSignal): Promise<boolean> {
+    const { clock, logger, reader, store, subscribers } = this.#parts;
+    const trial = this.#trials.has(judge) ? this.#trials.get(judge) : new RejectionTrial();
+    if (trial === undefined || current.stable === undefined) return false;
+    const expectedRelease = current.stable.release;
+    let record = await reader.intactRecord(scope, expectedRelease, signal);
+    // A command that is run again makes a release without changes, which must not end the trial.
+    while (record?.changes.length === 0 && record.rollbackOf === undefined && record.parent > 0)
+      record = await reader.intactRecord(scope, record.parent, signal);
+    const isExempt =
+      record === undefined ||
+      record.parent === 0 ||
+      (record.isForced ?? record.isGradual ?? record.rollbackOf) !== undefined;
+    const verdict = isExempt
+      ? 'over'
+      : trial.step(scope, record!, await subscribers.fleet(scope, signal), clock.wallClockMs());
+    this.#trials.set(judge, verdict === 'over' ? undefined : trial);
+    if (typeof verdict === 'string') return verdict === 'open';
+    const reason = `release ${record!.release} was rejected by all replicas, such as ${verdict.rejectedBy}`;
+    try {
+      await store.emergencyRollback(scope, record!.parent, reason, {
+        author: CONTROLLER,
+        expectedRelease,
+        force: true,
+        signal,
+      });
+    } catch (error) {
+      if (!(error instanceof LiveConfigError)) throw error;
+      logger('warn', 'failed to withdraw a rejected release', { scope: describeScope(scope), error: error.name });
+      this.#trials.set(judge, undefined);
+    }
+    return true;
   }
 
   async #observe(scope: Scope, from: CurrentZnode, judge: WatchJudge, signal: AbortSignal): Promise<void> {
@@ -77,7 +118,7 @@ export class ReleaseWatcher {
     const { rollouts, store } = this.#parts;
     const { base, reason, release } = watch;
     try {
-      const options = { author: 'corral', expectedRelease: release, signal };
+      const options = { author: CONTROLLER, expectedRelease: release, force: true, signal };
       await store.emergencyRollback(scope, base, `after release ${release}, ${reason!}`, options);
     } catch (error) {
       if (!(error instanceof LiveConfigError)) throw error;

@@ -8,6 +8,7 @@ import { releaseOfName } from '../../layout/paths.js';
 import type { CurrentRelease } from '../../layout/current-release.js';
 import type { Scope } from '../../names.js';
 import { isRace } from '../publishing/release-writer.js';
+import { readSupplies } from '../../plan/supplies.js';
 
 /** An unused content is kept until it is this old, because its publisher may be about to release it. */
 const GRACE_MS = 3_600_000;
@@ -50,7 +51,10 @@ export class Collector {
     const children = await childrenOf(this.#client, paths.releases, signal);
     const names = children.filter((name) => releaseOfName(name) !== undefined);
     const removedForMs = current.removal === undefined ? 0 : this.#clock.wallClockMs() - current.removal.atMs;
-    const expired = expiredReleases(names, current, removedForMs > REMOVED_RETAINED_MS ? 0 : this.#retained);
+    const surplus = expiredReleases(names, current, removedForMs > REMOVED_RETAINED_MS ? 0 : this.#retained);
+    const supplies =
+      surplus.length > 0 && (await readSupplies(this.#reader, scope, current.stable?.release ?? 0, signal));
+    const expired = surplus.filter((name) => !supplies || Number(name) !== supplies.release);
     const deletions = expired.map((name) => [ops.delete(`${paths.releases}/${name}`)]);
     const releases = await this.#delete(guard, deletions, signal);
     if (releases < expired.length) return { releases, contents: 0 };
@@ -70,7 +74,8 @@ export class Collector {
       const record = await this.#reader.intactRecord(scope, release, signal);
       // A damaged record does not show which contents it uses, so all contents stay until that record has expired.
       if (record === undefined) return [];
-      for (const { content } of record.documents) used.add(content.hash);
+      for (const { documents } of [record, ...Object.values(record.supplied ?? {})])
+        for (const { content } of documents) used.add(content.hash);
       for (const { hash } of Object.values(record.schemas)) used.add(hash);
     }
     const { contents } = this.#reader.paths(scope);

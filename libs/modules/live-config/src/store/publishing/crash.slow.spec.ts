@@ -47,8 +47,8 @@ const publishOnce = async (stage: ConfigStage, client: Client): Promise<void> =>
 };
 
 const cases: [string, number, (stage: ConfigStage, client: Client) => Promise<void>, Publish][] = [
-  ['the first release', 0, nothing, (store) => store.publish({ scope: SCOPE, changes: changes(2) })],
-  ['a later release', 1, publishOnce, (store) => store.publish({ scope: SCOPE, changes: changes(2) })],
+  ['the first release', 0, nothing, (store) => store.publish({ scope: SCOPE, changes: changes(2), force: true })],
+  ['a later release', 1, publishOnce, (store) => store.publish({ scope: SCOPE, changes: changes(2), force: true })],
   [
     'a gradual release',
     1,
@@ -57,6 +57,7 @@ const cases: [string, number, (stage: ConfigStage, client: Client) => Promise<vo
       store.publish({
         scope: SCOPE,
         changes: changes(2),
+        force: true,
         rollout: { stages: [{ select: { percent: 100 }, soakMs: 0 }] },
       }),
   ],

@@ -10,14 +10,14 @@ import { InvalidInputError, NotFoundError, TooLargeError } from '../../errors.js
 import { isLarge, parseInBackground, textCache, valueCache } from '../../ensemble/content-cache.js';
 import { parseNewContent } from '../../formats/parse.js';
 import { type EncodedContent, encodeLargeContent } from '../../layout/content.js';
-import type { DocumentEntry, ReleaseNotes, ReleaseRecord } from '../../layout/record.js';
+import type { DocumentEntry, ReleaseRecord, Supply } from '../../layout/record.js';
 import { limits } from '../../limits.js';
 import { checkDocumentKey, documentId, KEY_TABLE, PROPERTIES_DOCUMENT, type Scope } from '../../names.js';
 import { checkOptionNames } from '../../option-names.js';
 import { leavesOf } from '../../values/json-pointer.js';
 import type { ConfigValue } from '../../values/tree.js';
 import { CHANGE } from '../store-options.js';
-import type { DocumentChangeInfo } from '../types.js';
+import type { DocumentChangeInfo, OutsideEdit, ReleaseResult } from '../types.js';
 
 /** For each document. */
 const WARNINGS_MAX = 10;
@@ -31,7 +31,10 @@ export interface Draft {
   /** Contents that the release before does not have. */
   readonly contents: readonly EncodedContent[];
   readonly rollbackOf?: number;
-  readonly notes?: ReleaseNotes;
+  /** What must be remembered of the file that the draft comes from. */
+  readonly supply?: Supply & { readonly file: string };
+  /** What the author should know. It is not stored. */
+  readonly findings?: Pick<ReleaseResult, 'kept' | 'warnings'> & { readonly undone?: readonly OutsideEdit[] };
   /** The schemas that validate a rollback in place of those that it stores. */
   readonly judgedBy?: ReleaseRecord['schemas'];
   /** Releases that must still be there when this one is made. */
@@ -74,13 +77,9 @@ export async function prepareChanges(
   budget: TimeBudget,
   parsed?: Parsed,
 ): Promise<readonly PreparedChange[]> {
-  if (!Array.isArray(changes)) throw new InvalidInputError('changes', 'must be a list');
-  if (changes.length > limits.changesMax) {
-    throw new TooLargeError('number of changes', changes.length, limits.changesMax);
-  }
   const prepared = new Map<string, PreparedChange>();
   const pace = new Pace();
-  for (const [i, change] of (changes as readonly DocumentChange[]).entries()) {
+  for (const [i, change] of checkChanges(changes).entries()) {
     const field = `changes[${i}]`;
     const made = await prepare(change, field, { scope, keys, budget, pace }, parsed);
     if (prepared.has(made.id)) throw new InvalidInputError(field, `changes ${made.id} a second time`);
@@ -89,13 +88,22 @@ export async function prepareChanges(
   return [...prepared.values()];
 }
 
+/** Checks the list, and the fields that name each document. @throws InvalidInputError | TooLargeError */
+export function checkChanges(changes: readonly DocumentChange[]): readonly DocumentChange[] {
+  if (!Array.isArray(changes as unknown)) throw new InvalidInputError('changes', 'must be a list');
+  if (changes.length > limits.changesMax)
+    throw new TooLargeError('number of changes', changes.length, limits.changesMax);
+  for (const [i, change] of changes.entries()) checkOptionNames(change, CHANGE, `changes[${i}]`);
+  return changes;
+}
+
 async function prepare(
   change: DocumentChange,
   field: string,
   { scope, keys, budget, pace }: { scope: Scope; keys: KeyRing | undefined; budget: TimeBudget; pace: Pace },
   parsed: Parsed | undefined,
 ): Promise<PreparedChange> {
-  const key = checkDocumentKey(checkOptionNames(change, CHANGE, field), field);
+  const key = checkDocumentKey(change, field);
   const id = documentId(key);
   if (change.delete === true) return { id, entry: undefined };
   const source = checkWrite(change, field);
@@ -106,19 +114,7 @@ async function prepare(
   const given = { ...key, format, content: isToken ? content.trim() : content, encrypted };
   await pace.before(rewriteWorkOf(given));
   const prepared = await prepareWrite(given, scope, keys, budget, parsed);
-  const warnings = [...prepared.warnings, ...(source.format === 'env' ? deploymentWarnings(id, content) : [])];
-  return { ...prepared, warnings, inheritsEncryption: change.encrypted === undefined };
-}
-
-/** A `.env` file is written for dotenv, where the environment wins. A release wins instead, so some of its lines do harm. */
-function deploymentWarnings(id: string, json: string): string[] {
-  return Object.entries(JSON.parse(json) as Record<string, string>)
-    .filter(([name, value]) => name === 'PORT' || name === 'NODE_ENV' || value === '')
-    .slice(0, WARNINGS_MAX)
-    .map(
-      ([name]) =>
-        `${id}/${name} overrides the variable ${name} of every replica; remove it if the deployment sets that`,
-    );
+  return { ...prepared, inheritsEncryption: change.encrypted === undefined };
 }
 
 /** Encrypts, parses and encodes one document. @throws every error of a bad document */

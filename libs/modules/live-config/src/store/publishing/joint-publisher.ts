@@ -84,7 +84,9 @@ export class JointPublisher {
       make: async (base) =>
         applyChanges(base, await keepSecrets(prepared, base, await readInherited(secrets), secrets)),
       touches: prepared.map(({ id }) => id),
-      validate: (record, draft) => this.#check.check(scope, record, draft, { signal, budget, warnings: new Set() }),
+      judge: async (record, draft) => ({
+        preconditions: await this.#check.check(scope, record, draft, { signal, budget, warnings: new Set() }),
+      }),
       signal,
     };
   }

@@ -5,7 +5,7 @@
  * which it was validated. A publisher that loses a race builds its draft again, or reports a conflict. One that crashes leaves only
  * unreferenced content, which is collected after an hour.
  *
- * This file applies the namespace's policy and runs the steps. `draft.ts` lays the changes over the last release, `release-check.ts`
+ * This file applies the namespace's policy and runs the steps. `plan/plan.ts` says what a change means, `release-check.ts`
  * validates the result, `plan/staging.ts` decides on a rollout, and `release-writer.ts` writes and retries.
  */
 import type { MultiOperation } from '@corral/client';
@@ -22,7 +22,7 @@ import { checkRolloutSpec } from '../../rollout/spec.js';
 import { judgingOf } from '../../rollout/watch/release-watch.js';
 import type { Collector } from '../maintenance/collector.js';
 import type { Draft, DraftBuilder } from './draft.js';
-import type { Commit, ReleaseWriter } from './release-writer.js';
+import type { CheckedRelease, Commit, ReleaseWriter } from './release-writer.js';
 import type { CheckCall, ReleaseCheck } from './release-check.js';
 import { checkRelease } from '../reading/release-history.js';
 import { checkWait, type Subscribers } from '../subscribers/subscribers.js';
@@ -30,11 +30,15 @@ import type { ReleaseResult, ReleaseSource, RollbackOptions } from '../types.js'
 import { AT_ONCE, planStaging, type Staging } from '../../plan/staging.js';
 import { type Group, groupsOf } from '../../rollout/groups.js';
 import { previousRelease } from '../reading/withdrawals.js';
+import { ValidationError } from '../../errors.js';
+import { checkIsMeant } from '../../plan/mistyped-scope.js';
+import type { Preflight } from '../subscribers/preflight.js';
 
 /** The publisher runs the collector once in this many releases, so that a scope stays bounded even where no controller runs. */
 const COLLECT_EVERY = 20;
 /** A list of proposals reads the warnings of each. */
 const PROPOSAL_WARNINGS_MAX = 20;
+const REJECTIONS_MAX = 3;
 
 export interface PublisherInputs extends AudienceSources {
   readonly policies: PolicyStore;
@@ -43,6 +47,7 @@ export interface PublisherInputs extends AudienceSources {
   readonly collector: Collector;
   readonly subscribers: Subscribers;
   readonly proposals: ProposalStore;
+  readonly preflight: Preflight;
   /** The default author of releases. */
   readonly author: string;
   /** The gates that exist, if they are known. */
@@ -51,32 +56,25 @@ export interface PublisherInputs extends AudienceSources {
 }
 
 /** A valid release that has not been written yet. */
-export interface PlannedRelease {
-  readonly base: ReleaseRecord;
-  readonly draft: Draft;
+export interface PlannedRelease extends Pick<CheckedRelease, 'base' | 'draft' | 'record'> {
   readonly policy: NamespacePolicy;
   readonly staging: Staging;
+  readonly warnings: readonly string[];
 }
 
-/** How a draft becomes a release. */
-export interface ReleaseOptions extends RollbackOptions {
+/** A release that somebody asks for. */
+export interface Intent extends RollbackOptions {
+  readonly scope: Scope;
+  readonly build: DraftBuilder;
+  /** The documents that it replaces whole. If another release changes one of them meanwhile, that is a conflict. */
+  readonly touches: readonly string[];
   readonly comment: string;
   /** The release that a rollback repeats. */
   readonly repeats?: ReleaseRecord | undefined;
-  /** Whether the release edits keys, whose documents are known only once the draft is built. */
-  readonly hasEdits?: boolean;
-  /** Whether the release only records that a folder has been applied. It changes nothing, so there is nothing to approve. */
-  readonly isRecordOnly?: boolean;
   /** The remaining time for parsing and validation. */
   readonly budget?: TimeBudget;
-  /** If true, everything is checked and nothing is written. */
-  readonly isRehearsal?: boolean;
-  /** Skips validation in the rehearsal of one half of a change, or for the last resort of an emergency. No other release can skip it. */
-  readonly skipsValidation?: boolean | undefined;
-  /** A rehearsal passes its plan to this function. */
-  readonly onPlanned?: ((planned: PlannedRelease) => void) | undefined;
-  /** Returns the warnings of the draft that was built last. */
-  readonly draftWarnings?: () => readonly string[];
+  /** Set for one half of a change that is only planned, and for the last resort of an emergency. */
+  readonly skipsSchemas?: boolean | undefined;
   readonly source?: ReleaseSource | undefined;
   readonly promotedFrom?: string | undefined;
   /** Exempts the release from the policy of the namespace. */
@@ -85,7 +83,12 @@ export interface ReleaseOptions extends RollbackOptions {
   readonly approval?: { readonly by: string; readonly writes: (release: number) => readonly MultiOperation[] };
 }
 
-type Made = { readonly record: ReleaseRecord; readonly staging: Staging };
+/** A commit, with a function that returns what its last attempt has found. */
+interface Prepared {
+  readonly commit: Commit;
+  readonly policy: NamespacePolicy;
+  readonly findings: () => Pick<PlannedRelease, 'staging' | 'warnings'> & Pick<ReleaseResult, 'kept'>;
+}
 
 /** Runs the steps that every release goes through: it checks the options, commits the release, and waits for the subscribers. */
 export class Publisher {
@@ -95,94 +98,100 @@ export class Publisher {
     this.#in = inputs;
   }
 
-  /**
-   * Creates a release from the draft that `make` builds. `touches` are the documents that it intends to change. @throws as
-   * `ConfigStore.publish`
-   */
-  async make(
-    scope: Scope,
-    make: DraftBuilder,
-    touches: readonly string[],
-    options: ReleaseOptions,
-  ): Promise<ReleaseResult> {
-    const { budget = budgetOf(scope), expectedRelease, signal, wait } = options;
-    if (expectedRelease !== undefined) checkRelease('expectedRelease', expectedRelease);
-    const checkedWait = wait === undefined ? undefined : checkWait(wait);
-    const call: CheckCall = { signal, budget, warnings: new Set() };
-    const commit = this.#commitOf(scope, make, touches, options, call);
-    const warningsSoFar = (): string[] => [...new Set([...(options.draftWarnings?.() ?? []), ...call.warnings])];
-    const { record, staging } = await this.#release(commit, options, warningsSoFar);
-    const { groups, strategySkipped } = staging;
-    const notes = { ...(strategySkipped && { strategySkipped }), ...(groups && { groups }) };
-    const warnings = [...warningsSoFar(), ...staging.warnings];
-    const result = { release: describeRecord(record), ...notes, ...(warnings.length > 0 && { warnings }) };
-    if (options.isRehearsal === true) return result;
-    if (record.release % COLLECT_EVERY === 0) await this.#collect(scope, signal);
-    if (checkedWait === undefined) return result;
-    return {
-      ...result,
-      acknowledgement: await this.#in.subscribers.waitFor(scope, record.release, checkedWait, signal),
-    };
+  /** Returns what `make` would commit now. @throws as `ConfigStore.publish` */
+  async plan(intent: Intent): Promise<PlannedRelease> {
+    return this.#plan(await this.#prepare(intent));
   }
 
-  /** Builds the commit of a release. It has no rollout yet, because the policy decides on the stages later. */
-  #commitOf(
-    scope: Scope,
-    make: DraftBuilder,
-    touches: readonly string[],
-    options: ReleaseOptions,
-    call: CheckCall,
-  ): Commit {
-    const { approval, author, comment, expectedRelease, fence, repeats, signal, source } = options;
-    const { isEmergency = false, isRehearsal = false, promotedFrom } = options;
-    const { check } = this.#in;
-    return {
-      scope,
-      author: checkText('author', author ?? this.#in.author),
-      comment: checkText('comment', comment),
-      expectedRelease,
-      fence,
-      make,
-      repeats,
-      touches,
-      validate: async (made, draft) =>
-        (isRehearsal || isEmergency) && options.skipsValidation === true
-          ? []
-          : check.check(scope, { ...made, schemas: draft.judgedBy ?? made.schemas }, draft, call),
-      origin: {
-        ...(source && { source: checkSource(source) }),
-        ...(promotedFrom && { promotedFrom: checkText('promotedFrom', promotedFrom) }),
-        ...(approval && { approvedBy: approval.by }),
-        ...(isEmergency && { emergency: true }),
-      },
-      alsoWrite: approval?.writes,
-      isRehearsal,
-      isSynced: !isEmergency,
-      signal,
-    };
-  }
-
-  async #release(unstaged: Commit, options: ReleaseOptions, warnings: () => string[]): Promise<Made> {
-    const { scope, signal } = unstaged;
-    const policy = options.isEmergency === true ? NO_POLICY : await this.#in.policies.read(scope.namespace, signal);
-    const rollout = rolloutUnder(policy, options);
-    if (options.rollout !== undefined) checkRolloutSpec(options.rollout, this.#in.gates);
-    if (options.watchMs !== undefined) checkWatchMs(options.watchMs);
-    // The policy does not watch a rollback, because undoing that would bring the bad release back.
-    const requiredMs = options.repeats === undefined ? policy.watchMs : undefined;
-    const judging = judgingOf({ ...options, watchMs: Math.max(options.watchMs ?? 0, requiredMs ?? 0) || undefined });
-    let staging = AT_ONCE;
-    const stage: Commit['stage'] = async (record, draft, base) => {
-      if (rollout !== undefined) staging = await this.#plan(policy, unstaged, { ...options, ...judging }, record);
-      options.onPlanned?.({ base, draft, policy, staging });
-      return staging.state;
-    };
-    const commit = { ...unstaged, stage, judging };
-    const needsApproval = policy.requireApproval && options.approval === undefined && commit.isRehearsal !== true;
-    if (needsApproval && options.isRecordOnly !== true)
-      return this.#propose(commit, options, () => [...warnings(), ...staging.warnings]);
+  /** @throws as `ConfigStore.publish` */
+  async make(intent: Intent): Promise<ReleaseResult> {
+    const { approval, scope, signal } = intent;
+    const wait = intent.wait && checkWait(intent.wait);
+    const prepared = await this.#prepare(intent);
+    let { commit } = prepared;
+    if (prepared.policy.requireApproval && approval === undefined) {
+      const planned = await this.#plan(prepared);
+      if (!isRecordOnly(planned)) return this.#propose(planned, intent);
+      commit = { ...commit, expectedRelease: planned.base.release };
+    }
     const record = await this.#in.publisher.commit(commit);
-    return { record, staging };
+    const { kept = [], staging, warnings } = prepared.findings();
+    const { groups, strategySkipped } = staging;
+    if (record.release % COLLECT_EVERY === 0) await this.#collect(scope, signal);
+    return {
+      release: describeRecord(record),
+      ...(strategySkipped && { strategySkipped }),
+      ...(groups && { groups }),
+      ...(kept.length > 0 && { kept }),
+      ...(warnings.length > 0 && { warnings }),
+      ...(wait && { acknowledgement: await this.#in.subscribers.waitFor(scope, record.release, wait, signal) }),
+    };
+  }
+
+  async #plan({ commit, findings, policy }: Prepared): Promise<PlannedRelease> {
+    return { ...(await this.#in.publisher.plan(commit)), policy, ...findings() };
+  }
+
+  async #prepare(intent: Intent): Promise<Prepared> {
+    const { approval, expectedRelease, force = false, isEmergency = false, promotedFrom, repeats, source } = intent;
+    const { scope, signal, budget = budgetOf(scope) } = intent;
+    if (expectedRelease !== undefined) checkRelease('expectedRelease', expectedRelease);
+    const author = checkText('author', intent.author ?? this.#in.author);
+    const comment = checkText('comment', intent.comment);
+    const origin = {
+      ...(source && { source: checkSource(source) }),
+      ...(promotedFrom && { promotedFrom: checkText('promotedFrom', promotedFrom) }),
+      ...(approval && { approvedBy: approval.by }),
+      ...(isEmergency && { emergency: true as const }),
+      ...(force && { isForced: true as const }),
+    };
+    const policy = isEmergency ? NO_POLICY : await this.#in.policies.read(scope.namespace, signal);
+    const isStaged = rolloutUnder(policy, intent) !== undefined;
+    if (intent.rollout !== undefined) checkRolloutSpec(intent.rollout, this.#in.gates);
+    if (intent.watchMs !== undefined) checkWatchMs(intent.watchMs);
+    // The policy does not watch a rollback, because undoing that would bring the bad release back.
+    const requiredMs = repeats === undefined ? policy.watchMs : undefined;
+    const judging = judgingOf({ ...intent, watchMs: Math.max(intent.watchMs ?? 0, requiredMs ?? 0) || undefined });
+    let found: ReturnType<Prepared['findings']>;
+    let hasReplicas: boolean | undefined;
+    const judge: Commit['judge'] = async (record, draft) => {
+      const call: CheckCall = { signal, budget, warnings: new Set(draft.findings?.warnings) };
+      const judged = { ...record, schemas: draft.judgedBy ?? record.schemas };
+      const preconditions = intent.skipsSchemas === true ? [] : await this.#in.check.check(scope, judged, draft, call);
+      const staging = isStaged ? await this.#stage(policy, { ...intent, ...judging }, record) : AT_ONCE;
+      // A rollback is the way out of an incident, so nothing may hold it up. A retry does not ask the replicas again.
+      const mayFail = !force && (repeats ?? draft.rollbackOf) === undefined && record.changes.length > 0;
+      if (mayFail) hasReplicas ??= await this.#checkAudience(intent, record, draft);
+      found = { staging, warnings: [...call.warnings, ...staging.warnings], kept: draft.findings?.kept };
+      return { preconditions, rollout: staging.state, isOnTrial: mayFail && hasReplicas === true && record.parent > 0 };
+    };
+    const { build: make, fence, touches } = intent;
+    const commit = { scope, author, comment, expectedRelease, fence, make, repeats, touches, judge, judging, origin };
+    return {
+      commit: { ...commit, alsoWrite: approval?.writes, isSynced: !isEmergency, signal },
+      policy,
+      findings: () => found,
+    };
+  }
+
+  /** Refuses a release that would reach nobody, or that a running replica would reject. Returns whether any replica runs. */
+  async #checkAudience({ scope, signal, source }: Intent, record: ReleaseRecord, draft: Draft): Promise<boolean> {
+    const { preflight, reader } = this.#in;
+    const { accepted, rejected, unknown } = await preflight.ask(
+      { scope, release: record.release, draft },
+      undefined,
+      signal,
+    );
+    if (rejected.length > 0) {
+      const issues = rejected.slice(0, REJECTIONS_MAX).map(({ error, instanceId }) => {
+        return { document: '*', path: '', message: `${instanceId} would reject ${error}`, profiles: [] };
+      });
+      throw new ValidationError(issues, 'correct it, or release it with --force');
+    }
+    const hasReplicas = accepted.length + unknown.length > 0;
+    // The plan of a folder checks the names itself, because it knows which applications belong together.
+    if (!hasReplicas && record.parent === 0 && source === undefined) await checkIsMeant(scope, reader, [], signal);
+    return hasReplicas;
   }
 
   /** Reads the present subscribers, in the groups that a release with these changes has. */
@@ -192,16 +201,12 @@ export class Publisher {
   }
 
   /** Reads what `planStaging` must know about a release. */
-  async #plan(
-    policy: NamespacePolicy,
-    { repeats, scope, signal, touches }: Commit,
-    options: ReleaseOptions,
-    record: ReleaseRecord,
-  ): Promise<Staging> {
+  async #stage(policy: NamespacePolicy, options: Intent, record: ReleaseRecord): Promise<Staging> {
+    const { repeats, scope, signal, touches } = options;
     const { parent: base, release, rollbackOf, source } = record;
     const { gates, reader } = this.#in;
     const kind = {
-      changesDocuments: touches.length > 0 || options.hasEdits === true || repeats !== undefined,
+      changesDocuments: touches.length + record.changes.length > 0 || repeats !== undefined,
       goesBack: rollbackOf !== undefined && rollbackOf === (await previousRelease(reader, scope, signal)),
       isFromFolder: source !== undefined,
     };
@@ -212,25 +217,15 @@ export class Publisher {
     return staging;
   }
 
-  /**
-   * Stores the change as a proposal. It is rehearsed first, so that only what could be released now is proposed. @throws
-   * ApprovalRequiredError
-   */
-  async #propose(commit: Commit, options: ReleaseOptions, findWarnings: () => string[]): Promise<never> {
-    let built!: { readonly base: ReleaseRecord; readonly draft: Draft };
-    const make: DraftBuilder = async (base) => (built = { base, draft: await commit.make(base) }).draft;
-    const { author, changes, comment, createdAtMs } = await this.#in.publisher.commit({
-      ...commit,
-      make,
-      isRehearsal: true,
-    });
-    const { base, draft } = built;
-    const schemas = Object.keys({ ...base.schemas, ...draft.schemas }).filter(
-      (name) => base.schemas[name]?.hash !== draft.schemas[name]?.hash,
-    );
-    const warnings = findWarnings().slice(0, PROPOSAL_WARNINGS_MAX);
+  /** Stores a change that could be released now as a proposal. @throws ApprovalRequiredError */
+  #propose(planned: PlannedRelease, options: Intent): Promise<never> {
+    const { base, record } = planned;
+    const { findings: _findings, ...draft } = planned.draft;
+    const { author, changes, comment, createdAtMs } = record;
+    const schemas = changedSchemas(planned);
+    const warnings = planned.warnings.slice(0, PROPOSAL_WARNINGS_MAX);
     const summary = {
-      scope: commit.scope,
+      scope: options.scope,
       kind: 'release',
       base: base.release,
       author,
@@ -241,8 +236,8 @@ export class Publisher {
       ...(options.promotedFrom && { promotedFrom: options.promotedFrom }),
       ...(warnings.length > 0 && { warnings }),
     } as const;
-    const { rollout, source, strategy } = options;
-    const change = { draft, rollout, source, strategy, ...judgingOf(options) };
+    const { force, rollout, source, strategy } = options;
+    const change = { draft, force, rollout, source, strategy, ...judgingOf(options) };
     // A folder, a rollback and a schema stand for a whole state, which must not be merged with another.
     const isMergeable = (source ?? draft.rollbackOf) === undefined && schemas.length === 0;
     return this.#in.proposals.propose(summary, change, options, isMergeable ? base : undefined);
@@ -259,8 +254,16 @@ export class Publisher {
   }
 }
 
-const checkSource = ({ commit, kept = [], plan }: ReleaseSource): ReleaseSource => ({
+const changedSchemas = ({ base, draft }: PlannedRelease): string[] =>
+  Object.keys({ ...base.schemas, ...draft.schemas }).filter(
+    (name) => base.schemas[name]?.hash !== draft.schemas[name]?.hash,
+  );
+
+/** A release that only remembers a file changes nothing, so there is nothing to approve. */
+const isRecordOnly = (planned: PlannedRelease): boolean =>
+  planned.draft.supply !== undefined && planned.record.changes.length + changedSchemas(planned).length === 0;
+
+const checkSource = ({ commit, plan }: ReleaseSource): ReleaseSource => ({
   plan: checkText('source.plan', plan, limits.nameLengthMax),
   ...(commit !== undefined && { commit: checkText('source.commit', commit, limits.nameLengthMax) }),
-  ...(kept.length > 0 && { kept }),
 });

@@ -27,6 +27,7 @@ import { operationOf, type Precondition, withinJointSize } from './precondition.
 import { rememberSecrets } from './remember-secrets.js';
 import { ScopeIndex } from '../maintenance/scope-index.js';
 import type { ReleaseOrigin } from '../types.js';
+import { readSupplies, withSupply } from '../../plan/supplies.js';
 
 /**
  * How often a release is retried after another client has released other documents first. The limit is high, because a busy rival wins over
@@ -41,31 +42,33 @@ export interface Commit {
   readonly comment: string;
   readonly expectedRelease: number | undefined;
   readonly fence: Fence | undefined;
-  /** Plans the stages of each attempt, and returns the first state of the rollout. Without one, all subscribers get the release at once. */
-  readonly stage?: (record: ReleaseRecord, draft: Draft, base: ReleaseRecord) => Promise<RolloutState | undefined>;
   /** With `watchMs` among these, a release without stages is watched too. */
   readonly judging?: JudgingOptions;
   readonly make: DraftBuilder;
-  readonly origin?: ReleaseOrigin;
+  readonly origin?: ReleaseOrigin & Pick<ReleaseRecord, 'isForced'>;
   /** Writes that happen together with the release, or not at all. */
   readonly alsoWrite?: ((release: number) => readonly MultiOperation[]) | undefined;
   /** The release that a rollback repeats. */
   readonly repeats?: ReleaseRecord | undefined;
   /** The documents that the release intends to change. If another release changes one of them meanwhile, that is a conflict. */
   readonly touches: readonly string[];
-  /**
-   * Validates the release before anything is written, and throws to reject it. Returns the znodes that must be unchanged when it is
-   * committed.
-   */
-  readonly validate: (record: ReleaseRecord, draft: Draft) => Promise<readonly Precondition[]>;
-  /** If true, everything is done except for the write, to show what the release would be. */
-  readonly isRehearsal?: boolean;
+  /** Judges each attempt before anything is written, and throws to refuse it. */
+  readonly judge: (record: ReleaseRecord, draft: Draft) => Promise<Verdict>;
   /**
    * If true, the member has caught up since the call began, as when the policy was read. That saves a sync, which is a round trip to a
    * quorum.
    */
   readonly isSynced?: boolean;
   readonly signal: AbortSignal | undefined;
+}
+
+export interface Verdict {
+  /** The znodes that must be unchanged when the release is committed. */
+  readonly preconditions: readonly Precondition[];
+  /** The first state of the rollout. Without one, all subscribers get the release at once. */
+  readonly rollout?: RolloutState | undefined;
+  /** Whether the controller must look out for replicas that reject the release. */
+  readonly isOnTrial?: boolean;
 }
 
 /** What the attempts of one release share. */
@@ -79,12 +82,11 @@ interface Attempts {
 }
 
 /** A release that has passed its checks. */
-interface CheckedRelease {
+export interface CheckedRelease extends Verdict {
+  readonly base: ReleaseRecord;
   readonly draft: Draft;
   readonly record: ReleaseRecord;
   readonly from: CurrentZnode;
-  readonly rollout?: RolloutState | undefined;
-  readonly preconditions: readonly Precondition[];
   /** The release shares its multi with others, so it leaves them the room that its contents would take. */
   readonly isJoint?: true;
 }
@@ -113,7 +115,13 @@ export class ReleaseWriter {
     return { id: this.#client.lifetime.host.newId(), createdAtMs: this.#clock.wallClockMs(), tried: new Set() };
   }
 
-  /** @throws ConflictError | RolloutActiveError | FencedError, and what `make` and `validate` throw; then nothing was released. */
+  /** Returns what `commit` would write now. It does not wait for a rollout, so that the faults of a release can be reported meanwhile. */
+  async plan(commit: Commit): Promise<CheckedRelease> {
+    if (commit.isSynced !== true) await this.#reader.sync(commit.scope, commit.signal);
+    return this.#plan(commit, await this.#reader.current(commit.scope, commit.signal), 0, this.#begin());
+  }
+
+  /** @throws ConflictError | RolloutActiveError | FencedError, and what `make` and `judge` throw; then nothing was released. */
   async commit(commit: Commit): Promise<ReleaseRecord> {
     const attempts = this.#begin();
     const { scope, signal } = commit;
@@ -132,7 +140,6 @@ export class ReleaseWriter {
       // Only the first attempt has this check, because the first releases of many other applications would fail it again and again.
       const defaults = attempt === 0 && current.stable !== undefined ? await this.#unchangedDefaults(commit) : [];
       const release = await this.#check(commit, from, attempt, attempts);
-      if (commit.isRehearsal === true) return release.record;
       const preconditions = [...defaults, ...release.preconditions];
       attempts.tried.add(release.record.release);
       if (await this.#write(commit, await this.#operations(commit, { ...release, preconditions })))
@@ -217,17 +224,28 @@ export class ReleaseWriter {
     return [...byPath.values()];
   }
 
-  async #check(commit: Commit, from: CurrentZnode, attempt: number, attempts: Attempts): Promise<CheckedRelease> {
+  #check(commit: Commit, from: CurrentZnode, attempt: number, attempts: Attempts): Promise<CheckedRelease> {
+    checkNoRollout(commit, from.current);
+    return this.#plan(commit, from, attempt, attempts);
+  }
+
+  async #plan(commit: Commit, from: CurrentZnode, attempt: number, attempts: Attempts): Promise<CheckedRelease> {
     const { current } = from;
+    const { scope, signal } = commit;
     const base = await this.#baseOf(commit, current);
-    checkBase(commit, current, attempts.firstBase, base);
+    checkBase(commit, attempts.firstBase, base);
     attempts.firstBase ??= base;
     const draft = await commit.make(base);
-    const release = await this.#nextRelease(commit.scope, current, attempt, commit.signal);
-    const record = recordOf(commit, draft, { base, current }, release, attempts);
-    const preconditions = await commit.validate(record, draft);
-    const rollout = await commit.stage?.(record, draft, base);
-    return { draft, record: rollout ? { ...record, isGradual: true } : record, from, preconditions, rollout };
+    const release = await this.#nextRelease(scope, current, attempt, signal);
+    let record = recordOf(commit, draft, { base, current }, release, attempts);
+    if (draft.supply !== undefined) {
+      // The supplies are read only now, because other files may have been released while a proposal waited.
+      const { file, ...supply } = draft.supply;
+      const supplied = withSupply(await readSupplies(this.#reader, scope, base.release, signal), file, supply);
+      record = { ...record, file, supplied };
+    }
+    const verdict = await commit.judge(record, draft);
+    return { ...verdict, base, draft, record: verdict.rollout ? { ...record, isGradual: true } : record, from };
   }
 
   /**
@@ -317,7 +335,7 @@ export class ReleaseWriter {
    */
   async #operations(
     commit: Commit,
-    { draft, from, isJoint, preconditions, record, rollout }: CheckedRelease,
+    { draft, from, isJoint, isOnTrial, preconditions, record, rollout }: CheckedRelease,
   ): Promise<MultiOperation[] | undefined> {
     const { scope, signal } = commit;
     const paths = this.#reader.paths(scope);
@@ -338,6 +356,7 @@ export class ReleaseWriter {
     const contents = await unlessRace(prepareContents(this.#client, paths, draft.contents, { roomBytes, signal }));
     if (contents === undefined) return undefined;
     const wasMarked = (from.current.rollout ?? from.current.watch) !== undefined;
+    const isMarked = isOnTrial === true || (rollout ?? watch) !== undefined;
     return [
       // These operations fail if the collector has meanwhile removed a content or a release that this one builds on.
       ...contents,
@@ -349,8 +368,8 @@ export class ReleaseWriter {
       ops.create(releasePath(paths, record.release), encodeRecordZnode(encoded)),
       ...writes,
       ...(commit.alsoWrite?.(record.release) ?? []),
-      ...((rollout ?? watch) === undefined ? [] : await this.#rollouts.adding(scope, signal)),
-      ...((rollout ?? watch) === undefined && wasMarked ? await this.#rollouts.removing(scope, signal) : []),
+      ...(isMarked ? await this.#rollouts.adding(scope, signal) : []),
+      ...(!isMarked && wasMarked ? await this.#rollouts.removing(scope, signal) : []),
       ...(from.current.removal === undefined ? [] : await this.#removed.removing(scope, signal)),
     ];
   }
@@ -385,16 +404,13 @@ export function isRace(error: unknown): boolean {
   return RACES.some((code) => hasCode(error, code));
 }
 
-function checkBase(
-  commit: Commit,
-  current: CurrentRelease,
-  first: ReleaseRecord | undefined,
-  base: ReleaseRecord,
-): void {
-  const { expectedRelease, touches } = commit;
-  // A rehearsal need not wait for a rollout, so that the faults of a release can be reported meanwhile.
-  const mustWait = current.rollout !== undefined && commit.isRehearsal !== true && commit.origin?.emergency !== true;
-  if (mustWait) throw new RolloutActiveError(base.release, current.rollout.state.release);
+/** @throws RolloutActiveError */
+function checkNoRollout({ origin }: Commit, { rollout, stable }: CurrentRelease): void {
+  if (rollout !== undefined && origin?.emergency !== true)
+    throw new RolloutActiveError(stable?.release ?? 0, rollout.state.release);
+}
+
+function checkBase({ expectedRelease, touches }: Commit, first: ReleaseRecord | undefined, base: ReleaseRecord): void {
   if (expectedRelease !== undefined && expectedRelease !== base.release) throw new ConflictError(base.release);
   if (first === undefined || first.release === base.release) return;
   const changed = changesBetween(first.documents, base.documents).map(({ profile, name }) =>
@@ -406,7 +422,7 @@ function checkBase(
 
 function recordOf(
   { author, comment, origin }: Commit,
-  { documents, notes, schemas, rollbackOf }: Draft,
+  { documents, schemas, rollbackOf }: Draft,
   { base, current }: { readonly base: ReleaseRecord; readonly current: CurrentRelease },
   release: number,
   { id, createdAtMs }: Attempts,
@@ -421,7 +437,7 @@ function recordOf(
     ...record,
     ...removed,
     ...unfinished,
-    ...notes,
+    file: null,
     ...(rollbackOf === undefined ? {} : { rollbackOf }),
     documents,
     schemas,

@@ -7,28 +7,29 @@ import { undoneEmergencies } from '../../plan/overwritten.js';
 import { checkRelease } from '../reading/release-history.js';
 import { previousRelease, withdrawalsSince } from '../reading/withdrawals.js';
 import { checkRollbackOptions } from '../store-options.js';
-import type { Subscribers } from '../subscribers/subscribers.js';
-import type { OutsideEdit, ReleaseResult, RollbackOptions } from '../types.js';
+import type { OutsideEdit, RollbackOptions } from '../types.js';
 import { warnOfOtherHalves } from './application-warnings.js';
 import type { Draft, DraftBuilder } from './draft.js';
 import { checkRestoredKeys, keepRestoredSecrets } from './keep-secrets.js';
-import type { ReleaseOptions } from './publisher.js';
+import type { Intent } from './publisher.js';
 import { repeatRelease } from './release-builders.js';
-import type { ReleaseMaker } from './release-changes.js';
+import type { StateSources } from './release-changes.js';
+import { CONTROLLER } from '../../plan/supplies.js';
 
-export interface RollbackMaker extends ReleaseMaker {
-  readonly subscribers: Subscribers;
-  /** A plan learns from this function which emergencies the rollback undoes. */
-  readonly onUndone?: (emergencies: readonly OutsideEdit[]) => void;
+/** `run` commits a release, or only plans it. */
+export interface RollbackMaker<Result> extends StateSources {
+  readonly run: (intent: Intent) => Promise<Result>;
+  /** The author of a rollback that names none. */
+  readonly author: string;
 }
 
 /** Releases the documents of an earlier release, by default those of the previous one. @throws as `ConfigStore.rollback` */
-export async function rollBackTo(
+export async function rollBackTo<Result>(
   scope: Scope,
   wanted: number | undefined,
   options: RollbackOptions,
-  maker: RollbackMaker,
-): Promise<ReleaseResult> {
+  maker: RollbackMaker<Result>,
+): Promise<Result> {
   const { reader } = maker;
   const { comment, signal } = checkRollbackOptions(options);
   if (wanted !== undefined) checkRelease('release', wanted);
@@ -39,7 +40,7 @@ export async function rollBackTo(
 }
 
 /** A rollout may fail a moment before its writer rolls it back, and that must not undo the good release before it. */
-async function defaultTarget(scope: Scope, { reader }: RollbackMaker, signal?: AbortSignal): Promise<number> {
+async function defaultTarget(scope: Scope, { reader }: StateSources, signal?: AbortSignal): Promise<number> {
   const { lastRelease, stable } = (await reader.current(scope, signal)).current;
   if (stable !== undefined && stable.release < lastRelease) return stable.release;
   const release = await previousRelease(reader, scope, signal);
@@ -48,15 +49,15 @@ async function defaultTarget(scope: Scope, { reader }: RollbackMaker, signal?: A
 }
 
 /** @throws as `ConfigStore.emergencyRollback` */
-export async function rollBackInEmergency(
+export async function rollBackInEmergency<Result>(
   scope: Scope,
   wanted: number | undefined,
   {
     reason,
     ...options
-  }: Pick<RollbackOptions, 'author' | 'expectedRelease' | 'signal' | 'wait'> & { readonly reason: string },
-  maker: RollbackMaker,
-): Promise<ReleaseResult> {
+  }: Pick<RollbackOptions, 'author' | 'expectedRelease' | 'force' | 'signal' | 'wait'> & { readonly reason: string },
+  maker: RollbackMaker<Result>,
+): Promise<Result> {
   const [{ reader }, { signal }] = [maker, options];
   if (checkText('reason', reason).trim() === '') throw new InvalidInputError('reason', 'must not be empty');
   await reader.sync(scope, signal);
@@ -69,17 +70,18 @@ export async function rollBackInEmergency(
   return restore(scope, { ...options, comment: reason, repeats, isEmergency: true }, maker);
 }
 
-type RestoreOptions = ReleaseOptions & Pick<Draft, 'judgedBy'> & { readonly repeats: ReleaseRecord };
+type RestoreOptions = Omit<Intent, 'build' | 'scope' | 'touches'> &
+  Pick<Draft, 'judgedBy'> & { readonly repeats: ReleaseRecord };
 
 /**
  * The previous release is the way back in an incident, so rules that came after it must not refuse it. If the current schemas do, it is
  * judged by those that it had. They come back with it only if the undone release has replaced them, because a writer must not unbind what an
  * admin has bound since. If it no longer fits the other level of the namespace, an emergency restores it all the same.
  */
-async function restore(scope: Scope, options: RestoreOptions, maker: RollbackMaker): Promise<ReleaseResult> {
+async function restore<Result>(scope: Scope, options: RestoreOptions, maker: RollbackMaker<Result>): Promise<Result> {
   const { isEmergency = false, repeats, signal, withSchemas = false } = options;
   const { reader } = maker;
-  const attempt = (more: Partial<RestoreOptions>, ...warnings: string[]): Promise<ReleaseResult | ValidationError> =>
+  const attempt = (more: Partial<RestoreOptions>, ...warnings: string[]): Promise<Result | ValidationError> =>
     releaseAgain(scope, { ...options, ...more }, maker, warnings).catch((error: unknown) => {
       if (error instanceof ValidationError) return error;
       throw error;
@@ -104,7 +106,7 @@ async function restore(scope: Scope, options: RestoreOptions, maker: RollbackMak
     : refusal;
   if (!(second instanceof ValidationError)) return second;
   if (isEmergency)
-    return releaseAgain(scope, { ...options, skipsValidation: true }, maker, [`the restored ${second.message}`]);
+    return releaseAgain(scope, { ...options, skipsSchemas: true }, maker, [`the restored ${second.message}`]);
   const other = scope.application === undefined ? 'the applications that need these defaults' : 'the defaults';
   throw new ValidationError(
     second.issues,
@@ -116,37 +118,33 @@ async function restore(scope: Scope, options: RestoreOptions, maker: RollbackMak
  * Releases the draft of a rollback. The encryption of a key may itself be what has to be undone, because a subscriber lacks the key ring.
  * So nothing is encrypted anew in an emergency, or while a subscriber rejects a release.
  */
-async function releaseAgain(
+async function releaseAgain<Result>(
   scope: Scope,
   options: RestoreOptions,
-  maker: RollbackMaker,
+  maker: RollbackMaker<Result>,
   notes: readonly string[],
-): Promise<ReleaseResult> {
+): Promise<Result> {
   const { isEmergency, repeats, signal } = options;
-  const { isRehearsal, onPlanned, publisher, reader, subscribers } = maker;
+  const { reader, subscribers } = maker;
   const mayEncrypt = async (): Promise<boolean> =>
     isEmergency !== true && (await subscribers.list(scope, signal)).every(({ failed }) => failed === undefined);
   const keys = maker.keys !== undefined && (await mayEncrypt()) ? maker.keys : undefined;
   const repeat = repeatRelease(reader, scope, repeats, options);
-  let warnings: string[] = [];
-  const make: DraftBuilder = async (base) => {
+  const build: DraftBuilder = async (base) => {
     const draft = await repeat(base);
     await checkRestoredKeys(draft, base, { scope, keys: maker.keys, reader, signal });
     const kept = await keepRestoredSecrets(draft, base, { scope, keys, reader, signal });
     const history = new KeyReader({ scope, keys: maker.keys, reader, signal });
     const change = { base: base.release, keysAfter: (id: string) => history.keysInDraft(draft, id) };
     const undone = await undoneEmergencies(change, repeats.release, history);
-    maker.onUndone?.(undone);
+    const foreign = undone.find(({ author }) => author !== CONTROLLER && author !== (options.author ?? maker.author));
+    if (foreign !== undefined && options.force !== true)
+      throw new InvalidInputError('rollback', `was refused: ${describeUndone(foreign)}; to undo it, pass --force`);
     const halves = await warnOfOtherHalves(base, repeats.release, { scope, reader, signal });
-    warnings = [...kept.warnings, ...halves, ...notes, ...undone.map(describeUndone)];
-    return { ...kept.draft, ...(options.judgedBy && { judgedBy: options.judgedBy }) };
+    const warnings = [...kept.warnings, ...halves, ...notes, ...undone.map(describeUndone)];
+    return { ...kept.draft, ...(options.judgedBy && { judgedBy: options.judgedBy }), findings: { warnings, undone } };
   };
-  return publisher.make(scope, make, repeats.documents.map(documentId), {
-    ...options,
-    isRehearsal,
-    onPlanned,
-    draftWarnings: () => warnings,
-  });
+  return maker.run({ ...options, scope, build, touches: repeats.documents.map(documentId) });
 }
 
 const describeUndone = ({ author, comment, keys = [], release }: OutsideEdit): string =>

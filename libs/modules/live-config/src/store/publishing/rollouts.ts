@@ -1,4 +1,4 @@
-import type { Fence } from '@corral/client';
+import { type Fence, ops } from '@corral/client';
 import type { HostClock } from '@corral/client/internal';
 import type { ConfigClient } from '../../ensemble/client-port.js';
 import { withSignal } from '../../ensemble/client-port.js';
@@ -126,6 +126,17 @@ export class Rollouts {
     how: Writing,
   ): Promise<boolean> {
     return this.#write(scope, { ...current, watch }, version, how);
+  }
+
+  /** Takes a scope out of the controller's index, unless its current release has changed since it was read. */
+  async unmark(scope: Scope, { version = -1 }: CurrentZnode, signal: AbortSignal): Promise<void> {
+    const operations = [
+      ops.check(this.#reader.paths(scope).current, version),
+      ...(await this.#marks.removing(scope, signal)),
+    ];
+    await this.#client.multi(operations, { signal, fence: this.#fenceOf() }).catch((error: unknown) => {
+      if (!isRace(error)) throw error;
+    });
   }
 
   async #write(

@@ -5,8 +5,8 @@ import { type FlatKeys, flatKeysOf } from '../../keys/key-names.js';
 import type { ReleaseRecord } from '../../layout/record.js';
 import { describeScope, documentId } from '../../names.js';
 import { skipUnreadable, warnOfEach } from './application-warnings.js';
-import { treeOf } from './null-warnings.js';
 import { readIntact, type SecretsContext } from './secret-holders.js';
+import { valuesOf } from '../../plan/restore-keys.js';
 
 /** Names the applications that a new secret in the defaults does not reach, because their own value may be the one that has leaked. */
 export async function rotationWarnings(
@@ -38,7 +38,7 @@ async function findRotated(
   const replaced = base.documents.filter((each) => documentId(each) === documentId(document));
   const [old] = await readIntact(replaced, context);
   if (old === undefined) return [];
-  const stored = flatKeysOf(treeOf(document));
+  const stored = flatKeysOf(document.encrypted ? {} : await valuesOf(document, context.scope));
   const before = await readClearKeys(old, context);
   return [...(await readClearKeys(document, context))]
     .filter(([name, value]) => !isDeepStrictEqual(stored.get(name), value))
@@ -47,5 +47,5 @@ async function findRotated(
 }
 
 async function readClearKeys(document: EncryptableDocument, { keys, scope }: SecretsContext): Promise<FlatKeys> {
-  return flatKeysOf(treeOf(await rewriteSecrets('decrypt', document, scope, keys)));
+  return flatKeysOf(await valuesOf(await rewriteSecrets('decrypt', document, scope, keys), scope));
 }

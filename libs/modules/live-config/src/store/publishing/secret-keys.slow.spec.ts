@@ -330,7 +330,7 @@ describe('the masks of a document that is encrypted as a whole', () => {
   it('do not hide from a plan that the encryption ends', async () => {
     const documents = [yaml('db: { password: "{unencrypted}first" }', { encrypted: false })];
     const { scopes } = await stage.run(
-      keyed.plan({ ...DEFAULTS, scopes: [{ application: SCOPE.application, documents }] }),
+      keyed.plan({ ...DEFAULTS, scopes: [{ application: SCOPE.application, documents }], reapply: true }),
     );
     expect(scopes[0]!.documents[0]!.values[0]).toMatchObject({ before: '{encrypted}', after: '{unencrypted}' });
   });
@@ -359,7 +359,7 @@ describe('a rollback to a release in which a secret key was plain text', () => {
   it('restores it as it was for a subscriber that lacks the keys', async () => {
     const subscription = stage.subscribe(client);
     await stage.run(subscription.started());
-    await write(keyed, SECRET);
+    await stage.publish(keyed, SECRET);
     await stage.pass(1000);
     const { warnings } = await stage.run(keyed.rollback(SCOPE, 1));
     await stage.pass(1000);

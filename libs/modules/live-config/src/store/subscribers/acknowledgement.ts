@@ -84,7 +84,7 @@ export function reportOf(
     acknowledged,
     ...(delivered.length === 0 ? {} : { delivered: delivered.length }),
     ...(superseded === 0 ? {} : { superseded }),
-    reached: acknowledged + superseded >= share * subscribers.length,
+    reached: failed.length === 0 && acknowledged + superseded >= share * subscribers.length,
     lagging: lagging.slice(0, NAMES_MAX),
     failed: failed.slice(0, NAMES_MAX),
     ...(rollbackTo === 0 ? {} : { rollbackTo }),

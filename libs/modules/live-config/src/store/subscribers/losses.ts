@@ -41,7 +41,7 @@ export function withLosses(
   return { ...next, reached: isReached(next, wait) };
 }
 
-/** Whether enough subscribers run the release. The report of a withdrawn release counts no subscriber, and is not reached. */
+/** Whether enough subscribers run the release, and none has rejected it. The report of a withdrawn release counts no subscriber, and is not reached. */
 export function isReached(
   report: AcknowledgementReport,
   { confirmed, share = WAIT_SHARE }: Omit<PublishWait, 'timeoutMs'>,
@@ -49,5 +49,7 @@ export function isReached(
   const { acknowledged, delivered = 0, lostCount = 0, reached, subscribers, superseded = 0 } = report;
   // A confirmed wait leaves out subscribers on later releases, because the report has no evidence of a reload for them.
   const count = confirmed === true ? acknowledged - delivered : acknowledged + superseded;
-  return subscribers + lostCount === 0 ? reached : count >= share * (subscribers + lostCount);
+  return subscribers + lostCount === 0
+    ? reached
+    : report.failedCount === 0 && count >= share * (subscribers + lostCount);
 }

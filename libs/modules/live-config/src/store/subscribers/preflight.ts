@@ -1,5 +1,5 @@
 import type { CallOptions } from '@corral/client';
-import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
+import type { HostClock } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
 import type { DocumentChange } from '../../documents.js';
 import { type ConfigClient, hasCode, isConnectionLost, withSignal } from '../../ensemble/client-port.js';
@@ -7,7 +7,7 @@ import { writeContents } from '../../ensemble/content-writer.js';
 import { ensureScope } from '../../ensemble/ensure-znodes.js';
 import { readAcks } from '../../ensemble/read-acks.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
-import type { Ack } from '../../layout/ack.js';
+import { type Ack, decodeAck } from '../../layout/ack.js';
 import { applicationOfAck } from '../../layout/paths.js';
 import { encodePreflightRequest } from '../../layout/preflight-request.js';
 import type { Scope } from '../../names.js';
@@ -16,6 +16,7 @@ import type { Draft } from '../publishing/draft.js';
 import type { Subscribers } from './subscribers.js';
 
 const POLL_MS = 100;
+const TIMEOUT_MS = 5000;
 
 export interface PreflightOptions extends Pick<CallOptions, 'signal'> {
   /** The timeout for answers. Default: 5 s. */
@@ -68,7 +69,7 @@ export class Preflight {
     this.#subscribers = subscribers;
   }
 
-  async ask(candidate: PreflightSubject, timeoutMs: number, signal?: AbortSignal): Promise<PreflightReport> {
+  async ask(candidate: PreflightSubject, timeoutMs = TIMEOUT_MS, signal?: AbortSignal): Promise<PreflightReport> {
     const { scope, release, draft } = candidate;
     const defaults = candidate.defaults && {
       release: candidate.defaults.release,
@@ -94,7 +95,7 @@ export class Preflight {
       while (pending.size > 0 && this.#clock.nowMs() < deadlineMs) {
         const questions = [...new Set([...pending].map(questionOf))].filter((path) => !posted.has(path));
         for (const path of questions) if (await this.#post(path, request, signal)) posted.add(path);
-        await pauseUnlessAborted(this.#clock, POLL_MS, signal);
+        await this.#awaitAnswer([...pending].at(-1)!, id, signal);
         signal?.throwIfAborted();
         const read = await readAcks(this.#client, [...pending], signal);
         for (const path of [...pending]) {
@@ -107,6 +108,20 @@ export class Preflight {
       await Promise.all([...posted].map((path) => this.#withdraw(path, request)));
     }
     return reportOf(await this.#masked(acks, candidate, signal), id, (ack) => posted.has(questionOf(ack)));
+  }
+
+  /** Waits for one subscriber, but not beyond the next poll. Every release is delayed by this wait, so it ends as early as it can. */
+  async #awaitAnswer(path: string, id: string, signal: AbortSignal | undefined): Promise<void> {
+    const poll = new AbortController();
+    const cancel = this.#clock.after(POLL_MS, () => poll.abort());
+    try {
+      for await (const znode of this.#client.watchData(path, { signal: poll.signal }))
+        if (znode === undefined || decodeAck('', znode.data).details?.preflight?.id === id) return;
+    } catch (error) {
+      if (!poll.signal.aborted && signal?.aborted !== true) throw error;
+    } finally {
+      cancel();
+    }
   }
 
   async #masked(

@@ -1,5 +1,5 @@
 import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
-import { ErrorCode } from '@corral/model';
+import { ErrorCode, nodeName } from '@corral/model';
 import { backoffMs } from '@corral/primitives';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import { ENDINGS_RETAINED, takeCensus, writeEnding } from '../../ensemble/endings.js';
@@ -10,7 +10,7 @@ import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { readAcks } from '../../ensemble/read-acks.js';
 import { type Ack, withoutDetails } from '../../layout/ack.js';
 import { type Ending, endingNameOf } from '../../layout/ending.js';
-import { applicationOfAck, isApplicationNode } from '../../layout/paths.js';
+import { applicationOfAck, isApplicationNode, partsOfAckName } from '../../layout/paths.js';
 import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
 import { describeScope, type Scope } from '../../names.js';
 import { checkOptionNames } from '../../option-names.js';
@@ -58,6 +58,11 @@ export class Subscribers {
   /** Works like `list`, but returns the complete records by the paths of their znodes. */
   async acks(scope: Scope, signal?: AbortSignal): Promise<Map<string, Ack>> {
     return this.#masked(scope, await readAcks(this.#client, await this.#names(scope, signal), signal), signal);
+  }
+
+  /** Returns the profiles of each present subscriber, without reading its record. */
+  async profilesInUse(scope: Scope, signal?: AbortSignal): Promise<(readonly string[])[]> {
+    return (await this.#names(scope, signal)).map((path) => partsOfAckName(nodeName(path)).profiles);
   }
 
   /** The present subscribers by application. */

@@ -335,7 +335,10 @@ export class EnsembleSource implements ReleaseSource<Releases> {
       answer: (id, error) => {
         this.#preflight = { id, error: error === undefined || needsRestart(error) ? undefined : cutError(error) };
         // The answer must not be the first report, which would make an instance known before it has chosen its release.
-        if (this.#subscriber.status.hasJudged) this.report();
+        if (!this.#subscriber.status.hasJudged) return;
+        this.report();
+        // A publisher is waiting, so the answer is not spread out as other reports are.
+        void this.#acks?.flush();
       },
     });
   }

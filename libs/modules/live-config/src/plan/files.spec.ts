@@ -1,0 +1,207 @@
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { SCOPE } from '../config-stage.fake.js';
+import type { DocumentWrite } from '../documents.js';
+import { KeyRing } from '../encryption/key-ring.js';
+import { encodeCurrentRelease } from '../layout/current-release.js';
+import { releasePath } from '../layout/paths.js';
+import { encodeRecord, encodeRecordZnode, type ReleaseRecord } from '../layout/record.js';
+import { ScopeReader } from '../ensemble/scope-reader.js';
+import { client, stage } from '../store-stage.fake.js';
+import type { ConfigStore } from '../store/config-store.js';
+import type { ReleaseRequest, ReleaseResult } from '../store/types.js';
+import { plannedRelease } from './planned-release.js';
+import { hasChanges } from './planner.js';
+import type { PlanRequest, ScopePlan } from './types.js';
+
+const ringOf = (...ids: string[]): KeyRing => new KeyRing(ids.map((id) => ({ id, key: Buffer.alloc(32, id) })));
+let store: ConfigStore;
+beforeEach(() => {
+  store = stage.store(client, { keys: ringOf('k'), releasesRetained: 3 });
+});
+
+const values = async (): Promise<unknown> => (await stage.run(store.effective(SCOPE, { decrypt: true }))).values;
+const set = (name: string, text: string, more: Partial<ReleaseRequest> = {}): Promise<ReleaseResult> =>
+  stage.run(store.publish({ scope: SCOPE, changes: [], edits: [{ name, text }], ...more }));
+const publish = (file: string, content: string, more: Partial<ReleaseRequest> = {}): Promise<ReleaseResult> => {
+  const format = file.split('.')[1] as DocumentWrite['format'];
+  return stage.run(store.publish({ scope: SCOPE, changes: [{ name: 'main', format, content }], file, ...more }));
+};
+
+/** Applies a folder as the command does. */
+async function apply(files: Record<string, string>, more: Partial<PlanRequest> = {}): Promise<ScopePlan | undefined> {
+  const documents = Object.entries(files).map(([name, content]) => ({ name, format: 'yaml' as const, content }));
+  const desired = { application: SCOPE.application, documents };
+  const [plan] = (await stage.run(store.plan({ namespace: SCOPE.namespace, scopes: [desired], ...more }))).scopes;
+  if (plan?.errors.length === 0 && (hasChanges(plan) || plan.news))
+    await stage.run(store.publish({ ...plannedRelease(plan, desired), source: { plan: 'p' }, reapply: more.reapply }));
+  return plan;
+}
+
+describe('a file', () => {
+  it('leaves the keys of another file, and deletes only its own', async () => {
+    await publish('shared.env', 'HOST=db\nPASS="{encrypt}s"\nOLD=1');
+    await publish('flags.yaml', 'flags: { dark: true }');
+    const { kept } = await publish('shared.env', 'HOST=db\nPASS="{encrypt}s"');
+    expect([await values(), kept]).toEqual([{ HOST: 'db', PASS: 's', flags: { dark: true } }, undefined]);
+  });
+
+  it('keeps an edit and its own comments, until it changes that key or is reapplied', async () => {
+    await publish('web.yaml', 'a: 1 # why\nb: 1');
+    await set('a', '2');
+    const { kept } = await publish('web.yaml', 'a: 1 # why\nb: 2');
+    const { content } = await stage.run(store.getDocument(SCOPE, { name: 'main' }));
+    expect([kept, content]).toEqual([[{ document: 'main', name: 'a' }], 'a: 2 # why\nb: 2']);
+    await publish('web.yaml', 'a: 1\nb: 2', { reapply: true });
+    expect(await values()).toEqual({ a: 1, b: 2 });
+  });
+
+  it('keeps an edit inside an anchor', async () => {
+    await publish('web.yaml', 'a: 1\nb: 1');
+    await set('a', '2');
+    await publish('web.yaml', 'a: &x 1\nb: *x\nc: {}');
+    expect(await values()).toEqual({ a: 2, b: 1, c: {} });
+  });
+
+  it.each(['"{encrypt}123456"', '123456'])('does not bring back the leaked password %s', async (leaked) => {
+    await publish('web.yaml', `pw: ${leaked}\nn: 1`);
+    await set('pw', '{encrypt}fresh');
+    for (const n of [2, 3, 4, 5]) await set('other', String(n));
+    await stage.pass(3_700_000);
+    await stage.run(store.collect(SCOPE));
+    await publish('web.yaml', `pw: ${leaked}\nn: 2`);
+    expect(await values()).toEqual({ pw: 'fresh', n: 2, other: 5 });
+    expect((await stage.run(store.getDocument(SCOPE, { name: 'main' }))).content).not.toContain('fresh');
+  });
+
+  it('is refused if its last secret can no longer be read, and differs from the stored one', async () => {
+    await publish('web.yaml', 'pw: "{encrypt}leaked"');
+    await set('pw', 'fresh');
+    await stage.run(stage.store(client, { keys: ringOf('n', 'k') }).reencrypt(SCOPE));
+    store = stage.store(client, { keys: ringOf('n') });
+    await expect(publish('web.yaml', 'pw: "{encrypt}leaked"')).rejects.toThrow('--reapply');
+    await publish('web.yaml', 'pw: "{encrypt}fresh"');
+  });
+
+  it('is refused after its release has failed, and goes again whole once it has changed', async () => {
+    await publish('web.yaml', 'host: old\npw: old');
+    await publish('web.yaml', 'host: new\npw: bad');
+    await stage.run(store.emergencyRollback(SCOPE, 1, 'crashes', { author: 'corral' }));
+    await expect(publish('web.yaml', 'host: new\npw: bad')).rejects.toThrow('has not changed since release 2');
+    await publish('web.yaml', 'host: new\npw: right');
+    expect(await values()).toEqual({ host: 'new', pw: 'right' });
+  });
+
+  it('is released again after an emergency has aborted its rollout', async () => {
+    await publish('web.yaml', 'a: 1');
+    await publish('web.yaml', 'a: 2', { rollout: { stages: [{ select: { percent: 1 }, soakMs: 0 }] } });
+    await set('b', '1', { emergency: 'down' });
+    await publish('web.yaml', 'a: 2');
+    expect(await values()).toEqual({ a: 2, b: 1 });
+  });
+});
+
+describe('a folder', () => {
+  it('deletes a renamed file, and takes an edit along', async () => {
+    await apply({ main: 'pw: "{encrypt}leaked"\nn: 1' });
+    await set('pw', 'fresh');
+    const plan = await apply({ app: 'pw: "{encrypt}leaked"\nn: 2' });
+    expect([await values(), plan?.drift]).toEqual([{ pw: 'fresh', n: 2 }, [{ document: 'app', name: 'pw' }]]);
+    expect(await stage.run(store.listDocuments(SCOPE))).toMatchObject([{ name: 'app' }]);
+  });
+
+  it('remembers a change that alters no value, so that its revert is one', async () => {
+    await apply({ main: 'a: 1' });
+    await set('a', '2');
+    for (const main of ['a: 2', 'a: 1']) await apply({ main });
+    expect([await values(), await apply({ main: 'a: 1' })]).toEqual([{ a: 1 }, undefined]);
+  });
+
+  it('erases no application if it is the wrong one', async () => {
+    await apply({ main: 'a: 1\nb: 1' });
+    for (const files of [{ other: 'x: 1' }, { main: 'x: 1' }, {}] as Record<string, string>[])
+      expect((await apply(files))?.errors).toEqual([expect.stringContaining('may be the wrong one')]);
+    const { scopes } = await stage.run(store.plan({ namespace: SCOPE.namespace, scopes: [], prune: true }));
+    expect([scopes[0]?.errors, await values()]).toEqual([[expect.stringContaining('--all')], { a: 1, b: 1 }]);
+  });
+});
+
+describe('on data of 0.6.0', () => {
+  /** Rewrites the records without the fields that 0.6.0 did not have. */
+  async function as060(more: Record<number, Partial<ReleaseRecord>> = {}): Promise<void> {
+    const reader = new ScopeReader(client);
+    const paths = reader.paths(SCOPE);
+    const { current } = await reader.current(SCOPE);
+    for (let release = 1; release <= current.lastRelease; release += 1) {
+      const { file: _file, supplied: _supplied, ...record } = await reader.recordOf(SCOPE, release);
+      const encoded = encodeRecord({ ...record, ...more[release] });
+      await client.set(releasePath(paths, release), encodeRecordZnode(encoded));
+      await client.set(
+        paths.current,
+        encodeCurrentRelease({ ...current, inline: {}, stable: { release, record: encoded.ref } }),
+      );
+    }
+  }
+
+  it('a file deletes nothing, and does not bring back a value that was replaced', async () => {
+    await publish('web.yaml', 'pw: leaked\nn: 1\nold: 1');
+    await set('pw', 'fresh');
+    await stage.run(as060());
+    await publish('web.yaml', 'pw: leaked\nn: 2');
+    expect(await values()).toEqual({ pw: 'fresh', n: 2, old: 1 });
+  });
+
+  it('a folder goes on from its last run, and leaves the keys that the run had kept', async () => {
+    await apply({ main: 'a: 9\nb: 1\nold: 1' });
+    await set('b', '2');
+    await stage.run(as060({ 1: { source: { plan: 'p', kept: [{ document: 'main', name: 'a' }] } } }));
+    for (const n of [1, 2]) {
+      await apply({ main: `a: 1\nb: 1\nn: ${n}` });
+      expect(await values()).toEqual({ a: 9, b: 2, n });
+    }
+  });
+});
+
+it.each([1, 2, 3, 4])('changes no key unless somebody has changed it: seed %i', async (seed) => {
+  let state = seed * 7919;
+  const below = (count: number): number => (state = (state * 48_271) % 2_147_483_647) % count;
+  type Values = Record<string, string>;
+  const textOf = (file: Values): string =>
+    Object.entries(file)
+      .map(([key, value]) => `${key}: "${key.endsWith('0') ? '{encrypt}' : ''}${value}"\n`)
+      .join('');
+  // The folder has the keys f0 to f3, in a file that it sometimes renames, and two single files have a0 to a3 and b0 to b3.
+  const files: Record<string, Values> = { f: { fs: 'v' }, a: { as: 'v' }, b: { bs: 'v' } };
+  const sent: Record<string, Values> = { f: {}, a: {}, b: {} };
+  const history: Values[] = [];
+  let [expected, name] = [{} as Values, 'app'];
+  for (let step = 0; step < 60; step += 1) {
+    const owner = 'fab'[below(3)]!;
+    const [key, value, action] = [`${owner}${below(4)}`, `v${step}`, below(10)];
+    const file = files[owner]!;
+    if (action < 6) {
+      if (action < 3) file[key] = value;
+      if (action === 3) Reflect.deleteProperty(file, key);
+      // A rollback across a rename would bring back a file that the folder no longer has.
+      if (action === 4 && owner === 'f') [name, history.length] = [`n${step}`, 0];
+      await (owner === 'f' ? apply({ [name]: textOf(file) }) : publish(`${owner}.yaml`, textOf(file)));
+      for (const each of Object.keys({ ...file, ...sent[owner] })) {
+        if (file[each] === sent[owner]![each]) continue;
+        if (file[each] === undefined) Reflect.deleteProperty(expected, each);
+        else expected[each] = file[each];
+      }
+      sent[owner] = { ...file };
+    } else if (action < 9) {
+      const edited = key in expected ? key : `hand${below(3)}`;
+      await set(edited, value, action === 8 ? { emergency: 'incident' } : {});
+      expected[edited] = value;
+    } else {
+      const release = (await stage.run(store.status(SCOPE))).release - 1;
+      if (history[release] === undefined) continue;
+      await stage.run(store.rollback(SCOPE, release));
+      expected = { ...history[release] };
+    }
+    history[(await stage.run(store.status(SCOPE))).release] = { ...expected };
+    if (step % 10 === 9) await stage.run(store.collect(SCOPE));
+    expect([step, await values()]).toEqual([step, expected]);
+  }
+});

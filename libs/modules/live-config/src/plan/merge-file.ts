@@ -1,0 +1,199 @@
+/**
+ * A file changes only what has changed in that file. Its documents are merged with the stored ones as in git, and the common ancestor is
+ * what the file has last supplied. `supplies.ts` remembers that, and `merge-keys.ts` has the rule for one key.
+ */
+import { rewriteSecrets } from '../background/offload.js';
+import { budgetOf } from '../background/run-in-background.js';
+import { type EncryptableDocument, hasEncryptedValues } from '../encryption/encrypted-document.js';
+import { isEncrypted } from '../encryption/encrypted-value.js';
+import { InvalidInputError } from '../errors.js';
+import type { DocumentEntry, Supply } from '../layout/record.js';
+import { describeScope, documentId } from '../names.js';
+import { type PreparedChange, type PreparedWrite, prepareWrite } from '../store/publishing/draft.js';
+import { unlessUnreadable } from '../store/publishing/secret-holders.js';
+import type { DocumentKeyName } from '../store/types.js';
+import { isTree } from '../values/tree.js';
+import { isSame } from './masked-diff.js';
+import { isSameValue, mergeKeys, type PlacedValue, placedKeysOf } from './merge-keys.js';
+import type { State } from './plan.js';
+import { haveSameValues, valuesOf, WHOLE_DOCUMENT, withKeys } from './restore-keys.js';
+
+export interface MergedFile {
+  readonly changes: readonly PreparedChange[];
+  readonly kept: readonly DocumentKeyName[];
+  /** The documents that differ from what is remembered of the file. */
+  readonly news: readonly PreparedChange[];
+  /** A release with exactly this file that Corral has taken back. */
+  readonly failedRelease: number | undefined;
+}
+
+/** A document with its secrets revealed. */
+interface Side {
+  readonly document?: EncryptableDocument;
+  readonly keys: Map<string, PlacedValue>;
+}
+
+/** The versions of one document. */
+interface Versions extends Readonly<Record<'file' | 'present' | 'supplied', Side>> {
+  readonly id: string;
+  readonly change: PreparedChange;
+  /** How the document is remembered. */
+  readonly entry: DocumentEntry | undefined;
+}
+
+/** `changes` are documents of the file, and the deletions of those that it no longer has. @throws InvalidInputError */
+export async function mergeFile(
+  file: string,
+  changes: readonly PreparedChange[],
+  reapply: boolean,
+  state: State,
+): Promise<MergedFile> {
+  const { byFile } = state.supplies;
+  const all: Versions[] = [];
+  for (const change of changes) {
+    const { id } = change;
+    const entry = entryIn(byFile[file], id);
+    const [supplied, present] = [await sideOf(entry, state), await sideOf(entryIn(state.base, id), state)];
+    all.push({ id, change, entry, supplied, present, file: await reveal(change.entry && change.stored, state) });
+  }
+  const news: PreparedChange[] = [];
+  for (const each of all) if (!(await isRemembered(each, byFile[file], state))) news.push(each.change);
+  if (!reapply) checkIsSameFile(all, byFile[file], state);
+  // A moved key is taken out of its old document, so the stored keys are copied first.
+  const stored = new Map(all.map(({ id, present }) => [id, new Map(present.keys)]));
+  if (!reapply) for (const each of all) await completeAncestor(each, all, byFile[file], state);
+  const merged = { changes: [] as PreparedChange[], kept: [] as DocumentKeyName[] };
+  for (const each of all) {
+    const { change, entry, file: wanted, id, present, supplied } = each;
+    const others = new Map<string, PlacedValue>();
+    for (const [name, supply] of Object.entries(byFile))
+      if (name !== file) for (const key of (await sideOf(entryIn(supply, id), state)).keys) others.set(...key);
+    // A deletion of what the file has never supplied is meant for the whole document.
+    const isWhole = entry === undefined && change.entry === undefined;
+    const sides = { file: wanted.keys, supplied: supplied.keys, present: present.keys, others };
+    const { kept, keys } = mergeKeys(sides, reapply || isWhole);
+    // A plain text and keys cannot share a document.
+    const isMixed = keys.has(WHOLE_DOCUMENT) && keys.size > 1;
+    if (!isMixed) merged.kept.push(...kept.map((name) => ({ document: id, name })));
+    const isAsWritten = isMixed || (kept.length === 0 && haveSameValues(keys, wanted.keys));
+    const isUntouched =
+      isSame(wanted.document, present.document) || (!reapply && isSame(wanted.document, supplied.document));
+    if (haveSameValues(keys, stored.get(id)!) && (isUntouched || !isAsWritten)) continue;
+    if (isAsWritten) merged.changes.push(...(change.entry === undefined && !present.document ? [] : [change]));
+    else merged.changes.push(await writeKeys(each, keys, state));
+  }
+  return { ...merged, news, failedRelease: reapply ? undefined : await findFailure(file, all, news, state) };
+}
+
+const entryIn = (holder: Pick<Supply, 'documents'> | undefined, id: string): DocumentEntry | undefined =>
+  holder?.documents.find((each) => documentId(each) === id);
+
+const sideOf = async (entry: DocumentEntry | undefined, state: State): Promise<Side> =>
+  reveal(entry && (await state.read(entry)), state);
+
+/** A secret that cannot be decrypted keeps its ciphertext. */
+async function reveal(stored: EncryptableDocument | undefined, { keys, scope }: State): Promise<Side> {
+  if (stored === undefined) return { keys: new Map() };
+  const document = (await rewriteSecrets('reveal', stored, scope, keys).catch(unlessUnreadable)) ?? stored;
+  const value = isEncrypted(document.content) ? document.content : await valuesOf(document, scope);
+  return { document, keys: isTree(value) ? placedKeysOf(value) : new Map([[WHOLE_DOCUMENT, { path: [], value }]]) };
+}
+
+/** The memory is renewed after a rotation of the encryption key too, because it would be unreadable once the old key is retired. */
+async function isRemembered(
+  { entry, file, id, supplied }: Versions,
+  supply: Supply | undefined,
+  state: State,
+): Promise<boolean> {
+  if (!isSame(file.document, supplied.document) || supply?.unknown?.some(({ document }) => document === id))
+    return false;
+  const stored = entry && (await state.read(entry));
+  if (stored === undefined || state.keys === undefined) return (stored === undefined) === (entry === undefined);
+  const renewed = await rewriteSecrets('reencrypt', stored, state.scope, state.keys).catch(unlessUnreadable);
+  return renewed?.content === stored.content;
+}
+
+/** A wrong folder, or another file of the same name, looks like one that has deleted everything. `{}` asks for that. */
+function checkIsSameFile(all: readonly Versions[], supply: Supply | undefined, { scope }: State): void {
+  if (supply === undefined || supply.documents.length > all.filter(({ entry }) => entry).length) return;
+  const [before, after] = (['supplied', 'file'] as const).map((side) =>
+    all.flatMap((each) => [...each[side].keys.keys()]),
+  );
+  const stays = all.filter(({ entry, file }) => entry && file.document);
+  const isRewritten = stays.length > 0 && (before!.length === 1 || after!.length === 0);
+  const names = new Set(after);
+  if (before!.length === 0 || isRewritten || before!.some((name) => names.has(name))) return;
+  throw new InvalidInputError(
+    describeScope(scope),
+    'would lose every key that the file or folder has supplied, so it may be the wrong one; if it is right, pass --reapply',
+  );
+}
+
+/** Fills in what the remembered document does not say about a key. @throws InvalidInputError if that cannot be known */
+async function completeAncestor(
+  { entry, file, id, present, supplied }: Versions,
+  all: readonly Versions[],
+  supply: Supply | undefined,
+  state: State,
+): Promise<void> {
+  const earlier: Side[] = [];
+  for (const each of entry === undefined ? state.supplies.earlier : [])
+    if (documentId(each) === id) earlier.push(await sideOf(each, state));
+  const unknown = (supply?.unknown ?? []).filter(({ document }) => document === id).map(({ name }) => name);
+  for (const name of unknown) if (!file.keys.has(name)) supplied.keys.delete(name);
+  const isLost = entry !== undefined && (supplied.document === undefined || isEncrypted(supplied.document.content));
+  for (const [name, wanted] of file.keys) {
+    const origin = all.find(
+      (other) =>
+        other.entry?.profile === file.document!.profile && other.supplied.keys.has(name) && !other.file.keys.has(name),
+    );
+    if (origin !== undefined && !supplied.keys.has(name) && name !== WHOLE_DOCUMENT) {
+      // The key has moved between two files of a folder, and an edit by hand moves with it.
+      const edited = origin.present.keys.get(name);
+      supplied.keys.set(name, origin.supplied.keys.get(name)!);
+      if (edited !== undefined) present.keys.set(name, edited);
+    } else if (unknown.includes(name) || earlier.some(({ keys }) => isSameValue(keys.get(name)?.value, wanted.value))) {
+      supplied.keys.set(name, wanted);
+    } else if (state.keys !== undefined && !isSameValue(wanted.value, present.keys.get(name)?.value)) {
+      if (isLost || hasEncryptedValues(JSON.stringify(supplied.keys.get(name)?.value ?? '')))
+        throw new InvalidInputError(
+          name || id,
+          'differs from the file, and what the file has last supplied can no longer be read; to release the values of the file, pass --reapply',
+        );
+    }
+  }
+}
+
+/** The file gives the layout, unless the stored document has another format. Properties cannot hold the types of other formats. */
+async function writeKeys(
+  { file, id, present }: Versions,
+  keys: Parameters<typeof withKeys>[1],
+  { keys: ring, scope }: State,
+): Promise<PreparedChange | PreparedWrite> {
+  if (keys.size === 0 && (file.document === undefined || present.document === undefined))
+    return { id, entry: undefined };
+  const [own, stored] = [file.document, present.document];
+  const takesStored = own === undefined || (stored && stored.format !== own.format && stored.format !== 'properties');
+  const { format, name, profile, content } = await withKeys((takesStored ? stored : own)!, keys, scope);
+  const encrypted = own?.encrypted === true || stored?.encrypted === true;
+  return prepareWrite(
+    { name, ...(profile !== undefined && { profile }), format, content, encrypted },
+    scope,
+    ring,
+    budgetOf(scope),
+  );
+}
+
+async function findFailure(
+  file: string,
+  all: readonly Versions[],
+  news: readonly PreparedChange[],
+  state: State,
+): Promise<number | undefined> {
+  const failed = state.supplies.failed.find((record) => record.file === file);
+  if (failed === undefined || news.length === 0) return undefined;
+  for (const each of all)
+    if (!isSame(each.file.document, (await sideOf(entryIn(failed.supplied![file], each.id), state)).document))
+      return undefined;
+  return failed.release;
+}

@@ -1,0 +1,202 @@
+/**
+ * `plan(change, state)` says what a change means. Publishing commits its result, and every preview describes the same result, so the two
+ * cannot differ. It writes nothing, and has three rules:
+ *
+ * 1. A file changes only what has changed in that file (`merge-file.ts`).
+ * 2. A value keeps its type (`editing/typed-value.ts`), and a secret stays secret (`keep-secrets.ts`).
+ * 3. A change that cannot take effect is refused (`refusals.ts`). `publisher.ts` adds the verdicts of schemas and of running replicas.
+ */
+import { rewriteSecrets } from '../background/offload.js';
+import { Pace } from '../background/pace.js';
+import type { TimeBudget } from '../background/run-in-background.js';
+import type { EncryptableDocument } from '../encryption/encrypted-document.js';
+import { InvalidInputError } from '../errors.js';
+import { isBlank } from '../formats/blank.js';
+import { resolveEdits } from '../keys/resolve-edits.js';
+import type { DocumentEntry, ReleaseRecord, Supply } from '../layout/record.js';
+import { documentId } from '../names.js';
+import { applyChanges, type Draft, type PreparedChange, prepareChanges } from '../store/publishing/draft.js';
+import { keepSecrets } from '../store/publishing/keep-secrets.js';
+import { changeSchema, checkSchemaName } from '../store/publishing/release-builders.js';
+import { rotationWarnings } from '../store/publishing/rotation-warnings.js';
+import {
+  readInherited,
+  readIntact,
+  type SecretsContext,
+  unlessUnreadable,
+} from '../store/publishing/secret-holders.js';
+import type { ReleaseRequest } from '../store/types.js';
+import type { ConfigValue } from '../values/tree.js';
+import { KeyReader } from './key-reader.js';
+import { mergeFile } from './merge-file.js';
+import { checkEffect, checkSpelling } from './refusals.js';
+import { fileOf, NO_SUPPLIES, readSupplies, type Supplies } from './supplies.js';
+
+export type Change = Pick<ReleaseRequest, 'changes' | 'edits' | 'file' | 'force' | 'reapply' | 'schemas' | 'source'>;
+
+/** What is stored when a change is planned. */
+export interface State extends SecretsContext {
+  readonly base: ReleaseRecord;
+  readonly inherited: readonly EncryptableDocument[];
+  readonly supplies: Supplies;
+  /** The profiles of each running replica. */
+  readonly profilesInUse: readonly (readonly string[])[];
+  /** Looks a content up by its hash. The result is `undefined` if the content is damaged. */
+  readonly read: (entry: DocumentEntry) => Promise<EncryptableDocument | undefined>;
+}
+
+export interface Plan {
+  readonly draft: Draft;
+  /** The documents that the scope has afterwards, as they are stored. */
+  readonly documents: readonly EncryptableDocument[];
+  /** For each edit, the values that it replaces. */
+  readonly replaced: readonly (readonly ConfigValue[])[];
+  /** The documents of the file that differ from what is remembered of it. */
+  readonly news: readonly string[];
+  /** A release with exactly this file that Corral has taken back. */
+  readonly failedRelease?: number | undefined;
+}
+
+export async function readState(
+  base: ReleaseRecord,
+  context: SecretsContext,
+  { isFile, ...known }: Partial<Pick<State, 'inherited' | 'profilesInUse'>> & { readonly isFile: boolean },
+): Promise<State> {
+  const { reader, scope, signal } = context;
+  return {
+    ...context,
+    base,
+    inherited: known.inherited ?? (await readInherited(context)),
+    supplies: isFile ? await readSupplies(reader, scope, base.release, signal) : NO_SUPPLIES,
+    profilesInUse: known.profilesInUse ?? [],
+    read: async (entry) => (await readIntact([entry], context))[0],
+  };
+}
+
+/** @throws InvalidInputError | ParseError | TooLargeError | NotFoundError | KeyMissingError */
+export async function plan(change: Change, state: State, budget: TimeBudget): Promise<Plan> {
+  const { edits = [], force = false, reapply = false } = change;
+  const { base, inherited, keys, scope } = state;
+  const written = await prepareChanges(change.changes, scope, keys, budget);
+  const file = fileOf(change);
+  if (file !== undefined && edits.length > 0) throw new InvalidInputError('edits', 'cannot be combined with a file');
+  const before = byId(await readIntact(base.documents, state));
+  const supply = file === undefined ? undefined : state.supplies.byFile[file];
+  const supplied = byId(await readIntact(supply?.documents ?? [], state));
+  for (const each of force ? [] : written) {
+    if (each.entry === undefined || each.given.content === before.get(each.id)?.content) continue;
+    await checkWritten(each.given, [before.get(each.id), supplied.get(each.id)], state);
+  }
+  const edited = edits.length === 0 ? undefined : await resolveEdits({ ...change, edits }, base, state, budget);
+  const given = edited ? await prepareChanges(edited.changes, scope, keys, budget, edited.parsed) : written;
+  const wanted = await keepSecrets(given, base, inherited, state);
+  const merged = file === undefined ? undefined : await mergeFile(file, wanted, reapply, state);
+  const changes = merged?.changes ?? wanted;
+  const documents = [...laidOver(before, changes).values()];
+  const warnings = [
+    ...wanted.flatMap((each) => (each.entry === undefined ? [] : each.warnings)),
+    ...(edited?.warnings ?? []),
+  ];
+  const around = {
+    before,
+    after: documents,
+    inherited,
+    authored: laidOver(supplied, wanted),
+    edited: edited && state,
+    reader: new KeyReader(state),
+  };
+  for (const each of changes) {
+    if (each.entry === undefined) continue;
+    if (!force) warnings.push(...(await checkEffect(each.stored, around)));
+    warnings.push(...(await rotationWarnings(each.stored, base, state)));
+  }
+  let draft = await withSchemas(applyChanges(base, changes), change, state, budget);
+  if (merged !== undefined) draft = withSupplyOf(file!, merged.news, draft, change, supply);
+  return {
+    draft: { ...draft, findings: { warnings, kept: merged?.kept } },
+    documents,
+    replaced: edited?.replaced ?? [],
+    news: merged?.news.map(({ id }) => id) ?? [],
+    failedRelease: merged?.failedRelease,
+  };
+}
+
+const byId = (documents: readonly EncryptableDocument[]): Map<string, EncryptableDocument> =>
+  new Map(documents.map((each) => [documentId(each), each]));
+
+function laidOver(
+  documents: ReadonlyMap<string, EncryptableDocument>,
+  changes: readonly PreparedChange[],
+): Map<string, EncryptableDocument> {
+  const result = new Map(documents);
+  for (const change of changes)
+    if (change.entry === undefined) result.delete(change.id);
+    else result.set(change.id, change.stored);
+  return result;
+}
+
+/** `earlier` are the stored and the remembered form of the document. @throws InvalidInputError */
+async function checkWritten(
+  given: EncryptableDocument,
+  earlier: readonly (EncryptableDocument | undefined)[],
+  { keys, scope }: State,
+): Promise<void> {
+  const [present] = earlier;
+  const isEmpty = ({ content, format }: EncryptableDocument): boolean =>
+    isBlank(format, content) || content.trim() === '{}';
+  if (present !== undefined && isBlank(given.format, given.content) && !isEmpty(present))
+    throw new InvalidInputError(
+      documentId(given),
+      'is empty, which would remove all its values; if that is intended, write {}',
+    );
+  const known: EncryptableDocument[] = [];
+  for (const each of given.format === 'yaml' ? earlier : []) {
+    const clear = each?.encrypted ? await rewriteSecrets('decrypt', each, scope, keys).catch(unlessUnreadable) : each;
+    if (clear !== undefined) known.push(clear);
+  }
+  await checkSpelling(given, known, scope);
+}
+
+async function withSchemas(
+  draft: Draft,
+  { schemas = {} }: Change,
+  { base }: State,
+  budget: TimeBudget,
+): Promise<Draft> {
+  const pace = new Pace();
+  let result = draft;
+  for (const [name, schema] of Object.entries(schemas)) {
+    const { contents, ...next } = await (
+      await changeSchema(checkSchemaName(name), schema, budget)
+    )({ ...base, ...result });
+    result = { ...next, contents: [...result.contents, ...contents] };
+    // Compiling a small schema takes a few milliseconds inline.
+    await pace.before(0.5);
+  }
+  return result;
+}
+
+/** Adds what must be remembered of the file. */
+function withSupplyOf(
+  file: string,
+  news: readonly PreparedChange[],
+  draft: Draft,
+  change: Change,
+  last: Supply | undefined,
+): Draft {
+  const ids = new Set(news.map(({ id }) => id));
+  const written = news.filter((each) => each.entry !== undefined);
+  const bound = Object.keys(change.schemas ?? {}).map((name) => [name, draft.schemas[name]?.hash] as const);
+  const supply: Supply = {
+    documents: [
+      ...(last?.documents ?? []).filter((each) => !ids.has(documentId(each))),
+      ...written.map(({ entry }) => entry),
+    ],
+    schemas: { ...last?.schemas, ...Object.fromEntries(bound) },
+    unknown: last?.unknown?.filter(({ document }) => !ids.has(document)),
+  };
+  const contents = new Map(
+    [...draft.contents, ...written.map(({ content }) => content)].map((each) => [each.ref.hash, each]),
+  );
+  return { ...draft, contents: [...contents.values()], supply: { file, ...supply } };
+}

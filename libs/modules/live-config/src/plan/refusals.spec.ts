@@ -1,0 +1,139 @@
+import { describe, expect, it } from '@jest/globals';
+import { SCOPE } from '../config-stage.fake.js';
+import type { SourceFormat } from '../documents.js';
+import { RolloutController } from '../rollout/controller.js';
+import { client, stage, store } from '../store-stage.fake.js';
+import type { ReleaseRequest, ReleaseResult } from '../store/types.js';
+import { isSlipOf } from './mistyped-scope.js';
+
+const request = (
+  content: string,
+  more: Partial<ReleaseRequest> = {},
+  format: SourceFormat = 'yaml',
+): ReleaseRequest => ({
+  scope: SCOPE,
+  changes: [{ name: 'main', format, content }],
+  ...more,
+});
+const publish = (...given: Parameters<typeof request>): Promise<ReleaseResult> =>
+  stage.run(store.publish(request(...given)));
+const set = (name: string, text: string, document?: string): Promise<ReleaseResult> =>
+  stage.run(store.publish({ scope: SCOPE, changes: [], edits: [{ name, text, document }] }));
+const values = async (): Promise<unknown> => (await stage.run(store.effective(SCOPE))).values;
+const FLAG =
+  'flags: { f: { state: ENABLED, variants: { a: true, b: false }, targeting: { fractional: [[a, 1], [b, 0]] } } }';
+
+it.each([
+  ['version: 1.10', 'would lose its spelling'],
+  ['commit: [12e3]', 'would lose its spelling'],
+  ['express: off', 'is a boolean'],
+  ['proxy: null', '{corral:remove}'],
+  ['a.b: 1\na: { b: 2 }', 'two values for a.b'],
+  [FLAG.replace('[a, 1]', '[a, 0]'), 'needs a weight above 0'],
+  ['# nothing', 'is empty'],
+])('refuses %j in a plan as in a release', async (content, message) => {
+  await publish('proxy: { host: a }', { scope: 'shop' });
+  await publish('express: true');
+  await expect(stage.run(store.planRelease(request(content)))).rejects.toThrow(message);
+  await expect(publish(content)).rejects.toThrow(message);
+});
+
+it("refuses TOML's quoted key beside the same dotted one", async () => {
+  await expect(publish('a."b.c" = 1\na.b.c = 2', {}, 'toml')).rejects.toThrow('two values for a.b.c');
+});
+
+it('lets a stored value that would now be refused stay beside a change', async () => {
+  await publish('proxy: { host: a }', { scope: 'shop' });
+  await publish('ratio: 1.0\nproxy: null', { force: true });
+  await set('n', '1');
+  await expect(publish('ratio: 1.0\nproxy: null\nv: "1.10"\nn: 0.5')).resolves.toBeDefined();
+});
+
+it('refuses an edit that another document hides, or the profile of every replica', async () => {
+  await publish('a: 1\nb: 1');
+  const changes = [
+    { name: 'zz', format: 'yaml', content: 'a: 2' },
+    { name: 'main', profile: 'eu', format: 'yaml', content: 'b: 2' },
+  ] as const;
+  await stage.run(store.publish({ scope: SCOPE, changes }));
+  await expect(set('a', '3', 'main')).rejects.toThrow('--document zz');
+  expect((await set('b', '3')).warnings).toEqual([expect.stringContaining('--profile eu')]);
+  await stage.run(stage.subscribe(client, { profiles: ['eu'] }).started());
+  await stage.pass(1000);
+  await expect(set('b', '4')).rejects.toThrow('--profile eu');
+});
+
+it('lets the strongest layer replace a flag whole, and a part of a definition change that part', async () => {
+  await publish(FLAG, { scope: 'shop' });
+  await set('flags.f', 'False');
+  expect(await values()).toEqual({ flags: { f: false } });
+  await publish('flags: { f: { state: ENABLED, variants: { c: true } } }');
+  expect(await values()).toEqual({ flags: { f: { state: 'ENABLED', variants: { c: true } } } });
+  await publish('flags.f.state: DISABLED');
+  expect(await values()).toMatchObject({ flags: { f: { state: 'DISABLED', variants: { a: true } } } });
+});
+
+it('refuses a mistyped scope, and creates a new one', async () => {
+  await publish('a: 1');
+  for (const scope of ['shop/catr', 'shpo/cart']) await expect(publish('a: 2', { scope })).rejects.toThrow('--force');
+  for (const scope of ['shop/card', 'shop/cart2', 'shops/till']) await publish('a: 2', { scope });
+  await publish('a: 2', { scope: 'shop/carts', force: true });
+  const slips = ['biling', 'billling', 'Billing', 'bolling', 'billing-a', 'billing-2', 'mailing'];
+  expect(slips.filter((name) => isSlipOf(name, 'billing'))).toEqual(slips.slice(0, 4));
+});
+
+it("refuses a rollback over a colleague's emergency, but not over one's own", async () => {
+  await publish('a: 1');
+  await publish('a: 2', { emergency: 'down', author: 'ada' });
+  await expect(stage.run(store.rollback(SCOPE, 1, { author: 'ci' }))).rejects.toThrow(/by ada \(down\).*--force/);
+  await expect(stage.run(store.emergencyRollback(SCOPE, 1, 'too', { author: 'ci' }))).rejects.toThrow('--force');
+  await stage.run(store.rollback(SCOPE, 1, { author: 'ada' }));
+});
+
+describe('with running replicas', () => {
+  /** Each replica's validator rejects `invalid`, and its handler fails if `failsIn` has its name. */
+  async function start(): Promise<RolloutController> {
+    await publish('failsIn: ""');
+    for (const instanceId of ['a', 'b']) {
+      const validators = [
+        ({ values: all }: { values: object }) => ('invalid' in all ? [{ path: '', message: 'no' }] : []),
+      ];
+      const replica = stage.subscribe(client, { instanceId, validators });
+      await stage.run(replica.started());
+      replica.onChange(({ get }) => {
+        if (String(get('failsIn')).includes(instanceId)) throw new Error('crash');
+      });
+    }
+    const controller = new RolloutController(client, store, { clock: stage.clock });
+    controller.start();
+    await stage.pass(1000);
+    return controller;
+  }
+
+  it('refuses what one would reject, and releases a key that none knows while one is frozen', async () => {
+    const controller = await start();
+    await expect(publish('invalid: true')).rejects.toThrow(/a would reject.*--force/);
+    const frozen = await stage.client({ sessionTimeoutMs: 30_000 });
+    stage.subscribe(frozen, { instanceId: 'c' });
+    await stage.pass(1000);
+    stage.ensemble.silence(frozen);
+    expect((await stage.runFor(6000, store.publish(request('unknown: 1')))).release.release).toBe(2);
+    await stage.run(controller.stop());
+  });
+
+  it.each([
+    ['all reject', 'ab', false, ''],
+    ['one rejects', 'a', false, 'a'],
+    ['all reject, but which was forced', 'ab', true, 'ab'],
+  ])(
+    'fails the wait for a release that %s, and withdraws only the first kind',
+    async (_what, failsIn, force, inForce) => {
+      const controller = await start();
+      const waiting = store.publish(request(`failsIn: ${failsIn}`, { force }), { wait: { share: 0.5 } });
+      expect((await stage.runFor(5000, waiting)).acknowledgement?.reached).toBe(false);
+      expect(await values()).toEqual({ failsIn: inForce });
+      expect(await stage.run(client.children('/corral/config/_rollouts').catch(() => []))).toEqual([]);
+      await stage.run(controller.stop());
+    },
+  );
+});

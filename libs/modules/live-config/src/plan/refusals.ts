@@ -1,0 +1,109 @@
+/** Refuses the values that would not reach a program as their author means them. Only new values count, so stored ones never block a change. */
+import { isDeepStrictEqual } from 'node:util';
+import { budgetOf } from '../background/run-in-background.js';
+import { overridesDocument, overrideWarning } from '../effective.js';
+import type { EncryptableDocument } from '../encryption/encrypted-document.js';
+import { isLarge, parseInBackground } from '../ensemble/content-cache.js';
+import { InvalidInputError } from '../errors.js';
+import { parseTexts } from '../formats/parse.js';
+import { documentId, type Scope } from '../names.js';
+import { hasEmptyShare } from '../values/flags.js';
+import { leavesOf } from '../values/json-pointer.js';
+import { REMOVE_MARK } from '../values/removals.js';
+import type { ConfigValue } from '../values/tree.js';
+import type { KeyReader } from './key-reader.js';
+import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
+
+const WARNINGS_MAX = 10;
+const SWITCH = /^(?:true|false|yes|no|on|off)$/iu;
+/** Each check needs parsed documents, so it runs only for a text in which its pattern is found. */
+const MAY_RESPELL = /\d\.\d*0\b|\d[eE][-+]?\d|\b0[xo]|[\s[,]\+?\.\d|[\s[,]\+\d|\d\.(?!\w)/u;
+const MAY_BE_DOUBTFUL = /null|~|:\s*$|fractional|"(?:true|false)"|'(?:true|false)'|\b(?:yes|no|on|off)\b/imu;
+
+export interface Surroundings {
+  readonly before: ReadonlyMap<string, EncryptableDocument>;
+  readonly after: readonly EncryptableDocument[];
+  readonly inherited: readonly EncryptableDocument[];
+  /** The documents as the author has written them. An author who writes a value and its override means both. */
+  readonly authored: ReadonlyMap<string, EncryptableDocument>;
+  /** The profiles of each running replica, if the change consists of edits, whose types have been checked. */
+  readonly edited: { readonly profilesInUse: readonly (readonly string[])[] } | undefined;
+  readonly reader: KeyReader;
+}
+
+/** Checks one written document, and returns warnings. @throws InvalidInputError */
+export async function checkEffect(document: EncryptableDocument, around: Surroundings): Promise<string[]> {
+  const { after, authored, before, edited, inherited, reader } = around;
+  const { profilesInUse = [] } = edited ?? {};
+  const id = documentId(document);
+  const stronger = after.filter((each) => each.format !== 'text' && overridesDocument(each, document));
+  const isTyped = document.format === 'json' || document.format === 'yaml';
+  const isDoubtful = isTyped && (document.encrypted || MAY_BE_DOUBTFUL.test(document.content));
+  if (document.format === 'text' || (stronger.length === 0 && !isDoubtful)) return [];
+  const old = await reader.keysOf(before.get(id));
+  const changed = [...(await reader.keysOf(document))].filter(
+    ([name, value]) => name !== WHOLE_DOCUMENT && !isDeepStrictEqual(old.get(name), value),
+  );
+  const warnings: string[] = [];
+  for (const other of stronger) {
+    const [hiding, own] = [await reader.keysOf(other), await reader.keysOf(authored.get(documentId(other)))];
+    const isForAll = profilesInUse.length > 0 && profilesInUse.every((each) => each.includes(other.profile!));
+    for (const [name, value] of changed) {
+      if (!hiding.has(name) || own.has(name) || isDeepStrictEqual(hiding.get(name), value)) continue;
+      if (other.profile === document.profile || isForAll)
+        throw new InvalidInputError(id, `would have no effect: ${overrideWarning(other, name)}`);
+      // A new value beneath a profile is how that profile gets its default.
+      if (edited || old.has(name)) warnings.push(overrideWarning(other, name));
+    }
+  }
+  for (const [name, value] of isDoubtful ? changed : []) {
+    if (!edited && typeof old.get(name) === 'boolean' && typeof value === 'string' && SWITCH.test(value))
+      throw new InvalidInputError(name, 'is a boolean, and would become a string; write true or false without quotes');
+    if (name.startsWith('flags.') && hasEmptyShare(name.endsWith('.fractional') ? { fractional: value } : value))
+      throw new InvalidInputError(name, 'needs a weight above 0; to select nobody, write [[on, 0], [off, 100]]');
+    if (value !== null) continue;
+    for (const under of [...inherited, ...after.filter((each) => overridesDocument(document, each))]) {
+      if ((under.profile ?? document.profile) !== (document.profile ?? under.profile)) continue;
+      const names = [...(await reader.keysOf(under, !inherited.includes(under))).keys()];
+      const isFlag = /^flags\.[^.]+$/u.test(name) && names.includes(`${name}.state`);
+      if (!isFlag && names.some((each) => each.startsWith(`${name}.`)))
+        throw new InvalidInputError(
+          name,
+          `is null, which would keep the inherited values below it; to remove them, write '${REMOVE_MARK}'`,
+        );
+    }
+  }
+  return warnings.slice(0, WARNINGS_MAX);
+}
+
+/** A program gets `1.10` as `1.1`, which is another version. `known` are earlier forms of the document. @throws InvalidInputError */
+export async function checkSpelling(
+  document: EncryptableDocument,
+  known: readonly EncryptableDocument[],
+  scope: Scope,
+): Promise<void> {
+  if (document.format !== 'yaml' || !MAY_RESPELL.test(document.content)) return;
+  const texts = await textsOf(document, scope);
+  const respelled = [...leavesOf(await valuesOf(document, scope))].filter(
+    ([pointer, value]) => typeof value === 'number' && String(value) !== texts.get(pointer),
+  );
+  if (respelled.length === 0) return;
+  const before = await Promise.all(known.map((each) => textsOf(each, scope)));
+  const [pointer] = respelled.find(([at]) => before.every((each) => each.get(at) !== texts.get(at))) ?? [];
+  if (pointer !== undefined)
+    throw new InvalidInputError(
+      documentId(document) + pointer,
+      'is a number, and would lose its spelling, as 1.10 becomes 1.1; put it in quotes, or write it as a plain decimal without trailing zeros',
+    );
+}
+
+async function textsOf(
+  { content, format, name }: EncryptableDocument,
+  scope: Scope,
+): Promise<Map<string, ConfigValue>> {
+  const task = { how: 'texts', format, content, document: name } as const;
+  const texts = isLarge(format, content)
+    ? await parseInBackground(task, budgetOf(scope))
+    : parseTexts(format, content, name);
+  return new Map(leavesOf(texts));
+}

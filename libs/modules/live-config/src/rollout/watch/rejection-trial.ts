@@ -1,0 +1,40 @@
+/**
+ * A replica may find out only by running a release that it is bad. If that release stayed current, the next restart would leave no replica
+ * to show a new process what else to start on. So a release is on trial until each application has a replica that runs it.
+ */
+import type { ReleaseRecord } from '../../layout/record.js';
+import type { Scope } from '../../names.js';
+import { answerOf } from '../../store/subscribers/acknowledgement.js';
+import { needsRestart } from '../../subscription/applying/needs-restart.js';
+import type { Fleet } from '../groups.js';
+
+/** A replica that has not answered within this time is frozen, and must not keep the controller reading. */
+const TRIAL_MS_MAX = 900_000;
+
+export type TrialVerdict = 'open' | 'over' | { readonly rejectedBy: string };
+
+export class RejectionTrial {
+  /** The first replica of each application that has rejected the release. It counts even if it has left since. */
+  readonly #rejecters = new Map<string, string>();
+  readonly #accepting = new Set<string>();
+
+  /** `record` is the release that has made the last change. */
+  step(scope: Scope, record: ReleaseRecord, fleet: Fleet, wallClockMs: number): TrialVerdict {
+    const undecided = new Set<string>();
+    for (const [application, replicas] of fleet) {
+      for (const replica of replicas) {
+        if (!record.changes.some(({ profile }) => profile === undefined || replica.profiles.includes(profile)))
+          continue;
+        const answer = answerOf(replica, scope, record.release);
+        if (answer === 'failed' && !needsRestart(replica.failed!.error)) {
+          if (!this.#rejecters.has(application)) this.#rejecters.set(application, replica.instanceId);
+        } else if (answer === 'lagging') undecided.add(application);
+        else this.#accepting.add(application);
+      }
+    }
+    for (const [application, rejectedBy] of this.#rejecters)
+      if (!this.#accepting.has(application) && !undecided.has(application)) return { rejectedBy };
+    const isOpen = [...undecided].some((application) => !this.#accepting.has(application));
+    return isOpen && wallClockMs - record.createdAtMs < TRIAL_MS_MAX ? 'open' : 'over';
+  }
+}
