@@ -75,7 +75,7 @@ describe('a secret in a rejection', () => {
     await start();
     const listed = () => team.get(`${at(application)}/subscribers`);
     await stage.until('it runs release 1', listed, ({ body }) => body.subscribers[0]?.release === 1);
-    await team.send('POST', `${at(application)}/releases`, { changes: changes(NEW), rollout });
+    await team.send('POST', `${at(application)}/releases`, { changes: changes(NEW), rollout, force: true });
     await reject?.();
     const sent = () => Promise.resolve(events.find((event) => event.includes(`${application}: release 2`)));
     expect(await stage.until('the rollback is sent', sent, (event) => event !== undefined)).toContain('bad: ***');
