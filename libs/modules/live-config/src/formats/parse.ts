@@ -22,13 +22,13 @@ export function parseTexts(format: DocumentFormat, content: string, document: st
 }
 
 /**
- * Reads a new document. What old ones may have is rejected: a key that is there twice, also as `a.b` beside `b` within `a`, an unknown tag in YAML, and a single value, such as
- * `port 8080` without its colon.
+ * Reads a new document. What old ones may have is rejected: a key that is there twice, also as `a.b` beside `b` within `a`, an unknown
+ * tag in YAML, and a single value, such as `port 8080` without its colon.
  * @throws as `parseContent`
  */
 export function parseNewContent(format: DocumentFormat, content: string, document: string): ConfigValue {
   const value = read(format, content, document, asValues, true);
-  checkKeyCharacters(value, document);
+  if (format === 'properties') checkKeyCharacters(value, document);
   if (format === 'text' || (typeof value === 'object' && value !== null)) return value;
   throw ParseError.at(document, content, 0, 'is a single value; write names with values, such as port: 8080');
 }
@@ -53,6 +53,8 @@ function read(
 
   function settle(parsed: unknown): ConfigValue {
     const value = checkTree(parsed, document);
+    // The search builds the full names, so their length is checked first.
+    if (isNew) checkKeyCharacters(value, document);
     const twice = isNew ? findTwofoldName(value) : undefined;
     if (twice !== undefined)
       throw new InvalidInputError(
