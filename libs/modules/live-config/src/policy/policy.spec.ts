@@ -181,7 +181,7 @@ describe('required approval', () => {
 
 it('shows the warnings of a change to its proposer and its approver', async () => {
   await stage.run(store.setPolicy('shop', { requireApproval: true }));
-  const changes = [{ name: 'notes', format: 'text', content: 'password={encrypt}x' }] as const;
+  const changes = [{ name: 'notes', format: 'text', content: 'pin={encrypt}x' }] as const;
   const propose = () => store.publish({ scope: SCOPE, changes, ...as('ann') });
   await expect(stage.run(propose())).rejects.toThrow(/^warning: notes keeps the mark.* awaits approval/);
   const { warnings } = await stage.run(store.approvals.get('shop', await idOf(propose())));
