@@ -3,6 +3,7 @@ import { performance } from 'node:perf_hooks';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { Client, type Timers } from '@corral/client';
 import { LoneMember, MemoryConnection, type ServerTraits } from '@corral/client/testing';
+import { markVolatile } from '@corral/live-config/internal';
 
 const SESSION_TIMEOUT_MS = 600_000;
 
@@ -54,6 +55,7 @@ export class MemoryServer {
         },
       },
     });
+    markVolatile(client);
     this.#clients.push(client);
     return client.start();
   }

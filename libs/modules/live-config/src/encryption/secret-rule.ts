@@ -49,6 +49,8 @@ export interface SecretMemory {
   readonly shapes: ReadonlySet<string>;
   /** Whether the namespace is mirrored for Spring's programs without its secrets. */
   readonly hasPlainMirror: boolean;
+  /** Whether the tree exists only in the memory of this process, so that nothing needs to become a secret. */
+  readonly isVolatile: boolean;
 }
 
 interface Secret {
@@ -203,7 +205,7 @@ function takesPlaceOfSecret(value: NamedValue, { sections, shapes }: Context): b
 /** A rollback makes no new secrets, and the table of Consul's keys is a record of Corral's own. */
 function isNewSecret(value: NamedValue, { document, isRestored, memory }: Context): boolean {
   const { kind, names, text } = value;
-  if (isRestored || text === '' || document.name === KEY_TABLE) return false;
+  if (isRestored || memory.isVolatile || text === '' || document.name === KEY_TABLE) return false;
   return isSecretByItself(value) || (kind === 'string' && names.some((name) => memory.shapes.has(shapeOf(name))));
 }
 

@@ -30,6 +30,13 @@ function unlessDenied(error: unknown): undefined {
   throw error;
 }
 
+const volatileClients = new WeakSet<ConfigClient>();
+
+/** Says that a client's tree exists only in this process, as in the test kit and the local mode. It has no viewers and no backups to protect. */
+export function markVolatile(client: ConfigClient): void {
+  volatileClients.add(client);
+}
+
 export class SecretRecords {
   constructor(
     private readonly client: ConfigClient,
@@ -40,6 +47,7 @@ export class SecretRecords {
     const znode = await this.client.getOrUndefined(this.#pathOf(namespace), withSignal(signal)).catch(unlessDenied);
     return {
       shapes: new Set(decodeSecretRecord(znode?.data).shapes),
+      isVolatile: volatileClients.has(this.client),
       hasPlainMirror: (znode?.stat.numChildren ?? 0) > 0,
     };
   }
