@@ -85,7 +85,11 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
   const supplied = byId(await readIntact(supply?.documents ?? [], state));
   for (const each of force ? [] : written) {
     if (each.entry === undefined || each.given.content === before.get(each.id)?.content) continue;
-    await checkWritten(each.given, [before.get(each.id), supplied.get(each.id)], state);
+    await checkWritten(
+      each.given,
+      [before.get(each.id), ...new Set([...before.values(), ...supplied.values()])],
+      state,
+    );
   }
   const edited = edits.length === 0 ? undefined : await resolveEdits({ ...change, edits }, base, state, budget);
   const given = edited ? await prepareChanges(edited.changes, scope, keys, budget, edited.parsed) : written;
@@ -135,7 +139,7 @@ function laidOver(
   return result;
 }
 
-/** `earlier` are the stored and the remembered form of the document. @throws InvalidInputError */
+/** `earlier` begins with the stored form of the document, and has all that a renamed file may have been. @throws InvalidInputError */
 async function checkWritten(
   given: EncryptableDocument,
   earlier: readonly (EncryptableDocument | undefined)[],
@@ -149,12 +153,14 @@ async function checkWritten(
       documentId(given),
       'is empty, which would remove all its values; if that is intended, write {}',
     );
-  const known: EncryptableDocument[] = [];
-  for (const each of given.format === 'yaml' ? earlier : []) {
-    const clear = each?.encrypted ? await rewriteSecrets('decrypt', each, scope, keys).catch(unlessUnreadable) : each;
-    if (clear !== undefined) known.push(clear);
-  }
-  await checkSpelling(given, known, scope);
+  const readKnown = async (): Promise<EncryptableDocument[]> => {
+    const yaml = earlier.filter((each) => each?.format === 'yaml') as EncryptableDocument[];
+    const opened = yaml.map(async (each) =>
+      each.encrypted ? ((await rewriteSecrets('decrypt', each, scope, keys).catch(unlessUnreadable)) ?? []) : each,
+    );
+    return (await Promise.all(opened)).flat();
+  };
+  await checkSpelling(given, readKnown, scope);
 }
 
 async function withSchemas(

@@ -46,6 +46,8 @@ it('lets a stored value that would now be refused stay beside a change', async (
   await publish('proxy: { host: a }', { scope: 'shop' });
   await publish('ratio: 1.0\nproxy: null', { force: true });
   await set('n', '1');
+  const changes = [{ name: 'renamed', format: 'yaml', content: 'ratio: 1.0\nsmall: 1.5e-3' }] as const;
+  await stage.run(store.publish({ scope: SCOPE, changes }));
   await expect(publish('ratio: 1.0\nproxy: null\nv: "1.10"\nn: 0.5')).resolves.toBeDefined();
 });
 

@@ -18,6 +18,8 @@ const WARNINGS_MAX = 10;
 const SWITCH = /^(?:true|false|yes|no|on|off)$/iu;
 /** Each check needs parsed documents, so it runs only for a text in which its pattern is found. */
 const MAY_RESPELL = /\d\.\d*0\b|\d[eE][-+]?\d|\b0[xo]|[\s[,]\+?\.\d|[\s[,]\+\d|\d\.(?!\w)/u;
+/** Nothing but a number is written so. */
+const SCIENTIFIC = /^-?\d\.\d+e[-+]\d+$/iu;
 const MAY_BE_DOUBTFUL = /null|~|:\s*$|fractional|"(?:true|false)"|'(?:true|false)'|\b(?:yes|no|on|off)\b/imu;
 
 export interface Surroundings {
@@ -51,7 +53,7 @@ export async function checkEffect(document: EncryptableDocument, around: Surroun
     for (const [name, value] of changed) {
       if (!hiding.has(name) || own.has(name) || isDeepStrictEqual(hiding.get(name), value)) continue;
       if (other.profile === document.profile || isForAll)
-        throw new InvalidInputError(id, `would have no effect: ${overrideWarning(other, name)}`);
+        throw new InvalidInputError(id, `would have no effect: ${overrideWarning(other, name)}, or unset it there`);
       // A new value beneath a profile is how that profile gets its default.
       if (edited || old.has(name)) warnings.push(overrideWarning(other, name));
     }
@@ -76,19 +78,22 @@ export async function checkEffect(document: EncryptableDocument, around: Surroun
   return warnings.slice(0, WARNINGS_MAX);
 }
 
-/** A program gets `1.10` as `1.1`, which is another version. `known` are earlier forms of the document. @throws InvalidInputError */
+/** A program gets `1.10` as `1.1`, which is another version. A number that an earlier document has had may stay. @throws InvalidInputError */
 export async function checkSpelling(
   document: EncryptableDocument,
-  known: readonly EncryptableDocument[],
+  readKnown: () => Promise<EncryptableDocument[]>,
   scope: Scope,
 ): Promise<void> {
   if (document.format !== 'yaml' || !MAY_RESPELL.test(document.content)) return;
   const texts = await textsOf(document, scope);
   const respelled = [...leavesOf(await valuesOf(document, scope))].filter(
-    ([pointer, value]) => typeof value === 'number' && String(value) !== texts.get(pointer),
+    ([pointer, value]) =>
+      typeof value === 'number' &&
+      String(value) !== texts.get(pointer) &&
+      !SCIENTIFIC.test(texts.get(pointer) as string),
   );
   if (respelled.length === 0) return;
-  const before = await Promise.all(known.map((each) => textsOf(each, scope)));
+  const before = await Promise.all((await readKnown()).map((each) => textsOf(each, scope)));
   const [pointer] = respelled.find(([at]) => before.every((each) => each.get(at) !== texts.get(at))) ?? [];
   if (pointer !== undefined)
     throw new InvalidInputError(

@@ -110,7 +110,9 @@ export class SpringImport {
         author,
         comment: comment ?? `from ${this.#layout.root} of Spring Cloud Zookeeper`,
       };
-      const { release } = await this.#store.publish({ scope, changes, ...note }, { signal });
+      // The source vouches for the name of an application that is new here.
+      const force = (await this.#store.status(scope, { signal })).lastRelease === 0;
+      const { release } = await this.#store.publish({ scope, changes, force, ...note }, { signal });
       return { scope, contexts, outcome: 'imported', release: release.release };
     } catch (error) {
       if (!(error instanceof LiveConfigError)) throw error;

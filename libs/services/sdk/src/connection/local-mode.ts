@@ -35,7 +35,7 @@ export async function startLocalMode(uses: CorralUses, file: string, services: s
   const local: LocalServer = {
     prepare: async (scope) => {
       try {
-        if (text !== undefined) await publish(server.client, scope, text, { format });
+        if (text !== undefined) await publish(server.client, scope, text, { format, force: true });
       } catch (cause) {
         throw new InvalidOptionError('CORRAL_LOCAL', `names an invalid file, ${file}: ${messageOf(cause)}`, { cause });
       }

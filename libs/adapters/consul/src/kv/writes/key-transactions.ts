@@ -159,7 +159,9 @@ export class KeyTransactions {
     if (parts.length > 1) return this.platform.feeds.writing(this.#joint.publish(parts, { author, comment, signal }));
     // The request carries the caller's identity, so that it cannot approve its own proposal.
     const { signal: _signal, ...identity } = onBehalfOf({ actor, signal });
-    const publishing = this.store.publish({ ...parts[0]!, author, comment, ...identity }, { signal });
+    // Consul's keys need no application, so a new name that resembles another is no mistake.
+    const force = parts[0]!.expectedRelease === 0;
+    const publishing = this.store.publish({ ...parts[0]!, force, author, comment, ...identity }, { signal });
     return [(await this.platform.feeds.writing(publishing)).release.release];
   }
 

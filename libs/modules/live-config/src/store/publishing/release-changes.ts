@@ -15,6 +15,7 @@ import type { PublishOptions, ReleaseRequest } from '../types.js';
 import { checkChanges, type DraftBuilder } from './draft.js';
 import type { Intent } from './publisher.js';
 import type { SecretsContext } from './secret-holders.js';
+import { skipUnreadable } from './application-warnings.js';
 
 /** What a request needs to read the state of its scope. */
 export interface StateSources extends Pick<SecretsContext, 'keys' | 'reader'> {
@@ -39,7 +40,8 @@ export function intentOf(request: ReleaseRequest, options: PublishOptions, sourc
   let first: Plan | undefined;
   // Each attempt plans anew, so that a file conflicts with nothing, and an edit only with a change of the same key.
   const build: DraftBuilder = async (base) => {
-    const profilesInUse = edits.length === 0 ? [] : await subscribers.profilesInUse(scope, signal);
+    const profilesInUse =
+      edits.length === 0 ? [] : await subscribers.profilesInUse(scope, signal).catch(skipUnreadable);
     const state = await readState(base, { scope, keys, reader, signal }, { isFile, profilesInUse });
     const planned = await plan({ ...request, edits }, state, budget);
     if (planned.failedRelease !== undefined)
