@@ -1,5 +1,5 @@
 /** `discount PERCENT [LABEL]`: releases a configuration, and tells what became of it. */
-import { ConfigStore } from '@corral/live-config';
+import { ConfigStore, ValidationError } from '@corral/live-config';
 import { connect } from './connect.js';
 import { NAMESPACE } from './settings.js';
 
@@ -37,20 +37,14 @@ export async function publishDiscount(percentText: string, label = 'Sale'): Prom
       `in force at ${acknowledgement?.acknowledged ?? 0} of ${acknowledgement?.subscribers ?? 0} instances`,
       ...(acknowledgement?.failed ?? []).map(({ instanceId, error }) => `refused by ${instanceId}: ${error}`),
       ...(acknowledgement?.lagging ?? []).map((instanceId) => `no answer yet from ${instanceId}`),
-      ...(acknowledgement?.failed.length ? [whatNow(acknowledgement.rollbackTo)] : []),
     ];
     return { lines, isInForce: acknowledgement?.reached ?? false };
+  } catch (error) {
+    if (!(error instanceof ValidationError)) throw error;
+    return { lines: [...error.issues.map(({ message }) => message), 'nothing was released'], isInForce: false };
   } finally {
     await client.close();
   }
-}
-
-/** The rejected release stays the current one until there is another. */
-function whatNow(rollbackTo: number | undefined): string {
-  const next = 'The instances go on with what they had. Publish a valid discount';
-  if (rollbackTo === undefined) return `${next}.`;
-  const path = `v1/config/namespaces/${NAMESPACE}/applications/pricing/releases/${rollbackTo}/rollback`;
-  return `${next}, or roll back:\n  curl -X POST 127.0.0.1:8181/${path}`;
 }
 
 function valueOf(text: string): number | string {

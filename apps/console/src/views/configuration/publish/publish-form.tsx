@@ -59,13 +59,19 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
   const [isEmergency, setEmergency] = useState(false);
   const [allowRefusals, setAllowRefusals] = useState(false);
   const [allowSlower, setAllowSlower] = useState(false);
+  const [isInsisting, setInsisting] = useState(false);
   const choices = useAnswer<ReleaseChoices>(`${apiOf(scope)}/release-choices`);
   const mayForce = useMay()(
     choices.data?.emergencyRole ?? 'admin',
     choices.data?.emergencyRole === 'writer' ? subjectOf(scope) : { namespace: scope.namespace },
   );
   const choice = isEmergency ? { emergency: 'planned' } : choices.data && choiceOf(pace, choices.data);
-  const change = choice && { changes: changesOf(documents), ...(edits.length > 0 && { edits }), ...choice };
+  const change = choice && {
+    changes: changesOf(documents),
+    ...(edits.length > 0 && { edits }),
+    ...(isInsisting && { force: true }),
+    ...choice,
+  };
   const planned = usePosted<ReleasePlan>(`${apiOf(scope)}/release-plan`, change);
   const plan = planned.data;
   // An edit of a key fits any release, so it only has to be the one that the plan has shown.
@@ -110,6 +116,9 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
       )}
       {plan?.stages && (
         <Option label="This change is meant to make requests slower" isOn={allowSlower} set={setAllowSlower} />
+      )}
+      {(planned.problem !== undefined || isInsisting) && (
+        <Option label="Force: publish although it seems unable to take effect" isOn={isInsisting} set={setInsisting} />
       )}
       {mayForce && (
         <Option
