@@ -46,7 +46,7 @@ describeWith('the sample services', [needsCorral, needsClientTools, needsProgram
   it('apply a release, and reject a bad one', async () => {
     const greeting = `grüß\u2028dich ${'!'.repeat(70_000)}`;
     expect((await cluster.publish('greeter', greeting, { wait })).acknowledgement).toMatchObject({ acknowledged: 2 });
-    await cluster.publish('greeter', '');
+    await cluster.publish('greeter', '', { force: true });
     await until(
       'both reject it',
       () => cluster.config('greeter/releases/2/acknowledgement'),

@@ -137,7 +137,7 @@ describeWith('a shop on Kubernetes, under load', [needsCorral, needsKubernetes],
   });
 
   it('rolls back a value that the configuration class rejects, before any customer sees it', async () => {
-    expect(await release('discount.percent=95', 'applied')).toEqual({
+    expect(await release('discount.percent=95 --force', 'applied')).toEqual({
       code: 1,
       output: expect.stringContaining('rolled back'),
     });

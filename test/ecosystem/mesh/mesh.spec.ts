@@ -93,6 +93,8 @@ describeWith('a mesh', [needsCorral, needsMeshTools, needsOpenssl], () => {
   const publish = (content: string): Promise<{ status: number; body: Record<string, never> }> =>
     api.send('POST', `${MESH}/releases`, {
       changes: [{ name: 'pricing', format: 'yaml', content }],
+      // A release that the proxies reject must stay, because a test looks at what they make of it.
+      force: true,
       wait: { share: 1, timeoutMs: 20_000 },
     });
 

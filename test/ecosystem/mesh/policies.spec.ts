@@ -98,6 +98,8 @@ describeWith('policies', [needsCorral, needsMeshTools, needsGoCaller, needsOpens
   async function release(services: object): Promise<{ status: number; acknowledgement: Acknowledgement }> {
     const { status, body } = await api.send('POST', '/v1/config/namespaces/default/applications/mesh/releases', {
       changes: [{ name: 'all', format: 'json', content: JSON.stringify({ services }) }],
+      // A release that Envoy rejects must stay, because the tests look at what the proxy makes of it.
+      force: true,
       wait: { share: 1, timeoutMs: 30_000 },
     });
     return { status, ...(body as unknown as { acknowledgement: Acknowledgement }) };

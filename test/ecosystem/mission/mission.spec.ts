@@ -118,8 +118,12 @@ function pricingSuite(): void {
     expect(await prices()).toEqual(Array(3).fill('{"tea":5}'));
   });
 
-  it('stops a bad value at its canary', async () => {
-    expect(await corral('config set shop/pricing discount.percent=95 --canary --wait')).toMatchObject({
+  it('refuses a bad value, and stops it at its canary if it is forced', async () => {
+    expect(await corral('config set shop/pricing discount.percent=95')).toMatchObject({
+      code: 1,
+      output: expect.stringMatching(/would reject.*percent must not be greater than 90/),
+    });
+    expect(await corral('config set shop/pricing discount.percent=95 --force --canary --wait')).toMatchObject({
       code: 1,
       output: expect.stringMatching(/rolled back.*percent must not be greater than 90/),
     });

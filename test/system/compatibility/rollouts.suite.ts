@@ -40,6 +40,8 @@ export function rolloutsSuite(built: () => BuiltRelease): void {
           body: JSON.stringify({
             changes: [{ name: 'main', format: 'json', content: JSON.stringify(values) }],
             rollout,
+            // A plan would foresee the rejection that this test is about.
+            force: 'misspelt' in values,
           }),
         });
       const outcomeOf = async (release: number) =>

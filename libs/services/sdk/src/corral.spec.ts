@@ -52,7 +52,7 @@ it('types a release by its schema, and keeps the values when the schema or a han
 
 async function withVariables() {
   jest.replaceProperty(process, 'env', { ...process.env, CORRAL_CONFIG: 'shop/web' });
-  setLoadedVariables({ values: { DB_PORT: '1' } });
+  setLoadedVariables({ values: { DB_PORT: '1' }, own: { PORT: '8080' } });
   await kit.publish('shop/web', { DB_PORT: 1, cart: { limit: 1 } });
   return corral.config('shop/web');
 }
@@ -69,6 +69,14 @@ it('keeps a changed variable for a restart, lets other values through, and forge
   expect(await rejectionOf({ DB_PORT: 1, NODE_OPTIONS: '--require x' })).toMatch(/protected variable/);
   const { acknowledgement } = await kit.publish('shop/web', { DB_PORT: 1, cart: { limit: 4 } });
   expect([acknowledgement?.reached, acknowledgement?.delivered ?? 0]).toEqual([true, 0]);
+});
+
+it('never reports a change of a variable that its environment hides as applied, and takes the other values', async () => {
+  const config = await withVariables();
+  const hidden = { DB_PORT: 1, PORT: 3000, cart: { limit: 2 } };
+  for (let run = 0; run < 2; run += 1) expect(await rejectionOf(hidden)).toMatch(/without PORT in its environment/);
+  expect(config.current).toMatchObject({ cart: { limit: 2 } });
+  expect((await kit.publish('shop/web', { ...hidden, cart: { limit: 3 } })).acknowledgement?.reached).toBe(true);
 });
 
 it('goes on reporting a pending restart, also to a pipeline that repeats its release', async () => {

@@ -178,7 +178,10 @@ describeWith('programs with and without Corral code', requirements, () => {
       { select: { labels: { track: 'canary' } }, soakMs: WAIT_MS, gate: 'applied', gateTimeoutMs: WAIT_MS },
     ];
     for (const program of PROGRAMS) {
-      await publish(client, `shop/${program.name}`, valuesOf(program, 'bad', 'many'), { rollout: { stages } });
+      await publish(client, `shop/${program.name}`, valuesOf(program, 'bad', 'many'), {
+        rollout: { stages },
+        force: true,
+      });
     }
     for (const { complaint, name } of PROGRAMS) {
       const status = () => new ConfigStore(client).status(`shop/${name}`);

@@ -9,6 +9,10 @@ const DOCUMENT = /^Document /;
 
 async function publish(page: Page, comment: string, isGradual = false): Promise<void> {
   await page.getByRole('button', { name: /^Publish the change/ }).click();
+  await confirm(page, comment, isGradual);
+}
+
+async function confirm(page: Page, comment: string, isGradual = false): Promise<void> {
   await page.getByRole('textbox', { name: 'Reason' }).fill(comment);
   await page.getByRole('region', { name: 'Plan' }).getByText('pricing (2 running) begins with').waitFor();
   await page.getByText(isGradual ? 'Staged rollout' : 'All instances at once').click();
@@ -26,7 +30,13 @@ export function configurationSuite(stage: () => ConsoleStage): void {
       expect((await mesh.page('products')).pricing).toMatchObject({ discountPercent: 20, release: release + 1 });
 
       await writeInto(page, DOCUMENT, '{"discount": {"percent": 95}}');
-      await publish(page, 'a mistake');
+      await page.getByRole('button', { name: /^Publish the change/ }).click();
+      await page
+        .getByText(/would reject.*must not be greater than 90/)
+        .first()
+        .waitFor();
+      await page.getByRole('checkbox', { name: /^Force/ }).check();
+      await confirm(page, 'a mistake');
       await page.getByText(`2 of 2 instances rejected release ${release + 2}`).waitFor();
       await page.getByRole('tab', { name: 'Effective' }).click();
       const running = page.getByRole('alert').filter({ hasText: `2 instances on release ${release + 1}` });

@@ -65,7 +65,7 @@ export async function readWithCorral(client: Client, document: FileDocument, id:
   const scope = { namespace: 'documents', application: `d${id}` };
   const { format, content } = document;
   try {
-    await store.publish({ scope, changes: [{ name: 'main', format, content }] });
+    await store.publish({ scope, changes: [{ name: 'main', format, content }], force: true });
   } catch (error) {
     if (error instanceof LiveConfigError) return { refused: error.message };
     throw error;

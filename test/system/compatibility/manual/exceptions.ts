@@ -73,6 +73,13 @@ export const EXCEPTIONS: readonly Exception[] = [
     ],
   },
   {
+    row: 'An edit is read as the type of its key',
+    edits: [
+      { page: 'docs/guide/run.md', from: 'pool.workers=many', to: 'pool.workers=many --type string' },
+      { page: 'docs/guide/tutorial.md', from: 'price=free', to: 'price=free --type string' },
+    ],
+  },
+  {
     row: 'The field `guarded`',
     names: [
       'grpc: ListResponse > guarded = 5',

@@ -99,10 +99,10 @@ export class DemoMesh {
     return response.json();
   }
 
-  /** Releases a discount. */
+  /** Releases a discount, also one that pricing will reject. */
   async publish(discount: Readonly<Record<string, unknown>>, options: PublishOptions = {}): Promise<ReleaseResult> {
     const changes = [{ name: 'discount', format: 'json', content: JSON.stringify({ discount }) }] as const;
-    return this.#store.publish({ scope: { namespace: 'shop', application: 'pricing' }, changes }, options);
+    return this.#store.publish({ scope: { namespace: 'shop', application: 'pricing' }, changes, force: true }, options);
   }
 
   /** Releases a discount, and waits until every instance of pricing has applied or rejected it. */

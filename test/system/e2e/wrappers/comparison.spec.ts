@@ -118,7 +118,7 @@ describe('a program', () => {
   });
 
   it.each(['cjs', 'esm'] as const)(
-    'runs once as a bundle of the format %s, and logs what is overridden',
+    'runs once as a bundle of the format %s, and lets the environment win',
     async (format) => {
       stage.write(
         'migrate.mjs',
@@ -133,8 +133,8 @@ describe('a program', () => {
       await stage.plain(['--eval', `import('rolldown').then(({ build }) => build(${options}))`]).ended();
       const program = stage.wrapped([file], { environment: { GREETING: 'of the deployment' } });
       expect(await program.ended()).toMatchObject({ code: 0 });
-      expect(readFileSync(join(stage.folder, `runs.${format}`), 'utf8')).toBe('hello function');
-      expect(program.stderr).toMatch(/^.*overrides variables of the environment.*names=GREETING\n$/);
+      expect(readFileSync(join(stage.folder, `runs.${format}`), 'utf8')).toBe('of the deployment function');
+      expect(program.stderr).toMatch(/^.*the environment hides variables.*names=GREETING\n$/);
     },
   );
 });

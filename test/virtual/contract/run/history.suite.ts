@@ -36,7 +36,7 @@ export function historySuite(stage: CliStage): void {
 
     it('marks a release while subscribers reject it', async () => {
       const scope = await newScope();
-      await config(via, `set ${scope} state=bad --wait`);
+      await config(via, `set ${scope} state=bad --force --wait`);
       expect((await config(via, `history ${scope}`)).stdout).toMatch(/\n2 .*\[rejected by 1 subscriber].*\n1 [^[]*$/);
       expect(JSON.parse((await config(via, `history ${scope} -o json`)).stdout)).toMatchObject([
         { rejectedBy: [{ instanceId: 'web-1', error: expect.stringContaining('is bad') }] },
@@ -61,7 +61,7 @@ export function historySuite(stage: CliStage): void {
       const startedAtMs = stage.nowMs;
       expect((await config(via, `set ${scope} state=two --wait ${rolloutFlag('30s')}`)).exitCode).toBe(0);
       expect(stage.nowMs - startedAtMs).toBeGreaterThanOrEqual(30_000);
-      await config(via, `set ${scope} state=bad --wait ${rolloutFlag('30s')}`);
+      await config(via, `set ${scope} state=bad --force --wait ${rolloutFlag('30s')}`);
       expect(await stateOf(scope)).toBe('2 release 3 was withdrawn');
       await config(via, `set ${scope} state=three --wait ${rolloutFlag('0s')}`);
       expect((await config(via, `history ${scope}`)).stdout).toMatch(/\n3 .*withdrawn, rolled back: web-1 rejected it/);

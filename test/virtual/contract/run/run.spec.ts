@@ -1,5 +1,5 @@
 /** `corral run` with fake programs, directly on the ensemble and through platforms. */
-import { beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { FailoverGroup } from '@corral/failover';
 import { ConfigStore, publish, type PublishDocumentOptions } from '@corral/live-config';
 import { Mutex } from '@corral/recipes';
@@ -104,6 +104,24 @@ const serve = (via: Via, id: keyof typeof PORTS, flags = ''): TestCommand =>
     via,
     `--service ${name} --id ${id} --address 127.0.0.1 --port ${PORTS[id]} --check /health ${flags} -- app ${PORTS[id]}`,
   );
+
+it.each(VIAS)(
+  'corral run through the %s lets its environment win, and reports a change that this hides',
+  async (via) => {
+    jest.replaceProperty(process, 'env', { ...process.env, STATE: 'deployed' });
+    await release({ state: 'one', ...SECRET });
+    const a = serve(via, 'a', `--config ${scope} --env`);
+    await allRun(1);
+    expect(await rejectionOf(await release({ state: 'two', ...SECRET }))).toContain('without STATE in its environment');
+    await stage.pass(5000);
+    expect([a.processes.length, a.process.env['STATE'], (await store().status(scope)).release]).toEqual([
+      1,
+      'deployed',
+      2,
+    ]);
+    jest.restoreAllMocks();
+  },
+);
 
 it.each(VIAS)('corral run through the %s does not restart a drained instance until it is enabled', async (via) => {
   await release({ state: 'one', ...SECRET });
@@ -269,9 +287,13 @@ describe.each(VIAS)('corral run through the %s', (via) => {
     const flags = `--config ${scope} ${templateFlags('{{ config.size }}')} --validate "validate {}" --reload SIGHUP`;
     const proxy = run(via, `${flags} -- proxy`);
     await allRun(1);
-    expect(await rejectionOf(await release({ size: 'huge' }))).toContain(`invalid value in ${file('out')}`);
-    expect(await rejectionOf(await release({ other: 1 }))).toContain('undefined variable: config.size');
-    expect(await rejectionOf(await release({ size: 'taken' }))).toContain('[emerg] bind() failed');
+    expect(await rejectionOf(await release({ size: 'huge' }, { force: true }))).toContain(
+      `invalid value in ${file('out')}`,
+    );
+    expect(await rejectionOf(await release({ other: 1 }, { force: true }))).toContain(
+      'undefined variable: config.size',
+    );
+    expect(await rejectionOf(await release({ size: 'taken' }, { force: true }))).toContain('[emerg] bind() failed');
     expect([textOf('out'), statSync(file('out')).mode & 0o777]).toEqual(['1m', 0o600]);
     await allRun(await release({ size: '2m' }));
     expect([loaded, proxy.processes.length]).toEqual([['taken', '1m', '2m'], 1]);
@@ -299,7 +321,7 @@ describe.each(VIAS)('corral run through the %s', (via) => {
 
     it('applies a rejected release as soon as its instances change, also if the release in force does not list them', async () => {
       await startProxy();
-      expect(await rejectionOf(await release({ state: 'two', lists: 1 }))).toContain('no servers');
+      expect(await rejectionOf(await release({ state: 'two', lists: 1 }, { force: true }))).toContain('no servers');
       await stage.pass(200_000);
       // The refresh after this change drops the watches that the run no longer needs.
       await stage.result(
@@ -315,7 +337,7 @@ describe.each(VIAS)('corral run through the %s', (via) => {
     it('tries a rejected release again with growing pauses, until it passes', async () => {
       await startProxy();
       isBroken = true;
-      await rejectionOf(await release({ state: 'two' }));
+      await rejectionOf(await release({ state: 'two' }, { force: true }));
       await stage.pass(120_000);
       expect(validations).toBeGreaterThanOrEqual(8);
       expect(validations).toBeLessThanOrEqual(11);
@@ -354,7 +376,9 @@ describe.each(VIAS)('corral run through the %s', (via) => {
     const group = new FailoverGroup(stage.newClient(), name, { id: 'db-1', address: '127.0.0.2:5432' });
     void group.run(async ({ signal }) => void (await once(signal, 'abort')));
     await stage.becomes(() => textOf('out'), 'good 127.0.0.2:5432 a');
-    expect(await rejectionOf(await release({ state: 'bad' }))).toBe('reload exited with code 1: bad 127.0.0.2:5432 a');
+    expect(await rejectionOf(await release({ state: 'bad' }, { force: true }))).toBe(
+      'reload exited with code 1: bad 127.0.0.2:5432 a',
+    );
     expect(textOf('out')).toBe('good 127.0.0.2:5432 a');
     expect(await stage.stop(sidecar)).toBe(0);
   });

@@ -80,7 +80,8 @@ export function subscriptionSuite(stage: CliStage): void {
   const startOf = ({ handle }: Subscribed): Promise<SubscribedConfig> => stage.result(handle.started());
 
   async function release(state: string, options: PublishDocumentOptions = {}, more: object = SECRET): Promise<void> {
-    await stage.result(publish(stage.client, scope, { state, ...more }, { keys: stage.keys, ...options }));
+    // These tests are about a subscriber that rejects a release, so that must be neither refused nor withdrawn.
+    await stage.result(publish(stage.client, scope, { state, ...more }, { keys: stage.keys, force: true, ...options }));
     await stage.pass(1000);
   }
 

@@ -90,6 +90,8 @@ export class Publisher {
       this.#api.config.publish({
         ...scopeOf(scope),
         changes,
+        // The judges are about what follows a bad release, which a plan would often foresee.
+        force: true,
         [isForced ? 'emergency' : 'comment']: commentOf(this.#world, { content }),
         ...(wait && { wait }),
       }),
@@ -111,7 +113,7 @@ export class Publisher {
       commentOf(world, { content }),
     ];
     const exitCode = await runCommand(this.#servers, this.#dice, {
-      words: [...words, '--wait', '120s'],
+      words: [...words, '--force', '--wait', '120s'],
       isDirect: this.#dice.chance(0.3),
     });
     world.count('waits');
@@ -179,6 +181,7 @@ export class Publisher {
         config.rollback({
           ...scopeOf(scope),
           release,
+          force: true,
           comment: commentOf(world, { rollbackOf: release, isEmergency: false }),
           ...(wait && { wait }),
         }),
@@ -196,6 +199,7 @@ export class Publisher {
       this.#api.config.emergencyRollback({
         ...scopeOf(scope),
         release,
+        force: true,
         reason: commentOf(world, { rollbackOf: release, isEmergency: true }),
       }),
     );

@@ -55,7 +55,8 @@ export async function startExample(example: ExampleParts): Promise<Example> {
   const release = async (tree: ConfigTree): Promise<AcknowledgementReport> => {
     const changes = [{ name: 'example', format: 'json', content: JSON.stringify(tree) }] as const;
     const { acknowledgement } = await store.publish(
-      { scope: TARGET, changes },
+      // Some examples show how an application rejects a release.
+      { scope: TARGET, changes, force: true },
       { wait: { share: 1, timeoutMs: 10_000 } },
     );
     if (acknowledgement === undefined) throw new Error('a release that was waited for has an acknowledgement');
@@ -64,6 +65,7 @@ export async function startExample(example: ExampleParts): Promise<Example> {
   await store.publish({
     scope: TARGET,
     changes: [{ name: 'example', format: 'json', content: JSON.stringify(values) }],
+    force: true,
   });
 
   @Module({
