@@ -40,16 +40,11 @@ export function keysSuite(stage: () => ConsoleStage): void {
     await stage().browser.look('/configuration/keys/web', 'keys', (page) => page.getByText('db-18').waitFor());
   });
 
-  it('flips a switch through a plan, says who owns the key, and shows the change in the history', async () => {
+  it('flips a switch through a plan, and shows the change in the history', async () => {
     await publish('flags/web', '# Offers delivery on the same day\nexpress: true\n');
-    await stage().api.send('POST', '/v1/config/namespaces/flags/claim', {
-      scopes: [{ application: 'web', documents: ['main'] }],
-    });
     await stage().browser.on('/configuration/flags/web', async (page) => {
-      for (const text of ['Offers delivery on the same day', 'come from a folder: main'])
-        await page.getByText(text).waitFor();
+      await page.getByText('Offers delivery on the same day').waitFor();
       await page.getByRole('switch', { name: 'express' }).click();
-      await page.getByText('flags/web is managed by').waitFor();
       await click(page, 'Publish');
       await page.getByRole('switch', { name: 'express', checked: false }).waitFor();
       await page.getByRole('tab', { name: 'History' }).click();

@@ -20,7 +20,9 @@ describe("keys of Consul's API", () => {
   const two = new TwoPlatforms({ ...CONSUL_ON, CORRAL_PLATFORM_CONFIG_KEY_FILE: join(directory, 'keys') });
   const [first, second] = [new ConsulCaller(two), new ConsulCaller(two, { platform: 1 })];
   const publish = async (changes: object[], application = 'till', rollout?: object): Promise<void> => {
-    const { status } = await two.apis[0].send('POST', `${scope(application)}/releases`, { changes, rollout });
+    // Some documents have a number such as 1.10, whose spelling Consul's clients get.
+    const body = { changes, rollout, force: true };
+    const { status } = await two.apis[0].send('POST', `${scope(application)}/releases`, body);
     expect(status).toBe(201);
   };
 

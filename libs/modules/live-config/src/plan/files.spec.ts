@@ -66,8 +66,8 @@ describe('a file', () => {
     await publish('web.yaml', `pw: ${leaked}\nn: 1`);
     await set('pw', '{encrypt}fresh');
     for (const n of [2, 3, 4, 5]) await set('other', String(n));
-    await stage.pass(3_700_000);
-    await stage.run(store.collect(SCOPE));
+    const later = stage.store(client, { releasesRetained: 3, clock: stage.clockAhead(7_200_000) });
+    expect((await stage.run(later.collect(SCOPE))).contents).toBeGreaterThan(0);
     await publish('web.yaml', `pw: ${leaked}\nn: 2`);
     expect(await values()).toEqual({ pw: 'fresh', n: 2, other: 5 });
     expect((await stage.run(store.getDocument(SCOPE, { name: 'main' }))).content).not.toContain('fresh');
@@ -114,6 +114,15 @@ describe('a folder', () => {
     await set('a', '2');
     for (const main of ['a: 2', 'a: 1']) await apply({ main });
     expect([await values(), await apply({ main: 'a: 1' })]).toEqual([{ a: 1 }, undefined]);
+  });
+
+  it('is held back after its release has failed, until one of its files is corrected', async () => {
+    await apply({ db: 'host: old', main: 'pw: old' });
+    await apply({ db: 'host: new', main: 'pw: bad' });
+    await stage.run(store.emergencyRollback(SCOPE, 1, 'crashes', { author: 'corral' }));
+    expect((await apply({ db: 'host: new', main: 'pw: bad' }))?.held).toContain('has not changed since release 2');
+    await apply({ db: 'host: new', main: 'pw: old' });
+    expect(await values()).toEqual({ host: 'new', pw: 'old' });
   });
 
   it('erases no application if it is the wrong one', async () => {

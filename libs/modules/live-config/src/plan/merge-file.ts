@@ -192,6 +192,13 @@ async function findFailure(
 ): Promise<number | undefined> {
   const failed = state.supplies.failed.find((record) => record.file === file);
   if (failed === undefined || news.length === 0) return undefined;
+  // A document that is not among the changes is as it is remembered, so it has been corrected if the failed release had another.
+  const supplies = [failed.supplied![file], state.supplies.byFile[file]];
+  const others = supplies
+    .flatMap((each) => each?.documents.map(documentId) ?? [])
+    .filter((id) => all.every((each) => each.id !== id));
+  if (others.some((id) => entryIn(supplies[0], id)?.content.hash !== entryIn(supplies[1], id)?.content.hash))
+    return undefined;
   for (const each of all)
     if (!isSame(each.file.document, (await sideOf(entryIn(failed.supplied![file], each.id), state)).document))
       return undefined;

@@ -89,10 +89,7 @@ export async function compareScope(
   ];
   const { kept: drift = [], warnings = [] } = planned.draft.findings!;
   const differing = new Set([...drift.map(({ document }) => document), ...unmanaged]);
-  const outsideEdits = state.supplies.later
-    .filter((each) => each.source === undefined && each.changes.some((change) => differing.has(documentId(change))))
-    .slice(0, EDITS_MAX)
-    .map(({ author, comment, release }) => ({ release, author, comment }));
+  const outsideEdits = editsOf(differing, state.supplies.later);
   const after = { documents: planned.documents, schemas: freshSchemas };
   const { failedRelease, news } = planned;
   return {
@@ -107,6 +104,13 @@ export async function compareScope(
     failedRelease,
     warnings: [...new Set(warnings)],
   };
+}
+
+function editsOf(differing: ReadonlySet<string>, releases: readonly ReleaseRecord[]): ScopePlan['outsideEdits'] {
+  return releases
+    .filter((each) => each.source === undefined && each.changes.some((change) => differing.has(documentId(change))))
+    .slice(0, EDITS_MAX)
+    .map(({ author, comment, release }) => ({ release, author, comment }));
 }
 
 async function contentOf(record: ReleaseRecord, { reader, scope, signal }: ComparisonContext): Promise<ScopeContent> {

@@ -79,17 +79,11 @@ function RollBackForm({
   const { isRunning, problem, run } = useAction(
     async () => {
       if (isEmergency) await checkIsShown(scope, current);
-      return releaseOrPropose(
-        `${apiOf(scope)}/releases/${release}/${isEmergency ? 'emergency-rollback' : 'rollback'}`,
-        {
-          method: 'POST',
-          body: {
-            ...(isEmergency ? { reason: comment } : { comment, ...(current > 0 && { expectedRelease: current }) }),
-            // The button has then said that it undoes an emergency.
-            ...(planned.data?.undoneEmergencies && { force: true }),
-          },
-        },
-      );
+      const path = `${apiOf(scope)}/releases/${release}/${isEmergency ? 'emergency-rollback' : 'rollback'}`;
+      const note = isEmergency ? { reason: comment } : { comment, ...(current > 0 && { expectedRelease: current }) };
+      // The button has said so if it undoes an emergency.
+      const force = planned.data?.undoneEmergencies && true;
+      return releaseOrPropose(path, { method: 'POST', body: { ...note, force } });
     },
     {
       done: (outcome) =>

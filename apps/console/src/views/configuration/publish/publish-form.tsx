@@ -51,6 +51,7 @@ export function openPublishForm(props: PublishFormProps): void {
   openForm(`Publish ${nameOf(props.scope)}`, form, 'xl');
 }
 
+const FORCE = 'Force: publish although it seems unable to take effect';
 const AUTHOR_KEY = 'corral.author';
 
 function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }: PublishFormProps): React.JSX.Element {
@@ -66,21 +67,14 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
     choices.data?.emergencyRole === 'writer' ? subjectOf(scope) : { namespace: scope.namespace },
   );
   const choice = isEmergency ? { emergency: 'planned' } : choices.data && choiceOf(pace, choices.data);
-  const change = choice && {
-    changes: changesOf(documents),
-    ...(edits.length > 0 && { edits }),
-    ...(isInsisting && { force: true }),
-    ...choice,
-  };
+  const force = isInsisting || undefined;
+  const change = choice && { changes: changesOf(documents), ...(edits.length > 0 && { edits }), force, ...choice };
   const planned = usePosted<ReleasePlan>(`${apiOf(scope)}/release-plan`, change);
   const plan = planned.data;
   // An edit of a key fits any release, so it only has to be the one that the plan has shown.
   const expectedRelease = documents.length === 0 ? plan?.base : release;
-  const body = {
-    ...change,
-    ...(isEmergency ? { emergency: comment } : { comment, allowRefusals, allowSlower }),
-    promotedFrom,
-  };
+  const note = isEmergency ? { emergency: comment } : { comment, allowRefusals, allowSlower };
+  const body = { ...change, ...note, promotedFrom };
   const publish = (): ReturnType<typeof releaseOrPropose> =>
     publishAsPlanned(scope, { change, body, base: expectedRelease }, documents.length === 0 ? plan : undefined).catch(
       (error: unknown) => {
@@ -117,9 +111,7 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
       {plan?.stages && (
         <Option label="This change is meant to make requests slower" isOn={allowSlower} set={setAllowSlower} />
       )}
-      {(planned.problem !== undefined || isInsisting) && (
-        <Option label="Force: publish although it seems unable to take effect" isOn={isInsisting} set={setInsisting} />
-      )}
+      {(planned.problem ?? force) && <Option label={FORCE} isOn={isInsisting} set={setInsisting} />}
       {mayForce && (
         <Option
           label="Emergency: skip approval and stages, and abort a running rollout"

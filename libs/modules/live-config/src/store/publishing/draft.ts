@@ -90,7 +90,8 @@ export async function prepareChanges(
 
 /** Checks the list, and the fields that name each document. @throws InvalidInputError | TooLargeError */
 export function checkChanges(changes: readonly DocumentChange[]): readonly DocumentChange[] {
-  if (!Array.isArray(changes as unknown)) throw new InvalidInputError('changes', 'must be a list');
+  const given: unknown = changes;
+  if (!Array.isArray(given)) throw new InvalidInputError('changes', 'must be a list');
   if (changes.length > limits.changesMax)
     throw new TooLargeError('number of changes', changes.length, limits.changesMax);
   for (const [i, change] of changes.entries()) checkOptionNames(change, CHANGE, `changes[${i}]`);

@@ -31,6 +31,9 @@ it.each([
   ['app.yaml', 'url: http://{{ v }}/x', 'db-1:80', 'url: http://db-1:80/x'],
   ['app.yaml', 'k: {{ v | raw }}', '[a, b]', 'k: [a, b]'],
   ['app.json', '{{ v }}', '{\n"a": 1 }', '{\n"a": 1 }'],
+  ['app.json', '[{{ v | split: "+" | join: "," }}]', '80+81', '[80,81]'],
+  ['app.json', `["{{ v | split: "+" | join: '","' }}"]`, 'a+b"', '["a","b\\""]'],
+  ['app.yaml', 'k: [{{ v | split: "+" | join: ", " }}]', 'a+b', 'k: [a, b]'],
   ['.env', 'K={{ v }}', 'a b#', "K='a b#'"],
   ['nginx.conf', 'server {{ v }};', '10.0.0.1:80 weight=2', 'server 10.0.0.1:80 weight=2;'],
 ])('writes into %s through %s the value %j', (target, text, v, expected) => {

@@ -94,13 +94,26 @@ function escapeOutputs(parts: Iterable<Part>, text: string, target: string): voi
   for (const part of parts) {
     if (part instanceof CaptureTag) continue;
     if (!(part instanceof Output)) {
-      escapeOutputs(toValueSync(part.children?.(false, true) ?? []) as Part[], text, target);
+      escapeOutputs(toValueSync<Part[]>(part.children?.(false, true) ?? []), text, target);
     } else if (!part.value.filters.some(({ name }) => FINAL_FILTERS.includes(name))) {
       const { begin, end } = part.token;
       const sides = [text.slice(text.lastIndexOf('\n', begin) + 1, begin), text.slice(end).split('\n', 1)[0]!];
       const [before = '', after = ''] = sides.map((side) =>
         side.replaceAll(MARKUP, (all) => (all[1] === '{' ? 'x' : '')),
       );
+      // Liquid has appended `textOf` to the template's own filters.
+      const last = part.value.filters.at(-2);
+      if (last?.name === 'join') {
+        // The separator belongs to the template, so only the items are escaped, each as a part of a longer text.
+        const escape = escaperFor(target, { before, after: before.trim() === '' ? after : `x${after}` });
+        const handler = (items: unknown, separator = ' '): string =>
+          [present(items)]
+            .flat()
+            .map((item) => escape(textOf(item)))
+            .join(separator);
+        Object.assign(last, { handler });
+        continue;
+      }
       const escape = escaperFor(target, { before, after });
       const render = part.render.bind(part);
       part.render = (context, emitter) =>
