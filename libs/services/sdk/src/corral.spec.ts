@@ -59,8 +59,8 @@ async function withVariables() {
 
 it('keeps a changed variable for a restart, lets other values through, and forgets a change that is taken back', async () => {
   const config = await withVariables();
-  const changed = { DB_PORT: 2, jwtSecret: 'new' };
-  expect(await rejectionOf({ ...changed, cart: { limit: 2 } })).toBe('needs a restart to apply DB_PORT, jwtSecret');
+  const changed = { DB_PORT: 2, jwtIssuer: 'new' };
+  expect(await rejectionOf({ ...changed, cart: { limit: 2 } })).toBe('needs a restart to apply DB_PORT, jwtIssuer');
   const later = await kit.publish('shop/web', { ...changed, cart: { limit: 3 } });
   expect([config.current, later.acknowledgement]).toEqual([
     { DB_PORT: 1, cart: { limit: 3 } },

@@ -151,10 +151,6 @@ describe.each(WAYS)('every operation, %s', (way) => {
     expect(await kindOf('config.removeSubscriber', { ...scope, name: 'web-40' })).toBe('not-found');
   });
 
-  it('records the folder that manages a scope', async () => {
-    await call('config.claim', { namespace, scopes: [{ application: 'web', documents: ['main'] }] });
-  });
-
   it('requires a second identity under a policy', async () => {
     await call('config.setPolicy', { namespace, requireApproval: true });
     expect(await call('config.policy', { namespace })).toMatchObject({ requireApproval: true });

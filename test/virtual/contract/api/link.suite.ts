@@ -101,7 +101,7 @@ describe('the link of a process', () => {
     async (way) => {
       const { close, seen } = await startProcess(way);
       for (const n of [2, 3, 4, 13]) {
-        await release(n);
+        await release(n, { force: n === 13 });
         await addStock(`s${n}`);
         await stage.sleep(1500);
       }

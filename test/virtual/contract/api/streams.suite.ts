@@ -42,7 +42,7 @@ describe.each(STREAM_WAYS)('streams and leases, %s', (way) => {
     const cart = 'config/namespaces/shop/applications/cart';
     const publish = async (n: number): Promise<Body> => {
       const release = { changes: [{ name: 'main', format: 'yaml', content: `n: ${n}` }], wait: { timeoutMs: 5000 } };
-      return (await other().send('POST', `/v1/${cart}/releases`, release)).body.acknowledgement;
+      return (await other().send('POST', `/v1/${cart}/releases`, { ...release, force: n < 0 })).body.acknowledgement;
     };
     await publish(1);
     const subscription = await streams.subscribe('cart', 'cart-1');
