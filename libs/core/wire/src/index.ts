@@ -1,6 +1,6 @@
 export { decodeAcl, encodeAcl, isOpenAcl, JuteAclCodec } from './acl-codec.js';
 export { FrameLengthError, MalformedRecordError, ProtocolViolationError, UnknownTypeError } from './errors.js';
-export { FrameSplitter, type OnFrame } from './frame-splitter.js';
+export { FrameSplitter } from './frame-splitter.js';
 export { RecordReader } from './record-reader.js';
 export { RecordWriter } from './record-writer.js';
 
@@ -13,7 +13,7 @@ export type { HashFunctions } from './sasl/hash-functions.js';
 export * from './sasl/scram.js';
 export * from './election/hello.js';
 export * from './election/notification.js';
-export { PacketType, type QuorumPacket, readQuorumPacket, writeQuorumPacket } from './quorum/packet.js';
+export { PacketType, readQuorumPacket } from './quorum/packet.js';
 export { quorumMessageOf, readQuorumMessage } from './quorum/read-message.js';
 export { writeQuorumMessage } from './quorum/write-message.js';
 

@@ -9,7 +9,8 @@ import { ConfigStage, SCOPE } from './config-stage.fake.js';
 import { limits } from './limits.js';
 import { CALLER } from './policy/identity.js';
 import { RolloutController } from './rollout/controller.js';
-import { SessionlessSubscribers } from './server/sessionless/sessionless-subscribers.js';
+import type { SessionlessSubscribers } from './server/sessionless/sessionless-subscribers.js';
+import { testHost } from './server/sessionless/test-host.fake.js';
 import { SpringMirror } from './spring/spring-mirror.js';
 import type { ConfigStore } from './store/config-store.js';
 import type { ConfigSubscription } from './subscription/config-subscription.js';
@@ -62,7 +63,7 @@ beforeEach(async () => {
   const { clock } = stage;
   controller = new RolloutController(client, store, { clock });
   mirror = new SpringMirror(client, store, { namespace: 'shop', clock });
-  host = new SessionlessSubscribers(client, { clock });
+  host = testHost(client, { clock });
   await stage.run(host.host({ namespace: 'shop', application: 'kiosk' }, { instanceId: 'hosted', labels: {} }));
   controller.start();
   mirror.start();

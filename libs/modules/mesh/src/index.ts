@@ -14,7 +14,7 @@ export {
   mixedName,
   mutualTlsName,
 } from './resources/cluster-name.js';
-export { loadAssignment, type MeshInstance, type ZoneOrder } from './resources/endpoints.js';
+export { loadAssignment, type MeshInstance } from './resources/endpoints.js';
 export * from './resources/inbound.js';
 export {
   type ListenAddress,
@@ -30,7 +30,7 @@ export { outboundRoutes, serviceRoutes } from './resources/route-configuration.j
 export { splitClusters, withServingShares } from './resources/serving-shares.js';
 export { upstreamListener, upstreamListenerName } from './resources/tcp.js';
 export { type AccessDecision, type AccessRequest, decideAccess, matchesCaller } from './security/decide.js';
-export { type CheckedSecurity, DENY_ALL, securityOf } from './security/fail-closed.js';
+export { DENY_ALL, securityOf } from './security/fail-closed.js';
 export { misplacedSecurity } from './security/misplaced.js';
 export {
   type AccessRule,
@@ -41,8 +41,8 @@ export {
   type MtlsMode,
   type ServiceSecurity,
 } from './security/security.js';
-export { checkTargets, type TrafficIssue, type VersionsOf } from './traffic/check-targets.js';
+export { checkTargets, type TrafficIssue } from './traffic/check-targets.js';
 export { patternsIn, type PlacedPattern } from './traffic/patterns.js';
 export { trafficSchema } from './traffic/schema.js';
-export { routeTargets, type RouteTarget } from './traffic/targets.js';
+export { routeTargets } from './traffic/targets.js';
 export type * from './traffic/traffic.js';

@@ -103,7 +103,7 @@ export class Stage {
 
   /** Leaves the record of a subscriber of `shop/web` whose host has vanished. */
   async subscribe(instanceId: string): Promise<void> {
-    const hosted = new SessionlessSubscribers(this.client);
+    const hosted = new SessionlessSubscribers(this.client, { membership: new Registry(this.client).membership });
     await hosted.host('shop/web', { instanceId, labels: {} });
     hosted.close();
   }

@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals';
 import { ConfigStage, SCOPE } from '../config-stage.fake.js';
 import { RolloutController } from '../rollout/controller.js';
 import { bucketOf } from '../rollout/select.js';
-import { SessionlessSubscribers } from '../server/sessionless/sessionless-subscribers.js';
+import { testHost } from '../server/sessionless/test-host.fake.js';
 
 async function open() {
   const stage = new ConfigStage();
@@ -50,7 +50,7 @@ it('gives no successor to a canary that may not record its ending', async () => 
 it('ends no hosted subscriber during an outage, nor before it could reconnect', async () => {
   const { stage, store } = await open();
   const client = await stage.client({ sessionTimeoutMs: 120_000 });
-  const host = new SessionlessSubscribers(client, { clock: stage.clock });
+  const host = testHost(client, { clock: stage.clock });
   (await stage.run(host.host(SCOPE, { instanceId: 'php-1', labels: {} }))).end();
   stage.ensemble.cut(client);
   await stage.pass(40_000);

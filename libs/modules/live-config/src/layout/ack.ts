@@ -25,7 +25,7 @@ export interface AckDetails extends Evidence {
 
 /** What a platform records about a subscriber that it hosts. */
 export interface Hosting {
-  /** The holder ends the record when the subscriber stays away. `server/sessionless/holder-marks.ts` explains the values. */
+  /** This is `platforms`, which end the record when the subscriber stays away. Earlier releases have stored other values too. */
   readonly holder: string;
   /** The id under which the platforms time the subscriber. Signs of life that were given under an earlier id no longer count. */
   readonly lease?: string | undefined;

@@ -10,7 +10,7 @@ export interface RecordListener {
    * Changes may have been missed, so all records must be compared. On servers without a recursive watch, this method is called
    * periodically.
    */
-  onResync(isAfterOutage: boolean): void;
+  onResync(): void;
 }
 
 /** How often records are compared on servers before 3.6, which have no recursive watch. */
@@ -26,12 +26,12 @@ export function watchRecords(
   const end = new AbortController();
   let timer: unknown;
   const compare = (): void => {
-    listener.onResync(false);
+    listener.onResync();
     timer = timers.setTimeout(compare, COMPARE_MS);
   };
   const follow = async (): Promise<void> => {
     for await (const event of client.watchEvents(leasesPath, { recursive: true, signal: end.signal })) {
-      if (event.type === 'resync') listener.onResync(true);
+      if (event.type === 'resync') listener.onResync();
       else if (event.path === leasesPath) continue;
       else if (event.type === 'deleted') listener.onDeleted(nodeName(event.path));
       else if (event.type === 'changed') listener.onChanged(nodeName(event.path));

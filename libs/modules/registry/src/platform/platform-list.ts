@@ -4,7 +4,7 @@ import type { PlatformDescription } from '@corral/presence/internal';
 import { objectIn } from '../instance/curator-json.js';
 import type { Layout } from '../layout.js';
 
-/** A program that runs an early `LeaseKeeper` is listed too, and has no description. */
+/** A platform whose znode cannot be read has no description. */
 export interface ListedPlatform extends Partial<PlatformDescription> {
   readonly id: string;
   /** Some of the instances, as `service/id`, that this platform cannot reach although another can. */

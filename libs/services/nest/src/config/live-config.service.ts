@@ -133,11 +133,6 @@ export class LiveConfigService {
     return this.#source;
   }
 
-  /** @internal Reports that a part of the application may not have the release. */
-  markUnconfirmed(): void {
-    this.#given?.markUnconfirmed?.();
-  }
-
   /** Ends the subscription and all streams. The last values can still be read. */
   async close(options?: CloseOptions): Promise<void> {
     this.#stopWatchingSource?.();

@@ -9,12 +9,13 @@ import { trialKey, trialsOf } from '../../rollout/trials.js';
 import { numbersOf } from '../../subscription/choosing/release-chooser.js';
 import { releasesFor } from '../../subscription/choosing/release-loader.js';
 
+/** Platforms name this holder in their records. The lease of a record with another holder is unknown to their roll calls. */
+export const HOLDER = 'platforms';
+
 export interface HostingParts {
   readonly client: ConfigClient;
   readonly reader: ScopeReader;
   readonly clock: HostClock;
-  /** The holder that this host names in records. All hosts that take part in the same roll calls name the same one. */
-  readonly holder: string;
 }
 
 export interface HowEnded extends Pick<EndingData, 'ending'> {

@@ -8,7 +8,7 @@ import type { InstanceIdentity } from '../../rollout/spec.js';
 import { countQuestionsOf, type Soak, soakOf, trialKey, trialsOf } from '../../rollout/trials.js';
 import type { ReleaseNumbers } from '../../subscription/types.js';
 import type { ApplicationWatch } from './application-watch.js';
-import type { HostingParts } from './end-record.js';
+import { HOLDER, type HostingParts } from './end-record.js';
 import type { Leaseholder } from './subscriber-leases.js';
 
 /** A poll may be answered with a candidate a moment before the watch of the application shows its rollout. */
@@ -204,7 +204,7 @@ export class HeldRecord {
       const known = znode && decodeAck(nodeName(path), znode.data);
       const hosting = known?.hosting;
       // If the subscriber has moved to another platform, this connection is dead although it is still open, and must not answer.
-      if (hosting === undefined || hosting.claim !== claim || hosting.holder !== this.#parts.holder)
+      if (hosting === undefined || hosting.claim !== claim || hosting.holder !== HOLDER)
         return void (this.#answered = '');
       await client.set(path, encodeAck({ ...known!, hosting: { ...hosting, answers } }), {
         version: znode!.stat.version,

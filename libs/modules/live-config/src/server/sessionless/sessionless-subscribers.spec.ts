@@ -2,7 +2,8 @@ import { describe, expect, it, jest } from '@jest/globals';
 import type { Client } from '@corral/client';
 import { ConfigStage, SCOPE } from '../../config-stage.fake.js';
 import { InvalidInputError, NotFoundError } from '../../errors.js';
-import { SessionlessSubscribers } from './sessionless-subscribers.js';
+import type { SessionlessSubscribers } from './sessionless-subscribers.js';
+import { testHost } from './test-host.fake.js';
 
 const WHO = { instanceId: 'php-1', labels: { zone: 'eu' }, profiles: ['eu'] };
 const WAIT = { wait: { share: 1, timeoutMs: 1000 } };
@@ -11,7 +12,7 @@ async function open() {
   const stage = new ConfigStage();
   const client = await stage.client();
   const store = stage.store(client);
-  const hostOn = (on: Client): SessionlessSubscribers => new SessionlessSubscribers(on, { clock: stage.clock });
+  const hostOn = (on: Client): SessionlessSubscribers => testHost(on, { clock: stage.clock });
   const publish = (content: string) =>
     store.publish({ scope: SCOPE, changes: [{ name: 'main', format: 'yaml', content }] }, WAIT);
   return { stage, client, store, host: hostOn(client), hostOn, publish };
@@ -97,7 +98,7 @@ describe('hosted subscribers', () => {
   it('are kept by a host that stood still when they spoke up in time', async () => {
     const stage = new ConfigStage();
     const client = await stage.client({ sessionTimeoutMs: 60_000 });
-    const host = new SessionlessSubscribers(client, { clock: stage.clock });
+    const host = testHost(client, { clock: stage.clock });
     const { end } = await stage.run(host.host(SCOPE, WHO));
     end(5000);
     // When a stalled process resumes, its timers run before it reads the messages that have arrived.
@@ -112,9 +113,9 @@ describe('hosted subscribers', () => {
 
   it('acknowledge at a host whose follower lags what another host has shown them', async () => {
     const stage = new ConfigStage();
-    const late = new SessionlessSubscribers(await stage.client(), { clock: stage.clock });
+    const late = testHost(await stage.client(), { clock: stage.clock });
     const client = await stage.client();
-    const prompt = new SessionlessSubscribers(client, { clock: stage.clock });
+    const prompt = testHost(client, { clock: stage.clock });
     const store = stage.store(client);
     await stage.publish(store, 'a: 1');
     stage.ensemble.automatic();

@@ -3,10 +3,10 @@ import type { Client } from '@corral/client';
 import { ConfigStage, SCOPE } from '../../config-stage.fake.js';
 import { ForeignSubscriberError, NotFoundError } from '../../errors.js';
 import { RolloutController } from '../../rollout/controller.js';
-import { SessionlessSubscribers } from './sessionless-subscribers.js';
+import type { SessionlessSubscribers } from './sessionless-subscribers.js';
+import { testHost } from './test-host.fake.js';
 
 const ACKS = '/corral/config/shop/cart/acks';
-const HOSTS = '/corral/config/_hosts';
 const ROLLOUT = { stages: [{ select: { percent: 100 }, soakMs: 5000 }] };
 const STREAM = { isStream: true, isResuming: true };
 const processNamed = (instanceId: string) => ({ instanceId, labels: {}, incarnation: `run-${instanceId}` });
@@ -25,7 +25,7 @@ async function open() {
   await stage.publish(store, 'a: 1');
   const platform = async () => {
     const client = await stage.client();
-    return { client, host: new SessionlessSubscribers(client) };
+    return { client, host: testHost(client) };
   };
   const [a, b] = [await platform(), await platform()];
   await stage.pass(1000);
@@ -312,17 +312,13 @@ describe('the lease of a hosted subscriber', () => {
     },
   );
 
-  it('is left to another holder while that one lives', async () => {
-    const { stage, operator, present } = await open();
-    const earlier = await stage.client();
-    await stage.run(earlier.create(`${HOSTS}/abc.live`, null, { mode: 'ephemeral' }));
-    await stage.run(earlier.create(`${ACKS}/:old`, JSON.stringify({ hosting: { holder: 'abc', run: 'r' } })));
-    await stage.pass(120_000);
+  it('ends if it names a holder of an earlier release', async () => {
+    const { stage, operator, a, b, platform, present } = await open();
+    for (const { host } of [a, b]) host.close();
+    await stage.run(operator.create(`${ACKS}/:old`, JSON.stringify({ hosting: { holder: 'abc', run: 'r' } })));
     expect(await present()).toEqual(['old']);
-    // The other holder would end the records of this one if its mark were missing.
-    expect(await stage.run(operator.children(HOSTS))).toContain('libraries.live');
-    await stage.run(earlier.close());
-    await stage.pass(32_000);
+    await platform();
+    await stage.pass(60_000);
     expect(await present()).toEqual([]);
   });
 });

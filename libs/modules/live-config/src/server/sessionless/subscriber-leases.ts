@@ -6,9 +6,8 @@ import { hash64 } from '@corral/recipes/internal';
 import { type Ack, encodeAck } from '../../layout/ack.js';
 import { limits } from '../../limits.js';
 import { describeScope, type Scope } from '../../names.js';
-import { type HostingParts, type HowEnded, recordEnding } from './end-record.js';
+import { HOLDER, type HostingParts, type HowEnded, recordEnding } from './end-record.js';
 import { findRecords } from './find-records.js';
-import { HolderMarks } from './holder-marks.js';
 import type { RecordReads } from './record-reads.js';
 
 const RETRY_MS = 1000;
@@ -61,7 +60,6 @@ export class SubscriberLeases {
   /** Maps each lease to its subscriber. `sendsHeartbeats` is known only at a platform that has received one. */
   readonly #timed = new Map<string, Leaseholder & { readonly sendsHeartbeats?: boolean }>();
   readonly #closed = new AbortController();
-  readonly #marks: HolderMarks;
   readonly #started: Promise<void>;
   #presence: Presence | undefined;
   #roundAtMs = 0;
@@ -71,7 +69,6 @@ export class SubscriberLeases {
   constructor(parts: SubscriberLeasesParts, connections: Connections) {
     this.#parts = parts;
     this.#connections = connections;
-    this.#marks = new HolderMarks(parts, () => this.#presence?.search());
     this.#started = this.#start();
     // A client that is closed early ends the start, and only a caller of `joined` needs to know.
     this.#started.catch(() => undefined);
@@ -83,9 +80,9 @@ export class SubscriberLeases {
     await this.#presence?.joined();
   }
 
-  /** The lease of a record, unless a platform that takes no part in the roll calls has written the record last. */
+  /** The lease of a record, unless the record was stored before platforms had roll calls. */
   leaseOf({ hosting }: Ack): string | undefined {
-    return hosting?.holder === this.#parts.holder ? hosting.lease : undefined;
+    return hosting?.holder === HOLDER ? hosting.lease : undefined;
   }
 
   /** Whether a renewal of this lease needs no write. Otherwise the record must get a new one. */
@@ -158,7 +155,6 @@ export class SubscriberLeases {
   close(): void {
     if (this.#closed.signal.aborted) return;
     this.#closed.abort();
-    this.#marks.close();
     this.#presence?.stop();
     void this.#parts.membership.stop();
   }
@@ -210,12 +206,11 @@ export class SubscriberLeases {
     };
     await keepTrying(retries, async () => {
       if (!isWanted()) return;
-      const others = await this.#marks.otherLiveHolders();
       const found = findRecords(this.#parts, (scope) => search.fallsHere(describeScope(scope)));
       for await (const { known, path, scope } of found) {
         if (!isWanted()) return;
         const lease = this.#timedIdOf(path, known);
-        if (others.has(known.hosting?.holder ?? '') || this.isTimed(lease)) continue;
+        if (this.isTimed(lease)) continue;
         this.#timed.set(lease, { scope, path, incarnation: known.incarnation });
         search.adopt(lease, limits.presenceMs);
       }
@@ -244,8 +239,7 @@ export class SubscriberLeases {
     const { client, reads } = this.#parts;
     const evidence = this.#connections.evidenceOf(subscriber, this.#presence?.hasRestarted(lease) === true);
     const { known, path, znode } = await reads.read(subscriber.path, 'synced');
-    const isOwn =
-      known !== undefined && znode.stat.ephemeralOwner === 0n && (await this.#isTimedAs(lease, subscriber, known));
+    const isOwn = known !== undefined && znode.stat.ephemeralOwner === 0n && this.#isTimedAs(lease, subscriber, known);
     if (!isDue()) return;
     if (isOwn) {
       await recordEnding(this.#parts, subscriber.scope, known, {
@@ -258,12 +252,11 @@ export class SubscriberLeases {
     if (isOwn || known === undefined) this.#connections.onEnded(subscriber);
   }
 
-  async #isTimedAs(lease: string, { incarnation, path }: Leaseholder, known: Ack): Promise<boolean> {
+  #isTimedAs(lease: string, { incarnation, path }: Leaseholder, known: Ack): boolean {
     const { hosting } = known;
     // A record that was stored before release 0.2.0 may lack `hosting`.
     if (hosting === undefined) return (known.incarnation ?? incarnation) === incarnation;
-    if (this.#timedIdOf(path, known) !== lease) return false;
-    return hosting.holder === this.#parts.holder || !(await this.#marks.otherLiveHolders()).has(hosting.holder);
+    return this.#timedIdOf(path, known) === lease;
   }
 }
 

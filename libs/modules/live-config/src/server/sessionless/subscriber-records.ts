@@ -169,11 +169,6 @@ export class SubscriberRecords {
     if (entry !== undefined) this.#forget(entry);
   }
 
-  /** Ends every record, as if its subscriber had left. */
-  endAll(): void {
-    for (const entry of this.#entries.values()) this.#leave(entry);
-  }
-
   /** Stops hosting. The records stay, so that other platforms can take them over. */
   close(): void {
     for (const stop of this.#stops) stop();

@@ -4,7 +4,7 @@ import { beforeEach, expect, it } from '@jest/globals';
 import { SCOPE } from '../../config-stage.fake.js';
 import { KeyRing } from '../../encryption/key-ring.js';
 import type { Scope } from '../../names.js';
-import { SessionlessSubscribers } from '../../server/sessionless/sessionless-subscribers.js';
+import { testHost } from '../../server/sessionless/test-host.fake.js';
 import type { SnapshotValidator } from '../../subscription/types.js';
 
 const atMost = (max: number): SnapshotValidator[] => [
@@ -23,9 +23,7 @@ it('lists who would accept, reject, or cannot say, and applies nothing', async (
   stage.subscribe(client, { instanceId: 'strict', validators: atMost(50) });
   const cutOff = await stage.client();
   stage.subscribe(cutOff, { instanceId: 'silent' });
-  await stage.run(
-    new SessionlessSubscribers(client, { clock: stage.clock }).host(SCOPE, { instanceId: 'http', labels: {} }),
-  );
+  await stage.run(testHost(client, { clock: stage.clock }).host(SCOPE, { instanceId: 'http', labels: {} }));
   await stage.pass(1000);
   stage.ensemble.cut(cutOff);
   const changes: unknown[] = [];
