@@ -2657,7 +2657,6 @@ export interface components {
         readonly soakMs: number;
       }[];
       readonly counts?: readonly { readonly key: string; readonly round: number; readonly byRoute?: boolean }[];
-      readonly takesAbilities?: boolean;
     };
     readonly PreflightQuestion: {
       readonly id: string;

@@ -87,6 +87,8 @@ export const EXCEPTIONS: readonly Exception[] = [
       'http: Instance > guarded',
       'http: InstanceChanges > guarded',
       'http: InstanceList > guarded',
+      'api: SoakQuestion > takesAbilities',
+      'http: SoakQuestion > takesAbilities',
     ],
   },
 ];

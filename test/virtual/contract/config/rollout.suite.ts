@@ -6,7 +6,7 @@ import type { PlatformStage, StagedPlatform } from '../support/platform-stage.js
 import { SwitchedGates } from './switched-gates.js';
 
 const APP = '/v1/config/namespaces/shop/applications/pricing';
-const CLAIM = '/corral/config/_controller';
+const ELECTION = '/corral/config/_controllers';
 const PLATFORMS = '/corral/registry/platforms';
 /** The first stage reaches Europe, the second all regions. */
 const STAGES = [
@@ -71,9 +71,11 @@ export function describeRollouts(openStage: () => Promise<PlatformStage>): void 
       platforms.set(newcomer ?? '', platform);
     }
 
-    /** Returns the platform that controls rollouts now. Its claim belongs to the same session as its membership. */
+    /** Returns the platform that controls rollouts now. Its place in the election belongs to the same session as its membership. */
     async function carrier(): Promise<string | undefined> {
-      const claim = await stage.client.exists(CLAIM);
+      const line = await stage.client.children(ELECTION).catch(() => []);
+      const [first] = line.toSorted((a, b) => a.slice(-10).localeCompare(b.slice(-10)));
+      const claim = first === undefined ? undefined : await stage.client.exists(`${ELECTION}/${first}`);
       for (const id of platforms.keys()) {
         const membership = await stage.client.exists(`${PLATFORMS}/${id}`);
         if (claim !== undefined && membership?.ephemeralOwner === claim.ephemeralOwner) return id;

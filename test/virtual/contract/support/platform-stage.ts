@@ -60,7 +60,8 @@ export abstract class PlatformStage {
       'all platforms have joined',
       () => this.everything('/'),
       (found) =>
-        '/corral/config/_controller' in found &&
+        Object.keys(found).filter((path) => path.startsWith('/corral/config/_controllers/')).length >=
+          this.platformCount &&
         Object.keys(found).filter((path) => path.startsWith(`${PLATFORMS}/`)).length >= this.platformCount,
     );
   }

@@ -65,16 +65,6 @@ export function controllerElectionPath(root: string): string {
   return `${root}/_controllers`;
 }
 
-/** The list of the processes that host subscribers without being platforms. */
-export function libraryHostsPath(root: string): string {
-  return `${root}/_library-hosts`;
-}
-
-/** The holders that the records of hosted subscribers name. */
-export function hostsPath(root: string): string {
-  return `${root}/_hosts`;
-}
-
 /** The parent of the znodes that say which platform writes Spring's layout. */
 export function springWritersPath(root: string): string {
   return `${root}/_spring`;

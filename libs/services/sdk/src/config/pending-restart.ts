@@ -17,8 +17,6 @@ export interface PendingRestartParts {
   readonly environment: Environment;
   /** Whether a supervisor can start this process on the variables of a rollout. */
   readonly isSupervised: boolean;
-  /** Tells whether the program may not use some value of a snapshot. */
-  readonly isUnconfirmed?: ((snapshot: ConfigSnapshot) => boolean) | undefined;
   readonly log: Logger;
 }
 
@@ -81,18 +79,13 @@ export class PendingRestart {
       countRequest: source.countRequest.bind(source),
       setHealthy: source.setHealthy.bind(source),
       setReservations: source.setReservations.bind(source),
-      markUnconfirmed: source.markUnconfirmed?.bind(source),
       close: source.close?.bind(source),
     };
   }
 
   #reservationsOf(release: ConfigSnapshot): Reservations {
-    const { restartReason: reason, view, waiting } = this.#splits.get(release)!;
-    return {
-      restartReason: reason,
-      isRestartPending: waiting.length > 0,
-      isUnconfirmed: this.#parts.isUnconfirmed?.(view),
-    };
+    const { restartReason: reason, waiting } = this.#splits.get(release)!;
+    return { restartReason: reason, isRestartPending: waiting.length > 0 };
   }
 
   /** A release that changes nothing comes from a command that was run again, which must get the same answer. */

@@ -20,8 +20,6 @@ export interface ConfigSource {
   onChange(handler: SnapshotHandler): () => void;
   /** @internal Lets a further validator judge the releases from now on, and returns a function that removes it. */
   addValidator?(validator: SnapshotValidator): () => void;
-  /** @internal */
-  markUnconfirmed?(): void;
   /** @internal A platform's snapshots do not say whether they are in a rollout, so this method asks. */
   isCandidate?(release: ConfigSnapshot): Promise<boolean>;
   /** Ends the subscription. */

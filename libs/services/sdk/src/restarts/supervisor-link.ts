@@ -68,7 +68,6 @@ export class SupervisorLink implements Subscription {
   readonly #requests = new RequestBatch();
   #hasStarted = false;
   #isHealthy = false;
-  #isUnconfirmed = false;
 
   readonly #answers: Questions = {
     check: async (sent) => ({ error: await this.#callbacks!.refusal(snapshotOf(sent)) }),
@@ -151,10 +150,6 @@ export class SupervisorLink implements Subscription {
     this.#reservationsOf = reservationsOf;
   }
 
-  markUnconfirmed(): void {
-    this.#isUnconfirmed = true;
-  }
-
   async close(): Promise<void> {
     this.#callbacks = undefined;
     this.#hasStarted = false;
@@ -170,8 +165,7 @@ export class SupervisorLink implements Subscription {
     onFirst?.(refusal);
     if (refusal !== undefined || onFirst !== undefined) return { error: refusal };
     const error = await callbacks.tell(next, previous);
-    if (error === undefined)
-      return { ...this.#reservationsOf?.(next), ...(this.#isUnconfirmed && { isUnconfirmed: true }) };
+    if (error === undefined) return { ...this.#reservationsOf?.(next) };
     await callbacks.tell((this.current = previous), next);
     return { error: `a handler failed: ${error}` };
   }

@@ -55,7 +55,6 @@ export class QuestionsFeed implements Feed {
     const text = JSON.stringify({
       soaks,
       ...(counts.length > 0 && { counts }),
-      takesAbilities: true,
     } satisfies SoakQuestion);
     if (text !== this.#soaks) this.#send({ revision: '', kind: 'soak', text: (this.#soaks = text) });
     if (preflight === undefined || preflight.id === this.#preflightId) return;

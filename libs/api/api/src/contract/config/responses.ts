@@ -37,8 +37,6 @@ export interface SoakQuestion {
   readonly soaks: readonly Soak[];
   /** The request counts that the gate `requests` asks this subscriber for. The field is absent while the gate asks for none. */
   readonly counts?: readonly CountQuestion[] | undefined;
-  /** Always `true`. Clients of 0.4.0 send `abilities`, `restartPending`, and `refused` in their counts only if it is set. */
-  readonly takesAbilities?: boolean | undefined;
 }
 
 /** A configuration that a subscriber is asked to validate, and not to apply. */
