@@ -13,7 +13,7 @@ describe('feature flags', () => {
 
   async function follow(way: 'session' | 'urls', flags: object) {
     const release = async (values: object) => {
-      await two.stage.wait(publish(two.stage.cluster.client(), 'shop/checkout', values as never));
+      await two.stage.wait(publish(two.stage.cluster.client(), 'shop/checkout', values as never, { force: true }));
       await two.stage.sleep(2000);
     };
     await release({ flags });
