@@ -57,11 +57,13 @@ async function listen(module: Type): Promise<INestMicroservice> {
 
 /** Starts an HTTP service, which registers itself once it listens. */
 async function startHttp(module: Type): Promise<void> {
+  // A wrong setting is reported before the start waits for its configuration.
+  const port = settings.port(STOREFRONT_PORT);
   const app = await NestFactory.create<NestFastifyApplication>(module, new FastifyAdapter(), {
     abortOnError: false,
     logger: new DemoLogger(),
   });
   app.enableShutdownHooks();
-  await app.listen(settings.port(STOREFRONT_PORT), settings.host);
+  await app.listen(port, settings.host);
   new Logger('Demo').log(`listening at ${await app.getUrl()}`);
 }

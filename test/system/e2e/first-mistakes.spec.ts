@@ -148,7 +148,7 @@ describe('the demo', () => {
     ['discount 20', { CORRAL_SERVER: '127.0.0.1:1' }, 'no server answers at 127.0.0.1:1; is one running? (npm start)'],
     ['discount 20', { CORRAL_SERVER: 'a:b:c' }, 'CORRAL_SERVER: "a:b:c" is not a host'],
     ['storefront', { DEMO_PORT: 'high' }, 'DEMO_PORT: "high"; allowed: an integer from 0 to 65535'],
-    ['storefront', { CORRAL_SERVER: '127.0.0.1:1', DEMO_PORT: '<port>' }, '127.0.0.1:<port> is taken'],
+    ['storefront', { CORRAL_LOCAL: 'true', DEMO_PORT: '<port>' }, '127.0.0.1:<port> is taken'],
   ])('%s with %j', async (commandLine, environment: Record<string, string>, sentence) => {
     const port = String(takenPort);
     const env = Object.fromEntries(

@@ -38,7 +38,6 @@ export class ServiceHttp implements OnModuleInit, OnApplicationShutdown {
   readonly #routes: ServiceRoutes;
   readonly #attached = new Map<AxiosLike, () => void>();
 
-  // eslint-disable-next-line max-params -- Nest injects these by position.
   constructor(
     private readonly discovery: DiscoveryService,
     @Inject(Discovery) registry: Discovery,
