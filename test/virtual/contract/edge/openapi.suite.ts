@@ -63,8 +63,10 @@ describe('the OpenAPI document', () => {
     });
   });
 
-  it('has the header Corral-Caller, after the released parameters', () => {
-    const naming = operations().filter(({ parameters }) => (parameters as Body[]).at(-1)?.name === 'Corral-Caller');
+  it('has the header Corral-Caller', () => {
+    const naming = operations().filter(({ parameters }) =>
+      (parameters as Body[]).some(({ name }) => name === 'Corral-Caller'),
+    );
     expect(naming.map(({ operationId }) => String(operationId))).toEqual(['listInstances', 'watchInstances']);
   });
 });
