@@ -38,7 +38,7 @@ import { type ActiveClientOptions, activeClientProvider } from './failover/activ
 import { CorralHealthIndicator } from './health/corral.health.js';
 import { CorralReadinessIndicator } from './health/corral.readiness.js';
 import { ServiceHttp } from './http/service-http.js';
-import { InterruptedJobs } from './jobs/interrupted-jobs.js';
+import { JobMethods } from './jobs/job-methods.js';
 import { FirstToStopModule, GracefulShutdown } from './lifecycle/graceful-shutdown.js';
 import { ProcessHealth } from './lifecycle/process-health.js';
 import { SlowStart } from './lifecycle/slow-start.js';
@@ -63,7 +63,7 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     CorralReadinessIndicator,
     GracefulShutdown,
     NameCollisions,
-    InterruptedJobs,
+    JobMethods,
     ServiceHttp,
     ShardWorkers,
     SlowStart,

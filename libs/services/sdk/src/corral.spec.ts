@@ -147,10 +147,10 @@ it('runs without a server in the local mode, whatever CORRAL_URL says', async ()
   const local = await connect({ logger });
   rmSync(folder, { recursive: true });
   expect((await local.config('shop/web')).current).toEqual({ limit: 3 });
-  expect([await local.job('report', () => 'ran')(), await (await local.fetch('http://catalog/')).text()]).toEqual([
-    'ran',
-    'tea',
-  ]);
+  expect([
+    await local.job('report', () => 'ran', { hasSchedule: true })(),
+    await (await local.fetch('http://catalog/')).text(),
+  ]).toEqual(['ran', 'tea']);
   await local.close();
   await expect(connect({ logger })).rejects.toThrow(/CORRAL_LOCAL.*ENOENT/);
 });

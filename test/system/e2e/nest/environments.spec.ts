@@ -33,7 +33,7 @@ class Pricing {
     return this.name;
   }
 
-  @Exclusive('cleanup')
+  @Exclusive('cleanup', { hasSchedule: true })
   async cleanUp() {
     return this.name;
   }

@@ -18,7 +18,7 @@ class Prices {
   }
 
   @Get('job')
-  @(corral?.Exclusive('cleanup') ?? nothing)
+  @(corral?.Exclusive('cleanup', { hasSchedule: true }) ?? nothing)
   async cleanUp(): Promise<string> {
     return 'ran';
   }

@@ -14,7 +14,7 @@ const ROLES = {
   leader: () => corral.Leader(NAME),
   active: (options?: corral.ActiveMethodOptions, _intervalMs?: number) => corral.RunWhileActive(NAME, options),
   shard: () => corral.ServeShards(NAME, { shards: 1 }),
-  job: (_options?: object, intervalMs?: number) => corral.Exclusive(NAME, { intervalMs }),
+  job: (_options?: object, intervalMs?: number) => corral.Exclusive(NAME, { intervalMs, hasSchedule: true }),
 };
 type Role = keyof typeof ROLES;
 

@@ -65,7 +65,7 @@ describe.each<[Way, Way]>([
     const runs: number[] = [];
     @Injectable()
     class Jobs {
-      @corral.Exclusive('shop-cleanup')
+      @corral.Exclusive('shop-cleanup', { hasSchedule: true })
       async clean(firing: number) {
         runs.push(firing);
         await two.stage.clock.sleep(300);
@@ -136,7 +136,7 @@ describe.each<[Way, Way]>([
     const jobsWith = (name: string, scope: 'cluster' | 'service') => {
       @Injectable()
       class Jobs {
-        @corral.Exclusive(name, { scope })
+        @corral.Exclusive(name, { scope, hasSchedule: true })
         async clean() {}
       }
       return { providers: [Jobs] };

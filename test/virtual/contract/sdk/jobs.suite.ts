@@ -20,7 +20,7 @@ async function replica(way: 'session' | 'urls', name: string, log: string[], opt
     await started.host.clock.sleep(180_000, exit.signal);
     log.push(`${name} finished`);
   };
-  const job = started.corral.job('shop-bill', bill, { scope: 'cluster', ...options });
+  const job = started.corral.job('shop-bill', bill, { scope: 'cluster', hasSchedule: true, ...options });
   const stop = async () => {
     await two.stage.wait(started.corral.close());
     exit.abort(new Error('the database was closed'));
@@ -58,7 +58,7 @@ describe('jobs', () => {
     const { corral, host } = await start('urls', 'a');
     const bill = () =>
       host.clock.sleep(40_000).then(() => (isCutOff ? undefined : Promise.reject(new Error('no ink'))));
-    const fired = corral.job('shop-bill', bill, { scope: 'cluster' })();
+    const fired = corral.job('shop-bill', bill, { scope: 'cluster', hasSchedule: true })();
     const outcome = fired.then(String, () => 'rejected');
     // Jest hides the event `unhandledRejection`, so the test looks for a handler besides its own.
     const handle = jest.spyOn(fired, 'then');
@@ -104,17 +104,13 @@ describe('jobs', () => {
     expect(await runs()).toMatchObject([{ state: 'finished', process: 'a' }]);
   });
 
-  it('run for each request that reaches another replica, and tell the caller of a skipped call', async () => {
-    const options = { scope: 'cluster', onSkip: (reason: string) => reason } as const;
+  it('tell the caller of a skipped call', async () => {
+    const options = { scope: 'cluster', hasSchedule: true, onSkip: (reason: string) => reason } as const;
     const replicas = [await start('urls', 'a'), await start('session', 'b')];
     const [a, b] = replicas.map(({ corral, host }) =>
       corral.job('shop-bill', () => host.clock.sleep(100).then(() => 'ran'), options),
     );
     await two.stage.sleep(30_000);
-    for (const call of [a!, b!, a!, b!, a!, b!]) {
-      expect(await two.stage.wait(call())).toBe('ran');
-      await two.stage.sleep(4000);
-    }
     expect((await two.stage.wait(Promise.all([a!(), a!(), b!()]))).sort()).toEqual(['busy', 'duplicate', 'ran']);
     await two.stage.wait(replicas[0]!.corral.close());
     expect(await two.stage.wait(a!())).toBe('stopping');
@@ -124,7 +120,7 @@ describe('jobs', () => {
     const replicas = [await start('urls', 'a'), await start('urls', 'b')];
     let runCount = 0;
     for (const { corral, host } of replicas) {
-      const job = corral.job('shop-bill', () => (runCount += 1), { scope: 'cluster' });
+      const job = corral.job('shop-bill', () => (runCount += 1), { scope: 'cluster', hasSchedule: true });
       void host.clock.sleep(10_000).then(job);
     }
     await two.stage.sleep(9500);
@@ -132,7 +128,28 @@ describe('jobs', () => {
     await two.stage.sleep(3000);
     replicas[1]!.host.resume();
     await two.stage.sleep(3000);
-    expect([runCount, replicas[1]!.lines.join()]).toEqual([1, expect.stringContaining('as a late firing')]);
+    expect(runCount).toBe(1);
+  });
+
+  it('are refused unless they say when they are called', async () => {
+    const { corral } = await start('urls', 'a');
+    expect(() => corral.job('shop-bill', () => 0, { scope: 'cluster' })).toThrow(/intervalMs .* hasSchedule: false/);
+  });
+
+  it.each(['session', 'urls'] as const)('run once in each interval although a clock is ahead, with %s', async (way) => {
+    let runCount = 0;
+    const fires = [await start(way, 'a'), await start(way, 'b')].map(({ corral }) =>
+      corral.job('shop-bill', () => (runCount += 1), { scope: 'cluster', intervalMs: 4000 }),
+    );
+    const trueNow = Date.now;
+    for (let period = 0; period < 5; period += 1) {
+      for (const [index, fire] of fires.entries()) {
+        Date.now = () => trueNow() + index * 120_000;
+        await two.stage.wait(fire()).finally(() => (Date.now = trueNow));
+        await two.stage.sleep(2000);
+      }
+    }
+    expect(runCount).toBe(5);
   });
 
   it('run for every call, one after another, if they have no schedule', async () => {
@@ -152,13 +169,16 @@ describe('jobs', () => {
 
   it('report a failure, a refusal, and only their last 20 runs', async () => {
     const { corral, lines } = await start('urls', 'a');
-    corral.job('foreign', () => 0, { scope: 'cluster' });
+    corral.job('foreign', () => 0, { scope: 'cluster', hasSchedule: true });
     let count = 0;
     const fire = corral.job('shop-bill', () => (++count === 22 ? Promise.reject(new Error('no printer')) : undefined), {
       scope: 'cluster',
+      hasSchedule: true,
     });
     while (count < 22) await two.stage.wait(fire().catch(() => undefined)).then(() => two.stage.sleep(3000));
-    await two.stage.wait((await start('session', 'other')).corral.job('foreign', () => 0, { scope: 'cluster' })());
+    await two.stage.wait(
+      (await start('session', 'other')).corral.job('foreign', () => 0, { scope: 'cluster', hasSchedule: true })(),
+    );
     const { jobs } = await two.stage.wait(corral.api.coordination.jobs());
     expect(jobs.map(({ name, runs: stored }) => [name, stored.length])).toEqual([['shop-bill', 20]]);
     expect(await events()).toMatchObject([{ text: 'A run of job shop-bill failed on a: no printer' }]);

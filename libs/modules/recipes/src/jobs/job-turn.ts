@@ -13,8 +13,8 @@ export const jobLockPathOf = (job: string): string => `${jobPathOf(job)}/lock`;
 /** The turn of this process at a scheduled job. It lasts while the process holds the job's lock. */
 export interface JobTurn {
   readonly grant: Grant;
-  /** Reads a time during this turn or the wait for it, by the clock of Corral's servers. */
-  serverTimeMs(): Promise<number>;
+  /** Measures how far the clock of Corral's servers is ahead of this process's. The time of a request counts towards it. */
+  clockOffsetMs(): Promise<number>;
   /** Records a run, unless the lock has been lost. */
   recordRun(dueAtMs: number): Promise<void>;
 }
@@ -33,9 +33,10 @@ export async function inJobTurn<T>(
 ): Promise<T> {
   const path = jobPathOf(job);
   await prepareJob(client, job, signal);
+  const askedAtMs = Date.now();
   const turnOf = (grant: Grant): JobTurn => ({
     grant,
-    serverTimeMs: async () => (await client.get(grant.fence.path)).stat.ctimeMs,
+    clockOffsetMs: async () => (await client.get(grant.fence.path)).stat.ctimeMs - askedAtMs,
     recordRun: (dueAtMs) => recordRun(client, path, dueAtMs, grant),
   });
   return new Mutex(client, jobLockPathOf(job)).run((grant) => action(turnOf(grant)), { signal });

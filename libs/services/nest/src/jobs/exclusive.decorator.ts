@@ -1,23 +1,62 @@
-import type { Grant } from '@corral/recipes';
 import type { FiringGrant } from '@corral/sdk';
-import { checkExclusive, ExclusiveJobs, type ExclusiveOptions, type JobName } from '@corral/sdk/internal';
+import {
+  checkExclusive,
+  checkSchedule,
+  ConfigUsageError,
+  ExclusiveJobs,
+  type ExclusiveOptions,
+  type JobName,
+} from '@corral/sdk/internal';
 import { Inject, Optional } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { MethodMarks } from '../method-marks.js';
 import { log } from '../nest-logging.js';
 import { cronDueAtMs, cronJobsIn, type CronOptions, isIntervalFiring } from './cron-due-time.js';
 import { jobArguments } from './job-arguments.js';
+import { callThrough, type Method, type Run, runInside, standFor } from './outer-calls.js';
 
 /** NestJS injects `ExclusiveJobs` and its own modules into these hidden properties of an instance. */
 const JOBS = Symbol('corral:exclusive-jobs');
 const MODULES = Symbol('corral:modules');
 
+/** What a method needs of its application in order to take its lock. */
+interface JobHost {
+  readonly [JOBS]: ExclusiveJobs;
+  readonly [MODULES]: ModulesContainer;
+}
+
+/** The applications of this process that have `CorralModule`. */
+const hosts = new Set<JobHost>();
+/** Each of these wraps the decorators above one method. They are all in place only once the class is defined. */
+const unwrapped: (() => void)[] = [];
+
+/**
+ * Lets every method with `@Exclusive` take its lock in this application, also on an instance that NestJS injects nothing into, such as one
+ * from a factory. `bind` ties such an instance to this application, which matters only if the process has several.
+ */
+export function hostJobs(
+  jobs: ExclusiveJobs,
+  modules: ModulesContainer,
+): { bind(instance: object): void; close(): void } {
+  const host: JobHost = { [JOBS]: jobs, [MODULES]: modules };
+  hosts.add(host);
+  for (const wrap of unwrapped.splice(0)) wrap();
+  return { bind: (instance) => void Object.assign(instance, host), close: () => void hosts.delete(host) };
+}
+
+function onlyHost(job: string): Partial<JobHost> {
+  if (hosts.size <= 1) return [...hosts][0] ?? {};
+  throw new ConfigUsageError(
+    `@Exclusive('${job}'): this process has several applications, and the object belongs to none; make it a provider`,
+  );
+}
+
 interface ExclusiveMark extends ExclusiveOptions, JobName {
+  /** @throws InvalidOptionError if the method does not say when it is called */
+  readonly check: (instance: object) => void;
   /** Lets the instance finish an interrupted run, if the method has a schedule. */
   readonly resume: (jobs: ExclusiveJobs, instance: object) => void;
 }
-
-type Run = (grant: Grant) => unknown;
 
 interface Schedule {
   readonly isScheduled: boolean;
@@ -30,7 +69,8 @@ export const exclusiveMethods = new MethodMarks<ExclusiveMark>('@Exclusive');
 
 /**
  * All instances call this method, and one of them runs it: once for each firing of `@Cron`, or once in each period of `@Interval`, which may
- * stand above or below it. Put all other decorators below it, such as that of a transaction, because a run ends when they have returned.
+ * stand above or below it. A method without either needs the option `intervalMs` or `hasSchedule`. A run ends when all its decorators have
+ * returned, such as that of a transaction.
  *
  * A firing of `@Cron` is identified by the time at which it was due, however late a replica's timer is. The clocks of the instances may differ by up to a minute. If the instance dies or loses its session while it runs the method, another
  * instance runs it, even one that starts later. A run that throws has failed, and is not repeated.
@@ -57,61 +97,60 @@ export const exclusiveMethods = new MethodMarks<ExclusiveMark>('@Exclusive');
 export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodDecorator {
   const job = checkExclusive('@Exclusive', name, options);
   return (prototype, property, descriptor: PropertyDescriptor) => {
-    const method = descriptor.value as (this: unknown, ...args: unknown[]) => unknown;
+    const method = descriptor.value as Method;
     let hasWarned = false;
-    /** A resumed run has its grant before it enters the decorators above this one, which need not pass an argument on. */
-    const resumed = new WeakMap<ExclusiveJobs, (run: Run) => Promise<unknown>>();
-    const exclusive = async function (
-      this: Readonly<Record<string | symbol, unknown>>,
-      ...args: unknown[]
-    ): Promise<unknown> {
-      const run = (grant: Grant): unknown => method.apply(this, jobArguments(prototype, property, args, grant));
-      const jobs = this[JOBS];
-      if (jobs instanceof ExclusiveJobs) {
-        const { cron, intervalMs = job.intervalMs, isScheduled } = scheduleOf(this[property] ?? exclusive);
-        const [fullName, hasArguments] = [jobs.nameOf(job), args.some((each) => each !== undefined)];
-        const enter = hasArguments ? undefined : resumed.get(jobs);
-        if (enter !== undefined && resumed.delete(jobs)) return enter(run);
-        const firing = { ...job, intervalMs, hasArguments };
-        const modules = this[MODULES] as ModulesContainer;
+    const exclusive = async function (this: Partial<JobHost>, ...args: unknown[]): Promise<unknown> {
+      const run: Run = (grant) => method.apply(this, jobArguments(prototype, property, args, grant));
+      const { [JOBS]: jobs, [MODULES]: modules } = this[JOBS] === undefined ? onlyHost(name) : this;
+      if (jobs === undefined || modules === undefined) {
+        if (!hasWarned) log('warn', 'running job without a lock: this process has no CorralModule', { job: name });
+        hasWarned = true;
+        return run(standInGrant(name));
+      }
+      const { cron, intervalMs = job.intervalMs, isScheduled } = scheduleOf(Reflect.get(this, property) ?? exclusive);
+      const [fullName, hasArguments] = [jobs.nameOf(job), args.some((each) => each !== undefined)];
+      const firing = { ...job, intervalMs, hasArguments };
+      return runInside(exclusive as Method, run, (locked) => {
         if (cron === undefined && !hasArguments)
-          return jobs.fire(fullName, run, {
+          return jobs.fire(fullName, locked, {
             ...firing,
             isScheduled: isScheduled ? isIntervalFiring(modules) : undefined,
           });
         // `@Cron` calls its method with one argument, which is undefined. A call by the application itself is due at once.
         const isCron = cron !== undefined && args.length === 1 && !hasArguments;
         const dueAtMs = isCron ? cronDueAtMs(cronJobsIn(modules), cron, Date.now()) : undefined;
-        return jobs.run(fullName, dueAtMs ?? Date.now(), run, { ...firing, isScheduled: dueAtMs !== undefined });
-      }
-      if (!hasWarned) log('warn', 'running job without a lock: its class has no CorralModule', { job: name });
-      hasWarned = true;
-      return run(standInGrant(name));
-    };
-    // NestJS names a handler in its logs and in the OpenAPI document by the name of its function.
-    Object.defineProperty(exclusive, 'name', { value: method.name });
-    // The wrapper takes over the metadata of the decorators below this one, such as the schedule of `@Cron`.
-    for (const key of Reflect.getMetadataKeys(method)) {
-      Reflect.defineMetadata(key, Reflect.getMetadata(key, method), exclusive);
-    }
-    const resume: ExclusiveMark['resume'] = (jobs, instance) => {
-      const decorated = Reflect.get(instance, property) as typeof method;
-      const { intervalMs = job.intervalMs, isScheduled } = scheduleOf(decorated);
-      const run = async (grant: Grant): Promise<unknown> => {
-        let outcome: Promise<unknown> | undefined;
-        resumed.set(jobs, (inner) => (outcome = Promise.resolve(grant).then(inner)));
-        try {
-          await decorated.call(instance);
-          // The run has failed even if a decorator has caught its error.
-          return await outcome;
-        } finally {
-          resumed.delete(jobs);
-        }
+        return jobs.run(fullName, dueAtMs ?? Date.now(), locked, { ...firing, isScheduled: dueAtMs !== undefined });
+      });
+    } as Method;
+    standFor(exclusive, method);
+    let decorated = exclusive;
+    unwrapped.push(() => {
+      decorated = Reflect.get(prototype, property) as Method;
+      if (decorated === exclusive) return;
+      const outermost: Method = function (...args) {
+        return callThrough(exclusive, () => decorated.apply(this, args));
       };
+      Reflect.set(prototype, property, standFor(outermost, decorated));
+    });
+    const check: ExclusiveMark['check'] = (instance) => {
+      const { cron, intervalMs } = scheduleOf(Reflect.get(instance, property) as Method);
+      if ((cron ?? intervalMs) === undefined)
+        checkSchedule(
+          `@Exclusive('${name}') on ${instance.constructor.name}.${String(property)}`,
+          job,
+          '@Cron, @Interval, ',
+        );
+    };
+    const resume: ExclusiveMark['resume'] = (jobs, instance) => {
+      const own = Reflect.get(instance, property) as Method;
+      const { intervalMs = job.intervalMs, isScheduled } = scheduleOf(own);
+      // The outermost wrapper would begin a call of its own, without the grant.
+      const entry = own === Reflect.get(prototype, property) ? decorated : own;
+      const run: Run = (grant) => callThrough(exclusive, () => entry.call(instance), grant);
       if (isScheduled) void jobs.resume(jobs.nameOf(job), run, { ...job, intervalMs });
     };
     // A static method has no instance that NestJS could give a lock to.
-    if (typeof prototype !== 'function') exclusiveMethods.add(prototype, property, { ...job, resume });
+    if (typeof prototype !== 'function') exclusiveMethods.add(prototype, property, { ...job, check, resume });
     Inject(ExclusiveJobs)(prototype, JOBS);
     Optional()(prototype, JOBS);
     Inject(ModulesContainer)(prototype, MODULES);

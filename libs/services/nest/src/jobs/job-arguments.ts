@@ -13,7 +13,7 @@ const GRANT_INDEX = Symbol('corral:job-grant');
  *
  * @Injectable()
  * class Reports {
- *   @Exclusive('report')
+ *   @Exclusive('report', { hasSchedule: false })
  *   async send(recipient: string, @JobGrant() grant?: Grant) {
  *     grant?.throwIfLost();
  *   }

@@ -5,6 +5,7 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { Injectable, SetMetadata } from '@nestjs/common';
 import { Cron, Interval, ScheduleModule } from '@nestjs/schedule';
 import { setTimeout as delay } from 'node:timers/promises';
+import { CorralApi } from '../connection/corral-api.js';
 import { startExample, stopExamples } from '../examples/example.fake.js';
 import { Exclusive } from './exclusive.decorator.js';
 import { JobGrant } from './job-arguments.js';
@@ -49,7 +50,7 @@ describe('@Exclusive', () => {
   it('returns the result of the run, and keeps the metadata of decorators below it', async () => {
     @Injectable()
     class Reports {
-      @Exclusive('report')
+      @Exclusive('report', { hasSchedule: true })
       @SetMetadata('schedule', '0 3 * * *')
       async send(): Promise<number> {
         return 7;
@@ -65,17 +66,17 @@ describe('@Exclusive', () => {
   it.each([true, false])('keeps the arguments and the name of the method (with the module: %s)', async (hasModule) => {
     @Injectable()
     class Reports {
-      @Exclusive('plain')
+      @Exclusive('plain', { hasSchedule: true })
       async plain(recipient: string, isDryRun = false): Promise<unknown[]> {
         return [recipient, isDryRun];
       }
 
-      @Exclusive('marked')
+      @Exclusive('marked', { hasSchedule: true })
       async marked(recipient = 'all', @JobGrant() grant?: Grant): Promise<unknown[]> {
         return [recipient, grant?.isHeld];
       }
 
-      @Exclusive('scheduled')
+      @Exclusive('scheduled', { hasSchedule: true })
       async scheduled(grant?: Grant): Promise<unknown> {
         return grant?.isHeld;
       }
@@ -243,10 +244,62 @@ describe('@Exclusive', () => {
     await expect(app.get(ExclusiveJobs).run(name, Date.now(), job)).rejects.toThrow('no mail server');
   });
 
-  it('passes on what the method throws', async () => {
+  it('fails the start for a method that does not say when it is called', async () => {
     @Injectable()
     class Reports {
       @Exclusive('report')
+      async send(): Promise<void> {}
+    }
+
+    await expect(startExample({ providers: [Reports] })).rejects.toThrow(/Reports.send does not say .* @Cron/);
+  });
+
+  it('takes the lock on an instance from a factory, and on one that NestJS does not know', async () => {
+    class Reports {
+      @Exclusive('report', { hasSchedule: false })
+      async send(grant?: Grant): Promise<number | undefined> {
+        return grant?.fence.token;
+      }
+    }
+
+    const { app } = await startExample({ providers: [{ provide: Reports, useFactory: () => new Reports() }] });
+    for (const reports of [app.get(Reports), new Reports()]) expect(await reports.send()).toBeGreaterThan(0);
+  });
+
+  it('ends a run only after the decorators above it, which may repeat it, and fails it if they fail', async () => {
+    const log: unknown[] = [];
+    let held: Grant | undefined;
+    const Transactional: MethodDecorator = (_prototype, _property, descriptor: PropertyDescriptor) => {
+      const method = descriptor.value as () => Promise<void>;
+      descriptor.value = async function () {
+        await method.call(this);
+        await method.call(this);
+        await delay(50);
+        log.push(`commits with the lock: ${held?.isHeld}`);
+        throw new Error('could not serialize');
+      };
+    };
+
+    @Injectable()
+    class Bills {
+      @Transactional
+      @Exclusive('bill', { hasSchedule: false, scope: 'cluster' })
+      async send(grant?: Grant): Promise<void> {
+        held = grant;
+        log.push('ran');
+      }
+    }
+
+    const { app } = await startExample({ providers: [Bills] });
+    await expect(app.get(Bills).send()).rejects.toThrow('could not serialize');
+    expect(log).toEqual(['ran', 'ran', 'commits with the lock: true']);
+    expect((await app.get(CorralApi).coordination.jobs()).jobs[0]!.runs[0]).toMatchObject({ state: 'failed' });
+  });
+
+  it('passes on what the method throws', async () => {
+    @Injectable()
+    class Reports {
+      @Exclusive('report', { hasSchedule: true })
       async send(): Promise<void> {
         throw new Error('no printer');
       }

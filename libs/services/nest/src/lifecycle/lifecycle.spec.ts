@@ -91,7 +91,7 @@ describe('a decorated class without CorralModule', () => {
     @ConfigValue('discount', { default: 5 }) discount!: number;
     @ConfigValue('currency') currency!: string;
 
-    @Exclusive('report')
+    @Exclusive('report', { hasSchedule: true })
     async report(grant?: Grant): Promise<string> {
       grant?.throwIfLost();
       return `sent, aborted: ${grant?.signal.aborted}`;

@@ -24,7 +24,7 @@ function jobsWith(options?: JobOptions) {
   class Jobs {
     isLeading = false;
 
-    @Exclusive('cleanup', options)
+    @Exclusive('cleanup', { hasSchedule: true, ...options })
     async cleanUp(): Promise<string> {
       return 'ran';
     }
@@ -117,7 +117,7 @@ it('a service that runs in two environments on one tree is told so in both', asy
 it('a job of a service without a name fails the start', async () => {
   @Injectable()
   class Jobs {
-    @Exclusive('cleanup', { scope: 'service' }) async cleanUp(): Promise<void> {}
+    @Exclusive('cleanup', { scope: 'service', hasSchedule: true }) async cleanUp(): Promise<void> {}
   }
   await expect(start({}, Jobs)).rejects.toThrow('the job cleanup has the scope "service", but its service has no name');
 });

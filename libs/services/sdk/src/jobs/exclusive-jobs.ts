@@ -2,7 +2,7 @@ import { isProblem } from '@corral/api';
 import { NoAuthError } from '@corral/client';
 import { endsWithin, HostClock, onAbort, pauseUnlessAborted, unlessAborted } from '@corral/client/internal';
 import { JOB_PREFIX } from '@corral/live-config/internal';
-import { type LogFields, messageOf } from '@corral/primitives';
+import { messageOf } from '@corral/primitives';
 import type { Grant } from '@corral/recipes';
 import {
   type JobHistory,
@@ -12,18 +12,18 @@ import {
   whyUnfit,
   RUN_ERROR_LENGTH_MAX,
 } from '@corral/recipes/internal';
-import { executionAsyncResource } from 'node:async_hooks';
 import type { DutyContext } from '../duties/duty-context.js';
 import { InProgress } from '../lifecycle/in-progress.js';
 import { fullNameOf, type JobName } from '../names/job-scope.js';
 import type { Discovery } from '../ports/discovery.js';
 import { type FiringGrant, jobGrantOf } from './job-grant.js';
-import type { ExclusiveOptions, SkipReason } from './job-limits.js';
-import { type Firing, lastEndedMs, openRunOf, planRun, SAME_FIRING_MS } from './plan-run.js';
-import { StallMeter } from './stall-meter.js';
+import type { SkipReason } from './job-limits.js';
+import { type Firing, lastEndedMs, openRunOf, planRun } from './plan-run.js';
 
 /** A last run that lies further than this in the future was recorded by a wrong clock. */
 const CLOCK_SKEW_MS_MAX = 60_000;
+/** A smaller difference to the servers' clock may be the delay of a request, and cannot double a run. */
+const CLOCK_NOISE_MS = 5000;
 /** A process looks for interrupted runs this long after its start. A script that only borrows the application has ended by then. */
 const RESUME_AFTER_MS = 5000;
 /** After an outage, a process that has finished a run meanwhile says so within this time. */
@@ -56,12 +56,11 @@ export class ExclusiveJobs {
   readonly #ends = new Map<string, Promise<void>>();
   /** The jobs whose first skipped call was logged, because their caller may not expect it. */
   readonly #warned = new Set<string>();
-  #stalls: StallMeter | undefined;
   readonly #runs = new InProgress();
   readonly #stopping = new AbortController();
   readonly #interrupted = new AbortController();
-  /** The times of each job's last three calls, the newest first, by the monotonic clock. The start of the process counts as a call. */
-  readonly #calledAtMs = new Map<string, readonly number[]>();
+  /** The time of each job's last call, by the monotonic clock. The start of the process counts as a call. */
+  readonly #calledAtMs = new Map<string, number>();
   readonly #createdAtMs: number;
   /** Since when the process fails its health check, by the monotonic clock. */
   #failsSinceMs: number | undefined;
@@ -76,12 +75,6 @@ export class ExclusiveJobs {
   /** Returns the full name of a job, which `run` expects. @throws ConfigUsageError */
   nameOf(job: JobName): string {
     return fullNameOf(job, this.#parts.uses);
-  }
-
-  /** Announces a job before its first call. One whose schedule is unknown needs to know when the process was blocked. */
-  prepare({ hasSchedule, intervalMs }: ExclusiveOptions): void {
-    if ((hasSchedule ?? intervalMs) === undefined && !this.#stopping.signal.aborted)
-      this.#stalls ??= new StallMeter(this.#parts.clock);
   }
 
   /** The names of the jobs in progress. */
@@ -107,16 +100,12 @@ export class ExclusiveJobs {
       hasFailed = true;
       return options.onSkip?.(reason);
     };
-    const { hasSchedule, intervalMs } = options;
-    const pausesMs = this.#pausesMsOf(name);
-    const hasTimer = hasSchedule ?? (intervalMs !== undefined || 'refresh' in executionAsyncResource());
-    if (hasTimer && this.#parts.uses.roles === false && options.isScheduled !== false) {
+    if (options.hasSchedule !== false && this.#parts.uses.roles === false && options.isScheduled !== false) {
       if (options.isScheduled === undefined)
-        this.#warnOnce(name, 'skipped a call of a scheduled job, because the roles of this process are off', {});
+        this.#warnOnce(name, 'skipped a call of a scheduled job, because the roles of this process are off');
       return Promise.resolve('off' as const).then(onSkip);
     }
-    const evidence = hasSchedule === undefined && { pausesMs, stallMs: this.#stalls?.stallMs };
-    const firing = { ...options, onSkip, sinceLastCallMs: pausesMs[0], ...evidence };
+    const firing = { ...options, onSkip, sinceLastCallMs: this.#sinceLastCallMs(name) };
     const fired: Promise<unknown> = this.run(name, Date.now(), watched, firing).catch((error: unknown) => {
       if (!hasFailed)
         fired.catch(() =>
@@ -127,15 +116,13 @@ export class ExclusiveJobs {
     return fired;
   }
 
-  #warnOnce(job: string, message: string, fields: LogFields): void {
-    if (!this.#warned.has(job)) this.#parts.log('warn', message, { job, ...fields });
+  #warnOnce(job: string, message: string): void {
+    if (!this.#warned.has(job)) this.#parts.log('warn', message, { job });
     this.#warned.add(job);
   }
 
-  /** Returns the time since the previous call of a job, and then the pauses between the calls before. */
-  #pausesMsOf(name: string): number[] {
-    const timesMs = [this.#parts.clock.nowMs(), ...(this.#calledAtMs.get(name) ?? [this.#createdAtMs])];
-    return timesMs.slice(1).map((olderMs, index) => timesMs[index]! - olderMs);
+  #sinceLastCallMs(name: string): number {
+    return this.#parts.clock.nowMs() - (this.#calledAtMs.get(name) ?? this.#createdAtMs);
   }
 
   /**
@@ -146,8 +133,8 @@ export class ExclusiveJobs {
     const { clock, coordination, log, state, uses } = this.#parts;
     const { hasSchedule, isScheduled, onSkip } = options;
     if (isScheduled === true && uses.roles === false) return onSkip?.('off');
-    const headStartMs = Math.min(HEAD_START_MS, this.#pausesMsOf(name)[0]! / 2);
-    this.#calledAtMs.set(name, [clock.nowMs(), ...(this.#calledAtMs.get(name) ?? [this.#createdAtMs]).slice(0, 2)]);
+    const headStartMs = Math.min(HEAD_START_MS, this.#sinceLastCallMs(name) / 2);
+    this.#calledAtMs.set(name, clock.nowMs());
     while (this.#active.has(name)) {
       void this.#abandonIfHung(name);
       if (hasSchedule === false) await this.#ends.get(name);
@@ -234,6 +221,7 @@ export class ExclusiveJobs {
           ...options,
           hasSchedule: true,
           isScheduled: true,
+          isResumed: true,
           onSkip: undefined,
         });
     } catch (error) {
@@ -245,7 +233,6 @@ export class ExclusiveJobs {
   /** Leaves new and waiting firings to other instances, and resolves when the running jobs have ended and are recorded. */
   stop(): Promise<void> {
     this.#stopping.abort();
-    this.#stalls?.stop();
     return this.#runs.ended();
   }
 
@@ -263,17 +250,11 @@ export class ExclusiveJobs {
   async #begin(name: string, firing: Firing, turn: JobTurn): Promise<JobRun | undefined> {
     const { log, processName } = this.#parts;
     const { signal } = turn.grant;
-    const history = await this.#read(name, turn);
-    const { abandoned, next } = planRun(history, firing, Date.now());
-    const lateMs = firing.firedAtMs - lastEndedMs(history);
-    const isInferred = firing.pausesMs !== undefined && firing.intervalMs === undefined && lateMs >= SAME_FIRING_MS;
-    if (isInferred && (next ?? abandoned) === undefined) {
-      const remedy = 'set hasSchedule to true if a scheduler calls it, and to false if every call must run';
-      this.#warnOnce(name, 'skipped a call of a job as a late firing of the schedule that it seems to have', {
-        lateMs,
-        remedy,
-      });
-    }
+    // The timers of an interval know no time of day, so the replicas can compare their firings only by the servers' clock.
+    const isInterval = firing.intervalMs !== undefined && firing.isResumed !== true;
+    const [history, offsetMs] = await Promise.all([this.#read(name, turn), isInterval ? turn.clockOffsetMs() : 0]);
+    const firedAtMs = firing.firedAtMs + (Math.abs(offsetMs) > CLOCK_NOISE_MS ? offsetMs : 0);
+    const { abandoned, next } = planRun(history, { ...firing, firedAtMs }, Date.now() + firedAtMs - firing.firedAtMs);
     if (abandoned !== undefined) {
       log('error', 'abandoned a run of a job', { job: name, reason: abandoned.error });
       await this.#store(name, abandoned, signal);
@@ -301,13 +282,15 @@ export class ExclusiveJobs {
     }
     const lastMs = lastEndedMs(history);
     // Either clock may be the wrong one. The clock of the servers decides.
-    if (lastMs <= Date.now() + CLOCK_SKEW_MS_MAX || lastMs <= (await turn.serverTimeMs()) + CLOCK_SKEW_MS_MAX)
-      return history;
+    if (lastMs <= Date.now() + CLOCK_SKEW_MS_MAX) return history;
+    const latestMs = Date.now() + (await turn.clockOffsetMs()) + CLOCK_SKEW_MS_MAX;
+    if (lastMs <= latestMs) return history;
     log('warn', 'ignored a last run in the future; check the clocks of the instances', {
       job: name,
       aheadMs: lastMs - Date.now(),
     });
-    return { name, lastRunMs: 0, runs: [] };
+    // A replica whose clock is ahead has run this firing early, so the runs that are due by now still count.
+    return { name, lastRunMs: 0, runs: history.runs.filter(({ dueAtMs }) => dueAtMs <= latestMs) };
   }
 
   /** An attempt that stores no outcome leaves the run to the next in line. */

@@ -25,7 +25,7 @@ export type SkipReason = 'busy' | 'duplicate' | 'off' | 'stopping';
 export interface ExclusiveOptions<Skipped = unknown> extends JobLimits, JobOptions {
   /**
    * With `true`, a scheduler calls the job on every replica, and one that is late by up to half a period repeats nothing. With `false`,
-   * every call runs, one after another. By default, Corral assumes a schedule once the calls or the runs are evenly spaced.
+   * every call runs, one after another. A job needs this option or `intervalMs`, unless it has `@Cron` or `@Interval`.
    */
   readonly hasSchedule?: boolean | undefined;
   /** Called instead of the job when a call is skipped. The caller gets its result or its error. */
@@ -40,6 +40,15 @@ const LIMITS_MAX = {
   ageMsMax: Number.MAX_SAFE_INTEGER,
   silenceMsMax: 12 * 3_600_000,
 };
+
+/** Only its author knows which calls of a job belong together. `decorators` names the other choices. @throws InvalidOptionError */
+export function checkSchedule(job: string, { hasSchedule, intervalMs }: ExclusiveOptions, decorators = ''): void {
+  if ((hasSchedule ?? intervalMs) !== undefined) return;
+  throw new InvalidOptionError(
+    'hasSchedule',
+    `is missing, because ${job} does not say when it is called. Give it ${decorators}intervalMs with the period of a timer such as setInterval, hasSchedule: true if a scheduler calls it at the same times on every replica, or hasSchedule: false if every call must run`,
+  );
+}
 
 /** @throws TypeError, InvalidOptionError */
 export function checkExclusive(caller: string, name: string, options: ExclusiveOptions): ExclusiveOptions & JobName {

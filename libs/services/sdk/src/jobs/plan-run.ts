@@ -3,11 +3,11 @@ import { isUnfinished, type JobHistory, type JobRun } from '@corral/recipes/inte
 import type { ExclusiveOptions } from './job-limits.js';
 
 /** Two firings that are closer together than this always count as one. Each instance takes the time from the clock by which it fires. */
-export const SAME_FIRING_MS = 500;
+const SAME_FIRING_MS = 500;
 /** Until the runs show the period, calls that are further apart than this are separate firings. */
 const LATE_MS_MAX = 30_000;
-/** Pauses show a schedule only if they differ by less than this, because those between requests are often roughly equal by chance. */
-const JITTER = { share: 0.05, maxMs: 2000 };
+/** Two pauses between runs show the period if they differ by at most this share. */
+const JITTER_SHARE = 0.1;
 const ATTEMPTS_DEFAULT = 3;
 const AGE_MS_DEFAULT = 86_400_000;
 
@@ -15,10 +15,8 @@ export interface Firing extends ExclusiveOptions {
   readonly firedAtMs: number;
   /** The time since this replica's previous call, if a scheduler does not say when the firing was due. It stands in for the period. */
   readonly sinceLastCallMs?: number | undefined;
-  /** The last three pauses between this replica's calls, the newer first, if nobody has said whether a scheduler makes them. */
-  readonly pausesMs?: readonly number[] | undefined;
-  /** How long the process was blocked just before this call. A run of another replica in that time may be for the same firing. */
-  readonly stallMs?: number | undefined;
+  /** Whether `firedAtMs` is the due time of a stored run, and not a time of this process's clock. */
+  readonly isResumed?: boolean | undefined;
   /** Whether a timer has made the call. Only such a call waits for the end of the start, because a hook of the start may await another. */
   readonly isScheduled?: boolean | undefined;
   readonly hasArguments?: boolean | undefined;
@@ -66,38 +64,11 @@ export function planRun(history: JobHistory, firing: Firing, nowMs: number): Run
 
 /** Returns how long after the due time of a run a call still belongs to that run. */
 function gapMsOf(firing: Firing, runs: readonly JobRun[]): number {
-  const { hasSchedule, intervalMs, sinceLastCallMs = 0, stallMs = 0 } = firing;
+  const { hasSchedule, intervalMs, sinceLastCallMs = 0 } = firing;
   if (hasSchedule === false) return -Infinity;
   // Each instance starts its interval at its own start, so their firings never coincide. The margin allows for timer jitter.
   if (intervalMs !== undefined) return intervalMs - Math.min(SAME_FIRING_MS, intervalMs / 10);
-  const runPausesMs = runs.slice(1).map((older, index) => runs[index]!.dueAtMs - older.dueAtMs);
-  const periodMs =
-    firing.pausesMs === undefined
-      ? (evenPauseMsOf(runPausesMs.slice(0, 2), { share: 0.1, maxMs: Infinity }) ?? 2 * LATE_MS_MAX)
-      : shownPeriodMsOf(firing.pausesMs, runPausesMs);
-  return Math.max(SAME_FIRING_MS + Math.min(stallMs, sinceLastCallMs / 2), Math.min(sinceLastCallMs, periodMs) / 2);
-}
-
-/** Returns the period of the schedule that the runs or this replica's calls show, or 0. A wrong guess would drop a request's work. */
-function shownPeriodMsOf(callPausesMs: readonly number[], runPausesMs: readonly number[]): number {
-  const runPeriodMs = evenPauseMsOf(runPausesMs.slice(0, 3), JITTER);
-  // A scheduler calls every replica for every firing. Requests that a balancer spreads leave longer pauses.
-  if (runPeriodMs !== undefined) return callPausesMs.every((each) => each < 1.6 * runPeriodMs) ? runPeriodMs : 0;
-  // A replica that is always late makes the runs uneven. They then come in bursts, with one long pause in each period.
-  const callPeriodMs = evenPauseMsOf(callPausesMs, JITTER) ?? 0;
-  let [spannedMs, longestMs] = [0, 0];
-  for (const pauseMs of runPausesMs) {
-    if (spannedMs >= 0.9 * callPeriodMs) break;
-    [spannedMs, longestMs] = [spannedMs + pauseMs, Math.max(longestMs, pauseMs)];
-  }
-  return Math.min(longestMs, 2 * LATE_MS_MAX);
-}
-
-/** Returns the newest pause if there are others, and all are about as long. */
-function evenPauseMsOf(
-  [newestMs = 0, ...olderMs]: readonly number[],
-  { maxMs, share }: typeof JITTER,
-): number | undefined {
-  const isEven = (each: number): boolean => Math.abs(newestMs - each) <= Math.min(maxMs, share * each);
-  return olderMs.length > 0 && olderMs.every(isEven) ? newestMs : undefined;
+  const [newestMs = 0, olderMs] = runs.slice(1, 3).map((older, index) => runs[index]!.dueAtMs - older.dueAtMs);
+  const isEven = olderMs !== undefined && Math.abs(newestMs - olderMs) <= JITTER_SHARE * olderMs;
+  return Math.max(SAME_FIRING_MS, Math.min(sinceLastCallMs, isEven ? newestMs : 2 * LATE_MS_MAX) / 2);
 }

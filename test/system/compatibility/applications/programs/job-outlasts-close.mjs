@@ -5,7 +5,11 @@ import { cluster, name, see, sleep } from './kit.mjs';
 
 const corral = await connect();
 await new Promise(
-  (begun) => void corral.job(name, () => (begun(), sleep(7000).then(() => see('finished'))), cluster)(),
+  (begun) =>
+    void corral.job(name, () => (begun(), sleep(7000).then(() => see('finished'))), {
+      ...cluster,
+      hasSchedule: true,
+    })(),
 );
 await corral.close();
 see('closed');

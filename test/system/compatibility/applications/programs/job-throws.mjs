@@ -5,11 +5,10 @@ import { cluster, name, see, sleep } from './kit.mjs';
 
 const corral = await connect();
 let callCount = 0;
-const print = corral.job(
-  name,
-  () => ((callCount += 1) === 1 ? Promise.reject(new Error('no ink')) : 'printed'),
-  cluster,
-);
+const print = corral.job(name, () => ((callCount += 1) === 1 ? Promise.reject(new Error('no ink')) : 'printed'), {
+  ...cluster,
+  hasSchedule: false,
+});
 see(await print().catch(({ message }) => message));
 await sleep(1000);
 see(await print());

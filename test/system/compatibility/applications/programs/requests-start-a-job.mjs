@@ -4,7 +4,7 @@ import { connect } from '@corral/sdk';
 import { cluster, name, see, sleep } from './kit.mjs';
 
 const replicas = [await connect(), await connect()];
-const jobs = replicas.map((corral) => corral.job(name, () => 'ran', cluster));
+const jobs = replicas.map((corral) => corral.job(name, () => 'ran', { ...cluster, hasSchedule: false }));
 await sleep(5000);
 for (let count = 0; count < 6; count += 1) {
   see(await jobs[count % 2]());

@@ -6,7 +6,7 @@ import { setTimeout } from 'node:timers';
 import { cluster, name, part, see, startPart } from './kit.mjs';
 
 const corral = await connect();
-const job = corral.job(name, () => see('ran'), cluster);
+const job = corral.job(name, () => see('ran'), { ...cluster, hasSchedule: true });
 const other = part === undefined ? startPart('busy') : undefined;
 if (other === undefined) process.send(Date.now() + 8000);
 const [dueAtMs] = other === undefined ? [Date.now() + 8000] : await once(other, 'message');
