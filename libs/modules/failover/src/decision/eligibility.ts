@@ -105,6 +105,8 @@ export function whyUnsafe(candidate: Candidate, group: GroupState, record: Group
   if (final !== undefined && isPlanned && group.candidates.some(({ id }) => id === record.lastActive?.id)) {
     return `it lacks the last writes of ${record.lastActive?.id ?? 'the old active'}`;
   }
+  if (answer.lackedMs !== undefined)
+    return `it lacks the writes of the last ${Math.round(answer.lackedMs / 1000)} s before ${record.lastActive?.id ?? 'the old active'} failed`;
   return whyNoQuorum(answer, group, record) ?? (isFormer ? undefined : whyTooFar(candidate, group, record));
 }
 

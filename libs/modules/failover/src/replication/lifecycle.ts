@@ -198,6 +198,8 @@ export interface Lifecycle {
    * for as long as `inspect` reports fresh `standbyReplies`.
    */
   readonly commitsRequireStandbys?: boolean;
+  /** For a database that answers writes without its standbys: a standby that lacks the writes of a longer time is not promoted by itself. */
+  readonly lossMsMax?: number;
   readonly memory?: TimelineMemory;
   /**
    * Tells the life cycle how long from now the database may remain primary. Use it to feed a watchdog that demotes the database if this

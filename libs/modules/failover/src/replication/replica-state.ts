@@ -64,6 +64,8 @@ export interface ReplicaReport extends ReplicaState {
   readonly mark?: TimelineMark;
   /** The standby receives nothing from the active, but its own database answers and has room, so it would take part in a failover. */
   readonly isCutOff?: boolean;
+  /** For how long the last primary took writes that this standby lacks. It is set only beyond the database's `lossMsMax`. */
+  readonly lackedMs?: number;
   /** The standby's database or disk has not answered for a while, although not yet for long enough to count as a failure. */
   readonly isSlow?: boolean;
   /** Why the standby keeps replicating from a primary that has no grant. */

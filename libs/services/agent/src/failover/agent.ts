@@ -140,6 +140,7 @@ function withWatchdog(driver: Driver, watchdog: Watchdog, timers: Timers): Lifec
     letGo: driver.letGo && letGo,
     observe: driver.observe && observe,
     commitsRequireStandbys: driver.commitsRequireStandbys,
+    lossMsMax: driver.lossMsMax,
     origin: driver.origin?.bind(driver),
     async adopt(signal) {
       const position = await driver.adopt?.(signal);

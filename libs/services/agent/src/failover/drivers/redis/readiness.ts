@@ -49,7 +49,7 @@ export function refusalFindings({ info, settings }: Omit<Profile, 'users'>): Fin
   const good = info.replicas.filter(({ lagS }) => lagS <= Number(settings['min-replicas-max-lag']));
   if (good.length >= requiredReplicasOf(settings)) return [];
   const text =
-    'it refuses every write, because it has fewer replicas than min-replicas-to-write; repair their links, lower that setting, or stop its agent to fail over without the writes that the replicas lack';
+    'it refuses every write, because it has fewer replicas than min-replicas-to-write; repair their links, lower that setting, or force a failover that accepts the loss of the writes that the replicas lack';
   return [{ kind: 'warning', text }];
 }
 

@@ -42,6 +42,7 @@ const CAPABILITIES = ['replication', 'confirmation', 'adoption', 'repair'] as co
 export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
   readonly capabilities = CAPABILITIES;
   readonly countsEveryStandby = true;
+  readonly lossMsMax = 10_000;
   readonly memory: TimelineMemory;
   readonly watchdogFile: string;
   readonly #context: DriverContext;
