@@ -6,6 +6,8 @@ import type { GuardMessage } from './guard-message.js';
 
 const STOP_SIGNALS: readonly NodeJS.Signals[] = ['SIGTERM', 'SIGINT', 'SIGQUIT'];
 const POLL_MS = 100;
+/** A process that SIGKILL has not ended after this time belongs to another user, or hangs in the kernel. */
+const KILL_MS_MAX = 1000;
 const WARN_AFTER_MS = 5000;
 
 export interface GuardedCommandParts {
@@ -60,7 +62,15 @@ export class GuardedCommand {
     this.#isStopped = true;
     this.#child?.noteProcesses();
     this.#child?.signalAll('SIGTERM');
-    this.#parts.timers.setTimeout(() => this.#child?.signalAll('SIGKILL'), this.#killDelayMs);
+    const { timers, warn } = this.#parts;
+    timers.setTimeout(() => this.#child?.signalAll('SIGKILL'), this.#killDelayMs);
+    timers.setTimeout(() => {
+      const pids = this.#child?.survivors.join(' ') ?? '';
+      if (pids !== '')
+        warn(
+          `failed to stop the command, which may now run beside the next holder; run as root: kill -s KILL -- ${pids}`,
+        );
+    }, this.#killDelayMs + KILL_MS_MAX);
   }
 
   #start(): StartedProcess {
@@ -73,6 +83,8 @@ export class GuardedCommand {
       // A command that has ended by itself may have started a daemon on purpose.
       if ([...this.#signals].some(hasEndedIt)) await this.#outlast(child);
       if (this.#isStopped) child.signalAll('SIGKILL');
+      // The guard's exit tells `corral` that the command has stopped, so it must be true.
+      while (this.#isStopped && child.survivors.length > 0) await this.#pause();
       this.#parts.onExit(this.#isStopped ? ExitCode.wrapperFailure : code);
     });
     return child;

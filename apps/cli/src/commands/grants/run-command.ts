@@ -5,6 +5,7 @@ import { constants } from 'node:os';
 import { CommandFailedError, Exit, ExitCode, UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { durationMs, durationText } from '../../command-line/parsers.js';
+import { whyUnstoppable } from '../../grants/other-user.js';
 import { runWhileHeld } from '../../grants/run-while-held.js';
 import type { CommandHost } from '../../host/command-host.js';
 import { hostOf } from '../../host/system-host.js';
@@ -54,6 +55,8 @@ export async function runHolding(
     throw new UsageError(`--lease is ${durationText(ttlMs)}; allowed: 3s to 5m`);
   if (ttlMs !== undefined && platformUrlsOf(options) === undefined)
     throw new UsageError('--lease works only through a platform; remove it, or set --url or CORRAL_URL');
+  const obstacle = whyUnstoppable(command);
+  if (obstacle !== undefined) throw new CommandFailedError(obstacle, { exitCode: ExitCode.wrapperFailure });
   const host = hostOf(options);
   const startedMs = host.clock.nowMs();
   const exitCode = await withApi({ ...options, connectTimeoutMs: timeout }, async (api) => {
