@@ -8,7 +8,7 @@ const LOAD_MS = 12_000;
 
 /** The program answers nothing while it loads, as gunicorn does. The state `poison` breaks it until it is restarted. */
 export function stallingReloadsSuite(stage: CliStage): void {
-  async function start(via: Via, name: string, count: number, loadMs = LOAD_MS, flags = '--max-unavailable 25%') {
+  async function start(via: Via, name: string, count: number, loadMs = LOAD_MS, flags = '--stop-signal SIGTERM') {
     const app = new Replicas(stage);
     const loadsUntilMs = new Map<string, number>();
     stage.programs.set(name, (program) => {
@@ -66,12 +66,11 @@ export function stallingReloadsSuite(stage: CliStage): void {
       expect(await listed()).toHaveLength(4);
     });
 
-    it('reloads all replicas of a slow gunicorn at once if no flag asks for turns, and names the flag', async () => {
-      const { app } = await start(via, 'gunicorn', 4, LOAD_MS, '--stop-signal SIGTERM');
+    it('reloads all replicas of a slow gunicorn at once if all may be unavailable', async () => {
+      const { app } = await start(via, 'gunicorn', 4, LOAD_MS, '--max-unavailable 100%');
       await app.release({ state: 'two' });
       await stage.pass(3000);
       expect(app.commands.map(({ process }) => process.signals.length)).toEqual([1, 1, 1, 1]);
-      expect(app.commands[0]!.stderr).toContain('pass --confirm gunicorn');
     });
 
     it.each([

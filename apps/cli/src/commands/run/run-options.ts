@@ -89,7 +89,6 @@ export function runOptionsOf(flags: RunFlags, words: readonly string[], place: P
     reload,
     confirm: flags.confirm === undefined ? impliedConfirm(command, reload) : asked,
     maxUnavailable: maxUnavailableOf(flags.maxUnavailable ?? '25%'),
-    reloadsInTurn: asked?.kind === 'gunicorn' || flags.maxUnavailable !== undefined,
     errorPattern: flags.errorPattern === undefined ? undefined : patternOf(flags.errorPattern),
     stopSignal: flags.stopSignal === undefined ? undefined : signalOf('--stop-signal', flags.stopSignal),
     once: flags.once === true,

@@ -19,8 +19,6 @@ import { Environment } from '@corral/sdk/internal';
 const SIDECAR_POLL_MS = 250;
 /** Calls outlast a shorter stall in the listen queue, so taking turns would only delay the release. */
 const STALL_MS_MIN = 2000;
-const STALL_WARNING =
-  'all replicas reload at once, and calls wait while gunicorn loads; to reload them in turn, pass --confirm gunicorn';
 /**
  * nginx and HAProxy keep serving their old configuration after a failed reload, and say so only in their logs. HAProxy also prints
  * `[ALERT]` for a backend without servers, so its alerts count only if they name a failed start.
@@ -40,7 +38,6 @@ export interface DeliveryParts {
     | 'maxUnavailable'
     | 'once'
     | 'reload'
-    | 'reloadsInTurn'
     | 'timing'
   >;
   readonly outputs: Outputs;
@@ -309,9 +306,7 @@ export class Delivery implements ReleaseTarget {
       // An outdated list of instances fails more calls than a stall does, so only a release waits for a turn.
       const isUnlimited = 'percent' in options.maxUnavailable && options.maxUnavailable.percent >= 100;
       const needsTurn = superseded !== undefined && !isUnlimited && this.#isSlowToReload;
-      if (needsTurn && options.reloadsInTurn !== true) options.logger('warn', STALL_WARNING);
-      if (!needsTurn || options.reloadsInTurn !== true)
-        await program.changing(() => this.#reload(output, signal, superseded));
+      if (!needsTurn) await program.changing(() => this.#reload(output, signal, superseded));
       else await inTurn('takeTurn', () => this.#reloadOutOfService(output, signal, superseded));
     }
     // A release that changes nothing comes from a command that was run again, which must get the same answer.

@@ -154,8 +154,6 @@ export interface RunOptions {
   /** How to confirm a reload. Without this, a reloaded release is reported as delivered instead of applied. */
   readonly confirm?: Confirm | undefined;
   readonly maxUnavailable: MaxUnavailable;
-  /** Lets `maxUnavailable` also limit the reloads that stall the program. */
-  readonly reloadsInTurn?: boolean | undefined;
   /** Output that matches this pattern after a reload means that the reload has failed. Default: the errors of nginx and HAProxy. */
   readonly errorPattern?: RegExp | undefined;
   /** The signal that stops the program. Default: the signal that stopped the supervisor, and SIGTERM for a restart. */
