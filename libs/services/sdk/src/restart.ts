@@ -9,7 +9,7 @@ import { reportToSupervisor } from './restarts/report-to-supervisor.js';
 import { ownVariables, READER, setLoadedVariables } from './variables/loaded-variables.js';
 
 const CLUSTER_BELOW_SUPERVISOR =
-  '/restart cannot see the workers of node:cluster, so a bad variable reaches every replica; use /env instead';
+  '/restart cannot see the workers of node:cluster, so a bad variable would reach all of them; use /env instead';
 
 async function warn(message: string): Promise<void> {
   (await import('@corral/client/internal')).logWarnings('warn', message, {});
@@ -33,7 +33,11 @@ if (described !== undefined) {
     own: ownVariables([...variables]),
   });
   if (pid === process.ppid && isMainThread) reportToSupervisor();
-  if (cluster.worker?.id === 1 && isMainThread) await warn(CLUSTER_BELOW_SUPERVISOR);
+  // The primary refuses, because it would start a worker that fails again and again.
+  if (cluster.isPrimary)
+    cluster.fork = () => {
+      throw new Error(CLUSTER_BELOW_SUPERVISOR);
+    };
 } else if (process.env[READER] === undefined && !isSupervised()) {
   if (process.env['CORRAL_LOCAL'] || !isMainThread) await import('./env.js');
   else if (cluster.isWorker) await loadIntoWorker();

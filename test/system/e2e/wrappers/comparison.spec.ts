@@ -93,7 +93,7 @@ describe('a program', () => {
     expect(await outcomeOf(program)).toMatchObject({ code: 0, stdout: 'child\n' });
   });
 
-  it('warns once that /restart cannot see the workers of a cluster', async () => {
+  it('refuses a cluster under /restart, whose workers it cannot see', async () => {
     stage.write(
       'workers.cjs',
       `const cluster = require('node:cluster');
@@ -101,8 +101,8 @@ describe('a program', () => {
       else console.log(process.env.GREETING), process.disconnect();`,
     );
     const wrapped = stage.wrapped([...RESTART, 'workers.cjs']);
-    expect(await outcomeOf(wrapped)).toMatchObject({ code: 0, stdout: 'hello\nhello\n' });
-    expect(wrapped.stderr).toMatch(/^.*cannot see the workers.*\n$/);
+    expect(await outcomeOf(wrapped)).toMatchObject({ code: 1, stdout: '' });
+    expect(wrapped.stderr).toMatch(/cannot see the workers.*use \/env/);
   });
 
   it('runs in a cluster worker itself under /restart, and logs that it needs a manual restart', async () => {
