@@ -77,6 +77,7 @@ export const EXCEPTIONS: readonly Exception[] = [
     edits: [
       { page: 'docs/guide/run.md', from: 'pool.workers=many', to: 'pool.workers=many --type string' },
       { page: 'docs/guide/tutorial.md', from: 'price=free', to: 'price=free --type string' },
+    ],
   },
   {
     row: 'A job must say when it is called',

@@ -42,6 +42,6 @@ const uses = {
 const imports = corral === undefined ? [] : [corral.CorralModule.forRoot(uses)];
 const root: DynamicModule = { module: class Root {}, imports, controllers: [Prices] };
 const app = await NestFactory.create(root, new FastifyAdapter());
-app.enableShutdownHooks();
+if (process.env['WITHOUT_HOOKS'] === undefined) app.enableShutdownHooks();
 await app.listen(0, '127.0.0.1');
 console.log(`listening at ${await app.getUrl()}`);

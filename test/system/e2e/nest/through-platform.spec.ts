@@ -40,6 +40,12 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
+it('drains at SIGTERM without shutdown hooks, and then ends', async () => {
+  const { program } = await start('pricing', { ...platform.variables, WITHOUT_HOOKS: '1' });
+  expect(await program.stop()).toMatchObject({ signal: 'SIGTERM' });
+  expect(program.output).toMatch(/confirmed the drain|draining for a fixed time/);
+});
+
 it('follows releases across a rotation of its token, and leaves on SIGTERM', async () => {
   const corral = (...args: string[]) =>
     execFileSync(process.execPath, [CORRAL, ...args, '--server', connect], { encoding: 'utf8', timeout: 30_000 });

@@ -78,3 +78,26 @@ it.each([
     expect(JSON.stringify(logged).includes('--upstream')).toBe(hasRemedy);
   },
 );
+
+it.each([
+  ['a template whose replicas restart for 25 s', 'behind', 25_000, 25_000],
+  ['a template that never moves', 'behind', Infinity, 39_000],
+  ['a frozen template', 'silent', Infinity, 4000],
+])('a drain with a time for restarts waits for %s', async (_name, state, movesAfterMs, expectedMs) => {
+  const ensemble = new TestEnsemble();
+  const { timers } = ensemble;
+  const startedMs = timers.nowMs();
+  const waitingFor = [{ kind: 'template', name: 'orders', state }] as unknown as DrainReport['waitingFor'];
+  let tookMs: number | undefined;
+  void awaitDrain({
+    ask: () => Promise.resolve(timers.nowMs() - startedMs < movesAfterMs ? { ...POOL, waitingFor } : POOL),
+    graceMs: 1000,
+    confirmWithinMs: 4000,
+    restartsWithinMs: 39_000,
+    timers,
+    logger: () => undefined,
+    signal: new AbortController().signal,
+  }).then(() => (tookMs = timers.nowMs() - startedMs));
+  await ensemble.pass(45_000);
+  expect(tookMs).toBeCloseTo(expectedMs, -3);
+});

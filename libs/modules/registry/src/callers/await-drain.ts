@@ -18,6 +18,7 @@ import { namesOf } from './tally.js';
 /** Servers that do not answer within this time count as unreachable. */
 const ASK_MS_MAX = 4000;
 const ASK_AGAIN_MS = 20;
+const ASK_LATER_MS = 200;
 const ACTIVITY_POLL_MS = 100;
 
 export interface DrainWait {
@@ -32,7 +33,9 @@ export interface DrainWait {
   readonly graceMs: number;
   /** The longest wait for confirmations and for calls in flight. Cached DNS answers extend it. */
   readonly confirmWithinMs: number;
-  /** Receives the longest time that the whole wait can take, once that is known. */
+  /** The longest wait for callers that restart in turn to drop the instance, as those of a template do. Default: `confirmWithinMs`. */
+  readonly restartsWithinMs?: number | undefined;
+  /** Receives the longest time that the whole wait can take, whenever that changes. */
   readonly onDeadline?: ((totalMs: number) => void) | undefined;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -71,11 +74,12 @@ export async function awaitDrain(drain: DrainWait): Promise<void> {
 
 /** Repeats the survey until every caller that can confirm has done so, the time is over, or the servers fail to answer. */
 async function askCallers(drain: DrainWait, elapsedMs: () => number): Promise<DrainEvidence> {
-  const { ask, confirmWithinMs, graceMs, signal, timers } = drain;
+  const { ask, confirmWithinMs, graceMs, restartsWithinMs = 0, signal, timers } = drain;
+  let limitMs = confirmWithinMs;
   let report: DrainReport = { confirmed: 0, proxies: 0, waitingFor: [], unconfirmable: [] };
   let announcedMs: number | undefined;
   do {
-    const timeoutMs = Math.max(1, Math.min(ASK_MS_MAX, confirmWithinMs - elapsedMs()));
+    const timeoutMs = Math.max(1, Math.min(ASK_MS_MAX, limitMs - elapsedMs()));
     try {
       report = await withinTimeout({ timers }, 'survey', { signal, timeoutMs }, (call) => ask(call.signal));
       announcedMs ??= elapsedMs();
@@ -84,16 +88,25 @@ async function askCallers(drain: DrainWait, elapsedMs: () => number): Promise<Dr
       report = { ...report, unconfirmable: [`failed to ask the callers: ${cause}`] };
       break;
     }
-    if (report.waitingFor.length > 0) await pause(timers, ASK_AGAIN_MS, signal).catch(() => undefined);
-  } while (report.waitingFor.length > 0 && elapsedMs() < confirmWithinMs);
+    const wantedMs = Math.max(confirmWithinMs, report.waitingFor.some(isRestarting) ? restartsWithinMs : 0);
+    if (wantedMs > limitMs) drain.onDeadline?.(wantedMs);
+    limitMs = wantedMs;
+    const pauseMs = elapsedMs() < confirmWithinMs ? ASK_AGAIN_MS : ASK_LATER_MS;
+    if (report.waitingFor.length > 0) await pause(timers, pauseMs, signal).catch(() => undefined);
+  } while (report.waitingFor.length > 0 && elapsedMs() < limitMs);
   return { report, graceMs, announcedMs: announcedMs ?? 0, confirmedMs: elapsedMs() };
 }
+
+/** Such a caller is known to be on its way, so waiting for it ends by itself. A silent one may be frozen for ever. */
+const isRestarting = ({ kind, state }: DrainReport['waitingFor'][number]): boolean =>
+  kind === 'template' && state !== 'silent';
 
 function logCallers({ confirmedMs, graceMs, report }: DrainEvidence, logger: Logger): void {
   const { cacheMs, confirmed, unconfirmable, waitingFor } = report;
   if (waitingFor.length > 0) {
-    const isMoving = waitingFor.some(({ kind, state }) => kind === 'template' && state !== 'silent');
-    const remedy = isMoving && { remedy: 'raise leaveTimeoutMs, or give them --upstream instead of a template' };
+    const remedy = waitingFor.some(isRestarting) && {
+      remedy: 'raise the time limit of the shutdown, or give them --upstream instead of a template',
+    };
     const fields = { callers: namesOf(waitingFor), waitedMs: confirmedMs, ...remedy };
     logger('warn', 'callers failed to confirm the drain', fields);
   } else if (unconfirmable.length === 0) {

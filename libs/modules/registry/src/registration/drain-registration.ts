@@ -20,7 +20,7 @@ export interface DrainDependencies extends Pick<DrainWait, 'ask'> {
 export async function drainRegistration(
   registration: Pick<Registration, 'instance' | 'leave' | 'update'>,
   { ask, isReachable, left, logger, timers }: DrainDependencies,
-  { activity, confirmWithinMs, graceMs, onDeadline, signal }: DrainOptions,
+  { activity, confirmWithinMs, graceMs, onDeadline, restartsWithinMs, signal }: DrainOptions,
 ): Promise<void> {
   checkGrace(graceMs);
   if (confirmWithinMs !== undefined) whole('confirmWithinMs', confirmWithinMs, 1, limits.drainGraceMsMax);
@@ -38,6 +38,7 @@ export async function drainRegistration(
       confirmWithinMs,
       graceMs,
       onDeadline,
+      restartsWithinMs,
       timers,
       signal: cut.signal,
       ask,

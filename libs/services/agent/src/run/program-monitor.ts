@@ -1,6 +1,7 @@
 import { endsWithin, type HostClock, pauseUnlessAborted, withLimit } from '@corral/client/internal';
 import { type Logger, messageOf } from '@corral/primitives';
 import { type HealthState, type Probe, stepHealth } from '@corral/probes';
+import { SHUTDOWN_TIMEOUT_MS_DEFAULT } from '@corral/sdk/internal';
 import type { InstanceActivity } from '@corral/registry';
 import type { RunOptions, Timing } from './options.js';
 import { activityOf } from './program-activity.js';
@@ -75,6 +76,7 @@ export class ProgramMonitor {
       ask,
       activity: this.#activity,
       confirmWithinMs,
+      restartsWithinMs: SHUTDOWN_TIMEOUT_MS_DEFAULT,
       graceMs,
       logger: this.#logger,
       signal: skip,

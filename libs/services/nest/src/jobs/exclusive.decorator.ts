@@ -2,7 +2,6 @@ import type { FiringGrant } from '@corral/sdk';
 import {
   checkExclusive,
   checkSchedule,
-  ConfigUsageError,
   ExclusiveJobs,
   type ExclusiveOptions,
   type JobName,
@@ -25,7 +24,7 @@ interface JobHost {
   readonly [MODULES]: ModulesContainer;
 }
 
-/** The applications of this process that have `CorralModule`. */
+/** The running applications of this process that have `CorralModule`. An object that is no provider takes its locks in the newest. */
 const hosts = new Set<JobHost>();
 /** Each of these wraps the decorators above one method. They are all in place only once the class is defined. */
 const unwrapped: (() => void)[] = [];
@@ -37,18 +36,14 @@ const unwrapped: (() => void)[] = [];
 export function hostJobs(
   jobs: ExclusiveJobs,
   modules: ModulesContainer,
-): { bind(instance: object): void; close(): void } {
+): Record<'close' | 'open', () => void> & { bind(instance: object): void } {
   const host: JobHost = { [JOBS]: jobs, [MODULES]: modules };
-  hosts.add(host);
   for (const wrap of unwrapped.splice(0)) wrap();
-  return { bind: (instance) => void Object.assign(instance, host), close: () => void hosts.delete(host) };
-}
-
-function onlyHost(job: string): Partial<JobHost> {
-  if (hosts.size <= 1) return [...hosts][0] ?? {};
-  throw new ConfigUsageError(
-    `@Exclusive('${job}'): this process has several applications, and the object belongs to none; make it a provider`,
-  );
+  return {
+    open: () => void hosts.add(host),
+    bind: (instance) => void Object.assign(instance, host),
+    close: () => void hosts.delete(host),
+  };
 }
 
 interface ExclusiveMark extends ExclusiveOptions, JobName {
@@ -101,7 +96,7 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
     let hasWarned = false;
     const exclusive = async function (this: Partial<JobHost>, ...args: unknown[]): Promise<unknown> {
       const run: Run = (grant) => method.apply(this, jobArguments(prototype, property, args, grant));
-      const { [JOBS]: jobs, [MODULES]: modules } = this[JOBS] === undefined ? onlyHost(name) : this;
+      const { [JOBS]: jobs, [MODULES]: modules } = this[JOBS] === undefined ? ([...hosts].at(-1) ?? {}) : this;
       if (jobs === undefined || modules === undefined) {
         if (!hasWarned) log('warn', 'running job without a lock: this process has no CorralModule', { job: name });
         hasWarned = true;

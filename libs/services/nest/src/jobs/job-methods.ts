@@ -29,10 +29,11 @@ export class JobMethods implements OnModuleInit, OnApplicationBootstrap, OnAppli
         }
       }
     } catch (error) {
-      this.#host.close();
       this.guard.fail();
       throw error;
     }
+    this.#host.open();
+    this.guard.own({ close: () => Promise.resolve(this.#host.close()) });
   }
 
   onApplicationBootstrap(): void {

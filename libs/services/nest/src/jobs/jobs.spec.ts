@@ -115,9 +115,13 @@ describe('@Exclusive', () => {
     }
 
     let nowMs = 0;
-    const poller = (await startExample({ providers: [Poller] })).app.get(Poller);
+    const { app, ensemble } = await startExample({ providers: [Poller] });
+    const poller = app.get(Poller);
     const clock = jest.spyOn(Date, 'now').mockImplementation(() => 1e12 + nowMs);
-    for (nowMs of [0, 1800, 3600, 5990, 7800, 9600, 12_010]) await poller.poll();
+    for (nowMs of [0, 1800, 3600, 5990, 7800, 9600, 12_010]) {
+      ensemble.timers.wallClockStepMs = nowMs;
+      await poller.poll();
+    }
     clock.mockRestore();
     expect(poller.runs).toEqual([0, 5990, 12_010]);
   });

@@ -9,6 +9,7 @@ import {
 import { Inject, Injectable, Module, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Server as HttpServer } from 'node:http';
+import { constants } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { OPTIONS_IN_FORCE } from '../corral-options.js';
 import { hasHiddenTransport, onTransportServer, protocolOf } from '../microservices/transport-servers.js';
@@ -86,6 +87,8 @@ export class GracefulShutdown {
     for (const { instance } of this.modules.values()) {
       if (!(instance instanceof FirstToStopModule)) continue;
       instance.starts.push(() => this.health.started());
+      if (supervisorLink() === undefined)
+        instance.starts.push(() => process.prependOnceListener('SIGTERM', this.#onSigterm));
       instance.drains.push(() => this.drain());
     }
     const server = this.http.httpAdapter?.getHttpServer() as HttpServer | undefined;
@@ -101,6 +104,16 @@ export class GracefulShutdown {
     return (this.#drained ??= this.#drain());
   }
 
+  /** Without `enableShutdownHooks()` or a handler of the application's, the signal would end the process at once. It now does so after the drain. */
+  readonly #onSigterm = (): void => {
+    if (process.listenerCount('SIGTERM') > 0) return;
+    void this.drain().finally(() => {
+      process.kill(process.pid, 'SIGTERM');
+      // The first process of a container ignores a signal that it does not handle.
+      process.exit(128 + constants.signals.SIGTERM);
+    });
+  };
+
   #attach(server: Server): void {
     this.#hasTransport = true;
     trackMessages(server, this.activity.attachMessages(protocolOf(server) !== undefined), this.health);
@@ -114,13 +127,14 @@ export class GracefulShutdown {
   }
 
   async #drain(): Promise<void> {
+    process.off('SIGTERM', this.#onSigterm);
     this.health.stopping();
     const { activity, jobs, methods, registrar } = this;
     const work = {
       activity,
       jobs,
       state: this.health,
-      deregister: async () => (registrar as Partial<ServiceRegistrar>).beforeApplicationShutdown?.(),
+      deregister: async (limitMs: number) => (registrar as Partial<ServiceRegistrar>).leave?.(limitMs),
       stopRoles: async () => (methods as Partial<ShardWorkers>).beforeApplicationShutdown?.(),
     };
     await finishWork(work, this.options, { clock: this.connection.clock, log });

@@ -7,7 +7,9 @@ import type { ServerActivity } from './server-activity.js';
 
 /** Only a shutdown hook ends an endless stream, so the hooks must not wait long for one. */
 const STREAM_TIMEOUT_MS_DEFAULT = 5000;
-const STREAM_POLL_MS = 100;
+const POLL_MS = 100;
+/** An Ingress notices a shutdown within this time. A caller that never does must leave the hooks their part of Docker's 10 s. */
+const UNSEEN_CALLERS_MS_MAX = 6000;
 /** After the time limit, a shutdown waits only this long, for the roles whose handlers have ended. */
 const LATE_RELEASE_MS_MAX = 1000;
 /** Giving up a role takes a request or two. If Corral does not answer within this time, the role expires by itself. */
@@ -18,7 +20,7 @@ export interface RunningWork {
   readonly jobs: ExclusiveJobs;
   readonly state: Pick<ProcessState, 'handlers'>;
   /** Drains and removes the registration. */
-  readonly deregister: () => Promise<void> | undefined;
+  readonly deregister: (limitMs: number) => Promise<void> | undefined;
   /** Aborts the signals of the roles, and resolves when each was given up after its handler. */
   readonly stopRoles: () => Promise<void>;
 }
@@ -32,22 +34,27 @@ export async function finishWork(
   options: CorralUses,
   { clock, log }: { readonly clock: HostClock; readonly log: Logger },
 ): Promise<void> {
-  const { shutdownStreamTimeoutMs = STREAM_TIMEOUT_MS_DEFAULT, shutdownTimeoutMs = SHUTDOWN_TIMEOUT_MS_DEFAULT } =
-    options;
+  const { registerService, shutdownStreamTimeoutMs, shutdownTimeoutMs = SHUTDOWN_TIMEOUT_MS_DEFAULT } = options;
   const requests = activity.beginShutdown();
-  const streamsEndAtMs = performance.now() + shutdownStreamTimeoutMs;
+  const [startedMs, streamsSinceMs] = [clock.nowMs(), performance.now()];
+  const elapsedMs = (): number => clock.nowMs() - startedMs;
   const [jobsEnded, released] = [jobs.stop(), stopRoles()];
-  await deregister();
+  await deregister(shutdownTimeoutMs);
+  const awaitsUnseen = registerService !== undefined && registerService.drainGraceMs === undefined;
+  while (awaitsUnseen && activity.isStillCalled && elapsedMs() < Math.min(shutdownTimeoutMs, UNSEEN_CALLERS_MS_MAX))
+    await clock.sleep(POLL_MS);
   // The second wait is for requests that arrived, and shards that were acquired, during the first.
   const allEnded = (): Promise<unknown> => Promise.all([jobsEnded, requests.ended(), handlers.ended()]);
   const streamTimer = setInterval(() => {
-    const streams = performance.now() < streamsEndAtMs ? 0 : requests.releaseStreams();
+    const streamMs = performance.now() - streamsSinceMs;
+    if (streamMs < (shutdownStreamTimeoutMs ?? STREAM_TIMEOUT_MS_DEFAULT)) return;
+    const streams = requests.releaseStreams(shutdownStreamTimeoutMs === undefined && streamMs < shutdownTimeoutMs / 2);
     if (streams > 0)
       log('warn', 'shutting down with open streams; raise shutdownStreamTimeoutMs to wait longer', { streams });
-  }, STREAM_POLL_MS);
-  if (
-    !(await endsWithin(clock, shutdownTimeoutMs, allEnded().then(allEnded)).finally(() => clearInterval(streamTimer)))
-  ) {
+  }, POLL_MS);
+  // A fixed time for the drain is the user's own addition to the limit.
+  const leftMs = Math.max(0, Math.ceil(shutdownTimeoutMs + (registerService?.drainGraceMs ?? 0) - elapsedMs()));
+  if (!(await endsWithin(clock, leftMs, allEnded().then(allEnded)).finally(() => clearInterval(streamTimer)))) {
     log('warn', 'shutting down with work in progress; raise shutdownTimeoutMs to wait longer', {
       requests: requests.size,
       jobs: jobs.running.join(','),

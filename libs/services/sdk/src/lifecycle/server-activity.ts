@@ -9,6 +9,11 @@ import { headerOf, type OpenRequest, OpenRequests } from './open-requests.js';
 /** Anyone can send the user agent of a check, and must not be able to fill our memory with paths. */
 const CHECKED_PATHS_MAX = 16;
 
+/** An event stream that has sent something within this time is an answer under way, such as that of a chat. A heartbeat is rarer. */
+const FLOWING_MS = 2000;
+/** Calls have stopped after a silence of this many of their usual pauses, and at the latest after `msMax`. */
+const SILENCE = { pauses: 5, msMin: 100, msMax: 3000 };
+
 /**
  * What the servers of the application are working on. Requests are counted at the servers, because a global interceptor would miss
  * middleware, guards and the microservices of a hybrid application.
@@ -26,8 +31,11 @@ export class ServerActivity {
   readonly #checkedPaths = new Set<string | undefined>();
   readonly #connections: HttpConnections;
   #hasUncountedConnections = false;
+  #lastCallAtMs = -Infinity;
+  /** A moving average of the pauses between calls, or 0 while no two calls have come close together. */
+  #pauseMs = 0;
 
-  constructor(clock: HostClock) {
+  constructor(private readonly clock: HostClock) {
     this.#connections = new HttpConnections(clock);
   }
 
@@ -35,6 +43,12 @@ export class ServerActivity {
   get isAnsweringCheck(): boolean {
     const has = (kind: OpenRequest['kind']): boolean => this.#requests.some((open) => open.kind === kind);
     return has('check') && !has('foreign-probe');
+  }
+
+  /** Whether calls keep arriving. After a drain, those come from a caller that Corral cannot see, such as an Ingress. */
+  get isStillCalled(): boolean {
+    const silenceMs = Math.min(SILENCE.msMax, Math.max(SILENCE.msMin, SILENCE.pauses * this.#pauseMs));
+    return this.#pauseMs > 0 && this.clock.nowMs() - this.#lastCallAtMs < silenceMs;
   }
 
   attachHttp(server: HttpServer): void {
@@ -78,12 +92,26 @@ export class ServerActivity {
 
   #began(open: OpenRequest): void {
     open.kind = this.#kindOf(open.request);
+    if (open.kind === 'call') this.#noteCall();
     if (this.#isShuttingDown) this.#await(open);
     else if (isCallOnUncountedConnection(open)) this.#begunRequestCount += 1;
   }
 
+  #noteCall(): void {
+    const nowMs = this.clock.nowMs();
+    const pauseMs = Math.max(1, nowMs - this.#lastCallAtMs);
+    if (pauseMs < SILENCE.msMax) this.#pauseMs += (pauseMs - this.#pauseMs) * (this.#pauseMs === 0 ? 1 : 0.1);
+    this.#lastCallAtMs = nowMs;
+  }
+
   #await(open: OpenRequest): void {
-    if (isAwaited(open)) open.onEnd = this.#awaited.begin(() => isEventStream(open.response));
+    if (!isAwaited(open)) return;
+    const { socket } = open.request;
+    let last = { sentBytes: socket.bytesWritten, atMs: -Infinity };
+    open.onEnd = this.#awaited.begin((sparesFlowing) => {
+      if (socket.bytesWritten !== last.sentBytes) last = { sentBytes: socket.bytesWritten, atMs: performance.now() };
+      return isEventStream(open.response) && !(sparesFlowing && performance.now() - last.atMs < FLOWING_MS);
+    });
   }
 
   /** A foreign probe is the readiness probe of another program, such as a kubelet or a load balancer. */

@@ -16,12 +16,14 @@ interface DrainDependencies {
 
 /**
  * Drains the instance and removes its registration. The promise never rejects. An unreachable ensemble must not delay the shutdown, so
- * there is a time limit, after which the registration ends with the session. Only the default limit grows with the wait for DNS clients.
+ * there is a time limit, after which the registration ends with the session. By default, that limit grows with the wait for DNS clients,
+ * and up to `shutdownMs` while callers restart.
  */
 export function drainAndLeave(
   registration: Registration,
   options: ServiceOptions,
   { activity, log, timers }: DrainDependencies,
+  shutdownMs: number,
 ): Promise<void> {
   const { drainGraceMs: graceMs = 1000, leaveTimeoutMs = graceMs + 4000 } = options;
   // The last fifth of the time limit is reserved for the deregistration.
@@ -39,12 +41,12 @@ export function drainAndLeave(
     let timer = limitTo(leaveTimeoutMs);
     let overdueTimer: unknown;
     const onDeadline = (totalMs: number): void => {
-      if (totalMs <= confirmWithinMs) return;
       if (options.leaveTimeoutMs === undefined) {
         timers.clearTimeout(timer);
-        timer = limitTo(totalMs + DEREGISTER_MS);
+        timer = limitTo(Math.max(leaveTimeoutMs, totalMs + DEREGISTER_MS));
         return;
       }
+      if (totalMs <= confirmWithinMs) return;
       overdueTimer = at(confirmWithinMs, () => {
         log('warn', 'ending the drain early, so calls may fail; raise leaveTimeoutMs', { neededMs: totalMs });
         overdue.abort();
@@ -52,6 +54,7 @@ export function drainAndLeave(
     };
     const confirmed = {
       confirmWithinMs,
+      restartsWithinMs: options.leaveTimeoutMs === undefined ? shutdownMs - DEREGISTER_MS : undefined,
       onDeadline,
       activity: activity && (() => activity.read()),
       signal: overdue.signal,

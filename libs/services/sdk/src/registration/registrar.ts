@@ -10,6 +10,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ServerActivity } from '../lifecycle/server-activity.js';
 import { advertisedAddress } from './advertised-address.js';
 import { checkServiceOptions } from './check-service-options.js';
+import { SHUTDOWN_TIMEOUT_MS_DEFAULT } from '../corral-options.js';
 import { drainAndLeave } from './drain-and-leave.js';
 import { type Listener, portsOf } from './listening-ports.js';
 import type { ServiceOptions } from './service-options.js';
@@ -288,13 +289,13 @@ export class Registrar {
   }
 
   /** Drains the registration before the server closes, so that clients choose other instances first. */
-  async leave(): Promise<void> {
+  async leave(shutdownMs = SHUTDOWN_TIMEOUT_MS_DEFAULT): Promise<void> {
     this.#stop.abort(new Error('the application shuts down'));
     this.#parts.timers.clearTimeout(this.#warningTimer);
     const registration = this.#registration;
     if (registration === undefined || this.#options === undefined || this.#state !== 'registered') return;
     this.#state = 'leaving';
-    await drainAndLeave(registration, this.#options, this.#parts);
+    await drainAndLeave(registration, this.#options, this.#parts, shutdownMs);
     this.#left.abort();
     this.#state = 'left';
   }

@@ -31,7 +31,7 @@ export interface ServiceOptions extends Omit<
   readonly drainGraceMs?: number;
   /**
    * The longest time that a shutdown waits for the registration to be removed, including the drain. Default: `drainGraceMs` plus 4 s, or,
-   * without `drainGraceMs`, 5 s plus the wait for DNS clients.
+   * without `drainGraceMs`, 5 s plus the wait for DNS clients, and up to `shutdownTimeoutMs` while callers restart to drop the instance.
    */
   readonly leaveTimeoutMs?: number;
 }
