@@ -89,7 +89,7 @@ export class Stage {
     const stage = { soakMs: 0, promote: 'manual' as const };
     await new ConfigStore(this.client).publish({
       scope: 'shop/web',
-      changes: [{ name, format: 'yaml', content: `name: ${name}\nnumber: ${Math.random()}\n` }],
+      changes: [{ name, format: 'yaml', content: `name: web\n${name}Number: ${Math.random()}\n` }],
       ...(gradual && {
         rollout: {
           stages: [

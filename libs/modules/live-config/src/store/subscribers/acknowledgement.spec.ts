@@ -36,14 +36,15 @@ describe('acknowledgements', () => {
       release: 5,
       subscribers: 4,
       acknowledged: 2,
-      reached: true,
+      reached: false,
       lagging: ['b'],
       failed: [{ instanceId: 'c', error: 'port is taken' }],
       rollbackTo: 4,
       laggingCount: 1,
       failedCount: 1,
     });
-    expect(reportOf(scope, 5, all, 0.51).reached).toBe(false);
+    const unrejected = all.with(2, subscriber('c', 4));
+    expect([0.5, 0.51].map((share) => reportOf(scope, 5, unrejected, share).reached)).toEqual([true, false]);
     expect(reportOf(scope, 5, [], 1)).toMatchObject({ reached: true, subscribers: 0 });
   });
 
