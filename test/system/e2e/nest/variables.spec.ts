@@ -87,7 +87,7 @@ it('replicas restart themselves for a variable without a failed call, and a bad 
 
 it('variables are there before the application, wait for a restart, and outlast an outage in the local copy', async () => {
   const copy = { CORRAL_LOCAL_COPY: join(folder, 'copy') };
-  node([SERVICE], { ...copy, DB_PASS: 'of the environment' });
+  node([SERVICE], copy);
   await running(1);
   await until(
     'the copy is saved',

@@ -9,7 +9,7 @@ import { readAcks } from '../../ensemble/read-acks.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { type Ack, decodeAck } from '../../layout/ack.js';
 import { applicationOfAck } from '../../layout/paths.js';
-import { encodePreflightRequest } from '../../layout/preflight-request.js';
+import { decodePreflightRequest, encodePreflightRequest } from '../../layout/preflight-request.js';
 import type { Scope } from '../../names.js';
 import { listed } from './acknowledgement.js';
 import type { Draft } from '../publishing/draft.js';
@@ -153,8 +153,10 @@ export class Preflight {
       if (!hasCode(error, ErrorCode.nodeExists) && !isConnectionLost(error)) throw error;
     }
     const there = await this.#client.getOrUndefined(path, withSignal(signal));
-    // A persistent question was created by hand, and is deleted because it would never end with a session.
-    if (there?.stat.ephemeralOwner === 0n) await this.#withdraw(path, there.data);
+    // A persistent question was created by hand, and is deleted because it would never end with a session. A damaged one is
+    // deleted because its author no longer recognizes it.
+    if (there !== undefined && (there.stat.ephemeralOwner === 0n || decodePreflightRequest(there.data) === undefined))
+      await this.#withdraw(path, there.data);
     return there?.data.equals(request) === true;
   }
 
