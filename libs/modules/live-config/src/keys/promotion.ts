@@ -71,9 +71,11 @@ function whyHeldBack(
 function valueOf(source: PortableKey, target: EffectiveKey | undefined): Omit<KeyEdit, 'name'> {
   const { isNumber, isSecret, isString, path, text } = source;
   const value = isSecret === true ? {} : { text };
-  // Properties have no types, so their text takes the type that it replaces.
-  if (isString === true) return { ...value, ...(target === undefined && { type: 'string' }) };
-  const replacesOtherType = path !== undefined && target !== undefined && typeof target.value !== 'string';
+  const replacesList = Array.isArray(target?.value);
+  // Properties have no types but strings and lists, so their text takes the type of the single value that it replaces.
+  if (isString === true) return { ...value, ...((target === undefined || replacesList) && { type: 'string' }) };
+  const replacesOtherType =
+    target !== undefined && (path === undefined ? replacesList : typeof target.value !== 'string');
   if (!isAmbiguous(text))
     return replacesOtherType && isSecret !== true
       ? { text, type: jsonIn(text) === undefined ? 'string' : 'json' }
