@@ -1,8 +1,9 @@
-/** Recognizes a secret that nobody has marked, by the name of its key or by the password in its URL. */
+/** Recognizes a secret that nobody has marked, by the name of its key, by the password in its URL, or as a private key. */
 
-/** Only the end of a name counts, so `passwordMinLength`, `tokenTtl` and `secret.file` are no secrets. */
+/** Only the end of a name counts, so `passwordMinLength`, `tokenTtl` and `secret.file` are no secrets. An environment or a version may follow. */
 const SECRET_ENDING =
-  /(?:pass(?:word|wd|phrase)s?|(?:^|(?<!proxy) )(?:pass|pwd)|secrets?|token|credentials?|(?:api|access|account|app|auth|client|encryption|hmac|jwt|license|master|private|secret|session|shared|signing) ?keys?|secret key base)$/u;
+  /(?:pass(?:word|wd|phrase)s?|(?:^|(?<!proxy) )(?:pass|pwd)|secrets?|token|credentials?|(?:api|access|account|app|auth|client|encryption|hmac|jwt|license|master|private|secret|session|shared|signing) ?keys?|secret key base)(?: (?:prod|production|staging|dev|old|previous|v))?$/u;
+const PRIVATE_KEY = /-----BEGIN [A-Z ]{0,20}PRIVATE KEY/u;
 /** A password before the host, as in `postgres://app:pw@db` and `app:pw@tcp(db)/shop`, or as a parameter, as in JDBC's URLs and in connection strings. */
 const URL_PASSWORD =
   /:\/\/[^/:@\s]{0,256}:([^/\s]{1,1024})@|^\w{1,256}:(\S{1,1024})@tcp\(|(?:^|[?&;\s])(?:password|pwd)=([^&;\s]+)/iu;
@@ -29,7 +30,7 @@ export function passwordIn(text: string): string | undefined {
 
 /** Whether a string is a secret without any mark. */
 export function looksSecret(name: string, text: string): boolean {
-  return !HARMLESS_TEXT.test(text) && (namesSecret(name) || passwordIn(text) !== undefined);
+  return !HARMLESS_TEXT.test(text) && (namesSecret(name) || PRIVATE_KEY.test(text) || passwordIn(text) !== undefined);
 }
 
 /** A password of digits is a number in YAML. Shorter numbers, and those of other names, are limits and counts. */
@@ -38,4 +39,4 @@ export const isNumericPassword = (name: string, text: string): boolean =>
 
 /** Whether `looksSecret` may hold for a value of a document. Parsing a long one takes time, and this search takes none. */
 export const mayLookSecret = (content: string): boolean =>
-  /pass|pwd|secret|token|credential|keys?\b|:\/\/[^/\s]{0,256}:[^/\s]{1,1024}@|@tcp\(|\\[u/]/iu.test(content);
+  /pass|pwd|secret|token|credential|key|:\/\/[^/\s]{0,256}:[^/\s]{1,1024}@|@tcp\(|\\[u/]/iu.test(content);

@@ -204,8 +204,19 @@ describe('a value without a mark', () => {
   });
 
   it('is encrypted if it quotes a password of its .env file', async () => {
-    await write(keyed, '# corral-dialect: shell\nDB_PASSWORD=tea-4-two\nARGS="-p $DB_PASSWORD"\nHOST=db\n', { format: 'env' });
+    await write(keyed, '# corral-dialect: shell\nDB_PASSWORD=tea-4-two\nARGS="-p $DB_PASSWORD"\nHOST=db\n', {
+      format: 'env',
+    });
     expect(await effective(false)).toEqual({ DB_PASSWORD: CIPHERTEXT, ARGS: CIPHERTEXT, HOST: 'db' });
+  });
+
+  it.each([
+    ['API_KEY_2', 'one'],
+    ['DB_PASSWORD_PROD', 'two'],
+    ['identity', '-----BEGIN EC PRIVATE KEY-----\nthree'],
+  ])('is encrypted as the only value of a namespace: %s', async (name, value) => {
+    await write(keyed, JSON.stringify({ [name]: value }));
+    expect(await effective(false)).toEqual({ [name]: CIPHERTEXT });
   });
 
   it('stays as it is, even without keys, if it only has to do with a secret', async () => {
