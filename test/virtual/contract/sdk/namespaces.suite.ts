@@ -7,12 +7,12 @@ describe.each(['urls', 'session'] as const)('a caller with %s', (way) => {
     const { stage } = two;
     const server = Object.defineProperty(createServer(), 'listening', { value: true });
     const [{ corral: staging }, { corral: cart }] = [await start('session', 'staging'), await start(way, 'cart')];
-    const scope = { namespace: 'shop', application: 'prices' };
+    const scope = { namespace: 'shop', application: 'shop-prices' };
     await stage.wait(
       staging.api.config.publish({ ...scope, changes: [{ name: 'main', format: 'yaml', content: 'a: 1' }] }),
     );
     await stage.wait(staging.register('shop-prices', server, { address: '10.0.0.7', port: 80 }));
-    await stage.wait(Promise.all([staging.config('staging/prices'), cart.config('shop/cart')]));
+    await stage.wait(Promise.all([staging.config('staging/shop-prices'), cart.config('shop/cart')]));
     await stage.sleep(1000);
     const pool = cart.pool('shop-prices');
     await stage.wait(pool.ready());

@@ -6,7 +6,13 @@ const reachOn = (name: string, ...addresses: string[]): Reach =>
   new Reach({ nowMs: () => nowMs }, { name: () => name, addresses: () => addresses });
 
 describe('an instance on loopback', () => {
-  const local = { address: '127.0.0.1', host: 'web-1', hostAddresses: ['10.0.0.1', '172.17.0.1'], metadata: {} };
+  const local = {
+    service: 'web',
+    address: '127.0.0.1',
+    host: 'web-1',
+    hostAddresses: ['10.0.0.1', '172.17.0.1'],
+    metadata: {},
+  };
 
   it.each([
     ['its own machine', 'other-name', ['10.0.0.1'], false, true],
@@ -22,11 +28,17 @@ describe('an instance on loopback', () => {
 
 describe('an instance of another namespace', () => {
   const [prod, staging] = ['prod', 'staging'].map((namespace) =>
-    withConfigScope({ address: '10.0.0.1', metadata: {} }, { namespace, application: 'pricing' }),
+    withConfigScope({ service: 'pricing', address: '10.0.0.1', metadata: {} }, { namespace, application: 'pricing' }),
   );
-  function callerInProd(release: () => number): (...instances: NonNullable<typeof prod>[]) => Promise<unknown> {
+  function callerInProd(
+    release: (application: string) => number,
+  ): (...instances: NonNullable<typeof prod>[]) => Promise<unknown> {
     const reach = reachOn('web-1');
-    reach.useConfig({ namespace: 'prod', application: 'cart', statusOf: async () => ({ release: release() }) });
+    reach.useConfig({
+      namespace: 'prod',
+      application: 'cart',
+      statusOf: async ({ application }) => ({ release: release(application) }),
+    });
     return async (...instances) => {
       reach.select(instances);
       await reach.settled();
@@ -47,6 +59,19 @@ describe('an instance of another namespace', () => {
     [release, nowMs] = [0, nowMs + 5000];
     await select(staging!);
     expect(await select(staging!)).toEqual([staging]);
+  });
+
+  it('is not mistaken for an unrelated application of the same name, unless that has run the service', async () => {
+    const [theirs, ours] = ['finance', 'prod'].map((namespace) =>
+      withConfigScope({ ...prod!, service: 'payments' }, { namespace, application: 'api' }),
+    );
+    const select = callerInProd((application) => Number(application === 'api'));
+    await select({ ...ours!, service: 'orders' });
+    expect([await select(theirs!), await select(theirs!, ours!)]).toEqual([[theirs], [ours]]);
+    nowMs += 5000;
+    await select(theirs!);
+    await Promise.resolve();
+    expect(await select(theirs!)).toEqual([]);
   });
 
   it('gets no call from a caller that may not ask, once that has seen an instance of its own', async () => {

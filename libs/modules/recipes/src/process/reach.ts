@@ -15,6 +15,7 @@ const ANSWER_MS_MAX = 1000;
 
 /** These are fields of the registry's instances. `corral run` needs this file without loading that package. */
 interface Located {
+  readonly service: string;
   readonly address: string;
   readonly host?: string | undefined;
   readonly hostAddresses?: readonly string[] | undefined;
@@ -37,7 +38,10 @@ interface Machine {
   readonly addresses: () => readonly string[];
 }
 
+/** What a caller knows about the application that a service has in the caller's namespace. */
 interface KnownApplication {
+  /** This is the service's name until an instance of the namespace says otherwise. Another namespace's name for it, such as `api`, proves nothing. */
+  application: string;
   /** This is `undefined` until the first answer, and other namespaces get no calls meanwhile. */
   isOwn?: boolean;
   askedAtMs: number;
@@ -101,8 +105,8 @@ export class Reach {
       const [other, application] = scopeOf(instance);
       if (namespace === undefined || application === undefined) return false;
       // What was seen is remembered for a caller that may not read the configuration of its whole namespace.
-      if (other === namespace) this.#knownOf(application).isOwn = true;
-      return other !== namespace && (hasOwn || this.#isOwn(application));
+      if (other === namespace) Object.assign(this.#knownOf(instance.service), { application, isOwn: true });
+      return other !== namespace && (hasOwn || this.#isOwn(instance.service));
     };
     const selected = instances.filter((each) => !isForeign(each) && !isElsewhere(each));
     return selected.length === instances.length ? instances : selected;
@@ -115,20 +119,20 @@ export class Reach {
     );
   }
 
-  #knownOf(application: string): KnownApplication {
-    const known = this.#applications.get(application) ?? { askedAtMs: -Infinity };
-    this.#applications.set(application, known);
+  #knownOf(service: string): KnownApplication {
+    const known = this.#applications.get(service) ?? { application: service, askedAtMs: -Infinity };
+    this.#applications.set(service, known);
     return known;
   }
 
-  #isOwn(application: string): boolean {
-    const known = this.#knownOf(application);
+  #isOwn(service: string): boolean {
+    const known = this.#knownOf(service);
     const nowMs = this.#timers.nowMs();
     // A service of another team is asked about once. It becomes the namespace's own when an instance of that namespace appears.
     if (known.asking === undefined && known.isOwn !== false && nowMs - known.askedAtMs >= ASK_AGAIN_MS) {
       known.askedAtMs = nowMs;
       const { namespace, statusOf } = this.#config!;
-      known.asking = statusOf({ namespace, application }, { timeoutMs: ANSWER_MS_MAX })
+      known.asking = statusOf({ namespace, application: known.application }, { timeoutMs: ANSWER_MS_MAX })
         .then(({ release, removal }) => release > 0 && removal === undefined)
         .catch(() => known.isOwn ?? false)
         .then((isOwn) => {

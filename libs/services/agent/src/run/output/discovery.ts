@@ -181,7 +181,7 @@ export class Discovery {
 
   async #followService(service: string, watch: Watch, options: WatchOptions): Promise<void> {
     const { api, region } = this.#options;
-    const known = new Map<string, ListedInstance>();
+    const known = new Map<string, ListedInstance & Pick<ServiceInstance, 'service'>>();
     for await (const update of api.registry.watch({ service }, { ...options, progress: watch.template?.progress })) {
       if (update.kind === 'full') known.clear();
       else for (const id of update.removed) known.delete(id);
