@@ -124,6 +124,24 @@ describe('with running replicas', () => {
   });
 
   it.each([
+    ['rejected', ['failsIn: ab', 'failsIn: ab\nn: 1'], { failsIn: '' }],
+    ['good', ['failsIn: x', 'failsIn: ab'], { failsIn: 'x' }],
+  ])(
+    'goes back to values that replicas accept if a rejected release follows a %s one at once',
+    async (_, texts, left) => {
+      const controller = await start();
+      await stage.run(controller.stop());
+      for (const text of texts) await publish(text);
+      const next = new RolloutController(client, store, { clock: stage.clock });
+      next.start();
+      await stage.pass(10_000);
+      expect(await values()).toEqual(left);
+      expect(await stage.run(client.children('/corral/config/_rollouts').catch(() => []))).toEqual([]);
+      await stage.run(next.stop());
+    },
+  );
+
+  it.each([
     ['all reject', 'ab', false, ''],
     ['one rejects', 'a', false, 'a'],
     ['all reject, but which was forced', 'ab', true, 'ab'],

@@ -74,7 +74,7 @@ export async function readSupplies(
       found.failed.push({ ...record, supplied: byFile, file: record.file ?? FOLDER });
     else if (byFile !== undefined && !isDisplaced) return { ...found, byFile, release };
     found.later.push(record);
-    if (record.author === CONTROLLER) rolledBackTo = record.rollbackOf ?? rolledBackTo;
+    if (record.author === CONTROLLER) rolledBackTo = Math.min(record.rollbackOf ?? Infinity, rolledBackTo);
     const changed = new Set(record.file === undefined ? record.changes.map(documentId) : []);
     if (found.earlier.length < EARLIER_MAX)
       found.earlier.push(...record.documents.filter((each) => changed.has(documentId(each))));

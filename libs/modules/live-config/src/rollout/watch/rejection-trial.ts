@@ -4,7 +4,7 @@
  */
 import type { ReleaseRecord } from '../../layout/record.js';
 import type { Scope } from '../../names.js';
-import { answerOf } from '../../store/subscribers/acknowledgement.js';
+import { answerOf, releaseOf } from '../../store/subscribers/acknowledgement.js';
 import { needsRestart } from '../../subscription/applying/needs-restart.js';
 import type { Fleet } from '../groups.js';
 
@@ -18,15 +18,24 @@ export class RejectionTrial {
   readonly #rejecters = new Map<string, string>();
   readonly #accepting = new Set<string>();
 
-  /** `record` is the release that has made the last change. */
-  step(scope: Scope, record: ReleaseRecord, fleet: Fleet, wallClockMs: number): TrialVerdict {
+  /** `record` is the release that has made the last change, and `offer` is that release, or the withdrawal that has restored it. */
+  step(
+    scope: Scope,
+    { offer, record }: Readonly<Record<'offer' | 'record', ReleaseRecord>>,
+    fleet: Fleet,
+    wallClockMs: number,
+  ): TrialVerdict {
     const undecided = new Set<string>();
     for (const [application, replicas] of fleet) {
       for (const replica of replicas) {
         if (!record.changes.some(({ profile }) => profile === undefined || replica.profiles.includes(profile)))
           continue;
         const answer = answerOf(replica, scope, record.release);
-        if (answer === 'failed' && !needsRestart(replica.failed!.error)) {
+        // A replica that has never started may reject everything, and must not lead Corral back through the whole history.
+        if (offer.release !== record.release && releaseOf(scope, replica) === 0) continue;
+        // A rejection of the withdrawn release says nothing about the restored one.
+        if (answer === 'failed' && releaseOf(scope, replica.failed!) < offer.release) undecided.add(application);
+        else if (answer === 'failed' && !needsRestart(replica.failed!.error)) {
           if (!this.#rejecters.has(application)) this.#rejecters.set(application, replica.instanceId);
         } else if (answer === 'lagging') undecided.add(application);
         else this.#accepting.add(application);
@@ -35,6 +44,6 @@ export class RejectionTrial {
     for (const [application, rejectedBy] of this.#rejecters)
       if (!this.#accepting.has(application) && !undecided.has(application)) return { rejectedBy };
     const isOpen = [...undecided].some((application) => !this.#accepting.has(application));
-    return isOpen && wallClockMs - record.createdAtMs < TRIAL_MS_MAX ? 'open' : 'over';
+    return isOpen && wallClockMs - offer.createdAtMs < TRIAL_MS_MAX ? 'open' : 'over';
   }
 }

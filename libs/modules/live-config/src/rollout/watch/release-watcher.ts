@@ -2,6 +2,7 @@ import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import type { CurrentZnode } from '../../ensemble/scope-reader.js';
 import { LiveConfigError } from '../../errors.js';
+import type { ReleaseRecord } from '../../layout/record.js';
 import { describeScope, type Scope } from '../../names.js';
 import type { ConfigStore } from '../../store/config-store.js';
 import type { Rollouts } from '../../store/publishing/rollouts.js';
@@ -65,17 +66,26 @@ export class ReleaseWatcher {
     const trial = this.#trials.has(judge) ? this.#trials.get(judge) : new RejectionTrial();
     if (trial === undefined || current.stable === undefined) return false;
     const expectedRelease = current.stable.release;
-    let record = await reader.intactRecord(scope, expectedRelease, signal);
+    let offer = await reader.intactRecord(scope, expectedRelease, signal);
     // A command that is run again makes a release without changes, which must not end the trial.
-    while (record?.changes.length === 0 && record.rollbackOf === undefined && record.parent > 0)
-      record = await reader.intactRecord(scope, record.parent, signal);
+    while (offer?.changes.length === 0 && offer.rollbackOf === undefined && offer.parent > 0)
+      offer = await reader.intactRecord(scope, offer.parent, signal);
+    // The replicas may have rejected the release that a withdrawal restores too, so the trial goes on with that one.
+    let record = offer;
+    while (record !== undefined && repeatedBy(record) > 0)
+      record = await reader.intactRecord(scope, repeatedBy(record), signal);
     const isExempt =
       record === undefined ||
       record.parent === 0 ||
       (record.isForced ?? record.isGradual ?? record.rollbackOf) !== undefined;
     const verdict = isExempt
       ? 'over'
-      : trial.step(scope, record!, await subscribers.fleet(scope, signal), clock.wallClockMs());
+      : trial.step(
+          scope,
+          { record: record!, offer: offer! },
+          await subscribers.fleet(scope, signal),
+          clock.wallClockMs(),
+        );
     this.#trials.set(judge, verdict === 'over' ? undefined : trial);
     if (typeof verdict === 'string') return verdict === 'open';
     const reason = `release ${record!.release} was rejected by all replicas, such as ${verdict.rejectedBy}`;
@@ -126,4 +136,10 @@ export class ReleaseWatcher {
       await rollouts.storeWatch(scope, from, { ...watch, rollbackError: error.name }, { endsMark: false, signal });
     }
   }
+}
+
+/** Returns the earlier release whose documents a withdrawal or a release without changes repeats, or 0. */
+function repeatedBy({ author, changes, parent, rollbackOf }: ReleaseRecord): number {
+  if (rollbackOf !== undefined) return author === CONTROLLER ? rollbackOf : 0;
+  return changes.length === 0 ? parent : 0;
 }

@@ -33,6 +33,7 @@ import { type Group, groupsOf } from '../../rollout/groups.js';
 import { previousRelease } from '../reading/withdrawals.js';
 import { ValidationError } from '../../errors.js';
 import { checkIsMeant } from '../../plan/mistyped-scope.js';
+import { CONTROLLER } from '../../plan/supplies.js';
 import type { Preflight } from '../subscribers/preflight.js';
 import { hasCode } from '../../ensemble/client-port.js';
 
@@ -165,7 +166,8 @@ export class Publisher {
       const mayFail = !force && (repeats ?? draft.rollbackOf) === undefined && record.changes.length > 0;
       if (mayFail) hasReplicas ??= await this.#checkAudience(intent, record, draft);
       found = { staging, warnings: [...call.warnings, ...staging.warnings], kept: draft.findings?.kept };
-      return { preconditions, rollout: staging.state, isOnTrial: mayFail && hasReplicas === true && record.parent > 0 };
+      const isOnTrial = author === CONTROLLER || (mayFail && hasReplicas === true && record.parent > 0);
+      return { preconditions, rollout: staging.state, isOnTrial };
     };
     const { build: make, fence, touches } = intent;
     const commit = { scope, author, comment, expectedRelease, fence, make, repeats, touches, judge, judging, origin };
