@@ -19,6 +19,8 @@ export interface Supply {
   readonly schemas: Readonly<Record<string, string | undefined>>;
   /** The keys whose values in `documents` are not those of the folder, because an `apply` of 0.6.0 had kept a repair. */
   readonly unknown?: readonly DocumentKeyName[] | undefined;
+  /** The files of which this one seems to be the successor. They hold no keys until they are published again. */
+  readonly replaces?: readonly string[] | undefined;
 }
 
 /** One release: everything that there is to know about it but the contents. Written once, never changed. */

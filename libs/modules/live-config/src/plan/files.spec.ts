@@ -55,6 +55,38 @@ describe('a file', () => {
     expect(await values()).toEqual({ a: 1, b: 2 });
   });
 
+  it.each(['file', 'folder'])('keeps an edit, and deletes its keys, after it has become another %s', async (kind) => {
+    const send = (main: string): Promise<unknown> => (kind === 'file' ? publish('new.yaml', main) : apply({ main }));
+    await publish('web.yaml', 'host: a\npool: 5\nold: 1');
+    await set('host', 'b', { emergency: 'down' });
+    await send('host: a\npool: 9\nold: 1');
+    expect(await values()).toEqual({ host: 'b', pool: 9, old: 1 });
+    await send('host: a');
+    expect(await values()).toEqual({ host: 'b' });
+  });
+
+  it('replaces the override of another file only by force, and gets its key back when that file drops it', async () => {
+    await publish('base.yaml', 'pool: 5\nn: 1');
+    await publish('prod.yaml', 'pool: 20\nm: 1');
+    await publish('base.yaml', 'pool: 5\nn: 2');
+    await expect(publish('base.yaml', 'pool: 6\nn: 2')).rejects.toThrow('prod.yaml');
+    await publish('prod.yaml', 'pool: 21\nm: 1');
+    await publish('prod.yaml', 'm: 1');
+    expect(await values()).toEqual({ pool: 5, n: 2, m: 1 });
+    await publish('prod.yaml', 'pool: 20\nm: 1');
+    await publish('base.yaml', 'pool: 6\nn: 2', { force: true });
+    expect(await values()).toEqual({ pool: 6, n: 2, m: 1 });
+  });
+
+  it('is refused as a plain text over the keys of others, and as keys over their text', async () => {
+    await publish('web.yaml', 'a: 1');
+    await expect(publish('notes.text', 'hello')).rejects.toThrow('--document');
+    await stage.run(store.publish({ scope: SCOPE, changes: [{ name: 'main', format: 'text', content: 'hello' }] }));
+    await expect(publish('other.yaml', 'b: 1')).rejects.toThrow('--document');
+    await publish('other.yaml', 'b: 1', { reapply: true });
+    expect(await values()).toEqual({ b: 1 });
+  });
+
   it('keeps an edit inside an anchor', async () => {
     await publish('web.yaml', 'a: 1\nb: 1');
     await set('a', '2');

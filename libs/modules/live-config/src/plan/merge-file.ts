@@ -14,8 +14,8 @@ import { unlessUnreadable } from '../store/publishing/secret-holders.js';
 import type { DocumentKeyName } from '../store/types.js';
 import { isTree } from '../values/tree.js';
 import { isSame } from './masked-diff.js';
-import { isSameValue, mergeKeys, type PlacedValue, placedKeysOf } from './merge-keys.js';
-import type { State } from './plan.js';
+import { isSameValue, mergeKeys, type PlacedKeys, type PlacedValue, placedKeysOf } from './merge-keys.js';
+import type { Change, State } from './plan.js';
 import { haveSameValues, valuesOf, WHOLE_DOCUMENT, withKeys } from './restore-keys.js';
 
 export interface MergedFile {
@@ -23,6 +23,7 @@ export interface MergedFile {
   readonly kept: readonly DocumentKeyName[];
   /** The documents that differ from what is remembered of the file. */
   readonly news: readonly PreparedChange[];
+  readonly replaces: Supply['replaces'];
   /** A release with exactly this file that Corral has taken back. */
   readonly failedRelease: number | undefined;
 }
@@ -41,11 +42,17 @@ interface Versions extends Readonly<Record<'file' | 'present' | 'supplied', Side
   readonly entry: DocumentEntry | undefined;
 }
 
+/** Another file, with the keys that it has supplied to each document. */
+interface Neighbour {
+  readonly name: string;
+  readonly documents: ReadonlyMap<string, PlacedKeys>;
+}
+
 /** `changes` are documents of the file, and the deletions of those that it no longer has. @throws InvalidInputError */
 export async function mergeFile(
   file: string,
   changes: readonly PreparedChange[],
-  reapply: boolean,
+  { force = false, reapply = false }: Change,
   state: State,
 ): Promise<MergedFile> {
   const { byFile } = state.supplies;
@@ -62,18 +69,26 @@ export async function mergeFile(
   // A moved key is taken out of its old document, so the stored keys are copied first.
   const stored = new Map(all.map(({ id, present }) => [id, new Map(present.keys)]));
   if (!reapply) for (const each of all) await completeAncestor(each, all, byFile[file], state);
+  const neighbours = await neighboursOf(file, state);
+  if (!reapply && !force) for (const each of all) checkOverrides(each, neighbours);
   const merged = { changes: [] as PreparedChange[], kept: [] as DocumentKeyName[] };
   for (const each of all) {
     const { change, entry, file: wanted, id, present, supplied } = each;
-    const others = new Map<string, PlacedValue>();
-    for (const [name, supply] of Object.entries(byFile))
-      if (name !== file) for (const key of (await sideOf(entryIn(supply, id), state)).keys) others.set(...key);
+    const others = new Map(neighbours.flatMap(({ documents }) => [...(documents.get(id) ?? [])]));
+    // A key that comes from another file with the same value has only moved, as in a rename, so an edit by hand stays.
+    for (const [name, other] of present.document ? others : [])
+      if (!supplied.keys.has(name) && isSameValue(other.value, wanted.keys.get(name)?.value))
+        supplied.keys.set(name, other);
     // A deletion of what the file has never supplied is meant for the whole document.
     const isWhole = entry === undefined && change.entry === undefined;
     const sides = { file: wanted.keys, supplied: supplied.keys, present: present.keys, others };
     const { kept, keys } = mergeKeys(sides, reapply || isWhole);
-    // A plain text and keys cannot share a document.
     const isMixed = keys.has(WHOLE_DOCUMENT) && keys.size > 1;
+    if (isMixed && !reapply)
+      throw new InvalidInputError(
+        id,
+        'cannot hold both a plain text and keys; name another document with --document, or replace it with --reapply',
+      );
     if (!isMixed) merged.kept.push(...kept.map((name) => ({ document: id, name })));
     const isAsWritten = isMixed || (kept.length === 0 && haveSameValues(keys, wanted.keys));
     const isUntouched =
@@ -82,7 +97,50 @@ export async function mergeFile(
     if (isAsWritten) merged.changes.push(...(change.entry === undefined && !present.document ? [] : [change]));
     else merged.changes.push(await writeKeys(each, keys, state));
   }
-  return { ...merged, news, failedRelease: reapply ? undefined : await findFailure(file, all, news, state) };
+  const replaces = [
+    ...(byFile[file]?.replaces ?? []).filter((name) => name in byFile),
+    ...neighbours.filter((each) => isPredecessor(each, all)).map(({ name }) => name),
+  ];
+  const failedRelease = reapply ? undefined : await findFailure(file, all, news, state);
+  return { ...merged, news, replaces, failedRelease };
+}
+
+/** Returns the other files that hold keys in the scope, with the latest one last. */
+async function neighboursOf(file: string, state: State): Promise<Neighbour[]> {
+  const supplies = Object.entries(state.supplies.byFile);
+  const replaced = new Set(supplies.flatMap(([, { replaces = [] }]) => replaces));
+  const neighbours: Neighbour[] = [];
+  for (const [name, supply] of supplies) {
+    if (name === file || replaced.has(name)) continue;
+    const documents = new Map<string, PlacedKeys>();
+    for (const entry of supply.documents) documents.set(documentId(entry), (await sideOf(entry, state)).keys);
+    neighbours.push({ name, documents });
+  }
+  return neighbours;
+}
+
+/** Nobody tells Corral that a file has gone, so it recognizes a rename as git does: the new file has more than half of the old one. */
+function isPredecessor({ documents }: Neighbour, all: readonly Versions[]): boolean {
+  const matches = [...documents].flatMap(([id, keys]) => {
+    const own = all.find((each) => each.id === id)?.file.keys;
+    return [...keys].map(([name, { value }]) => isSameValue(value, own?.get(name)?.value));
+  });
+  return matches.filter(Boolean).length * 2 > matches.length;
+}
+
+/** The other file has not changed, so it would never bring its value back. @throws InvalidInputError */
+function checkOverrides({ file, id, present, supplied }: Versions, neighbours: readonly Neighbour[]): void {
+  for (const [name, { value: last }] of supplied.keys) {
+    const [wanted, now] = [file, present].map(({ keys }) => keys.get(name)?.value);
+    if (wanted === undefined || now === undefined) continue;
+    if (isSameValue(wanted, last) || isSameValue(now, last) || isSameValue(now, wanted)) continue;
+    const other = neighbours.find(({ documents }) => isSameValue(documents.get(id)?.get(name)?.value, now));
+    if (other !== undefined)
+      throw new InvalidInputError(
+        name || id,
+        `is overridden by ${other.name}; remove the key from one of the two, or replace the override with --force`,
+      );
+  }
 }
 
 const entryIn = (holder: Pick<Supply, 'documents'> | undefined, id: string): DocumentEntry | undefined =>

@@ -28,7 +28,7 @@ import {
 import type { ReleaseRequest } from '../store/types.js';
 import type { ConfigValue } from '../values/tree.js';
 import { KeyReader } from './key-reader.js';
-import { mergeFile } from './merge-file.js';
+import { type MergedFile, mergeFile } from './merge-file.js';
 import { checkEffect, checkSpelling } from './refusals.js';
 import { fileOf, NO_SUPPLIES, readSupplies, type Supplies } from './supplies.js';
 
@@ -75,7 +75,7 @@ export async function readState(
 
 /** @throws InvalidInputError | ParseError | TooLargeError | NotFoundError | KeyMissingError */
 export async function plan(change: Change, state: State, budget: TimeBudget): Promise<Plan> {
-  const { edits = [], force = false, reapply = false } = change;
+  const { edits = [], force = false } = change;
   const { base, inherited, keys, scope } = state;
   const written = await prepareChanges(change.changes, scope, keys, budget);
   const file = fileOf(change);
@@ -94,7 +94,7 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
   const edited = edits.length === 0 ? undefined : await resolveEdits({ ...change, edits }, base, state, budget);
   const given = edited ? await prepareChanges(edited.changes, scope, keys, budget, edited.parsed) : written;
   const wanted = await keepSecrets(given, base, inherited, state);
-  const merged = file === undefined ? undefined : await mergeFile(file, wanted, reapply, state);
+  const merged = file === undefined ? undefined : await mergeFile(file, wanted, change, state);
   const changes = merged?.changes ?? wanted;
   const documents = [...laidOver(before, changes).values()];
   const warnings = [
@@ -115,7 +115,7 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
     warnings.push(...(await rotationWarnings(each.stored, base, state)));
   }
   let draft = await withSchemas(applyChanges(base, changes), change, state, budget);
-  if (merged !== undefined) draft = withSupplyOf(file!, merged.news, draft, change, supply);
+  if (merged !== undefined) draft = withSupplyOf(file!, merged, draft, change, supply);
   return {
     draft: { ...draft, findings: { warnings, kept: merged?.kept } },
     documents,
@@ -185,7 +185,7 @@ async function withSchemas(
 /** Adds what must be remembered of the file. */
 function withSupplyOf(
   file: string,
-  news: readonly PreparedChange[],
+  { news, replaces }: MergedFile,
   draft: Draft,
   change: Change,
   last: Supply | undefined,
@@ -200,6 +200,7 @@ function withSupplyOf(
     ],
     schemas: { ...last?.schemas, ...Object.fromEntries(bound) },
     unknown: last?.unknown?.filter(({ document }) => !ids.has(document)),
+    replaces,
   };
   const contents = new Map(
     [...draft.contents, ...written.map(({ content }) => content)].map((each) => [each.ref.hash, each]),

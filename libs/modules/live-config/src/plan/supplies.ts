@@ -45,7 +45,9 @@ export function fileOf({
 }
 
 export function withSupply({ byFile }: Supplies, file: string, supply: Supply): Supplies['byFile'] {
-  const others = Object.entries(byFile).filter(([name]) => name !== file);
+  const others = Object.entries(byFile)
+    .filter(([name]) => name !== file)
+    .map(([name, each]) => [name, { ...each, replaces: each.replaces?.filter((one) => one !== file) }] as const);
   const recent = others.filter(([name], i) => name === FOLDER || i > others.length - FILES_MAX);
   return Object.fromEntries([...recent, [file, supply]]);
 }
