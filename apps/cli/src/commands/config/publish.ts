@@ -7,7 +7,6 @@ import {
   SOURCE_FORMATS,
   type StoredDocument,
 } from '@corral/live-config/internal';
-import { basename } from 'node:path';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { sourceFormatOf } from '../../config-import/format-of.js';
@@ -22,6 +21,7 @@ import {
   rolloutOf,
 } from './document-options.js';
 import { dryRunOption, publishOrPlan } from './dry-run.js';
+import { rememberedName } from './file-name.js';
 import { readText } from './read-text.js';
 import { isSectionOf, springSections } from './spring-sections.js';
 import { documentIfAny, withWritableStore } from './with-store.js';
@@ -30,7 +30,7 @@ import { warnOfDoubts } from './yaml-doubts.js';
 export function definePublish(parent: Command): void {
   releasing(ofScope(parent, 'publish', 'release a file as a document'))
     .description(
-      'Release what has changed in a file since it was last published under its name. Keys from other files and edits by hand stay.',
+      'Release what has changed in a file since it was last published from its path. Keys from other files and edits by hand stay.',
     )
     .argument('<file>', 'the document, or - for standard input')
     .option('--document <name>', 'its name', 'main')
@@ -73,7 +73,7 @@ export function definePublish(parent: Command): void {
             ...sections.map((section) => ({ ...section, format })),
             ...outdated.map((each) => ({ name: each.name, profile: each.profile, delete: true })),
           ],
-          file: basename(file),
+          file: rememberedName(file),
           reapply: options.reapply,
           comment,
           emergency: options.emergency,
