@@ -109,7 +109,7 @@ function escapeOutputs(parts: Iterable<Part>, text: string, target: string): voi
         const handler = (items: unknown, separator = ' '): string =>
           [present(items)]
             .flat()
-            .map((item) => escape(textOf(item)))
+            .map((item) => escape(String(toValue(present(item)))))
             .join(separator);
         Object.assign(last, { handler });
         continue;
