@@ -73,7 +73,10 @@ describe('a cluster without an operator', () => {
     expect((await two.apis[1].get(`${application('shop')}/effective`)).body.values).toEqual({ a: 1 });
     expect(await two.stage.wait(new Failover(client).groups())).toEqual(['unfenced']);
     await release('preview-0');
-    expect((await two.as('root', 1).get(`${application('preview-0')}/effective`)).body.values).toEqual({ a: 1 });
+    const again = (await two.as('root', 1).get(`${application('preview-0')}/effective`)).body;
+    expect(again.values).toEqual({ a: 1 });
+    // A watcher may still resume from the numbers of the deleted application.
+    expect(again.release).toBeGreaterThan(2);
   });
 
   it('can bring a removed application back for 30 days', async () => {

@@ -3,7 +3,7 @@ import { ROOT_DEFAULT } from './paths.js';
 
 /*
  * Release numbers are never used twice, because watchers resume from them. The current release and its backup count the releases of a scope.
- * After a restore the root has a counter too: scopes that were lost entirely start above it.
+ * The root has a counter too, for the scopes that a restore has lost or the retention has deleted. New scopes start above it.
  */
 
 const FORMAT = 1;

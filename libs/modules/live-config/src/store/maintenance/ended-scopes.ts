@@ -1,10 +1,11 @@
-import { MultiError, ops } from '@corral/client';
+import { MultiError, type MultiOperation, ops } from '@corral/client';
 import { parentPath } from '@corral/model';
 import { deleteIdleTree } from '@corral/recipes/internal';
 import type { ConfigClient } from '../../ensemble/client-port.js';
 import { childrenOf } from '../../ensemble/ensure-znodes.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { removedPath } from '../../layout/paths.js';
+import { withLastRelease } from '../../layout/release-counter.js';
 import type { Scope } from '../../names.js';
 import { ScopeIndex } from './scope-index.js';
 
@@ -28,7 +29,10 @@ export async function deleteIfEnded(
     const { current, damage } = await reader.current(each, signal);
     if (damage !== undefined || (current.lastRelease > 0 && current.removal === undefined)) return false;
     const { acks, contents, home, releases } = reader.paths(each);
-    const together = await new ScopeIndex(client, removedPath(reader.root)).removing(each, signal);
+    const together = [
+      ...(await new ScopeIndex(client, removedPath(reader.root)).removing(each, signal)),
+      ...(await raisingCounter(client, reader.root, current.lastRelease, signal)),
+    ];
     const isInUse = (path: string): boolean => [acks, contents, releases].includes(parentPath(path));
     return deleteIdleTree(client, home, { sinceMs, isInUse, together, signal });
   };
@@ -43,4 +47,15 @@ export async function deleteIfEnded(
   await client.multi([ops.delete(namespace)], { signal }).catch((error: unknown) => {
     if (!(error instanceof MultiError)) throw error;
   });
+}
+
+/** Watchers resume from release numbers, so a name that is used again must continue above those of the deleted scope. */
+async function raisingCounter(
+  client: ConfigClient,
+  root: string,
+  lastRelease: number,
+  signal: AbortSignal,
+): Promise<MultiOperation[]> {
+  const znode = lastRelease === 0 ? undefined : await client.getOrUndefined(root, { signal });
+  return znode === undefined ? [] : [ops.set(root, withLastRelease(znode.data, lastRelease), znode.stat.version)];
 }
