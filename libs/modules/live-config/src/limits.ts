@@ -18,6 +18,8 @@ export const limits = {
   environmentKeysMax: 200,
   /** Bytes of one document, as UTF-8. */
   documentBytesMax: 8 * 1024 * 1024,
+  /** Bytes of all documents of one scope. A platform needs several times as much memory to serve them. */
+  scopeBytesMax: 16 * 1024 * 1024,
   /** Bytes in one znode. This leaves room below ZooKeeper's `jute.maxbuffer` of 1 MiB for the rest of the request. */
   znodeBytesMax: 768 * 1024,
   /** Bytes of documents that are also stored inline in the current release, so that most subscribers need only one read. */
@@ -32,7 +34,7 @@ export const limits = {
   treeDepthMax: 64,
   /** Values in one document. */
   treeValuesMax: 100_000,
-  /** Characters of the full names of all values in a new document. Each name repeats those of its sections. */
+  /** Characters of the full names of all values in a new document, or in the documents that are read as keys together. Each name repeats those of its sections. */
   keyCharactersMax: 16 * 1024 * 1024,
   /** Characters of an author or of a comment. */
   commentLengthMax: 2048,

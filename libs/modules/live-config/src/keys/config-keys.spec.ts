@@ -238,3 +238,10 @@ it('makes simultaneous edits of different keys, and refuses those of the same ke
     expect.stringContaining('changed meanwhile: x'),
   ]);
 });
+
+it('refuses to list documents whose full key names are too long together', async () => {
+  const keys = Object.fromEntries(Array.from({ length: 600 }, (_, i) => [`k${i}`, 1]));
+  for (const name of ['a', 'b'])
+    await write('shop/web', JSON.stringify({ [name.repeat(16_000)]: keys }), { name, format: 'json' });
+  await expect(stage.run(store.keys.list('shop/web'))).rejects.toThrow('full names of all keys');
+});

@@ -1,7 +1,9 @@
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { ScopeReader } from '../ensemble/scope-reader.js';
 import { inMergeOrder } from '../effective.js';
+import { TooLargeError } from '../errors.js';
 import type { ReleaseRecord } from '../layout/record.js';
+import { limits } from '../limits.js';
 import { documentId, type Scope } from '../names.js';
 import { readDocuments } from '../store/reading/levels.js';
 import { type KeyLayer, layerOf } from './key-layers.js';
@@ -25,6 +27,7 @@ export async function readLayers(
   const record = await reader.record(scope, stable, inline, signal);
   const layers: KeyLayer[] = [];
   const otherDocuments: string[] = [];
+  let characters = 0;
   for (const document of inMergeOrder(
     await readDocuments(reader, scope, record, { inline, signal }, profiles),
     profiles,
@@ -32,6 +35,9 @@ export async function readLayers(
     const layer = await layerOf(document, scope, ring);
     if (layer === undefined) otherDocuments.push(documentId(document));
     else layers.push(layer);
+    for (const name of layer?.keys.keys() ?? []) characters += name.length;
+    if (characters > limits.keyCharactersMax)
+      throw new TooLargeError('length of the full names of all keys', characters, limits.keyCharactersMax);
   }
   return { record, rollingOut: rollout?.state.release, layers, otherDocuments };
 }

@@ -8,7 +8,7 @@ import type { DutyContext } from './duty-context.js';
 const ANNOUNCE_MS = 1000;
 /** Callers find the active without the registry, so a drain does not wait for them. They get this long to learn of a handover. */
 const CALLERS_MS = 1000;
-/** `drainGraceMs` changes that time, up to this much, because a shutdown waits only 5 s for its roles to be given up. */
+/** `drainGraceMs` changes that time, up to this much, because the rest of a long grace period is for callers that use the registry. */
 const CALLERS_MS_MAX = 4000;
 
 type Inherited = Pick<CandidateOptions, 'fencing' | 'lifecycle' | 'logger' | 'replication' | 'root' | 'wallClockMs'>;

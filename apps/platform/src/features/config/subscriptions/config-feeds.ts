@@ -22,8 +22,9 @@ export interface FeedTarget extends Scope {
 
 /** Each subscriber that names its instance has a feed, so a higher limit on streams raises this one. */
 const FEEDS_MAX = 10_000;
-/** The texts of all feeds may have this many characters for each byte of the heap. Their documents and two-byte texts need the rest. */
-const HEAP_SHARE = 0.2;
+/** The share of the heap that all feeds may take. A refusal ends a running watch, so the limit is as high as the process survives. */
+const HEAP_SHARE = 0.55;
+const WARN_EVERY_MS = 60_000;
 const IDLE_MS = 600_000;
 /** A read waits at most this long for the platform's own writes to become visible. */
 const SHOWN_MS_MAX = 2_000;
@@ -35,7 +36,7 @@ const SHOWN_MS_MAX = 2_000;
 export class ConfigFeeds {
   readonly #pool: FeedPool<SubscriberFeed>;
   readonly #shared = new Map<string, { readonly feed: SubscribedFeed; users: number }>();
-  readonly #events = new SharedEvents(getHeapStatistics().heap_size_limit * HEAP_SHARE, () => this.#pool.sweep(0));
+  readonly #events: SharedEvents;
   readonly #ensemble: Ensemble;
   readonly #table: ConfigTable;
   #writes = 0;
@@ -44,6 +45,16 @@ export class ConfigFeeds {
   constructor(ensemble: Ensemble, options: ConfigTableOptions, streamsMax = 0) {
     this.#ensemble = ensemble;
     this.#table = new ConfigTable(ensemble.client, options);
+    let warnedAtMs = -Infinity;
+    this.#events = new SharedEvents(
+      getHeapStatistics().heap_size_limit * HEAP_SHARE,
+      () => this.#pool.sweep(0),
+      (reason) => {
+        if (ensemble.clock.nowMs() - warnedAtMs < WARN_EVERY_MS) return;
+        warnedAtMs = ensemble.clock.nowMs();
+        options.logger('warn', `refused a configuration, because ${reason}`);
+      },
+    );
     this.#pool = new FeedPool(
       (key) => {
         const { instanceId, labels, ...view } = JSON.parse(key) as FeedTarget;

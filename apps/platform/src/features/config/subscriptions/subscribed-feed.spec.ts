@@ -8,7 +8,15 @@ function stage() {
   const config = {
     caughtUp: () => new Promise<void>((resolve, reject) => reads.push({ resolve, reject })),
   } as ServedConfig;
-  const feed = new SubscribedFeed(0, new SharedEvents(Infinity, () => undefined), () => config);
+  const feed = new SubscribedFeed(
+    0,
+    new SharedEvents(
+      Infinity,
+      () => undefined,
+      () => undefined,
+    ),
+    () => config,
+  );
   return { feed, reads };
 }
 

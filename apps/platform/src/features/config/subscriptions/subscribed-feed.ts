@@ -11,7 +11,8 @@ import {
 import type { ConfigListener, ServedConfig } from '@corral/live-config/server';
 import { Listeners } from '@corral/primitives';
 import type { FeedEvent } from '../../../core/feeds/feed.js';
-import { ConfigFeed, eventOf } from './config-feed.js';
+import { ConfigFeed } from './config-feed.js';
+import { effectiveDocument } from './effective-document.js';
 import type { SharedEvents } from './shared-events.js';
 
 /** A feed with the row of the `ConfigTable` that drives it. All readers who are to see the same releases share one. */
@@ -136,7 +137,7 @@ export class SubscribedFeed extends ConfigFeed implements ConfigListener {
     const isFallback = this.event === undefined && this.#config.failure !== undefined;
     this.#releaseEvent();
     try {
-      this.#taken = this.#events.take(eventOf(snapshot));
+      this.#taken = this.#events.take(effectiveDocument(snapshot));
     } catch (error) {
       this.isRefused = true;
       this.end(error);

@@ -188,6 +188,9 @@ function checkWrite(
   return { format, content, encrypted };
 }
 
+const bytesOf = (documents: readonly DocumentEntry[]): number =>
+  documents.reduce((sum, { content }) => sum + content.sizeBytes, 0);
+
 /** Lays changes over a release. @throws NotFoundError when what is to be deleted is not there; TooLargeError */
 export function applyChanges(base: ReleaseRecord, changes: readonly PreparedChange[]): Draft {
   const documents = new Map(base.documents.map((entry) => [documentId(entry), entry]));
@@ -203,6 +206,10 @@ export function applyChanges(base: ReleaseRecord, changes: readonly PreparedChan
   if (documents.size > limits.documentsMax) {
     throw new TooLargeError('number of documents', documents.size, limits.documentsMax);
   }
+  // A scope that an earlier version has stored may be larger, and must still accept the edits that do not make it grow.
+  const sizeBytes = bytesOf([...documents.values()]);
+  if (sizeBytes > Math.max(limits.scopeBytesMax, bytesOf(base.documents)))
+    throw new TooLargeError('size of all documents in bytes', sizeBytes, limits.scopeBytesMax);
   const sorted = [...documents.entries()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
   return { documents: sorted, schemas: base.schemas, contents: [...contents.values()] };
 }
