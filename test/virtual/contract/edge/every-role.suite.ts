@@ -272,7 +272,8 @@ describe('who may do what', () => {
     const stranger = entry('stranger', { role: 'admin', ...on('bank') });
     const neighbour = entry('neighbour', { role: 'admin', namespace: 'shop/ca' });
     const owner = entry('owner', { role: 'admin', namespace: 'shop/cart' });
-    writeFileSync(tokenFile, `tokens:\n${reader}${writer}${stranger}${neighbour}${owner}`);
+    const keeper = entry('keeper', { role: 'admin', namespace: 'shop/removed' });
+    writeFileSync(tokenFile, `tokens:\n${reader}${writer}${stranger}${neighbour}${owner}${keeper}`);
     platform = await stage.startPlatform({ CORRAL_PLATFORM_AUTH_TOKEN_FILE: tokenFile });
     // Who may ask about a stop depends on what has the id.
     const instance = { address: '127.0.10.1', port: 80 };
@@ -338,10 +339,23 @@ describe('who may do what', () => {
       (await statuses(token, 'cart'))
         .filter(([operation, status]) => status !== 403 && !LISTS.includes(operation))
         .map(([operation]) => operation);
-    expect(await allowed('neighbour')).toEqual([]);
+    expect(await allowed('neighbour')).toEqual([
+      'GET /v1/config/namespaces/{namespace}/applications/{application}/status',
+    ]);
     expect(await allowed('owner')).toEqual(
       operations.map((each) => each.join(' ')).filter((each) => each.includes('{application}')),
     );
+  });
+
+  it("shows only the release numbers of another application of the token's namespace", async () => {
+    const path = '/v1/config/namespaces/shop/applications/removed';
+    const writer = stage.http(platform.url, 'writer');
+    await writer.send('POST', `${path}/releases`, { changes: [{ name: 'main', format: 'yaml', content: 'a: 1' }] });
+    const neighbour = stage.http(platform.url, 'neighbour');
+    expect((await neighbour.get(`${path}/status`)).body.release).toBe(1);
+    await stage.http(platform.url, 'keeper').send('DELETE', path);
+    expect((await writer.get(`${path}/status`)).body.removal).toBeDefined();
+    expect(Object.keys((await neighbour.get(`${path}/status`)).body)).toEqual(['scope', 'release', 'lastRelease']);
   });
 
   it('lets a reader over HTTP read, a writer write, and only an admin change schemas or remove applications', async () => {

@@ -36,6 +36,7 @@ export class ConfigService extends ApiService<ConfigOperations> {
       configOperations({ journal }, store, (scope) => mayDo(call.caller, 'reader', theNamespace(scope)));
     this.operations = {
       ...direct,
+      status: (request, served) => limitedTo(served).status(request, served),
       searchKeys: (request, served) => limitedTo(served).searchKeys(request, served),
       pendingApprovals: (request, served) => limitedTo(served).pendingApprovals(request, served),
       publish: (request, served) =>

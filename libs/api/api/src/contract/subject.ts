@@ -2,6 +2,8 @@
 export type Subject =
   /** Without an application, the request is about the whole namespace or its defaults. */
   | { readonly kind: 'namespace'; readonly namespace: string; readonly application?: string }
+  /** A grant on any one application of the namespace covers this subject too. */
+  | { readonly kind: 'neighbour'; readonly namespace: string }
   | { readonly kind: 'service'; readonly service: string }
   /** A lock, a semaphore or an election. */
   | { readonly kind: 'lock'; readonly lock: string }
@@ -22,6 +24,11 @@ export const theNamespace = ({
   kind: 'namespace',
   namespace,
   ...(application !== undefined && { application }),
+});
+
+export const theNeighbour = ({ namespace }: { readonly namespace: string }): Subject => ({
+  kind: 'neighbour',
+  namespace,
 });
 
 export const theService = ({ service }: { readonly service: string }): Subject => ({ kind: 'service', service });

@@ -41,7 +41,7 @@ export function configOperations(
   return {
     ...documents(store, recorded),
     ...releases(store, recorded),
-    ...rollouts(store, recorded),
+    ...rollouts(store, recorded, mayRead),
     ...keys(store, recorded, mayRead),
     ...namespaces(store, recorded, mayRead),
   };
@@ -179,9 +179,13 @@ async function listSubscribers(store: ConfigStore, scope: Scope, { signal }: Dir
   return { release, subscribers: all.map((one) => ({ ...one, lags: !expected.has(one[own]) })), ended };
 }
 
-const rollouts = (store: ConfigStore, recorded: Recorder): Implementation<RolloutOperations> => ({
+const rollouts = (store: ConfigStore, recorded: Recorder, mayRead: ScopeFilter): Implementation<RolloutOperations> => ({
   rollouts: async (_request, { signal }) => ({ rollouts: await store.rollouts({ signal }) }),
-  status: (scope, { signal }) => store.status(scope, { signal }),
+  status: async (scope, { signal }) => {
+    const status = await store.status(scope, { signal });
+    const { lastRelease, release } = status;
+    return mayRead(scope) ? status : { scope: status.scope, release, lastRelease };
+  },
   subscribers: (scope, call) => listSubscribers(store, scope, call),
   removeSubscriber: async ({ name, ...scope }, call) => {
     await store.removeSubscriber(scope, name, { signal: call.signal });

@@ -96,6 +96,8 @@ function covers(
     case 'namespace':
       if (namespace === '*' || namespace === subject.namespace) return true;
       return subject.application !== undefined && namespace === `${subject.namespace}/${subject.application}`;
+    case 'neighbour':
+      return namespace === '*' || namespace?.split('/')[0] === subject.namespace;
     case 'service':
       return isPrefixOf(services, subject.service);
     case 'lock':

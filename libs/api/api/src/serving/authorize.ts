@@ -23,6 +23,7 @@ export function authorizeReader(caller: Caller, subject: Subject, action: string
 function describe(subject: Subject): string {
   switch (subject.kind) {
     case 'namespace':
+    case 'neighbour':
       return `namespace "${subject.namespace}"`;
     case 'service':
       return `service "${subject.service}"`;

@@ -12,7 +12,7 @@ import {
 } from '../input/fields.js';
 import { NAME } from '../input/names.js';
 import type { Feature, Nothing, Operation } from '../operation.js';
-import { anyGrant, theNamespace } from '../subject.js';
+import { anyGrant, theNamespace, theNeighbour } from '../subject.js';
 import type { RolloutList, SubscriberList } from './responses.js';
 import { RELEASE_MAX, type Scope, SCOPE_PATH } from './scope.js';
 
@@ -133,7 +133,8 @@ export const ROLLOUT_OPERATIONS: Feature<RolloutOperations>['operations'] = {
     http: `GET ${SCOPE_PATH}/status`,
     grpc: 'GetStatus',
     role: 'reader',
-    on: theNamespace,
+    // A caller must learn whether its namespace has a service's application, or it would call another environment's replicas.
+    on: theNeighbour,
   },
   subscribers: {
     id: 'listSubscribers',
