@@ -21,7 +21,7 @@ const planted: readonly (readonly [rule: string, file: string, text: string])[] 
   ['platform-protocols', 'apps/platform/src/protocols/upward.ts', use('../inside.js')],
   ['modules-know-no-protocol', 'libs/modules/live-config/src/knows-mesh.ts', use('@corral/mesh')],
   ['modules-know-no-protocol', 'libs/modules/registry/src/knows-consul.ts', use('@corral/consul/internal')],
-  ['services-load-no-server', 'libs/services/sdk/src/public-entry.ts', use('@corral/live-config')],
+  ['services-load-no-server', 'libs/services/sdk/src/server-entry.ts', use('@corral/live-config/server')],
   ['services-load-no-server', 'libs/api/api/src/server-entry.ts', use('@corral/live-config/server')],
   ['services-load-no-server', 'libs/modules/live-config/src/loads-server.ts', use('./server/inside.js')],
   ['npm-net', 'libs/core/net/src/from-npm.ts', use('left-pad')],

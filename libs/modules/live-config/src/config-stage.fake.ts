@@ -77,7 +77,7 @@ function virtualClock({ timers }: TestEnsemble, aheadMs: number): HostClock {
     nowMs: () => timers.nowMs(),
     wallClockMs: () => WALL_CLOCK_OFFSET_MS + aheadMs + timers.nowMs(),
     setTimeout: (run, delayMs) => timers.setTimeout(run, delayMs),
-    clearTimeout: (timer) => timers.clearTimeout(timer as never),
+    clearTimeout: (timer) => timers.clearTimeout(timer),
     defer: (run) => systemTimers.defer(run),
     unref: () => undefined,
   });

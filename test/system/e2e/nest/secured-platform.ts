@@ -33,7 +33,10 @@ export async function startSecuredPlatform(connect: string, folder: string): Pro
   writeFileSync(pathOf('keys.txt'), `1:${Buffer.alloc(32, 1).toString('base64')}`);
   const off = { enabled: false };
   const platform = { connect, http: { port }, tls: { certFile, keyFile }, auth: { tokenFile }, grpc: off, dns: off };
-  writeFileSync(pathOf('platform.yaml'), JSON.stringify({ platform: { ...platform, config: { keyFile: pathOf('keys.txt') } } }));
+  writeFileSync(
+    pathOf('platform.yaml'),
+    JSON.stringify({ platform: { ...platform, config: { keyFile: pathOf('keys.txt') } } }),
+  );
   const program = new TestProcess(process.execPath, [CORRAL, 'platform', pathOf('platform.yaml')]);
   const variables = {
     CORRAL_URL: `https://127.0.0.1:${port}`,

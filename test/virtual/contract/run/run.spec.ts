@@ -438,7 +438,9 @@ describe.each(VIAS)('corral run through the %s', (via) => {
       expect(a.stderr).toMatch(/got no configuration within 7000 ms: .*reachable.*; use --local-copy/);
     });
   });
+});
 
+describe.each(VIAS)('the registration of corral run through the %s', (via) => {
   it('keeps its registration while its wall clock steps', async () => {
     const a = serve(via, 'a');
     await registered('a UP');

@@ -13,8 +13,8 @@ export const jobLockPathOf = (job: string): string => `${jobPathOf(job)}/lock`;
 /** The turn of this process at a scheduled job. It lasts while the process holds the job's lock. */
 export interface JobTurn {
   readonly grant: Grant;
-  /** Measures how far the clock of Corral's servers is ahead of this process's. The time of a request counts towards it. */
-  clockOffsetMs(): Promise<number>;
+  /** Reads the present time by the clock of Corral's servers. It may be off by the time of a request. */
+  serverTimeMs(): Promise<number>;
   /** Records a run, unless the lock has been lost. */
   recordRun(dueAtMs: number): Promise<void>;
 }
@@ -36,7 +36,7 @@ export async function inJobTurn<T>(
   const askedAtMs = Date.now();
   const turnOf = (grant: Grant): JobTurn => ({
     grant,
-    clockOffsetMs: async () => (await client.get(grant.fence.path)).stat.ctimeMs - askedAtMs,
+    serverTimeMs: async () => (await client.get(grant.fence.path)).stat.ctimeMs + Date.now() - askedAtMs,
     recordRun: (dueAtMs) => recordRun(client, path, dueAtMs, grant),
   });
   return new Mutex(client, jobLockPathOf(job)).run((grant) => action(turnOf(grant)), { signal });

@@ -102,10 +102,14 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
         hasWarned = true;
         return run(standInGrant(name));
       }
-      const { cron, intervalMs = job.intervalMs, isScheduled } = scheduleOf(Reflect.get(this, property) ?? exclusive);
+      const {
+        cron,
+        intervalMs = job.intervalMs,
+        isScheduled,
+      } = scheduleOf((Reflect.get(this, property) as Method | undefined) ?? exclusive);
       const [fullName, hasArguments] = [jobs.nameOf(job), args.some((each) => each !== undefined)];
       const firing = { ...job, intervalMs, hasArguments };
-      return runInside(exclusive as Method, run, (locked) => {
+      return runInside(exclusive, run, (locked) => {
         if (cron === undefined && !hasArguments)
           return jobs.fire(fullName, locked, {
             ...firing,

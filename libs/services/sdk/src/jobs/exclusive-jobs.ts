@@ -252,7 +252,8 @@ export class ExclusiveJobs {
     const { signal } = turn.grant;
     // The timers of an interval know no time of day, so the replicas can compare their firings only by the servers' clock.
     const isInterval = firing.intervalMs !== undefined && firing.isResumed !== true;
-    const [history, offsetMs] = await Promise.all([this.#read(name, turn), isInterval ? turn.clockOffsetMs() : 0]);
+    const clockOffsetMs = async (): Promise<number> => (await turn.serverTimeMs()) - Date.now();
+    const [history, offsetMs] = await Promise.all([this.#read(name, turn), isInterval ? clockOffsetMs() : 0]);
     const firedAtMs = firing.firedAtMs + (Math.abs(offsetMs) > CLOCK_NOISE_MS ? offsetMs : 0);
     const { abandoned, next } = planRun(history, { ...firing, firedAtMs }, Date.now() + firedAtMs - firing.firedAtMs);
     if (abandoned !== undefined) {
@@ -283,7 +284,7 @@ export class ExclusiveJobs {
     const lastMs = lastEndedMs(history);
     // Either clock may be the wrong one. The clock of the servers decides.
     if (lastMs <= Date.now() + CLOCK_SKEW_MS_MAX) return history;
-    const latestMs = Date.now() + (await turn.clockOffsetMs()) + CLOCK_SKEW_MS_MAX;
+    const latestMs = (await turn.serverTimeMs()) + CLOCK_SKEW_MS_MAX;
     if (lastMs <= latestMs) return history;
     log('warn', 'ignored a last run in the future; check the clocks of the instances', {
       job: name,

@@ -66,7 +66,7 @@ export async function inTurn<T>(
   const read = (): Promise<JobState> => untilAnswered(connection, grant.signal, () => routes.get({ name }, limit));
   const turn: JobTurn = {
     grant,
-    clockOffsetMs: async () => (await read()).serverTimeMs - Date.now(),
+    serverTimeMs: async () => (await read()).serverTimeMs,
     recordRun: async (dueAtMs) => {
       try {
         await untilAnswered(connection, grant.signal, () => routes.recordRun({ name, leaseId, dueAtMs }, limit));
