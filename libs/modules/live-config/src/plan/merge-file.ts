@@ -13,9 +13,9 @@ import { type PreparedChange, type PreparedWrite, prepareWrite } from '../store/
 import { unlessUnreadable } from '../store/publishing/secret-holders.js';
 import type { DocumentKeyName } from '../store/types.js';
 import { isTree } from '../values/tree.js';
+import type { Change, State } from './inputs.js';
 import { isSame } from './masked-diff.js';
 import { isSameValue, mergeKeys, type PlacedKeys, type PlacedValue, placedKeysOf } from './merge-keys.js';
-import type { Change, State } from './plan.js';
 import { haveSameValues, valuesOf, WHOLE_DOCUMENT, withKeys } from './restore-keys.js';
 
 export interface MergedFile {

@@ -25,25 +25,12 @@ import {
   type SecretsContext,
   unlessUnreadable,
 } from '../store/publishing/secret-holders.js';
-import type { ReleaseRequest } from '../store/types.js';
 import type { ConfigValue } from '../values/tree.js';
+import type { Change, State } from './inputs.js';
 import { KeyReader } from './key-reader.js';
 import { type MergedFile, mergeFile } from './merge-file.js';
 import { checkEffect, checkSpelling } from './refusals.js';
-import { fileOf, NO_SUPPLIES, readSupplies, type Supplies } from './supplies.js';
-
-export type Change = Pick<ReleaseRequest, 'changes' | 'edits' | 'file' | 'force' | 'reapply' | 'schemas' | 'source'>;
-
-/** What is stored when a change is planned. */
-export interface State extends SecretsContext {
-  readonly base: ReleaseRecord;
-  readonly inherited: readonly EncryptableDocument[];
-  readonly supplies: Supplies;
-  /** The profiles of each running replica. */
-  readonly profilesInUse: readonly (readonly string[])[];
-  /** Looks a content up by its hash. The result is `undefined` if the content is damaged. */
-  readonly read: (entry: DocumentEntry) => Promise<EncryptableDocument | undefined>;
-}
+import { fileOf, NO_SUPPLIES, readSupplies } from './supplies.js';
 
 export interface Plan {
   readonly draft: Draft;

@@ -1,0 +1,19 @@
+/** The two arguments of `plan`. */
+import type { EncryptableDocument } from '../encryption/encrypted-document.js';
+import type { DocumentEntry, ReleaseRecord } from '../layout/record.js';
+import type { SecretsContext } from '../store/publishing/secret-holders.js';
+import type { ReleaseRequest } from '../store/types.js';
+import type { Supplies } from './supplies.js';
+
+export type Change = Pick<ReleaseRequest, 'changes' | 'edits' | 'file' | 'force' | 'reapply' | 'schemas' | 'source'>;
+
+/** What is stored when a change is planned. */
+export interface State extends SecretsContext {
+  readonly base: ReleaseRecord;
+  readonly inherited: readonly EncryptableDocument[];
+  readonly supplies: Supplies;
+  /** The profiles of each running replica. */
+  readonly profilesInUse: readonly (readonly string[])[];
+  /** Looks a content up by its hash. The result is `undefined` if the content is damaged. */
+  readonly read: (entry: DocumentEntry) => Promise<EncryptableDocument | undefined>;
+}
