@@ -4,7 +4,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -252,8 +252,12 @@ function ensembleSuite(): void {
     await started.stop('SIGKILL');
   });
 
-  it("has a program that runs unchanged on today's libraries", async () => {
-    const started = startService(program, 'today');
+  it("has a program that runs on today's libraries, with the changelog's upgrade step for jobs", async () => {
+    const site = mkdtempSync(join(directory, 'today-'));
+    symlinkSync(join(repositoryRoot(), 'node_modules'), join(site, 'node_modules'));
+    const text = await readFile(join(repositoryRoot(), program), 'utf8');
+    await writeFile(join(site, 'service.mjs'), text.replaceAll("scope: 'cluster'", '$&, hasSchedule: false'));
+    const started = startService(relative(repositoryRoot(), join(site, 'service.mjs')), 'today');
     await sees({ vat: 19, healthy: ['own'], holdsLock: true }, started);
     await started.stop('SIGKILL');
   });

@@ -12,7 +12,7 @@ class Seeds {
     return this.seed();
   }
 }
-decorate(Seeds, 'seed', Exclusive(name));
+decorate(Seeds, 'seed', Exclusive(name, { hasSchedule: false }));
 const app = await startWorker(moduleOf(Seeds));
 see('started');
 await app.close();
