@@ -355,7 +355,11 @@ describe('who may do what', () => {
     expect((await neighbour.get(`${path}/status`)).body.release).toBe(1);
     await stage.http(platform.url, 'keeper').send('DELETE', path);
     expect((await writer.get(`${path}/status`)).body.removal).toBeDefined();
-    expect(Object.keys((await neighbour.get(`${path}/status`)).body)).toEqual(['scope', 'release', 'lastRelease']);
+    expect(Object.keys((await neighbour.get(`${path}/status`)).body as object)).toEqual([
+      'scope',
+      'release',
+      'lastRelease',
+    ]);
   });
 
   it('lets a reader over HTTP read, a writer write, and only an admin change schemas or remove applications', async () => {

@@ -13,7 +13,7 @@ import type { EncryptableDocument } from '../encryption/encrypted-document.js';
 import { InvalidInputError } from '../errors.js';
 import { isBlank } from '../formats/blank.js';
 import { resolveEdits } from '../keys/resolve-edits.js';
-import type { DocumentEntry, ReleaseRecord, Supply } from '../layout/record.js';
+import type { ReleaseRecord, Supply } from '../layout/record.js';
 import { documentId } from '../names.js';
 import { applyChanges, type Draft, type PreparedChange, prepareChanges } from '../store/publishing/draft.js';
 import { keepSecrets } from '../store/publishing/keep-secrets.js';
