@@ -197,6 +197,21 @@ describe('through a platform', () => {
     await close();
   });
 
+  it('leads at once with a token that covers only the names of its service', async () => {
+    let terms = 0;
+    @Injectable()
+    class Billing {
+      @corral.Leader('billing')
+      settle() {
+        terms += 1;
+      }
+    }
+    const uses = { jobScope: undefined, registerService: { ...CART, drainGraceMs: 0 } };
+    const { close, warnings } = await start('platform', uses, { providers: [Billing] });
+    expect([terms, warnings]).toEqual([1, []]);
+    await close();
+  });
+
   it('follows the active of a failover group', async () => {
     const imports = [corral.CorralModule.forActive([{ provide: 'db', group: 'shop-db', connect: ({ id }) => id }])];
     const { app, close } = await start('platform', {}, { imports });

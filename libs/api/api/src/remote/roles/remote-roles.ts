@@ -11,9 +11,11 @@ import { HOLDINGS } from '../../contract/coordination/holdings.js';
 import { JOBS } from '../../contract/coordination/jobs.js';
 import type { HoldersState } from '../../contract/coordination/responses.js';
 import type { NameUserList } from '../../contract/names/names.js';
+import { isProblem } from '../../contract/problem.js';
 import { OpenHandles } from '../../open-handles.js';
 import type { Connection } from '../connection.js';
 import { Link } from '../link/link.js';
+import { watchOnLink } from '../link/watch-on-link.js';
 import type { Reachability } from '../reachability.js';
 import { routesOf } from '../routes.js';
 import { RemoteActives } from './actives.js';
@@ -157,11 +159,17 @@ export class RemoteRoles {
     return new WatchedOwners(this.#context, group);
   }
 
-  /** Lists `user` among the users of a name until the signal aborts, and yields all of its users after each change. */
+  /**
+   * Lists `user` among the users of a name until the signal aborts, and yields all of its users after each change. It lasts through an
+   * outage. @throws ProblemError if the token may not use the name
+   */
   async *useName({ kind, name }: UsedName, user: NameUser, call: Call): AsyncIterable<readonly NameUser[]> {
-    const { signal } = linkSignals(this.#handles.closed, call.signal);
-    const lists = follow<NameUserList>(this.#context, { kind: 'name', request: { kind, name, ...user }, signal });
-    for await (const { data } of lists) yield data.users;
+    const refused = new AbortController();
+    const { signal } = linkSignals(this.#handles.closed, refused.signal, call.signal);
+    const onError = (error: Error): void => void (isProblem(error, 'forbidden') && refused.abort(error));
+    const watch = { kind: 'name', request: { kind, name, ...user }, signal, onError } as const;
+    for await (const { data } of watchOnLink<NameUserList>(this.#context.connection, watch)) yield data.users;
+    refused.signal.throwIfAborted();
   }
 
   /** Ends the registrations and watches. The `Api` stays open. */
