@@ -43,5 +43,6 @@ const imports = corral === undefined ? [] : [corral.CorralModule.forRoot(uses)];
 const root: DynamicModule = { module: class Root {}, imports, controllers: [Prices] };
 const app = await NestFactory.create(root, new FastifyAdapter());
 if (process.env['WITHOUT_HOOKS'] === undefined) app.enableShutdownHooks();
+if (process.env['OWN_HANDLER'] !== undefined) process.once('SIGTERM', () => console.log('flushing traces'));
 await app.listen(0, '127.0.0.1');
 console.log(`listening at ${await app.getUrl()}`);

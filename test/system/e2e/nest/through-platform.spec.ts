@@ -46,6 +46,14 @@ it('drains at SIGTERM without shutdown hooks, and then ends', async () => {
   expect(program.output).toMatch(/confirmed the drain|draining for a fixed time/);
 });
 
+it('drains at SIGTERM beside a handler of the application, and leaves the exit to that', async () => {
+  const { get, program } = await start('pricing', { ...platform.variables, WITHOUT_HOOKS: '1', OWN_HANDLER: '1' });
+  program.signal('SIGTERM');
+  await program.untilOutput(/confirmed the drain|draining for a fixed time/);
+  expect(await get('price')).toBe('{"discount":1}');
+  await program.kill();
+});
+
 it('follows releases across a rotation of its token, and leaves on SIGTERM', async () => {
   const corral = (...args: string[]) =>
     execFileSync(process.execPath, [CORRAL, ...args, '--server', connect], { encoding: 'utf8', timeout: 30_000 });

@@ -104,10 +104,11 @@ export class GracefulShutdown {
     return (this.#drained ??= this.#drain());
   }
 
-  /** Without `enableShutdownHooks()` or a handler of the application's, the signal would end the process at once. It now does so after the drain. */
+  /** Another handler may never close the application, so the drain begins in any case. Without one, the process ends after the drain. */
   readonly #onSigterm = (): void => {
-    if (process.listenerCount('SIGTERM') > 0) return;
+    const isHandled = process.listenerCount('SIGTERM') > 0;
     void this.drain().finally(() => {
+      if (isHandled) return;
       process.kill(process.pid, 'SIGTERM');
       // The first process of a container ignores a signal that it does not handle.
       process.exit(128 + constants.signals.SIGTERM);
