@@ -53,12 +53,15 @@ export function jobScopeSuite(built: () => BuiltRelease): void {
       for (const end of site.ends.reverse()) await end();
     });
 
-    it("has a replica beside which today's refuses to start, and names the remedy", async () => {
-      const refused = start('today');
-      expect((await refused.ended()).code).toBe(1);
-      expect(refused.stdout).toBe('');
-      expect(refused.stderr).toContain("set jobScope: 'cluster'");
-    });
+    it.each([{}, { jobScope: 'service' }])(
+      "has a replica beside which today's refuses to start with %j",
+      async (options) => {
+        const refused = start('today', options);
+        expect((await refused.ended()).code).toBe(1);
+        expect(refused.stdout).toBe('');
+        expect(refused.stderr).toContain("set jobScope: 'cluster'");
+      },
+    );
 
     it("shares its job and its leadership with today's replica that keeps the names, and hands both over", async () => {
       const today = start('today', { jobScope: 'cluster' });

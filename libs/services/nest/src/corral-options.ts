@@ -26,11 +26,9 @@ export type ApplicationOptions = WithoutNames<CorralOptions> &
 /** Returns the options for which the name of an application stands. @throws InvalidInputError, InvalidOptionError */
 export function optionsOfApplication(scope: string, options: ApplicationOptions): CorralOptions {
   const { application, namespace } = checkProfiledScope(scope);
-  const { config, jobScope = 'service', registerService } = requireOptions(options);
+  const { config, registerService } = requireOptions(options);
   return {
     ...options,
-    // A name states the scope of the jobs, so `checkDefaultScope` is not needed.
-    jobScope,
     config: { ...config, namespace, application },
     registerService: { name: application, ...registerService },
   };

@@ -46,7 +46,7 @@ export class NameCollisions implements OnApplicationBootstrap, OnModuleDestroy {
     let names: OwnName[];
     try {
       names = this.#usedNames();
-      if (this.options.jobScope === undefined) await this.#checkDefaultScopes(signal);
+      await this.#checkDefaultScopes(signal);
     } catch (error) {
       this.guard.fail();
       throw error;
@@ -64,7 +64,7 @@ export class NameCollisions implements OnApplicationBootstrap, OnModuleDestroy {
     const { clock } = this.connection;
     const checksOf = (kind: UsedName['kind'], marks: readonly JobName[]): Promise<void>[] =>
       marks
-        .filter(({ scope }) => scope === undefined)
+        .filter(({ scope }) => (scope ?? uses.jobScope) !== 'cluster')
         .map(({ name }) => checkDefaultScope({ clock, coordination, uses }, { kind, name }, signal));
     const checks = [
       ...checksOf('job', exclusiveMethods.marksIn(discovery)),

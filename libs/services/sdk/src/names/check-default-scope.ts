@@ -31,6 +31,6 @@ export async function checkDefaultScope(
   if (!users.some((user) => user.service === service && !user.isShared)) return;
   throw new ConfigUsageError(
     `replicas of ${service} from 0.6.0 run the ${used.kind} ${used.name}, and this one would run it too, as ${service}.${used.name}: ` +
-      "stop them first, or set jobScope: 'cluster' in CorralModule to keep the name",
+      "stop them first, or set jobScope: 'cluster' in CorralModule, and no scope on the method, to keep the name",
   );
 }
