@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { CreateFlag, createModeOf, createTypeInMulti } from './create-mode.js';
-import { OpCode } from './op-code.js';
+import { CreateFlag, createModeOf } from './create-mode.js';
 
 describe('createModeOf', () => {
   it.each([
@@ -19,19 +18,5 @@ describe('createModeOf', () => {
 
   it.each([-1, 7, 0.5])('knows no flag %d', (flag) => {
     expect(createModeOf(flag)).toBeUndefined();
-  });
-});
-
-describe('createTypeInMulti', () => {
-  it.each([
-    [CreateFlag.persistent, OpCode.create],
-    [CreateFlag.ephemeralSequential, OpCode.create],
-    [CreateFlag.container, OpCode.createContainer],
-    [CreateFlag.persistentWithTtl, OpCode.createTtl],
-    [CreateFlag.persistentSequentialWithTtl, OpCode.createTtl],
-    [99, OpCode.create],
-    [-1, OpCode.create],
-  ])('takes flag %d for operation %d', (flag, type) => {
-    expect(createTypeInMulti(flag)).toBe(type);
   });
 });

@@ -1,5 +1,3 @@
-import { OpCode } from './op-code.js';
-
 /** The lifetime of a znode, and whether its name gets a sequence number. */
 export interface CreateMode {
   readonly ephemeral: boolean;
@@ -36,17 +34,4 @@ export const CreateFlag = {
 /** Decodes the flag of a create request; undefined if it is unknown. */
 export function createModeOf(flag: number): CreateMode | undefined {
   return MODES[flag];
-}
-
-/**
- * The operation type of a create inside a multi. ZooKeeper derives it from the flag and ignores the type in the request:
- * there is no create2 in a multi, and an unknown flag means a plain create.
- * If the result is createTtl and the record has no TTL, or the other way round, the multi fails with a marshalling error.
- */
-export function createTypeInMulti(
-  flags: number,
-): typeof OpCode.create | typeof OpCode.createContainer | typeof OpCode.createTtl {
-  const known = createModeOf(flags);
-  if (known?.ttl === true) return OpCode.createTtl;
-  return known?.container === true ? OpCode.createContainer : OpCode.create;
 }

@@ -1,6 +1,6 @@
 export { type Acl, type Identity, OPEN_ACL, Perms, READ_ACL } from './acl.js';
 export { formatAcl, parseAcl } from './acl-text.js';
-export { CreateFlag, type CreateMode, createModeOf, createTypeInMulti } from './create-mode.js';
+export { CreateFlag, type CreateMode, createModeOf } from './create-mode.js';
 export {
   CONTAINER_OWNER,
   type Ownership,

@@ -174,11 +174,7 @@ describe('changes', () => {
     records.stampChildren(record, (ZXID + 6) as Zxid, -1);
     records.stampChildren(record, (ZXID + 2) as Zxid, 1);
     expect(records.statOf(record)).toMatchObject({ cversion: 3, numChildren: 1, pzxid: ZXID + 6, mzxid: ZXID });
-    expect([records.numChildrenOf(record), records.pzxidOf(record), records.czxidOf(record)]).toEqual([
-      1,
-      ZXID + 6,
-      ZXID,
-    ]);
+    expect([records.numChildrenOf(record), records.pzxidOf(record)]).toEqual([1, ZXID + 6]);
   });
 
   it('of versions go over the end of 32 bits', () => {

@@ -216,10 +216,6 @@ export function numChildrenOf(record: ZnodeRecord): number {
   return readInt32(record, statOffset(record) + NUM_CHILDREN);
 }
 
-export function czxidOf(record: ZnodeRecord): Zxid {
-  return readLong(record, statOffset(record) + CZXID) as Zxid;
-}
-
 export function mzxidOf(record: ZnodeRecord): Zxid {
   return readLong(record, statOffset(record) + MZXID) as Zxid;
 }

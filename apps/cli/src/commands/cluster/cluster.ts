@@ -186,7 +186,7 @@ function defineIdentity(group: Command): void {
       ]);
       if (lateHosts.length > 0)
         throw new CommandFailedError(
-          `${lateHosts.join(', ')} may still accept the old token, which is now in previous.token; a host follows once it serves, runs a release after 0.4.0, and can write its tokens.yaml`,
+          `${lateHosts.join(', ')} may still accept the old token, which is now in previous.token; a host follows once it serves and can write its tokens.yaml`,
         );
     });
 }

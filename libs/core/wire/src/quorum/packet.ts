@@ -65,14 +65,6 @@ function readIdentities(reader: RecordReader): Identity[] | null {
   return identities;
 }
 
-/** Writes a packet with the given data. */
-export function writeQuorumPacket(writer: RecordWriter, packet: QuorumPacket): void {
-  writer.writeInt(packet.type);
-  writer.writeLong(packet.zxid);
-  writer.writeBuffer(packet.data);
-  writeIdentities(writer, packet.identities);
-}
-
 export function writeIdentities(writer: RecordWriter, identities: readonly Identity[] | null): void {
   if (identities === null) {
     writer.writeInt(-1);

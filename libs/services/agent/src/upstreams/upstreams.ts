@@ -47,9 +47,7 @@ export class Upstreams {
   #routeOf({ isActive, name, portName }: UpstreamSpec): Route {
     const [clock, holders] = [this.#clock, this.#holders];
     const options = { services: isActive ? [] : [name], portName };
-    const routes = new ServiceRoutes(this.#ports.discovery, options, {
-      actives: { holders, clock, vacantMsMax: VACANT_MS_MAX },
-    });
+    const routes = new ServiceRoutes(this.#ports.discovery, options, { holders, clock, vacantMsMax: VACANT_MS_MAX });
     const upstream = isActive ? `${name}.active` : name;
     let warnedAtMs = -Infinity;
     const route: Route = {

@@ -45,10 +45,7 @@ export class ServiceHttp implements OnModuleInit, OnApplicationShutdown {
     @Inject(RoleHolders) holders: RoleHolders,
     @Inject(Connection) { clock }: Connection,
   ) {
-    this.#routes = new ServiceRoutes(registry, options.http ?? {}, {
-      actives: { holders, clock },
-      routesPlainNames: true,
-    });
+    this.#routes = new ServiceRoutes(registry, options.http ?? {}, { holders, clock });
   }
 
   /**

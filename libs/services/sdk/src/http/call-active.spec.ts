@@ -18,9 +18,7 @@ function call(turns: readonly (readonly [address?: string, outcome?: number | Er
     return address === undefined ? undefined : { id: group, address, token: turn, sinceMs: 0 };
   };
   const options = { services: [], timeoutMs: turns.length === 0 ? 20 : 30_000 };
-  const routes = new ServiceRoutes({} as Discovery, options, {
-    actives: { holders: { activeOf }, clock: HostClock.system },
-  });
+  const routes = new ServiceRoutes({} as Discovery, options, { holders: { activeOf }, clock: HostClock.system });
   const send = async (url: string): Promise<Response> => {
     const outcome = turns[turn]![1];
     sent.push(url);

@@ -9,11 +9,7 @@ const pool = {
   call: async (_send: unknown, { timeoutMs }: PoolCallOptions) => timeoutMs,
 };
 const routesWith = (timeoutMs?: number) =>
-  new ServiceRoutes(
-    { pool: () => pool } as unknown as Discovery,
-    { services: [], timeoutMs },
-    { routesPlainNames: true },
-  );
+  new ServiceRoutes({ pool: () => pool } as unknown as Discovery, { services: [], timeoutMs });
 
 it.each([
   [undefined, undefined, 30_000],
@@ -50,7 +46,7 @@ it('names the remedy if a URL has dropped port 80, unless the name is listed as 
   const discovery = { pool: () => ({ call: () => Promise.reject(new NoInstanceError('legacy', 0)) }) };
   const call = (services: string[]) =>
     routeFetch(
-      new ServiceRoutes(discovery as unknown as Discovery, { services }, { routesPlainNames: true }),
+      new ServiceRoutes(discovery as unknown as Discovery, { services }),
       new URL('/x', 'http://legacy:80'),
       {},
     );

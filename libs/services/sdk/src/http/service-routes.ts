@@ -25,13 +25,6 @@ const PLAIN_NAME = /^http:\/\/(?!localhost$)[a-z\d][\w-]*$/;
 const HAS_PORT = /^\s*http:\/\/[^/?#]*:\d+(?:[/?#]|$)/i;
 const ACTIVE_NAME = /^http:\/\/([a-z\d][\w.-]*)\.active$/;
 
-interface RouteOptions {
-  /** Whether every host without a dot and a port is a service. */
-  readonly routesPlainNames?: boolean;
-  /** Without these, `http://GROUP.active` is an ordinary host. */
-  readonly actives?: ActiveRoutes;
-}
-
 /**
  * Sends requests for `http://SERVICE/…` to instances, and those for `http://GROUP.active/…` to the active of a failover group. Only a request
  * that no server has acted on is retried.
@@ -40,15 +33,13 @@ export class ServiceRoutes {
   readonly #pools = new Map<string, InstancePool>();
   readonly #discovery: Discovery;
   readonly #options: HttpOptions;
-  readonly #routesPlainNames: boolean;
   readonly #actives: ActiveRoutes | undefined;
 
-  /** @throws InvalidOptionError, InvalidInstanceError */
-  constructor(discovery: Discovery, options: HttpOptions, { actives, routesPlainNames = false }: RouteOptions = {}) {
+  /** Without `actives`, `http://GROUP.active` is an ordinary host. @throws InvalidOptionError, InvalidInstanceError */
+  constructor(discovery: Discovery, options: HttpOptions, actives?: ActiveRoutes) {
     this.#actives = actives;
     this.#discovery = discovery;
     this.#options = checkHttpOptions(options);
-    this.#routesPlainNames = routesPlainNames;
     for (const name of options.services ?? []) this.#open(name);
   }
 
@@ -57,7 +48,7 @@ export class ServiceRoutes {
     const origin = URL.canParse(url) ? new URL(url).origin : '';
     if (this.#actives !== undefined && ACTIVE_NAME.test(origin)) return true;
     if (this.#isListed(origin)) return true;
-    return this.#routesPlainNames && PLAIN_NAME.test(origin) && !HAS_PORT.test(url);
+    return PLAIN_NAME.test(origin) && !HAS_PORT.test(url);
   }
 
   #isListed(origin: string): boolean {
