@@ -113,14 +113,17 @@ describe('attacks on the ports of a platform', () => {
     };
     const target = Buffer.from('\n\x04bank\x12\x03app', 'latin1');
     const overGrpc = await growthDuring(server.process.pid, async () => {
+      // The callers share one answer, so the platform need not close any of them.
+      const answered: Promise<unknown>[] = [];
       for (const session of sessions) {
         session.on('error', () => undefined);
         for (let i = 0; i < 100; i += 1) {
           const call = session.request(headers).on('error', () => undefined);
           call.end(Buffer.concat([Buffer.from([0, 0, 0, 0, target.length]), target]));
+          answered.push(new Promise((resolve) => call.once('response', resolve).once('close', resolve)));
         }
       }
-      await Promise.race(sessions.map((session) => new Promise((resolve) => session.once('close', resolve))));
+      await Promise.all(answered);
       for (let i = 0; i < 10; i += 1) await expectBankServed();
     });
     for (const session of sessions) session.destroy();
