@@ -1,14 +1,32 @@
 import { spawnSync } from 'node:child_process';
 import { limits } from '@corral/live-config/internal';
-import { basename, dirname, relative, sep } from 'node:path';
+import { basename, dirname, relative, resolve, sep } from 'node:path';
+
+/** The random name that `mktemp` or Python's `tempfile` gives a file or a folder. */
+const TEMPORARY_NAME = /(?<=^|\/)tmp(?:\.\w{8,10}|\w{8})(?=[./]|$)/gu;
 
 /**
- * Returns the name under which Corral remembers a file. It includes folders, because `common/.env` and `web/.env` must not erase each
- * other, and begins at the root of the repository, so that it is the same in every checkout.
+ * Returns the name under which Corral remembers a file. Two files with one name erase each other's keys, so it includes the folders and the
+ * repository. A file whose name changes deletes no keys, so it leaves out what differs between checkouts and between runs of a pipeline.
  */
 export function rememberedName(file: string): string {
   if (file === '-') return file;
-  const git = spawnSync('git', ['rev-parse', '--show-prefix'], { cwd: dirname(file), encoding: 'utf8' });
-  const path = git.status === 0 ? git.stdout.trim() + basename(file) : relative('.', file).replaceAll(sep, '/');
-  return path.slice(-limits.hostLengthMax);
+  return (pathInRepository(file) ?? pathOnMachine(file)).replaceAll(TEMPORARY_NAME, 'tmp').slice(-limits.hostLengthMax);
+}
+
+function pathInRepository(file: string): string | undefined {
+  const git = (...args: string[]): string | undefined => {
+    const { status, stdout } = spawnSync('git', args, { cwd: dirname(file), encoding: 'utf8' });
+    return status === 0 ? stdout.trim() : undefined;
+  };
+  const folder = git('rev-parse', '--show-prefix');
+  if (folder === undefined) return undefined;
+  // Only the end of the URL is the same for SSH and HTTPS, and the rest may hold a password.
+  const repository = /([\w.-]+?)(?:\.git)?\/?$/u.exec(git('config', 'remote.origin.url') ?? '')?.[1];
+  return `${repository === undefined ? '' : `${repository}:`}${folder}${basename(file)}`;
+}
+
+function pathOnMachine(file: string): string {
+  const path = relative('.', file);
+  return (path.startsWith(`..${sep}`) ? resolve(file) : path).replaceAll(sep, '/');
 }
