@@ -19,17 +19,17 @@ public class Main {
     RegisterDto instance = new RegisterDto().id("one").address("127.0.0.1").port((long) URI.create(args[0]).getPort());
     instance.tags(tags).ttlMs(60_000L).check(new CheckDto().kind(CheckDto.KindEnum.TCP));
     String leaseId = registry.registerInstance(name, instance).getLease().getLeaseId();
-    registry.renewInstance("one", name, leaseId);
-    registry.updateInstance("one", name, new UpdateInstanceDto().weight(2.0), leaseId);
+    registry.renewInstance(name, "one", leaseId);
+    registry.updateInstance(name, "one", new UpdateInstanceDto().weight(2.0), leaseId);
     InstanceList listed = registry.listInstances(name, null, null, tags, null, null, null, null, null, "kind=observer");
     System.out.println("registered " + listed.getInstances().get(0).getRegisteredAtMs());
 
     String revision = null;
     for (int count = 0; count < 2; count++) {
       EffectiveConfiguration effective =
-          config.getEffectiveConfig(name, "shop", revision, null, null, "one", null, true, null, "first", null, null, null);
+          config.getEffectiveConfig("shop", name, revision, null, null, "one", null, true, null, "first", null, null, null);
       revision = effective.getRevision();
-      config.acknowledgeRelease("one", name, "shop", new AcknowledgementDto().revision(revision).incarnation("first"));
+      config.acknowledgeRelease("shop", name, "one", new AcknowledgementDto().revision(revision).incarnation("first"));
       System.out.println("greeting " + effective.getValues().get("greeting"));
     }
     System.out.println("emergency " + config.getRelease("shop", name, 2L).getEmergency());
@@ -40,7 +40,7 @@ public class Main {
 
     System.in.read();
     locks.releaseLockLease(name, held.getLeaseId());
-    registry.deregisterInstance("one", name, leaseId);
-    config.endSubscription("one", name, "shop", null, "first", null);
+    registry.deregisterInstance(name, "one", leaseId);
+    config.endSubscription("shop", name, "one", null, "first", null);
   }
 }

@@ -37,18 +37,18 @@ func main() {
 	instance.SetPort(int64(netip.MustParseAddrPort(strings.TrimPrefix(url, "http://")).Port()))
 	instance.SetTtlMs(60000)
 	leaseID := must(registry.RegisterInstance(ctx, name).RegisterDto(instance).Execute()).Lease.LeaseId
-	must(registry.RenewInstance(ctx, "one", name).LeaseId(leaseID).Execute())
+	must(registry.RenewInstance(ctx, name, "one").LeaseId(leaseID).Execute())
 	change := corral.UpdateInstanceDto{Weight: corral.PtrFloat64(2)}
-	must(registry.UpdateInstance(ctx, "one", name).LeaseId(leaseID).UpdateInstanceDto(change).Execute())
+	must(registry.UpdateInstance(ctx, name, "one").LeaseId(leaseID).UpdateInstanceDto(change).Execute())
 	listed := must(registry.ListInstances(ctx, name).Tags(instance.Tags).CorralCaller("kind=observer").Execute())
 	fmt.Println("registered", listed.Instances[0].RegisteredAtMs)
 
-	poll := config.GetEffectiveConfig(ctx, name, "shop").Instance("one").Acknowledge(true).Incarnation("first")
+	poll := config.GetEffectiveConfig(ctx, "shop", name).Instance("one").Acknowledge(true).Incarnation("first")
 	for count := 0; count < 2; count++ {
 		effective := must(poll.Execute())
 		poll = poll.Index(effective.Revision)
 		report := corral.AcknowledgementDto{Revision: effective.Revision, Incarnation: corral.PtrString("first")}
-		done(config.AcknowledgeRelease(ctx, "one", name, "shop").AcknowledgementDto(report).Execute())
+		done(config.AcknowledgeRelease(ctx, "shop", name, "one").AcknowledgementDto(report).Execute())
 		fmt.Println("greeting", effective.Values["greeting"])
 	}
 	fmt.Println("emergency", must(config.GetRelease(ctx, "shop", name, 2).Execute()).GetEmergency())
@@ -59,6 +59,6 @@ func main() {
 
 	fmt.Scanln()
 	done(locks.ReleaseLockLease(ctx, name, held.LeaseId).Execute())
-	done(registry.DeregisterInstance(ctx, "one", name).LeaseId(leaseID).Execute())
-	done(config.EndSubscription(ctx, "one", name, "shop").Incarnation("first").Execute())
+	done(registry.DeregisterInstance(ctx, name, "one").LeaseId(leaseID).Execute())
+	done(config.EndSubscription(ctx, "shop", name, "one").Incarnation("first").Execute())
 }

@@ -64,12 +64,12 @@ describe('a pipeline over gRPC', () => {
     config.close();
   });
 
-  it('finds the released order of parameters in the OpenAPI document', async () => {
+  it('finds the parameters in the OpenAPI document in the order of the route', async () => {
     const { paths } = (await stage.http(platform.url).get('/openapi.json')).body;
     expect(paths['/v1/registry/services/{service}/instances/{id}/heartbeat'].put.parameters).toMatchObject([
+      { name: 'service' },
       { name: 'id' },
       { name: 'leaseId' },
-      { name: 'service' },
     ]);
   });
 
