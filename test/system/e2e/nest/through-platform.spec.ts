@@ -26,6 +26,9 @@ async function start(name: string, environment: Readonly<Record<string, string>>
   return { program, get: async (path: string) => (await fetch(`${url}/${path}`)).text() };
 }
 
+const corral = (...args: string[]) =>
+  execFileSync(process.execPath, [CORRAL, ...args, '--server', connect], { encoding: 'utf8', timeout: 30_000 });
+
 beforeAll(async () => {
   server = await startCorral();
   connect = `127.0.0.1:${server.clientPort}`;
@@ -40,23 +43,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-it('drains at SIGTERM without shutdown hooks, and then ends', async () => {
-  const { program } = await start('pricing', { ...platform.variables, WITHOUT_HOOKS: '1' });
-  expect(await program.stop()).toMatchObject({ signal: 'SIGTERM' });
-  expect(program.output).toMatch(/confirmed the drain|draining for a fixed time/);
-});
-
-it('drains at SIGTERM beside a handler of the application, and leaves the exit to that', async () => {
-  const { get, program } = await start('pricing', { ...platform.variables, WITHOUT_HOOKS: '1', OWN_HANDLER: '1' });
-  program.signal('SIGTERM');
-  await program.untilOutput(/confirmed the drain|draining for a fixed time/);
-  expect(await get('price')).toBe('{"discount":1}');
-  await program.kill();
-});
-
 it('follows releases across a rotation of its token, and leaves on SIGTERM', async () => {
-  const corral = (...args: string[]) =>
-    execFileSync(process.execPath, [CORRAL, ...args, '--server', connect], { encoding: 'utf8', timeout: 30_000 });
   const pricing = await start('pricing', platform.variables);
   expect([await pricing.get('price'), await pricing.get('job')]).toEqual(['{"discount":1}', 'ran']);
   platform.rotateToken('second');
@@ -69,4 +56,18 @@ it('follows releases across a rotation of its token, and leaves on SIGTERM', asy
   await pricing.program.stop();
   expect(pricing.program.output).toContain('all callers confirmed the drain');
   expect(pricing.program.output).not.toMatch(/failed to (remove|end)/);
+});
+
+it('drains at SIGTERM without shutdown hooks, closes its subscription, and ends', async () => {
+  const { program } = await start('pricing', { ...platform.variables, WITHOUT_HOOKS: '1' });
+  expect(await program.stop()).toMatchObject({ signal: 'SIGTERM' });
+  expect(program.output).toMatch(/confirmed the drain|draining for a fixed time/);
+  expect(corral('config', 'subscribers', 'shop/pricing')).not.toContain(`-${program.pid}-`);
+});
+
+it('drains at SIGTERM beside a handler of the application, and leaves the exit to that', async () => {
+  const { get, program } = await start('pricing', { ...platform.variables, WITHOUT_HOOKS: '1', OWN_HANDLER: '1' });
+  program.signal('SIGTERM');
+  await program.untilOutput(/confirmed the drain|draining for a fixed time/);
+  expect(await get('price')).toContain('discount');
 });

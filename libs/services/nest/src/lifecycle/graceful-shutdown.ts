@@ -6,7 +6,14 @@ import {
   ServerActivity,
   supervisorLink,
 } from '@corral/sdk/internal';
-import { Inject, Injectable, Module, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
+import {
+  Inject,
+  Injectable,
+  Module,
+  type OnApplicationBootstrap,
+  type OnApplicationShutdown,
+  type OnModuleDestroy,
+} from '@nestjs/common';
 import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Server as HttpServer } from 'node:http';
 import { constants } from 'node:os';
@@ -106,14 +113,21 @@ export class GracefulShutdown {
 
   /** Another handler may never close the application, so the drain begins in any case. Without one, the process ends after the drain. */
   readonly #onSigterm = (): void => {
-    const isHandled = process.listenerCount('SIGTERM') > 0;
-    void this.drain().finally(() => {
-      if (isHandled) return;
+    void (process.listenerCount('SIGTERM') > 0 ? this.drain() : this.#drainAndExit());
+  };
+
+  async #drainAndExit(): Promise<void> {
+    try {
+      await this.drain();
+      // A subscriber that ends without closing counts as crashed, and releases wait for it until its lease expires.
+      const corral = [...this.modules.values()].find((module) => module.hasProvider(OPTIONS_IN_FORCE));
+      await (corral!.instance as unknown as OnApplicationShutdown).onApplicationShutdown();
+    } finally {
       process.kill(process.pid, 'SIGTERM');
       // The first process of a container ignores a signal that it does not handle.
       process.exit(128 + constants.signals.SIGTERM);
-    });
-  };
+    }
+  }
 
   #attach(server: Server): void {
     this.#hasTransport = true;
