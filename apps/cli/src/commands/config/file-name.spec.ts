@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { rememberedName } from './file-name.js';
 
 it('tells files of one name apart, and names a file alike in every checkout', () => {
@@ -12,7 +12,7 @@ it('tells files of one name apart, and names a file alike in every checkout', ()
     for (const folder of ['common', 'web']) mkdirSync(join(root, folder));
     expect(new Set(names()).size).toBe(2);
     execFileSync('git', ['init', '--quiet', root]);
-    expect(names()).toEqual(['common/.env', 'web/.env']);
+    expect(names()).toEqual([`${basename(root)}:common/.env`, `${basename(root)}:web/.env`]);
     for (const url of ['git@example.test:shop/settings.git', 'https://ci:secret@example.test/shop/settings']) {
       execFileSync('git', ['-C', root, 'config', 'remote.origin.url', url]);
       expect(names()).toEqual(['settings:common/.env', 'settings:web/.env']);

@@ -21,9 +21,9 @@ function pathInRepository(file: string): string | undefined {
   };
   const folder = git('rev-parse', '--show-prefix');
   if (folder === undefined) return undefined;
-  // Only the end of the URL is the same for SSH and HTTPS, and the rest may hold a password.
-  const repository = /([\w.-]+?)(?:\.git)?\/?$/u.exec(git('config', 'remote.origin.url') ?? '')?.[1];
-  return `${repository === undefined ? '' : `${repository}:`}${folder}${basename(file)}`;
+  const origin = git('config', 'remote.origin.url') ?? git('rev-parse', '--show-toplevel') ?? '';
+  // Only the end of a URL is the same for SSH and HTTPS, and the rest may hold a password.
+  return `${basename(origin, '.git').split(':').at(-1)}:${folder}${basename(file)}`;
 }
 
 function pathOnMachine(file: string): string {
