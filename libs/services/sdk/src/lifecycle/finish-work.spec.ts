@@ -62,19 +62,15 @@ it.each([
   expect(await shutDown()).toBe(seconds);
 });
 
-it.each([
-  ['a silent stream for 5 s', 0, 5],
-  ['a stream that flows for 12 s until it has fallen silent', 12_000, 14],
-  ['a stream that flows for ever for half of the limit', 50_000, 20],
-])('waits for %s', async (_what, flowsMs, seconds) => {
+it("leaves the hooks a part of Docker's 10 s beside a stream that never ends", async () => {
   const { request, shutDown } = stage();
   const { socket } = request('text/event-stream');
-  repeat(() => (socket.bytesWritten += 1), flowsMs);
-  expect(await shutDown()).toBe(seconds);
+  repeat(() => (socket.bytesWritten += 1), 50_000);
+  expect(await shutDown()).toBe(6);
 });
 
-it('counts the drain towards the one limit', async () => {
+it("counts the drain towards the one limit, which ends within Kubernetes' 30 s", async () => {
   const { request, shutDown } = stage();
   request();
-  expect(await shutDown(30_000)).toBe(40);
+  expect(await shutDown(15_000)).toBe(25);
 });

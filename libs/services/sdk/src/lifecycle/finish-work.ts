@@ -5,8 +5,10 @@ import type { ExclusiveJobs } from '../jobs/exclusive-jobs.js';
 import type { ProcessState } from './process-state.js';
 import type { ServerActivity } from './server-activity.js';
 
-/** Only a shutdown hook ends an endless stream, so the hooks must not wait long for one. */
-const STREAM_TIMEOUT_MS_DEFAULT = 5000;
+/** Only a shutdown hook ends an endless stream, so streams get this share of the limit. By default, the hooks then begin within Docker's 10 s. */
+const STREAM_SHARE = 0.25;
+/** Three callers that restart in turn need about this long, and their calls would fail if the default limit ended the drain. */
+const RESTARTS_MS_DEFAULT = 40_000;
 const POLL_MS = 100;
 /** An Ingress notices a shutdown within this time. A caller that never does must leave the hooks their part of Docker's 10 s. */
 const UNSEEN_CALLERS_MS_MAX = 6000;
@@ -39,16 +41,15 @@ export async function finishWork(
   const [startedMs, streamsSinceMs] = [clock.nowMs(), performance.now()];
   const elapsedMs = (): number => clock.nowMs() - startedMs;
   const [jobsEnded, released] = [jobs.stop(), stopRoles()];
-  await deregister(shutdownTimeoutMs);
+  await deregister(options.shutdownTimeoutMs ?? RESTARTS_MS_DEFAULT);
   const awaitsUnseen = registerService !== undefined && registerService.drainGraceMs === undefined;
   while (awaitsUnseen && activity.isStillCalled && elapsedMs() < Math.min(shutdownTimeoutMs, UNSEEN_CALLERS_MS_MAX))
     await clock.sleep(POLL_MS);
   // The second wait is for requests that arrived, and shards that were acquired, during the first.
   const allEnded = (): Promise<unknown> => Promise.all([jobsEnded, requests.ended(), handlers.ended()]);
   const streamTimer = setInterval(() => {
-    const streamMs = performance.now() - streamsSinceMs;
-    if (streamMs < (shutdownStreamTimeoutMs ?? STREAM_TIMEOUT_MS_DEFAULT)) return;
-    const streams = requests.releaseStreams(shutdownStreamTimeoutMs === undefined && streamMs < shutdownTimeoutMs / 2);
+    if (performance.now() - streamsSinceMs < (shutdownStreamTimeoutMs ?? shutdownTimeoutMs * STREAM_SHARE)) return;
+    const streams = requests.releaseStreams();
     if (streams > 0)
       log('warn', 'shutting down with open streams; raise shutdownStreamTimeoutMs to wait longer', { streams });
   }, POLL_MS);

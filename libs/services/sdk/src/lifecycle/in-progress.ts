@@ -1,10 +1,7 @@
-/** Tells whether some work has turned out to be a stream. With `sparesFlowing`, one that is still sending does not count. */
-export type StreamTest = (sparesFlowing: boolean) => boolean;
-
 /** Work that has begun and not ended. */
 export class InProgress {
   /** Each key is the function that ends a piece of work. Its value is the function that tells whether the work is a stream. */
-  readonly #open = new Map<() => void, StreamTest | undefined>();
+  readonly #open = new Map<() => void, (() => boolean) | undefined>();
   readonly #waiting = new Set<(ended: object) => void>();
   #begunCount = 0;
 
@@ -21,7 +18,7 @@ export class InProgress {
    * Begins a piece of work, and returns an idempotent function that ends it. `isStream` tells whether the work has turned out to be a
    * stream.
    */
-  begin(isStream?: StreamTest): () => void {
+  begin(isStream?: () => boolean): () => void {
     const end = (): void => {
       if (this.#open.delete(end)) for (const tell of this.#waiting) tell(end);
     };
@@ -41,8 +38,8 @@ export class InProgress {
   }
 
   /** Stops counting the streams, which may never end by themselves. @returns how many there were */
-  releaseStreams(sparesFlowing = false): number {
-    const streams = [...this.#open].filter(([, isStream]) => isStream?.(sparesFlowing) === true);
+  releaseStreams(): number {
+    const streams = [...this.#open].filter(([, isStream]) => isStream?.() === true);
     for (const [end] of streams) end();
     return streams.length;
   }

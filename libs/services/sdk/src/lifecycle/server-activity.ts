@@ -9,8 +9,6 @@ import { headerOf, type OpenRequest, OpenRequests } from './open-requests.js';
 /** Anyone can send the user agent of a check, and must not be able to fill our memory with paths. */
 const CHECKED_PATHS_MAX = 16;
 
-/** An event stream that has sent something within this time is an answer under way, such as that of a chat. A heartbeat is rarer. */
-const FLOWING_MS = 2000;
 /** Calls have stopped after a silence of this many of their usual pauses, and at the latest after `msMax`. */
 const SILENCE = { pauses: 5, msMin: 100, msMax: 3000 };
 
@@ -105,13 +103,7 @@ export class ServerActivity {
   }
 
   #await(open: OpenRequest): void {
-    if (!isAwaited(open)) return;
-    const { socket } = open.request;
-    let last = { sentBytes: socket.bytesWritten, atMs: -Infinity };
-    open.onEnd = this.#awaited.begin((sparesFlowing) => {
-      if (socket.bytesWritten !== last.sentBytes) last = { sentBytes: socket.bytesWritten, atMs: performance.now() };
-      return isEventStream(open.response) && !(sparesFlowing && performance.now() - last.atMs < FLOWING_MS);
-    });
+    if (isAwaited(open)) open.onEnd = this.#awaited.begin(() => isEventStream(open.response));
   }
 
   /** A foreign probe is the readiness probe of another program, such as a kubelet or a load balancer. */
