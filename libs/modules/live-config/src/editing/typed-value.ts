@@ -41,7 +41,7 @@ export function typedValueOf(
   // Marks and placeholders stand for a value of any type, and a secret is always a string.
   if (/^\{(?:encrypt|encrypted|unencrypted|aes-gcm:.*|corral:remove)\}|^\$\{/u.test(text)) return asString;
   const asText = typeof value === 'string' ? asJson : asString;
-  if (isUntyped && !isList(replaced)) return isList(value) && typeof replaced !== 'string' ? asJson : asText;
+  if (isUntyped && !isList(replaced)) return asText;
   const declared = schemas.flatMap((schema) => typesIn(schemaOf(name, schema as Schema | undefined)));
   const types = declared.length > 0 ? declared : typesOf(name, replaced);
   // A variable is one text, whatever it looks like.

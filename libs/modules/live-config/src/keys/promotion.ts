@@ -80,7 +80,7 @@ function valueOf(source: PortableKey, target: EffectiveKey | undefined): Omit<Ke
     return replacesOtherType && isSecret !== true
       ? { text, type: jsonIn(text) === undefined ? 'string' : 'json' }
       : value;
-  if (path !== undefined) return { ...value, type: 'json' };
+  if (path !== undefined || Array.isArray(jsonIn(text))) return { ...value, type: 'json' };
   // A client of 0.4.0 sends no path, and would reject an edit with a type.
   const replacesString = typeof target?.value === 'string' && typeof jsonIn(text) !== 'number';
   return { ...value, isNumber: replacesString || isNumber };
