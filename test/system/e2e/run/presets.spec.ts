@@ -192,7 +192,7 @@ work_mem = '{{ config.value }}MB'\nmax_connections = {{ config.connections | def
     expect(await rejectionOf(scope, await release(scope, { value: 3, connections: 30 }))).toContain(
       'max_connections: ',
     );
-    expect(await rejectionOf(scope, await release(scope, { value: "'" }))).toContain('syntax error');
+    expect(await rejectionOf(scope, await release(scope, { value: "'" }))).toContain('the value would change');
     expect(workMem()).toBe('2MB');
     await applies(4);
     expect(workMem()).toBe('4MB');

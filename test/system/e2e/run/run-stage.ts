@@ -38,8 +38,9 @@ export const becomes = <T>(what: string, read: () => Promise<T> | T, expected: T
     (seen) => JSON.stringify(seen) === JSON.stringify(expected),
   );
 
+/** The release is forced, because these tests are about what a program does with one that it rejects. */
 export async function release(scope: string, values: Record<string, string | number>): Promise<number> {
-  await publish(stage.client, scope, values);
+  await publish(stage.client, scope, values, { force: true });
   return (await store.status(scope)).lastRelease;
 }
 
