@@ -15,7 +15,7 @@ it('tells files of one name apart, and names a file alike in every checkout', ()
     expect(names()).toEqual([`${basename(root)}:common/.env`, `${basename(root)}:web/.env`]);
     for (const url of ['git@example.test:shop/settings.git', 'https://ci:secret@example.test/shop/settings']) {
       execFileSync('git', ['-C', root, 'config', 'remote.origin.url', url]);
-      expect(names()).toEqual(['settings:common/.env', 'settings:web/.env']);
+      expect(names()).toEqual(['shop/settings:common/.env', 'shop/settings:web/.env']);
     }
   } finally {
     rmSync(root, { recursive: true });
@@ -24,8 +24,11 @@ it('tells files of one name apart, and names a file alike in every checkout', ()
 
 it.each([
   ['/tmp/tmp.Xk29fLqa0B/app.yaml', '/tmp/tmp.9dPw3mZr7c/app.yaml'],
-  ['/tmp/tmp.Xk29fLqa0B.yaml', '/tmp/tmp.9dPw3mZr7c.yaml'],
   ['/tmp/tmpa8_k2x0q/app.yaml', '/tmp/tmpz71mbb4e/app.yaml'],
 ])('names a rendered file alike in every run: %s', (first, second) => {
   expect(rememberedName(first)).toBe(rememberedName(second));
+});
+
+it('tells two temporary files apart, because they may be a base and its overlay', () => {
+  expect(rememberedName('/tmp/tmp.Xk29fLqa0B.yaml')).not.toBe(rememberedName('/tmp/tmp.9dPw3mZr7c.yaml'));
 });
