@@ -214,6 +214,7 @@ describe('a value without a mark', () => {
     ['API_KEY_2', 'one'],
     ['DB_PASSWORD_PROD', 'two'],
     ['API_KEY_LIVE', 'three'],
+    ['API_KEY_PRD_EU', 'four'],
     ['identity', '-----BEGIN EC PRIVATE KEY-----\nthree'],
   ])('is encrypted as the only value of a namespace: %s', async (name, value) => {
     await write(keyed, JSON.stringify({ [name]: value }));
