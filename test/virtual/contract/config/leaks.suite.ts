@@ -135,7 +135,7 @@ describe('a secret in a rejection', () => {
 
   it('is not passed on if a library of an earlier release has stored it', async () => {
     const path = '/corral/config/shop/earlier/acks/web-1';
-    const running = { release: 1, defaultsRelease: 0, labels: {} };
+    const running = { release: 1, defaultsRelease: 0, labels: {}, details: { abilities: { validates: true } } };
     const failed = { release: 2, defaultsRelease: 0, error: quoting(NEW) };
     const shown = await shownAfter(
       'earlier',
