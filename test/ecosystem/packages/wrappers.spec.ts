@@ -109,7 +109,7 @@ describe('with Corral as without', () => {
     };
     const ways = {
       plain: { env: { GREETING: 'hello' } },
-      wrapped: { env: { ...stage.variables, GREETING: 'of the deployment' }, node_args: RESTART },
+      wrapped: { env: stage.variables, node_args: RESTART },
     };
     for (const [name, way] of Object.entries(ways)) {
       const NOTES = `${name}-${mode}`;

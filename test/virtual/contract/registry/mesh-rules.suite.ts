@@ -19,8 +19,8 @@ const documentOf = (name: string, services: object): object => ({
 
 describe('a release of authorization rules', () => {
   const two = new TwoPlatforms();
-  const publish = (name: string, services: object, scope = MESH) =>
-    two.apis[0].send('POST', `${scope}/releases`, { changes: [documentOf(name, services)] });
+  const publish = (name: string, services: object, scope = MESH, force = false) =>
+    two.apis[0].send('POST', `${scope}/releases`, { changes: [documentOf(name, services)], force });
   const deny = (...rules: object[]): object => ({ 'shop-pricing.v2': { deny: rules } });
   const refusal = (text: string): object => ({ status: 422, body: { detail: expect.stringContaining(text) } });
 
@@ -29,7 +29,8 @@ describe('a release of authorization rules', () => {
     const replaced = 'in document "pricing" would replace the rules in document "baseline"';
     expect(await publish('pricing', deny(REPORTS))).toMatchObject(refusal(replaced));
     expect(await publish('pricing', deny())).toMatchObject(refusal(replaced));
-    expect(await publish('a', deny(REPORTS))).toMatchObject(refusal('the rules in document "a"'));
+    expect((await publish('a', deny(REPORTS))).body.detail).toContain('a would have no effect');
+    expect(await publish('a', deny(REPORTS), MESH, true)).toMatchObject(refusal('the rules in document "a"'));
     expect(await publish('baseline', deny(REPORTS), `${NAMESPACE}/applications/_defaults`)).toMatchObject(
       refusal('"baseline" of the defaults'),
     );
