@@ -61,7 +61,8 @@ async function untilAllRun(release: number): Promise<void> {
 
 /** Publishes a release without asking for a rollout, and resolves when the required rollout has ended. */
 async function release(fault: string): Promise<ScopeStatus> {
-  const made = (await publish(client, SCOPE, { fault })).release.release;
+  // Without force, the preflight would run every validator, and the test counts the validators that get a release.
+  const made = (await publish(client, SCOPE, { fault }, { force: true })).release.release;
   return until(
     'the rollout ends',
     () => store.status(SCOPE),
