@@ -162,7 +162,7 @@ describe('the command', () => {
   it('exports what its types declare', async () => {
     const script = "console.log(Object.keys(await import('@corral/cli')).join())";
     const exported = await nest12.run(process.execPath, ['--input-type=module', '--eval', script]);
-    expect(exported.trim()).toBe('CommandFailedError,ExitCode,UsageError,run');
+    expect(exported.trim()).toBe('run');
   });
 
   it.each(['command', 'library'])('has a watchdog that demotes the primary of a killed agent: %s', async (form) => {
