@@ -5,11 +5,11 @@ export const SHARED_BYTES_MIN = 64 * 1024;
 
 /** How much may wait for callers that do not read. */
 export interface UnreadLimits {
-  /** Of one connection. A single answer may be longer. */
+  /** The limit on the unread bytes of one connection. A single answer may be longer. */
   readonly perConnectionBytesMax: number;
-  /** Of all connections. */
+  /** The limit on the unread bytes of all connections. */
   readonly bytesMax: number;
-  /** Of the distinct shared buffers that connections hold. A single one may be longer. */
+  /** The limit on the bytes of the distinct shared buffers that connections hold. A single buffer may be longer. */
   readonly sharedBytesMax: number;
 }
 
