@@ -20,5 +20,6 @@ it('limits the size of all documents of a scope, and lets a larger one be edited
   expect(change([8], 'new', 8)().documents).toHaveLength(2);
   expect(change([8, 8], 'new', 1)).toThrow('size of all documents');
   expect(change([8, 8, 7], 'd2', 7)().documents).toHaveLength(3);
+  expect(change([8, 8, 7], 'main', 1 / 1024)().documents).toHaveLength(4);
   expect(change([8, 8, 7], 'd2', 8)).toThrow('size of all documents');
 });

@@ -21,6 +21,8 @@ import type { DocumentChangeInfo, OutsideEdit, ReleaseResult } from '../types.js
 
 /** For each document. */
 const WARNINGS_MAX = 10;
+/** One release may add this much to a scope that is above its limit. */
+const EDIT_BYTES_MAX = 4096;
 /** A shorter document costs little to compress well. */
 const QUICK_CHARACTERS_MIN = 32_768;
 
@@ -206,9 +208,9 @@ export function applyChanges(base: ReleaseRecord, changes: readonly PreparedChan
   if (documents.size > limits.documentsMax) {
     throw new TooLargeError('number of documents', documents.size, limits.documentsMax);
   }
-  // A scope that an earlier version has stored may be larger, and must still accept the edits that do not make it grow.
-  const sizeBytes = bytesOf([...documents.values()]);
-  if (sizeBytes > Math.max(limits.scopeBytesMax, bytesOf(base.documents)))
+  // A scope that an earlier version has stored may be larger, and must still accept an edit, such as an emergency's.
+  const [sizeBytes, baseBytes] = [bytesOf([...documents.values()]), bytesOf(base.documents)];
+  if (sizeBytes > (baseBytes > limits.scopeBytesMax ? baseBytes + EDIT_BYTES_MAX : limits.scopeBytesMax))
     throw new TooLargeError('size of all documents in bytes', sizeBytes, limits.scopeBytesMax);
   const sorted = [...documents.entries()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
   return { documents: sorted, schemas: base.schemas, contents: [...contents.values()] };
