@@ -56,6 +56,13 @@ describe.each(all)('the strategy %j', (strategy) => {
 });
 
 describe('round robin', () => {
+  it('gives each instance one call in a round, and both of two alternating routes', () => {
+    const chosen = picks(makeBalancer('round-robin', seeded(1)), candidates('a', 'b'), 200);
+    for (let index = 0; index < 200; index += 2) expect(chosen[index]).not.toBe(chosen[index + 1]);
+    const { a = 0, b = 0 } = tally(chosen.filter((_id, index) => index % 2 === 0));
+    expect(Math.min(a, b)).toBeGreaterThan(35);
+  });
+
   it('goes through all in turn, also when one leaves', () => {
     const balancer = makeBalancer('round-robin', () => 0);
     expect(picks(balancer, candidates('a', 'b', 'c'), 4)).toEqual(['a', 'b', 'c', 'a']);

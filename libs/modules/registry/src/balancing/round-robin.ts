@@ -1,22 +1,34 @@
 import { type Balancer, type PoolEntry, notExcluded, type PickRequest } from './balancer.js';
 
-/** One after the other. It begins anywhere, so that many consumers that start together do not all begin with the same one. */
+/**
+ * Each candidate gets one call in every round. The order is random in each round, because with a fixed one, a caller that alternates
+ * between two routes would send only one of them to each of two instances.
+ */
 export class RoundRobin implements Balancer {
-  #next: number | undefined;
   readonly #random: () => number;
+  #candidates: readonly PoolEntry[] = [];
+  /** The candidates that have not had their turn in this round. */
+  #waiting: PoolEntry[] = [];
 
   constructor(random: () => number) {
     this.#random = random;
   }
 
   pick(candidates: readonly PoolEntry[], request: PickRequest): PoolEntry | undefined {
-    this.#next ??= Math.floor(this.#random() * candidates.length);
-    for (let passed = 0; passed < candidates.length; passed += 1) {
-      const candidate = candidates[this.#next % candidates.length]!;
-      this.#next = (this.#next + 1) % candidates.length;
-      if (request.exclude?.has(candidate.instance.id) !== true) return candidate;
+    if (candidates !== this.#candidates) {
+      const ids = new Set(this.#waiting.map(({ instance }) => instance.id));
+      this.#waiting = candidates.filter(({ instance }) => ids.has(instance.id));
+      this.#candidates = candidates;
     }
-    return undefined;
+    let open = notExcluded(this.#waiting, request);
+    if (open.length === 0) {
+      open = notExcluded(candidates, request);
+      if (open.length === 0) return undefined;
+      this.#waiting = [...candidates];
+    }
+    const chosen = open[Math.floor(this.#random() * open.length)]!;
+    this.#waiting.splice(this.#waiting.indexOf(chosen), 1);
+    return chosen;
   }
 }
 

@@ -39,7 +39,7 @@ export interface ZoneFirstStrategy {
  *
  * | Strategy | Picks |
  * | --- | --- |
- * | `round-robin` (default), `random` | Each instance in turn; any instance |
+ * | `round-robin` (default), `random` | Each instance once in a shuffled round; any instance |
  * | `weighted` | In proportion to `weight` |
  * | `least-outstanding` | The fewest open calls relative to weight |
  * | `{ kind: 'sticky' }` | The instance that served the call's `key` before |
