@@ -51,8 +51,16 @@ function issuesOf(error: ValidationError, above: string): ConfigIssue[] {
   return [...own, ...(error.children ?? []).flatMap((child) => issuesOf(child, path))];
 }
 
+/** Other objects, such as a `Buffer` or a `RegExp` from `@Transform`, cannot be frozen or would stop working. */
+function isPlainData(value: object): boolean {
+  const prototype = Reflect.getPrototypeOf(value);
+  if (Array.isArray(value) || prototype === null || Reflect.getPrototypeOf(prototype) === null) return true;
+  // A class with validators only gives a part of the configuration its type.
+  return getMetadataStorage().getTargetValidationMetadatas(value.constructor, '', false, false).length > 0;
+}
+
 function deepFreeze<T>(value: T): T {
-  if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
+  if (typeof value !== 'object' || value === null || Object.isFrozen(value) || !isPlainData(value)) return value;
   Object.freeze(value);
   for (const item of Object.values(value)) deepFreeze(item);
   return value;

@@ -1,4 +1,5 @@
 import type { ConfigSnapshot } from '@corral/live-config';
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { isDeepStrictEqual } from 'node:util';
 
 /** Paths may be built in a loop, so there is a limit to how many are remembered. */
@@ -16,30 +17,27 @@ export class StartReads {
   readonly #reads = new Map<string, Read>();
   /** The application handles changes of these paths, and of all paths below them, so they need no restart. */
   readonly #followed: Set<string>;
+  /** It has a value within `unnoted`, and in all that continues from there. */
+  readonly #exempt = new AsyncLocalStorage<true>();
   #isOver = false;
 
   constructor(ignored: boolean | readonly string[] = false) {
     this.#followed = new Set(ignored === true ? [''] : ignored || []);
   }
 
+  /** Whether a read by the running code belongs to the start. */
   get isStarting(): boolean {
-    return !this.#isOver;
+    return !this.#isOver && this.#exempt.getStore() === undefined;
   }
 
   /** `read` returns what the reader of the path would have got from a snapshot. */
   note(path: string, read: Read): void {
-    if (!this.#isOver && this.#reads.size < READS_MAX) this.#reads.set(path, read);
+    if (this.isStarting && this.#reads.size < READS_MAX) this.#reads.set(path, read);
   }
 
-  /** Runs reads without recording them. Use it for reads whose results the application does not keep. */
-  unnoted<T>(read: () => T): T {
-    const wasOver = this.#isOver;
-    this.#isOver = true;
-    try {
-      return read();
-    } finally {
-      this.#isOver = wasOver;
-    }
+  /** Runs code that keeps no value, such as the handler of a message. Its reads are not recorded, even after an `await`. */
+  unnoted<T>(run: () => T): T {
+    return this.#isOver ? run() : this.#exempt.run(true, run);
   }
 
   follow(path: string): void {
@@ -52,6 +50,8 @@ export class StartReads {
 
   end(): void {
     this.#isOver = true;
+    // An enabled storage slows down every promise of the process.
+    this.#exempt.disable();
   }
 
   /** Returns the paths that were read during the start, and that have another value in `snapshot` than in `running`. */

@@ -1,0 +1,78 @@
+import 'reflect-metadata';
+import { type CallHandler, Controller, Inject, UseInterceptors } from '@nestjs/common';
+import { expect, it } from '@jest/globals';
+import { NestFactory } from '@nestjs/core';
+import { EventPattern, Server } from '@nestjs/microservices';
+import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { Transform } from 'class-transformer';
+import { Allow } from 'class-validator';
+import { setTimeout as delay } from 'node:timers/promises';
+import { TestCorral } from '../../testing/index.js';
+import { CorralModule } from '../corral.module.js';
+import { ConfigClass } from './typed-config.js';
+
+@ConfigClass('mail')
+class Mail {
+  @Allow() host = '';
+  @Allow() isPaused = false;
+  @Allow() copies = [{ to: 'archive' }];
+  @Allow() @Transform(({ value }) => Buffer.from(String(value))) key!: Buffer;
+  @Allow() @Transform(({ value }) => new RegExp(String(value), 'g')) mask!: RegExp;
+}
+
+class Queue extends Server {
+  listen(ready: () => void): void {
+    void this.handleEvent('mail', { pattern: 'mail', data: {} }, {} as never);
+    ready();
+  }
+  close(): void {}
+  on(): void {}
+  unwrap<T>(): T {
+    return this as unknown as T;
+  }
+}
+
+it.each([false, true])('a value that a handler reads at the start stays live (interceptor: %s)', async (has) => {
+  let handled = (): void => undefined;
+  const isHandled = new Promise<void>((resolve) => (handled = resolve));
+  const seen: unknown[] = [];
+  @Controller()
+  @UseInterceptors(...(has ? [{ intercept: (_: unknown, next: CallHandler) => next.handle() }] : []))
+  class Mailer {
+    constructor(@Inject(Mail) private readonly mail: Mail) {}
+
+    @EventPattern('mail')
+    async send(_mail: unknown) {
+      await delay(5);
+      seen.push(this.mail.isPaused);
+      handled();
+    }
+
+    async onModuleInit() {
+      await isHandled;
+      seen.push(this.mail.host);
+    }
+  }
+  const corral = new TestCorral();
+  const values = { host: 'old', isPaused: false, key: 'ok', mask: '[0-9]' };
+  await corral.publish('shop/mailer', { mail: values });
+  const imports = [
+    corral.module({ config: { namespace: 'shop', application: 'mailer' } }),
+    CorralModule.forFeature([Mail]),
+  ];
+  const root = { module: class Root {}, imports, controllers: [Mailer] };
+  const app = await NestFactory.create(root, new FastifyAdapter(), { logger: false });
+  try {
+    app.connectMicroservice({ strategy: new Queue() });
+    await app.startAllMicroservices();
+    await app.init();
+    await corral.publish('shop/mailer', { mail: { ...values, host: 'new', isPaused: true } });
+    await corral.settle();
+    const { copies, host, isPaused, key, mask } = app.get(Mail);
+    expect([seen, host, isPaused]).toEqual([[false, 'old'], 'old', true]);
+    expect([String(key), 'a1b2'.replace(mask, ''), Object.isFrozen(copies[0])]).toEqual(['ok', 'ab', true]);
+  } finally {
+    await app.close();
+    await corral.close();
+  }
+});
