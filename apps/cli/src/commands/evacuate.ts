@@ -25,14 +25,15 @@ const ASK_AGAIN_MS = 200;
 const OVERTIME_MS = 5000;
 
 const DESCRIPTION = `Move all work off a host: switch primaries away, move shards, drain instances until their
-callers confirm and they are idle, and hand over the ensemble's leadership. Nothing moves back
-until --undo.
+callers confirm and they are idle, wait for jobs, locks and leaders, and hand over the
+ensemble's leadership. Nothing moves back until --undo.
 
 Run it again to resume. Without a host, list the evacuated hosts.`;
 
 const DOUBT_REMEDY = "Give the host's addresses with --address, or use --force if these processes run elsewhere.";
 const WAITING_REMEDY =
-  'Stop the instances or callers that are named, or use --force to cut off what remains after the fixed wait.';
+  'Stop the processes that are named, or use --force to cut off what remains after the fixed wait.';
+const ENDED_BY_FORCE: readonly EvacuationStep['kind'][] = ['service', 'job', 'lock', 'semaphore', 'election'];
 const MINIMUM_REMEDY = 'Start another instance elsewhere, or lower the minimum with --min-healthy.';
 
 type Options = OutputOptions & PlatformOptions & { readonly timeout?: number };
@@ -104,7 +105,7 @@ async function follow(
   do {
     const shown = last === undefined ? [] : linesOf(last);
     try {
-      last = await hosts.evacuate({ ...request, startedAtMs: last?.startedAtMs }, { signal });
+      last = withoutOwnHold(await hosts.evacuate({ ...request, startedAtMs: last?.startedAtMs }, { signal }));
       if (output === 'table') await printLines(linesOf(last).filter((line) => !shown.includes(line)));
       if (last.state === 'safe' || last.startedAtMs === undefined) break;
     } catch (error) {
@@ -114,6 +115,15 @@ async function follow(
   } while (clock.nowMs() < endsAtMs);
   if (last !== undefined) return last;
   throw new CommandFailedError(`the state of ${request.host} is unknown: got no answer in time; run the command again`);
+}
+
+/** Hosts take turns with their maintenance under `corral lock run`. That lock is released only after this command, so it must not count. */
+function withoutOwnHold(evacuation: Evacuation): Evacuation {
+  const isOwn = ({ ids, kind, name }: EvacuationStep): boolean =>
+    ids.length === 1 && process.env['CORRAL_FENCE_PATH']?.startsWith(`/${kind}s/${name}/`) === true;
+  const steps = evacuation.steps.filter((step) => !isOwn(step));
+  const isSafe = steps.length < evacuation.steps.length && steps.every(({ state }) => state === 'done');
+  return { ...evacuation, steps, ...(isSafe && evacuation.state === 'evacuating' && { state: 'safe' }) };
 }
 
 async function conclude(evacuation: Evacuation, options: Options): Promise<void> {
@@ -129,7 +139,7 @@ async function conclude(evacuation: Evacuation, options: Options): Promise<void>
     ...(open.some((step) => step.kind === 'service' && step.state === 'blocked' && !step.isDoubt)
       ? [MINIMUM_REMEDY]
       : []),
-    ...(open.some((step) => step.kind === 'service' && step.state === 'waiting') ? [WAITING_REMEDY] : []),
+    ...(open.some((step) => ENDED_BY_FORCE.includes(step.kind) && step.state === 'waiting') ? [WAITING_REMEDY] : []),
   ];
   throw new CommandFailedError(
     [

@@ -1522,7 +1522,16 @@ export interface components {
       readonly startedAtMs?: number;
       readonly author?: string;
       readonly steps: readonly {
-        readonly kind: 'failover-group' | 'shard-group' | 'service' | 'ensemble' | 'platform';
+        readonly kind:
+          | 'failover-group'
+          | 'shard-group'
+          | 'service'
+          | 'ensemble'
+          | 'platform'
+          | 'job'
+          | 'lock'
+          | 'semaphore'
+          | 'election';
         readonly name: string;
         readonly ids: readonly string[];
         readonly state: 'pending' | 'waiting' | 'blocked' | 'done';

@@ -4,7 +4,7 @@ export { LeaseClock } from './clock/lease-clock.js';
 export { StoredLeases } from './clock/stored-leases.js';
 export { WorkingTime } from './clock/working-time.js';
 export { GrantLeases, REVOKED_GRACE_MS, type HolderData } from './grants/grant-leases.js';
-export { type GrantLease, LeaseEndedError, TooManyLeasesError } from './grants/lease.js';
+export { decodeLease, type GrantLease, LeaseEndedError, LEASES_PATH, TooManyLeasesError } from './grants/lease.js';
 export { PlatformJob, type Term } from './platforms/platform-job.js';
 export { type PlatformDescription, PlatformMembership } from './platforms/platform-membership.js';
 export { largeFleet } from './roll-calls/large-fleet.js';

@@ -75,6 +75,40 @@ export function evacuateSuite(stage: CliStage): void {
       expect(await state()).toEqual(['a', 'a 2, b 2, new 2', 'a UP, b UP, new UP, old DRAINING']);
     });
 
+    it.each(['lock run NAME', 'elect run NAME', 'semaphore run NAME --permits 2'])(
+      'waits for %s on the host',
+      async (line) => {
+        for (const id of ['a', 'b', 'c']) await scene.register(id);
+        process.env['CORRAL_HOST_NAME'] = scene.host('a');
+        const holder = stage.start('platform', `${line.replace('NAME', scene.name)} -- app`);
+        await stage
+          .until('it holds', () => holder.processes.length > 0)
+          .finally(() => delete process.env['CORRAL_HOST_NAME']);
+        expect(await evacuate('b')).toEqual(saying(0, 'can be switched off'));
+        expect(await evacuate('a', '--timeout 10s')).toEqual(saying(1, `${scene.name}: waiting for`));
+
+        process.env['CORRAL_FENCE_PATH'] = holder.process.env['CORRAL_FENCE_PATH'];
+        const underIt = await evacuate('a').finally(() => delete process.env['CORRAL_FENCE_PATH']);
+        expect(underIt).toEqual(saying(0, 'can be switched off'));
+        expect(await evacuate('a', '--force')).toEqual(saying(0, 'forced while waiting for'));
+        await stage.stop(holder);
+        expect(await evacuate('a')).toEqual(saying(0, 'can be switched off'));
+      },
+    );
+
+    it('waits for a job on a session, and warns of a holder that names no host', async () => {
+      for (const id of ['a', 'b']) await scene.register(id);
+      const hold = (path: string, id: string) => stage.result(new Mutex(stage.newClient(), path, { id }).acquire());
+      const job = await hold(`/corral/jobs/${scene.name}/lock`, `${scene.host('a')}:4711`);
+      const other = await hold(`/locks/${scene.name}`, 'somebody');
+      expect(await evacuate('a', '--timeout 10s')).toEqual(
+        saying(1, `job ${scene.name}: waiting for ${scene.host('a')}:4711`),
+      );
+      await stage.result(job.release());
+      expect(await evacuate('a')).toEqual(saying(0, `in lock ${scene.name}, somebody names no host`));
+      await stage.result(other.release());
+    });
+
     it('names a frozen caller, and resumes', async () => {
       for (const id of ['a', 'b']) await scene.register(id);
       const { host } = await scene.pool('shop-1');

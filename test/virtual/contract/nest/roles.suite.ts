@@ -1,5 +1,6 @@
 /** The features of `@corral/nest` with a session, through platforms, and with replicas of both kinds. */
 import 'reflect-metadata';
+import { directApi } from '@corral/api';
 import { type ActiveConnection, FailoverGroup } from '@corral/failover';
 import * as corral from '@corral/nest';
 import { Registry } from '@corral/registry';
@@ -59,6 +60,39 @@ describe.each<[Way, Way]>([
     await two.stage.sleep(500);
     expect(terms.map(({ isHeld }) => isHeld)).toEqual([false, false, true]);
     await first.close();
+  });
+
+  it('moves a leadership and the next firing away from an evacuated host', async () => {
+    const work: string[] = [];
+    const replica = async (way: Way, host: string) => {
+      @Injectable()
+      class Billing {
+        @corral.Leader('shop-billing')
+        async settle({ signal }: corral.Leadership) {
+          work.push(`${host} leads`);
+          await once(signal, 'abort');
+          await two.stage.clock.sleep(8000);
+          work.push(`${host} has finished`);
+        }
+        @corral.Exclusive('shop-report', { hasSchedule: true })
+        async report() {
+          work.push(`${host} reports`);
+        }
+      }
+      process.env['CORRAL_HOST_NAME'] = host;
+      const started = await start(way, { registerService: CART }, { providers: [Billing] });
+      delete process.env['CORRAL_HOST_NAME'];
+      return { ...started, report: () => started.app.get(Billing).report() };
+    };
+    const replicas = [await replica(firstWay, 'web-a'), await replica(secondWay, 'web-b')];
+    await two.stage.sleep(15_000);
+    const { hosts } = directApi(two.stage.connectClient());
+    while ((await two.stage.wait(hosts.evacuate({ host: 'web-a' }))).state !== 'safe') await two.stage.sleep(500);
+    expect(work.slice(0, 2)).toEqual(['web-a leads', 'web-a has finished']);
+    await two.stage.wait(Promise.all(replicas.map(({ report }) => report())));
+    expect(work.slice(2).sort()).toEqual(['web-b leads', 'web-b reports']);
+    await two.stage.wait(hosts.undoEvacuation({ host: 'web-a' }));
+    for (const { close } of replicas) await close();
   });
 
   it('runs each firing of a job once, also while platforms restart', async () => {

@@ -21,7 +21,9 @@ import { heldLeaseOf } from './held-lease.js';
 import { HoldersFeeds } from './holders-feed.js';
 
 /** A request for a lease, with the id by which others see the caller. */
-type Contender = AcquireDto & { readonly id: string; readonly owner: string | undefined };
+type Contender = AcquireDto & Pick<GrantLease, 'host' | 'id' | 'owner'>;
+
+const HOST_LENGTH_MAX = 255;
 
 /** Locks, semaphores and elections that are held by leases. */
 @Injectable()
@@ -50,7 +52,8 @@ export class HoldingsService extends ApiService<HoldingOperations> {
   /** Acquires a lease. Like the other public methods, it does not authorize the call, so its caller must have done that. */
   acquire({ kind, name, ...terms }: Holdable & AcquireDto, call: Call): Promise<HeldLease> {
     const owner = ownerOf(call.caller);
-    const contender = { ...terms, id: terms.id ?? owner ?? call.address, owner };
+    const host = new URLSearchParams(call.callerHeader).get('host')?.slice(0, HOST_LENGTH_MAX);
+    const contender = { ...terms, id: terms.id ?? owner ?? call.address, owner, host };
     // A lease that does not reach the caller is released, so that the next in line need not wait for its end.
     return call.whileConnected(
       (signal) => this.#acquire({ kind, name }, contender, signal),
@@ -88,11 +91,11 @@ export class HoldingsService extends ApiService<HoldingOperations> {
   }
 
   async #acquire(holdable: Holdable, request: Contender, signal: AbortSignal): Promise<HeldLease> {
-    const { id, owner, ttlMs, waitMs = 0 } = request;
+    const { host, id, owner, ttlMs, waitMs = 0 } = request;
     const limited = waitMs === 0 ? AbortSignal.any([signal, this.ensemble.deadline()]) : signal;
     const grant = await obtainGrant(this.ensemble.client, { ...request, ...holdable, waitMs }, limited);
     const askedAtMs = this.ensemble.clock.nowMs();
-    const keeping = this.leases.keep(grant, { id, owner, ttlMs });
+    const keeping = this.leases.keep(grant, { id, owner, host, ttlMs });
     try {
       const lease = await this.ensemble.within(keeping);
       signal.throwIfAborted();

@@ -1,8 +1,10 @@
 import { onAbort } from '@corral/client/internal';
+import { ownHostName } from '@corral/recipes/internal';
 import { heldProblem, type Holdable } from '../contract/coordination/coordination.js';
 import type { HoldingOperations } from '../contract/coordination/holdings.js';
 import type { HeldLease } from '../contract/coordination/responses.js';
 import { isProblem } from '../contract/problem.js';
+import { CALLER_HEADER } from '../contract/registry/caller-progress.js';
 import type { Connection } from './connection.js';
 import { LeasedHold } from './leased-hold.js';
 import { untilAnswered } from './roles/retries.js';
@@ -91,7 +93,8 @@ async function requestLease(
   try {
     // A request that will not be repeated waits longer, to learn why the platform cannot serve it.
     const timeoutMs = patienceMs === undefined ? Math.min(SILENCE_MS_MAX, waitMs + ANSWER_MS) : SILENCE_MS_MAX;
-    return await routes.acquire(request, { timeoutMs, signal: givenUp.signal });
+    const headers = { [CALLER_HEADER]: `host=${encodeURIComponent(ownHostName())}` };
+    return await routes.acquire(request, { headers, timeoutMs, signal: givenUp.signal });
   } catch (error) {
     if (isProblem(error, 'held')) return undefined;
     throw error;

@@ -10,6 +10,7 @@ import {
   type GrantLease,
   LeaseEndedError,
   type LeaseRecord,
+  LEASES_PATH,
   type LeaseTerms,
   TooManyLeasesError,
 } from './lease.js';
@@ -78,11 +79,7 @@ export class GrantLeases {
 
   /** @throws InvalidOptionError */
   constructor(client: Client, options: GrantLeasesOptions = {}) {
-    const {
-      root = '/corral/leases',
-      logger = silentLogger,
-      isBehind = () => false,
-    } = checkOptionNames(options, OPTIONS);
+    const { root = LEASES_PATH, logger = silentLogger, isBehind = () => false } = checkOptionNames(options, OPTIONS);
     this.#client = client;
     this.#root = root;
     this.#logger = logger;

@@ -1,6 +1,9 @@
 import type { Fence } from '@corral/client';
 import { decodeRecord, encodeRecord } from '@corral/primitives';
 
+/** The records of leases are below this znode. */
+export const LEASES_PATH = '/corral/leases';
+
 /** A grant that does not end with a session, but when it is not renewed in time. */
 export interface GrantLease extends LeaseRecord {
   /** Names the lease. It is random, and needed to renew and to release it. */
@@ -37,6 +40,8 @@ export interface LeaseTerms {
   readonly ttlMs: number;
   /** The caller that has acquired or renewed it last, where callers are known. */
   readonly owner?: string | undefined;
+  /** The host of the holder, if it has named one. An evacuation of that host waits for the lease. */
+  readonly host?: string | undefined;
 }
 
 /** What the ensemble keeps of a lease. */
@@ -44,8 +49,8 @@ export interface LeaseRecord extends LeaseTerms {
   readonly fence: Fence;
 }
 
-export function encodeLease({ fence, id, owner, ttlMs }: LeaseRecord): string {
-  return encodeRecord({ id, ttlMs, fence, owner });
+export function encodeLease({ fence, host, id, owner, ttlMs }: LeaseRecord): string {
+  return encodeRecord({ id, ttlMs, fence, owner, host });
 }
 
 /** `undefined` if the data is damaged, or of a later release. */
@@ -53,9 +58,11 @@ export function decodeLease(data: Buffer): LeaseRecord | undefined {
   try {
     const record = decodeRecord<LeaseRecord>(data.toString());
     if (record === undefined) return undefined;
-    const { fence, id, owner, ttlMs } = record;
+    const { fence, host, id, owner, ttlMs } = record;
     const isLease = typeof fence.path === 'string' && Number.isSafeInteger(fence.token) && ttlMs > 0;
-    return isLease ? { id, ttlMs, fence, ...(typeof owner === 'string' && { owner }) } : undefined;
+    return isLease
+      ? { id, ttlMs, fence, ...(typeof owner === 'string' && { owner }), ...(typeof host === 'string' && { host }) }
+      : undefined;
   } catch {
     return undefined;
   }

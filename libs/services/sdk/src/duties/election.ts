@@ -9,13 +9,13 @@ const CAMPAIGN_MS = 2000;
 
 /**
  * Runs the action whenever this process leads. A process that is not ready does not wait in line: it campaigns only while the election has no leader.
- * So every process that stays in line is ready, and a leader that is not ready resigns for it.
+ * So every process that stays in line is ready, and a leader that is not ready resigns for it. A drained process counts as not ready.
  */
 export function election(context: DutyContext, name: string, action: (leadership: Grant) => unknown): Duty {
   const { coordination, processName, state } = context;
   const settling = new Settling(context.clock, state);
   const campaign = async (stopping: AbortSignal): Promise<void> => {
-    if (state.notReadyReason !== undefined) await whileNotReady(context, name, (count) => count === 0, stopping);
+    if (state.reasonToGiveWay !== undefined) await whileNotReady(context, name, (count) => count === 0, stopping);
     stopping.throwIfAborted();
     const turn = new AbortController();
     const { signal } = linkSignals(stopping, turn.signal);
@@ -53,11 +53,11 @@ async function untilUnwanted(
 ): Promise<void> {
   const { clock, state } = context;
   while (!signal.aborted) {
-    await state.until(() => state.notReadyReason !== undefined, signal);
+    await state.until(() => state.reasonToGiveWay !== undefined, signal);
     await pauseUnlessAborted(clock, settledAtMs() === undefined ? CAMPAIGN_MS : 0, signal);
     const atMs = settledAtMs();
     if (atMs === undefined) {
-      if (state.notReadyReason !== undefined) return;
+      if (state.reasonToGiveWay !== undefined) return;
       continue;
     }
     await pauseUnlessAborted(clock, Math.max(0, atMs - clock.nowMs()), signal);
@@ -73,10 +73,10 @@ async function whileNotReady(
   isWanted: (contenderCount: number) => boolean,
   stopping: AbortSignal,
 ): Promise<boolean> {
-  if (state.notReadyReason === undefined || stopping.aborted) return false;
+  if (state.reasonToGiveWay === undefined || stopping.aborted) return false;
   const over = new AbortController();
   const { signal } = linkSignals(stopping, over.signal);
-  void state.until(() => state.notReadyReason === undefined, signal).then(() => over.abort());
+  void state.until(() => state.reasonToGiveWay === undefined, signal).then(() => over.abort());
   try {
     for await (const count of coordination.countContenders(name, { signal })) if (isWanted(count)) return true;
   } catch (error) {

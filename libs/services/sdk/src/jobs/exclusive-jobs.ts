@@ -152,7 +152,7 @@ export class ExclusiveJobs {
     try {
       if (isScheduled === true && !state.mayRunRoles) await state.until(() => state.mayRunRoles, signal);
       const firing = { ...options, firedAtMs };
-      if (state.mayRunRoles && state.notReadyReason !== undefined && hasSchedule !== false)
+      if (state.mayRunRoles && state.reasonToGiveWay !== undefined && hasSchedule !== false)
         firing.firedAtMs -= await this.#letOthersGoFirst(headStartMs, options.intervalMs);
       signal.throwIfAborted();
       const runIfDue = async (turn: JobTurn): Promise<unknown> => {
@@ -188,10 +188,10 @@ export class ExclusiveJobs {
     const pool = discovery.pool(name, { confirmsDrains: false });
     await Promise.all([paused, pool.ready({ signal, timeoutMs: HEAD_START_MS }).catch(() => undefined)]);
     const rivals = pool.instances
-      .filter((each) => each.id !== id && each.status !== 'DOWN')
+      .filter((each) => each.id !== id && each.status !== 'DOWN' && each.status !== 'DRAINING')
       .map(({ health }) => ({ notReady: health === 'failing' ? health : undefined }));
     pool.close();
-    return whyUnfit(state.notReadyReason, rivals) === undefined ? 0 : intervalMs;
+    return whyUnfit(state.reasonToGiveWay, rivals) === undefined ? 0 : intervalMs;
   }
 
   /**

@@ -79,6 +79,13 @@ export class ProcessState implements ProcessCondition {
     return this.lacksServer ? undefined : registrar.notServingReason;
   }
 
+  /** Why leaderships and jobs should rather go to other processes. A drained instance gives way too, because its host may be about to stop. */
+  get reasonToGiveWay(): string | undefined {
+    const { ownStatus, status } = this.#registrar?.registration?.instance ?? {};
+    const isDrained = status === 'DRAINING' && ownStatus === 'UP' && !this.#isStopping;
+    return this.notReadyReason ?? (isDrained ? 'its instance is drained' : undefined);
+  }
+
   /** A shutdown keeps the result that it began with, because many checks fail on purpose during one. */
   get isFailing(): boolean {
     return this.#isStopping ? this.#wasFailing : this.#registrar?.failsCheck === true;

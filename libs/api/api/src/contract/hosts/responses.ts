@@ -1,11 +1,13 @@
 /**
- * One step of an evacuation. It covers the processes on the host that belong to one group or service, to the ensemble, or to the platforms.
+ * One step of an evacuation. It covers the processes on the host that belong to one group or service, to the ensemble, or to the platforms,
+ * or that hold one job, lock, semaphore or election.
  */
 export interface EvacuationStep {
-  readonly kind: 'failover-group' | 'shard-group' | 'service' | 'ensemble' | 'platform';
-  /** The name of the group or service. */
+  readonly kind:
+    'failover-group' | 'shard-group' | 'service' | 'ensemble' | 'platform' | 'job' | 'lock' | 'semaphore' | 'election';
+  /** The name of the group, the service, or what is held. */
   readonly name: string;
-  /** The candidates, workers, instances or members on the host. */
+  /** The candidates, workers, instances, holders or members on the host. */
   readonly ids: readonly string[];
   /**
    * A step is `pending` until it has begun, and `waiting` until it is done. It is `blocked` if the group or service would fall below its

@@ -4,8 +4,9 @@ import { Failover, type GroupStatus as FailoverStatus } from '@corral/failover';
 import { isLoopback } from '@corral/primitives';
 import { ownHostName } from '@corral/recipes/internal';
 import type { Registry, ServiceInstance } from '@corral/registry';
-import { isServiceName, LOCAL_NAMES, type PresentCaller, readPresent } from '@corral/registry/internal';
+import { isServiceName, LOCAL_NAMES, type Located, type PresentCaller, readPresent } from '@corral/registry/internal';
 import { ShardGroup, type GroupStatus as ShardStatus, UnknownGroupError } from '@corral/sharding';
+import type { HoldingKind } from '../../contract/coordination/coordination.js';
 import type { Call } from './evacuation/records.js';
 
 /** A view stays open for this time, so that the next observation need not read every instance again. */
@@ -16,6 +17,14 @@ export interface FailoverFacts extends FailoverStatus {
   readonly mayContinueAlone?: boolean;
 }
 
+/** A job, a lock, a semaphore or an election, with the processes that run, hold or lead it. */
+export interface Holding {
+  readonly kind: HoldingKind | 'job';
+  readonly name: string;
+  readonly holders: readonly (Located & { readonly id: string })[];
+  readonly waitingCount: number;
+}
+
 /** Everything that can run on a host. */
 export interface Fleet {
   readonly services: ReadonlyMap<string, readonly ServiceInstance[]>;
@@ -24,6 +33,8 @@ export interface Fleet {
   readonly members: readonly MemberRole[];
   readonly platforms: readonly PresentCaller[];
   readonly platformSessions?: ReadonlySet<string>;
+  /** `Holdings` adds these. */
+  readonly holdings?: readonly Holding[];
 }
 
 /** Reads the fleet. The result is at least as new as the client's last `sync`. */

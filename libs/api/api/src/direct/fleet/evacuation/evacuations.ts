@@ -11,6 +11,7 @@ import type { DirectParts } from '../../calls.js';
 import { doubtsAtFormerAddresses, doubtsOf, warningsOf } from '../stops/doubts.js';
 import { EnsembleClock } from '../ensemble-clock.js';
 import { readFleet } from '../fleet.js';
+import { Holdings } from '../holdings.js';
 import { formerAddressesOf } from '../host-history.js';
 import { Moves } from './moves.js';
 import { checkedSteps, type Observation, withConfirmations } from './observe.js';
@@ -33,6 +34,7 @@ export class Evacuations {
   readonly #records: EvacuationRecords;
   readonly #moves: Moves;
   readonly #origins: Origins;
+  readonly #holdings: Holdings;
 
   constructor(parts: DirectParts, registry: Registry) {
     this.#client = parts.client;
@@ -41,6 +43,7 @@ export class Evacuations {
     this.#records = new EvacuationRecords(parts.client, registry.layout, this.#clock);
     this.#moves = new Moves(parts, registry);
     this.#origins = new Origins(parts.client, registry.layout);
+    this.#holdings = new Holdings(parts.client);
   }
 
   async list(call: Call): Promise<EvacuationList> {
@@ -184,7 +187,8 @@ export class Evacuations {
 
   async #readFleet(call: Call): Promise<Pick<Observation, 'atMs' | 'fleet'>> {
     const atMs = this.#clock.nowMs();
-    return { atMs, fleet: await this.#origins.locate(await readFleet(this.#client, this.#registry, call), call) };
+    const fleet = await this.#origins.locate(await readFleet(this.#client, this.#registry, call), call);
+    return { atMs, fleet: { ...fleet, holdings: await this.#holdings.read(fleet, call) } };
   }
 
   async #assess(

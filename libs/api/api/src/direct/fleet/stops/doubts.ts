@@ -60,6 +60,7 @@ function subjectsOf(fleet: Fleet, known: Place): { kind: PlannedStep['kind']; na
       name: group,
       roles: workers.filter(({ awaySinceMs }) => awaySinceMs === undefined),
     })),
+    ...(fleet.holdings ?? []).map(({ holders, kind, name }) => ({ kind, name, roles: holders })),
     ...[...fleet.services].map(([name, instances]) => ({
       kind: 'service' as const,
       name,

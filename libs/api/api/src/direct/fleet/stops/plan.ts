@@ -13,7 +13,7 @@ import type { ServiceInstance } from '@corral/registry';
 import { type CallerUsage, type Place, takesWork } from '@corral/registry/internal';
 import type { GroupStatus as ShardStatus } from '@corral/sharding';
 import type { EvacuationStep } from '../../../contract/hosts/responses.js';
-import type { Fleet } from '../fleet.js';
+import type { Fleet, Holding } from '../fleet.js';
 import { type ServiceStop, shortfallOf } from './minimum.js';
 import { minHealthyFor, type Scope } from './scope.js';
 
@@ -37,6 +37,7 @@ export function planSteps(
     ...fleet.failoverGroups.map((group) => failoverStep(group, scope)),
     ...fleet.shardGroups.map((group) => shardStep(group, scope)),
     ...[...fleet.services].map(([name, instances]) => serviceStep(name, instances, scope, usages.get(name))),
+    ...(fleet.holdings ?? []).map((holding) => holdingStep(holding, scope)),
     ensembleStep(fleet, scope),
     platformStep(fleet, scope),
   ].filter((step) => step !== undefined);
@@ -135,6 +136,22 @@ function serviceStep(
 function approvedAmong(instances: readonly ServiceInstance[], { isLeaving, leaving }: Scope): string {
   const ids = idsOf(instances.filter((each) => isLeaving(each) && !leaving.has(each)));
   return ids.length === 0 ? '' : `; may-stop has approved the stop of ${ids.join(', ')}`;
+}
+
+/** Only its holder can end such work without harm, so the evacuation waits. A drained instance resigns by itself if another one campaigns. */
+function holdingStep({ holders, kind, name, waitingCount }: Holding, { here, own }: Scope): PlannedStep | undefined {
+  const step = { kind, name, ids: idsOf(holders.filter(here.has)) };
+  if (step.ids.length === 0) return undefined;
+  const action = {
+    job: 'finish its run',
+    lock: 'release it',
+    semaphore: 'release it',
+    election: waitingCount > 0 ? 'resign or stop' : 'stop; no other process campaigns',
+  }[kind];
+  const detail = `waiting for ${step.ids.join(', ')} to ${action}`;
+  return own.forcedBy === undefined
+    ? { ...step, state: 'waiting', detail }
+    : { ...step, state: 'done', detail: `forced while ${detail}` };
 }
 
 export const isMemberAt = (place: Place, { host, hosts }: Member): boolean =>
