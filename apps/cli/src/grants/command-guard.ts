@@ -5,6 +5,7 @@ import { reportCrashes } from '../report-crash.js';
 import type { GuardMessage } from './guard-message.js';
 import { GuardedCommand } from './guarded-command.js';
 import { monotonicMs } from './machine-clock.js';
+import { killOthers } from './other-user.js';
 
 const SCAN_MS = 500;
 
@@ -14,6 +15,7 @@ const sharesTerminal = mode === 'terminal';
 const guarded = new GuardedCommand({
   timers: { nowMs: monotonicMs, setTimeout, clearTimeout: (timer) => clearTimeout(timer as NodeJS.Timeout) },
   start: startCommand,
+  killOthers,
   warn: (message) => console.error(`corral: ${message}`),
   onExit: (code) => process.exit(code),
 });

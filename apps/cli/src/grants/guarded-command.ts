@@ -13,6 +13,8 @@ const WARN_AFTER_MS = 5000;
 export interface GuardedCommandParts {
   readonly timers: Omit<Timers, 'defer'>;
   readonly start: () => StartedProcess;
+  /** Kills those of these processes that the guard may not signal itself, if there is a way. */
+  readonly killOthers?: (pids: readonly number[]) => void;
   readonly warn: (message: string) => void;
   /** Called with the guard's exit code when the command has ended. */
   readonly onExit: (code: number) => void;
@@ -62,8 +64,11 @@ export class GuardedCommand {
     this.#isStopped = true;
     this.#child?.noteProcesses();
     this.#child?.signalAll('SIGTERM');
-    const { timers, warn } = this.#parts;
-    timers.setTimeout(() => this.#child?.signalAll('SIGKILL'), this.#killDelayMs);
+    const { killOthers, timers, warn } = this.#parts;
+    timers.setTimeout(() => {
+      this.#child?.signalAll('SIGKILL');
+      killOthers?.(this.#child?.survivors ?? []);
+    }, this.#killDelayMs);
     timers.setTimeout(() => {
       const pids = this.#child?.survivors.join(' ') ?? '';
       if (pids !== '')

@@ -1,3 +1,5 @@
+import { trySignal } from '@corral/agent/internal';
+import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 
@@ -10,6 +12,16 @@ export function whyUnstoppable([program = '']: readonly string[], maySignalAll =
   const name = basename(program);
   if (!CHANGES_USER.test(name) || maySignalAll()) return undefined;
   return `${name} starts the command as another user, so corral could not stop it when the hold ends; put ${name} before corral instead`;
+}
+
+/** A script that has started a process with `sudo` may usually stop it in that way too. This never asks for a password. */
+export function killOthers(pids: readonly number[]): void {
+  const others = pids.filter((pid) => !trySignal(pid, 0));
+  if (others.length === 0) return;
+  spawn('sudo', ['-n', 'kill', '-s', 'KILL', '--', ...others.map(String)], { stdio: 'ignore' }).on(
+    'error',
+    () => undefined,
+  );
 }
 
 function maySignalOthers(): boolean {

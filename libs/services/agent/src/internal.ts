@@ -1,6 +1,6 @@
 /** For Corral's own packages: it may change in any release. It loads neither the failover drivers nor the modules. */
 export { OutputTail } from './process/output-tail.js';
-export { killTree } from './process/process-tree.js';
+export { killTree, trySignal } from './process/process-tree.js';
 export type { Processes, StartedProcess } from './process/processes.js';
 export { FORWARDED_SIGNALS, isKeyboardSignal } from './process/signals.js';
 export type { ProcessExit } from './process/supervised-process.js';
