@@ -77,6 +77,7 @@ const withLifecycleFlags = (command: Command) =>
     .option('--request-metric <name[:label]>', 'its counter of requests and status label, if they are unusual')
     .option('--label <key=value>', 'selects rollout stages; repeatable', repeated)
     .optionsGroup('Stop it:')
+    .option('--shutdown-timeout <duration>', 'limit of the drain; 25s, or 40s while callers restart', durationMs)
     .option('--drain <duration>', 'fixed time as DRAINING; by default until it is idle, or 5s', durationMs)
     .option(
       '--stop-signal <signal>',

@@ -24,8 +24,6 @@ import { metricsOf } from './metrics-flag.js';
 import type { RunFlags } from './run-flags.js';
 
 const DURATION_MS_MAX = 86_400_000;
-/** Leaves the program half of the 30 s that Kubernetes grants by default. */
-const CONFIRM_WITHIN_MS = 15_000;
 
 /** Flags that would have no effect without another. */
 const REQUIRES: readonly (readonly [keyof RunFlags, readonly (keyof RunFlags)[]])[] = [
@@ -197,6 +195,7 @@ function timingOf(flags: RunFlags): Timing {
     | 'healthTimeout'
     | 'minHealthy'
     | 'reloadInterval'
+    | 'shutdownTimeout'
     | 'stopTimeout'
     | 'wait';
   const ms = (name: Duration, byDefault: number, min = 0): number => {
@@ -211,8 +210,8 @@ function timingOf(flags: RunFlags): Timing {
     startTimeoutMs: ms('healthTimeout', 60_000, 100),
     reloadTimeoutMs: ms('healthTimeout', 10_000, 100),
     reloadIntervalMs: ms('reloadInterval', 1000),
-    drainMs: ms('drain', 5000),
-    confirmWithinMs: flags.drain === undefined ? CONFIRM_WITHIN_MS : undefined,
+    drainMs: flags.drain === undefined ? undefined : ms('drain', 0),
+    shutdownTimeoutMs: flags.shutdownTimeout === undefined ? undefined : ms('shutdownTimeout', 0),
     stopTimeoutMs: ms('stopTimeout', 30_000),
     waitMs: ms('wait', 30_000, 100),
   };

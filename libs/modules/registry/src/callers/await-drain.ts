@@ -20,6 +20,8 @@ const ASK_MS_MAX = 4000;
 const ASK_AGAIN_MS = 20;
 const ASK_LATER_MS = 200;
 const ACTIVITY_POLL_MS = 100;
+/** A caller that Corral cannot see counts as gone after this silence. One that never goes must leave the program a part of Docker's 10 s. */
+const UNSEEN_CALLER = { silenceMs: 1000, waitMsMax: 6000 };
 
 export interface DrainWait {
   /** One survey of the callers. */
@@ -35,6 +37,8 @@ export interface DrainWait {
   readonly confirmWithinMs: number;
   /** The longest wait for callers that restart in turn to drop the instance, as those of a template do. Default: `confirmWithinMs`. */
   readonly restartsWithinMs?: number | undefined;
+  /** The longest wait for a request that has had no answer yet. Default: `confirmWithinMs`. */
+  readonly requestsWithinMs?: number | undefined;
   /** Receives the longest time that the whole wait can take, whenever that changes. */
   readonly onDeadline?: ((totalMs: number) => void) | undefined;
   readonly timers: Timers;
@@ -45,7 +49,7 @@ export interface DrainWait {
 
 /** Waits until an instance that has just become DRAINING can stop, and logs the evidence for that decision. The promise never rejects. */
 export async function awaitDrain(drain: DrainWait): Promise<void> {
-  const { activity, confirmWithinMs, graceMs, logger, signal, timers } = drain;
+  const { activity, confirmWithinMs, graceMs, logger, requestsWithinMs = 0, signal, timers } = drain;
   const startedMs = timers.nowMs();
   const elapsedMs = (): number => Math.round(timers.nowMs() - startedMs);
   const waitUntil = (ms: number): Promise<void> =>
@@ -66,9 +70,12 @@ export async function awaitDrain(drain: DrainWait): Promise<void> {
       return waitUntil(blindMs);
     }
     const inFlight = describeActivity(found, proxies > 0);
-    if (inFlight === undefined) return;
-    if (elapsedMs() >= deadlineMs) return logger('warn', 'the drain ends while the instance is busy', { inFlight });
-    await waitUntil(Math.min(deadlineMs, elapsedMs() + ACTIVITY_POLL_MS));
+    const isStillCalled = (found.sinceClosedMs ?? Infinity) < UNSEEN_CALLER.silenceMs;
+    if (inFlight === undefined && !(isStillCalled && elapsedMs() < Math.min(deadlineMs, UNSEEN_CALLER.waitMsMax)))
+      return;
+    const limitMs = Math.max(deadlineMs, found.hasOpenRequest === true ? requestsWithinMs : 0);
+    if (elapsedMs() >= limitMs) return logger('warn', 'the drain ends while the instance is busy', { inFlight });
+    await waitUntil(Math.min(limitMs, elapsedMs() + ACTIVITY_POLL_MS));
   }
 }
 

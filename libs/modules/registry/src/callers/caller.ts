@@ -91,6 +91,10 @@ export interface DrainReport {
 export interface InstanceActivity {
   /** Requests, response bodies, streams and WebSockets that have not ended. Without this number, every connection counts as a call. */
   readonly calls?: number | undefined;
+  /** Whether a request has had no answer yet. Such a call ends by itself, unlike a stream or a connection that is kept open. */
+  readonly hasOpenRequest?: boolean | undefined;
+  /** How long ago the last connection was closed, if that is known. It shows a caller that connects for each call. */
+  readonly sinceClosedMs?: number | undefined;
   /** The open connections of its callers. */
   readonly connections: number;
   /**

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { openConnections } from './open-connections.js';
-import { connectionsOf, parseSocketTable } from './socket-table.js';
+import { connectionsOf, parseSocketTable, sinceClosedMs } from './socket-table.js';
 
 const row = (local: string, remote: string, state: string): string =>
   `   0: ${local} ${remote} ${state} 00000000:00000000 00:00000000 00000000     0        0 355 1 0 100 0 0 10 0`;
@@ -28,6 +28,18 @@ it('counts the open sockets of a listener, and not those of another address or p
     '127.0.0.10',
     '127.0.0.14',
   ]);
+});
+
+it('tells when the last connection at a port was closed', () => {
+  const closed = (local: string, timer: string): string =>
+    `   2: ${local} 0100007F:A752 06 00000000:00000000 03:${timer} 00000000     0        0 0 3 00000000a1f80aa5`;
+  const table = [
+    closed('0100007F:1F90', '0000173D'),
+    closed('0100007F:1F90', '00000100'),
+    closed('0100007F:1F91', '00001770'),
+  ];
+  expect(sinceClosedMs(table.join('\n'), [8080])).toBe(510);
+  expect(sinceClosedMs(table.join('\n'), [8082])).toBeUndefined();
 });
 
 // eslint-disable-next-line no-restricted-syntax -- `npm test` also runs on macOS.

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { connectionKey, judge, type Judgement, parseTraffic } from './connection-traffic.js';
 import { liveProcesses } from './process-table.js';
 import { withDescendants } from './process-tree.js';
-import { connectionsOf, parseSocketTable, type SocketEntry } from './socket-table.js';
+import { connectionsOf, parseSocketTable, sinceClosedMs, type SocketEntry } from './socket-table.js';
 import { unlessUnreadable } from './unless-unreadable.js';
 
 const SS_MS_MAX = 1000;
@@ -25,7 +25,8 @@ let judgements: ReadonlyMap<string, Judgement> = new Map();
  * `docker run`, where its connections are invisible and it would always seem idle.
  */
 export function openConnections(ports: readonly number[]): InstanceActivity | undefined {
-  const sockets = [...readTable('/proc/net/tcp'), ...readTable('/proc/net/tcp6')];
+  const table = readTable('/proc/net/tcp') + readTable('/proc/net/tcp6');
+  const sockets = parseSocketTable(table);
   const listeners = sockets.filter(({ port, state }) => state === 'listening' && ports.includes(port));
   if (!listeners.some(({ inode, port }) => port === ports[0] && ownListeners.has(inode))) {
     const held = listeners.length === 0 ? new Set<string>() : socketsOfDescendants();
@@ -37,6 +38,7 @@ export function openConnections(ports: readonly number[]): InstanceActivity | un
   const open = connections.filter(({ state }) => state === 'open');
   // Some programs never close the sockets of clients that have gone, so half-closed ones prove neither work nor idleness.
   if (open.length === 0 && connections.length > 0) return undefined;
+  if (open.length === 0) return { connections: 0, peers: [], sinceClosedMs: sinceClosedMs(table, ports) };
   return { connections: open.length, peers: open.map(({ peer }) => peer), ...callsOn(open, ports) };
 }
 
@@ -46,7 +48,6 @@ export function openConnections(ports: readonly number[]): InstanceActivity | un
  * cannot prove that.
  */
 function callsOn(open: readonly SocketEntry[], ports: readonly number[]): Partial<InstanceActivity> {
-  if (open.length === 0) return {};
   const filter = ports.map((port) => `sport = :${port}`).join(' or ');
   const options = { encoding: 'latin1', timeout: SS_MS_MAX, maxBuffer: SS_BYTES_MAX, stdio: 'pipe' } as const;
   const traffic = parseTraffic(unlessUnreadable(() => execFileSync('ss', ['-tin', filter], options)) ?? '');
@@ -61,12 +62,13 @@ function callsOn(open: readonly SocketEntry[], ports: readonly number[]): Partia
   });
   judgements = current;
   const busy = open.filter((_, at) => uses[at] === 'call');
-  if (busy.length > 0) return { calls: busy.length, peers: busy.map(({ peer }) => peer) };
+  const hasOpenRequest = [...current.values()].some((each) => each.hasOpenRequest);
+  if (busy.length > 0) return { calls: busy.length, hasOpenRequest, peers: busy.map(({ peer }) => peer) };
   return uses.every((use) => use === 'polled') ? { isOnlyPolled: true } : {};
 }
 
-function readTable(path: string): SocketEntry[] {
-  return parseSocketTable(unlessUnreadable(() => readFileSync(path, 'latin1')) ?? '');
+function readTable(path: string): string {
+  return unlessUnreadable(() => readFileSync(path, 'latin1')) ?? '';
 }
 
 function socketsOfDescendants(): Set<string> {

@@ -49,6 +49,21 @@ export function parseSocketTable(text: string): SocketEntry[] {
   return entries;
 }
 
+/** The kernel keeps a closed connection for this long, and prints the rest of that time in hundredths of a second. */
+const TIME_WAIT_MS = 60_000;
+const CLOSED = /^ *\d+: [\dA-F]+:([\dA-F]{4}) \S+ 06 \S+ 03:([\dA-F]+)/gm;
+
+/**
+ * Returns how long ago the program last closed a connection at one of these ports, or `undefined` if it has not lately. A connection that
+ * the caller has closed first leaves no trace here, but a proxy that connects for each call lets the server close it.
+ */
+export function sinceClosedMs(text: string, ports: readonly number[]): number | undefined {
+  let leftMs = 0;
+  for (const [, port, timer] of text.matchAll(CLOSED))
+    if (ports.includes(Number.parseInt(port!, 16))) leftMs = Math.max(leftMs, Number.parseInt(timer!, 16) * 10);
+  return leftMs === 0 ? undefined : TIME_WAIT_MS - leftMs;
+}
+
 /** The open sockets that one of these listeners has accepted, or is about to. */
 export function connectionsOf(listeners: readonly SocketEntry[], sockets: readonly SocketEntry[]): SocketEntry[] {
   const isAcceptedBy = (socket: SocketEntry, { address, port }: SocketEntry): boolean =>

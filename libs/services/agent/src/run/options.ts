@@ -103,10 +103,10 @@ export interface Timing {
   readonly reloadTimeoutMs: number;
   /** The least time from one reload to the next. */
   readonly reloadIntervalMs: number;
-  /** The fixed drain time. With `confirmWithinMs`, it applies only if there may be callers that cannot confirm. */
-  readonly drainMs: number;
-  /** The longest wait for callers to confirm a drain. Without this value, the callers are not asked. */
-  readonly confirmWithinMs?: number | undefined;
+  /** A fixed drain time. The callers are then not asked. */
+  readonly drainMs?: number | undefined;
+  /** The limit for a drain, as in the SDK, and with the same defaults. */
+  readonly shutdownTimeoutMs?: number | undefined;
   readonly stopTimeoutMs: number;
   /** How long a start waits for configuration and instances. */
   readonly waitMs: number;

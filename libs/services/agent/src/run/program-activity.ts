@@ -13,7 +13,7 @@ export function activityOf({ host, instance }: Pick<RunOptions, 'host' | 'instan
 export function drainFieldsOf({ host, instance, timing }: RunOptions): Pick<InstanceSpec, 'drain' | 'hostAddresses'> {
   const hostAddresses = host.addresses?.().filter((address) => address !== instance?.address) ?? [];
   const drain = {
-    ...(timing.confirmWithinMs === undefined && { minMs: timing.drainMs }),
+    ...(timing.drainMs !== undefined && { minMs: timing.drainMs }),
     ...(host.processes.connections !== undefined && { activity: 'unknown' as const }),
   };
   return { ...(hostAddresses.length > 0 && { hostAddresses }), ...(Object.keys(drain).length > 0 && { drain }) };

@@ -1,7 +1,7 @@
 import { endsWithin, type HostClock, pauseUnlessAborted, withLimit } from '@corral/client/internal';
 import { type Logger, messageOf } from '@corral/primitives';
 import { type HealthState, type Probe, stepHealth } from '@corral/probes';
-import { SHUTDOWN_TIMEOUT_MS_DEFAULT } from '@corral/sdk/internal';
+import { RESTARTS_MS_DEFAULT, SHUTDOWN_TIMEOUT_MS_DEFAULT } from '@corral/sdk/internal';
 import type { InstanceActivity } from '@corral/registry';
 import type { RunOptions, Timing } from './options.js';
 import { activityOf } from './program-activity.js';
@@ -9,6 +9,10 @@ import type { Registrar } from './registrar.js';
 
 const THRESHOLDS = { rise: 2, fall: 3 };
 const STARTING_INTERVAL_MS = 250;
+/** This wait stands in for callers that cannot confirm, and for calls that cannot be counted. */
+const FIXED_WAIT_MS = 5000;
+/** A frozen caller, a stream or a connection that is kept open may never end, so those get only this share of the limit. */
+const ENDLESS_SHARE = 0.6;
 
 /** Resolves with why the check fails, if it does. */
 export async function failureOf(clock: HostClock, check: Probe | undefined, timeoutMs: number, signal: AbortSignal) {
@@ -67,16 +71,19 @@ export class ProgramMonitor {
   async drain(skip: AbortSignal): Promise<void> {
     this.#stopMonitoring();
     if (this.#registrar?.isRegistered !== true) return this.leave();
-    await endsWithin(this.#clock, this.#timing.drainMs, this.#registrar.set('DRAINING'), skip);
-    const { confirmWithinMs, drainMs: graceMs } = this.#timing;
-    if (confirmWithinMs === undefined) return pauseUnlessAborted(this.#clock, graceMs, skip);
+    const { drainMs, shutdownTimeoutMs } = this.#timing;
+    const limitMs = shutdownTimeoutMs ?? SHUTDOWN_TIMEOUT_MS_DEFAULT;
+    const graceMs = drainMs ?? Math.min(FIXED_WAIT_MS, limitMs);
+    await endsWithin(this.#clock, graceMs, this.#registrar.set('DRAINING'), skip);
+    if (drainMs !== undefined) return pauseUnlessAborted(this.#clock, drainMs, skip);
     const { awaitDrain } = await import('./await-drain.js');
     const ask = this.#registrar.confirmations;
     return awaitDrain({
       ask,
       activity: this.#activity,
-      confirmWithinMs,
-      restartsWithinMs: SHUTDOWN_TIMEOUT_MS_DEFAULT,
+      confirmWithinMs: limitMs * ENDLESS_SHARE,
+      requestsWithinMs: limitMs,
+      restartsWithinMs: shutdownTimeoutMs ?? RESTARTS_MS_DEFAULT,
       graceMs,
       logger: this.#logger,
       signal: skip,

@@ -1,14 +1,12 @@
 import { endsWithin, type HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
-import { type CorralUses, SHUTDOWN_TIMEOUT_MS_DEFAULT } from '../corral-options.js';
+import { type CorralUses, RESTARTS_MS_DEFAULT, SHUTDOWN_TIMEOUT_MS_DEFAULT } from '../corral-options.js';
 import type { ExclusiveJobs } from '../jobs/exclusive-jobs.js';
 import type { ProcessState } from './process-state.js';
 import type { ServerActivity } from './server-activity.js';
 
 /** Only a shutdown hook ends an endless stream, so streams get this share of the limit. By default, the hooks then begin within Docker's 10 s. */
 const STREAM_SHARE = 0.25;
-/** Three callers that restart in turn need about this long, and their calls would fail if the default limit ended the drain. */
-const RESTARTS_MS_DEFAULT = 40_000;
 const POLL_MS = 100;
 /** An Ingress notices a shutdown within this time. A caller that never does must leave the hooks their part of Docker's 10 s. */
 const UNSEEN_CALLERS_MS_MAX = 6000;

@@ -4,6 +4,8 @@ import { isSame, type ReleaseNumbers } from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
 import { servingOf } from '@corral/registry';
 
+/** A drain without a fixed time is expected to take this long. */
+const USUAL_DRAIN_MS = 5000;
 const RETRY_MS = 1000;
 const DRAINED_MS = 5000;
 const RANDOM_DELAY_MS_MAX = 10_000;
@@ -26,7 +28,9 @@ export interface StaggerOptions {
   readonly instance?: { readonly service: string; readonly id: string } | undefined;
   readonly logger: Logger;
   readonly maxUnavailable: { readonly count: number } | { readonly percent: number };
-  readonly timing: Readonly<Record<'drainMs' | 'minHealthyMs' | 'startTimeoutMs' | 'stopTimeoutMs', number>>;
+  readonly timing: Readonly<Record<'minHealthyMs' | 'startTimeoutMs' | 'stopTimeoutMs', number>> & {
+    readonly drainMs?: number | undefined;
+  };
 }
 
 /**
@@ -163,7 +167,8 @@ export class Stagger {
       return pauseUnlessAborted(host.clock, host.random() * RANDOM_DELAY_MS_MAX, signal);
     }
     const limit = this.#limitFor(replicas.length);
-    const restartMsMax = timing.drainMs + timing.stopTimeoutMs + timing.startTimeoutMs + timing.minHealthyMs;
+    const restartMsMax =
+      (timing.drainMs ?? USUAL_DRAIN_MS) + timing.stopTimeoutMs + timing.startTimeoutMs + timing.minHealthyMs;
     const turnAtMs = host.clock.nowMs() + Math.floor(replicas.indexOf(this.#id) / limit) * restartMsMax;
     while (host.clock.nowMs() < turnAtMs && !signal.aborted) {
       const lagging = await this.#lagging(restart, signal).catch((): string[] => []);

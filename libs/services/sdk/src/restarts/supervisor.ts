@@ -15,7 +15,7 @@ import { type ApplicationStatus, SUPERVISOR, type SupervisorInfo } from './messa
 import { Stagger } from './stagger.js';
 
 /** The first and the last of these times matter only to replicas that may not take the restart lock. */
-const TIMING = { drainMs: 5000, minHealthyMs: 3000, startTimeoutMs: 120_000, stopTimeoutMs: 30_000 };
+const TIMING = { minHealthyMs: 3000, startTimeoutMs: 120_000, stopTimeoutMs: 30_000 };
 const STATUS_MS = 250;
 /** A replica that may not restart yet looks this often whether it may. */
 const RETRY_MS = 5000;
