@@ -28,6 +28,8 @@ export interface BootstrapSettings {
   /** The process that a sidecar belongs to. */
   readonly process?: Pick<ProcessIdentity, 'host' | 'incarnation' | 'name'> | undefined;
   readonly namespace: string;
+  /** The namespace of the program's configuration, whose instances it calls. */
+  readonly configNamespace?: string | undefined;
   readonly zone: string | undefined;
   /** Where Envoy takes the requests of the program beside it. */
   readonly listen: HostPort;
@@ -97,6 +99,7 @@ export function envoyBootstrap(settings: BootstrapSettings): string {
       inbound: inbound && inboundOf(inbound),
       upstreams,
       process: settings.process,
+      configNamespace: settings.configNamespace,
     }),
     admin: admin && { address: 'path' in admin ? { pipe: admin } : socketAddress(admin) },
     dynamic_resources: {

@@ -118,3 +118,4 @@ export { limitConnecting } from './pool/connect-limit.js';
 export { wasNotSent } from './pool/http.js';
 export { watchRedirects } from './pool/redirects.js';
 export { isOfferedAt } from './instance/offered.js';
+export { configNamespaceOf } from '@corral/recipes/internal';

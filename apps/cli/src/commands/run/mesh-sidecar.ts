@@ -75,6 +75,7 @@ export async function withSidecar(mesh: MeshRun, run: (settings: RunSettings) =>
     id: `${service.slice(0, 24)}-${instanceId}`.replaceAll(/[^\w.-]/g, '-').slice(0, ID_LENGTH_MAX),
     process: { name: instanceId, incarnation, host: place.host ?? place.hostname },
     namespace: flags.meshNamespace ?? 'default',
+    configNamespace: settings.config?.namespace,
     platforms: flags.meshPlatform?.map((text) => hostPort('--mesh-platform', text)) ?? platformsOf(mesh.urls),
     listen: ipPort('--mesh-listen', flags.meshListen ?? `${LOOPBACK}:15001`),
     upstreams: flags.upstream?.filter((text) => text.includes('=')).map(upstreamOf),

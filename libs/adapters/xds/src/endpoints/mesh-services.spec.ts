@@ -45,3 +45,29 @@ it('tells of the first instance of a version that a proxy has asked for in vain'
   await changed;
   expect(services.endpoints('milk/v2', {}, '').version).not.toBe(none.version);
 });
+
+it('gives a sidecar no instance of another namespace, also when its own have gone', async () => {
+  const register = (namespace: string, address: string) =>
+    new Registry(client).register({
+      service: 'pricing',
+      id: namespace,
+      address,
+      port: 80,
+      metadata: { 'corral-config': `${namespace}/pricing` },
+    });
+  const [prod] = [await register('prod', '127.0.0.11'), await register('staging', '127.0.0.12')];
+  await services.ready();
+  await services.readyFor(['pricing']);
+  const calledBy = (configNamespace: string) => {
+    const bytes = services.endpoints('pricing', {}, '', { configNamespace }).partOf('incremental');
+    return ['127.0.0.11', '127.0.0.12'].filter((address) => bytes.includes(address)).join();
+  };
+  const both = '127.0.0.11,127.0.0.12';
+  expect(['prod', 'staging', 'other-team', ''].map(calledBy)).toEqual(['127.0.0.11', '127.0.0.12', both, both]);
+  const changed = new Promise((endpointsChanged) =>
+    services.listen({ servicesChanged: () => undefined, endpointsChanged }),
+  );
+  await prod.leave();
+  await changed;
+  expect(calledBy('prod')).toBe('');
+});

@@ -10,7 +10,7 @@ import {
 } from '@corral/mesh';
 import { Listeners } from '@corral/primitives';
 import type { Registry, ServiceInstance, ServiceView } from '@corral/registry';
-import { isOfferedAt, isServiceName } from '@corral/registry/internal';
+import { configNamespaceOf, isOfferedAt, isServiceName } from '@corral/registry/internal';
 import { EncodedResource } from '../resources/resource-encoder.js';
 import { isServedBy, meshInstance, type Reach, reachOf } from './mesh-instances.js';
 
@@ -39,6 +39,8 @@ interface WatchedService {
   readonly reaches: Map<string, Reach>;
   /** Caches whether a cluster has no serving instance. */
   readonly unserved: Map<string, boolean>;
+  /** The namespaces that have had an instance. Their callers get no instance of another, also while they have none of their own. */
+  readonly namespaces: Set<string | undefined>;
 }
 
 /** The watch that tells which services there are. */
@@ -104,14 +106,24 @@ export class MeshServices {
   /**
    * Returns the endpoints of a cluster, for a proxy in this zone. With `isStrict`, a caller with an identity never falls back to plaintext.
    */
-  endpoints(cluster: string, { balancing }: ServiceTraffic, ownZone: string, isStrict = false): EncodedResource {
+  endpoints(
+    cluster: string,
+    { balancing }: ServiceTraffic,
+    ownZone: string,
+    { configNamespace = '', isStrict = false } = {},
+  ): EncodedResource {
     const target = clusterTarget(cluster);
     const { service, version } = target;
-    const { assignments, view } = this.#follow(service);
+    const { assignments, namespaces, view } = this.#follow(service);
+    if (assignments.size === 0) for (const each of view.instances) namespaces.add(configNamespaceOf(each));
+    const namespace = namespaces.has(configNamespace) ? configNamespace : undefined;
+    const isOffered = (each: ServiceInstance): boolean =>
+      isOfferedAt(this.#listenAddress, each) &&
+      (namespace === undefined || (configNamespaceOf(each) ?? namespace) === namespace);
     const place = { ownRegion: this.#registry.region, isCutOff: view.isStale };
     const order = { balancing, ownZone: balancing?.ownZoneFirst === true ? ownZone : '', ...place };
     const ofCluster = assignments.get(cluster) ?? new Map<string, EncodedResource>();
-    const key = JSON.stringify([order.ownZone, balancing?.ownZoneFirst, balancing?.zones, isStrict]);
+    const key = JSON.stringify([order.ownZone, balancing?.ownZoneFirst, balancing?.zones, isStrict, namespace]);
     const known = ofCluster.get(key);
     if (known !== undefined) return known;
     const instances = view.instances.filter((instance) => version === undefined || instance.version === version);
@@ -119,7 +131,7 @@ export class MeshServices {
     if (instances.length === 0) return noEndpoints(cluster);
     const message = loadAssignment(
       cluster,
-      instances.flatMap((each) => (isOfferedAt(this.#listenAddress, each) ? meshInstance(each, target, isStrict) : [])),
+      instances.flatMap((each) => (isOffered(each) ? meshInstance(each, target, isStrict) : [])),
       order,
     );
     const made = new EncodedResource('endpoints', cluster, message);
@@ -169,7 +181,13 @@ export class MeshServices {
     const known = this.#followed.get(service);
     if (known !== undefined) return known;
     const view = this.#registry.view(service);
-    const followed: WatchedService = { view, assignments: new Map(), reaches: new Map(), unserved: new Map() };
+    const followed: WatchedService = {
+      view,
+      assignments: new Map(),
+      reaches: new Map(),
+      unserved: new Map(),
+      namespaces: new Set(),
+    };
     this.#followed.set(service, followed);
     const changed = (): void => {
       const clusters = new Set([

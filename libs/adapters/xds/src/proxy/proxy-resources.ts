@@ -127,7 +127,7 @@ export class ProxyResources implements ResourceSource<EncodedResource> {
   }
 
   #endpoints(name: string): EncodedResource {
-    const { inbound, zone } = this.#proxy;
+    const { configNamespace, inbound, zone } = this.#proxy;
     if (name === APPLICATION_CLUSTER && inbound !== undefined) {
       return new EncodedResource('endpoints', name, applicationEndpoints(inbound));
     }
@@ -139,7 +139,7 @@ export class ProxyResources implements ResourceSource<EncodedResource> {
       return (instances && this.groups.get(service)?.endpoints(name, instances, isStrict)) ?? noEndpoints(name);
     }
     return this.#visible.has(service)
-      ? this.#services.endpoints(name, this.release.trafficTo(service), zone, isStrict)
+      ? this.#services.endpoints(name, this.release.trafficTo(service), zone, { configNamespace, isStrict })
       : noEndpoints(name);
   }
 

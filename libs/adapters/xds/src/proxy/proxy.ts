@@ -23,6 +23,8 @@ export interface Proxy {
   readonly id: string;
   /** Whose traffic policies it follows. */
   readonly namespace: string;
+  /** The namespace of its program's configuration; empty when it does not say. */
+  readonly configNamespace: string;
   /** The service that it stands beside; empty when it does not say. */
   readonly service: string;
   readonly process?: ProxyProcess | undefined;
@@ -59,6 +61,7 @@ export function proxyOf(node: NodeMessage | null | undefined): Proxy {
   return {
     id: checkedName('node.id', id),
     namespace: checkedName('node.metadata.namespace', namespace),
+    configNamespace: checkedText('node.metadata.configNamespace', fields['configNamespace']?.stringValue ?? ''),
     service,
     process: processOf(fields['process']),
     kind: /grpc/i.test(userAgentName) ? 'grpc' : 'envoy',

@@ -50,6 +50,9 @@ interface KnownApplication {
 
 const scopeOf = ({ metadata }: Located): string[] => metadata[CONFIG_KEY]?.split('/') ?? [];
 
+/** The namespace of an instance's configuration, if it has one. */
+export const configNamespaceOf = (instance: Located): string | undefined => scopeOf(instance)[0];
+
 /** Adds the scope of its configuration to an instance's metadata. */
 export function withConfigScope<T extends Partial<Pick<Located, 'metadata'>>>(
   spec: T,
