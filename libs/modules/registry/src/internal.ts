@@ -113,9 +113,16 @@ export { type InstanceSource, ViewPool } from './pool/instance-pool.js';
 export { SharedPools } from './pool/shared-pools.js';
 export { type DrainDependencies, drainRegistration } from './registration/drain-registration.js';
 export { withOwnStatus } from './registration/patched-status.js';
-export { NO_VERDICT } from './pool/call-instance.js';
-export { limitConnecting } from './pool/connect-limit.js';
-export { wasNotSent } from './pool/http.js';
-export { watchRedirects } from './pool/redirects.js';
+export { attemptHttp, MISDIRECTED } from './pool/attempt-http.js';
+export { CONNECT_MS_MAX } from './pool/connect-limit.js';
+export { portFor } from './instance/named-ports.js';
+export {
+  type Attempt,
+  type AttemptLimits,
+  CALL_TIMEOUT_MS_DEFAULT,
+  type MakeAttempt,
+  NO_VERDICT,
+  tryInstances,
+} from './pool/try-instances.js';
 export { isOfferedAt } from './instance/offered.js';
 export { configNamespaceOf } from '@corral/recipes/internal';

@@ -42,3 +42,21 @@ export function namedPort({ ports }: Pick<InstanceSpec, 'ports'>, name: string):
 export function isHttpsPort(instance: Pick<InstanceSpec, 'ports' | 'sslPort'>, name: string): boolean {
   return name === 'https' || namedPort(instance, name) === instance.sslPort;
 }
+
+/** The SDK registers each port under the name of its protocol. */
+const PROTOCOLS = ['http', 'https', 'grpc', 'tcp'] as const;
+
+/**
+ * Returns the port on which an instance serves a protocol. The main port is taken unless its name says that it has another protocol, as
+ * when only one of the instance's servers has started. HTTP prefers the main port, and the others prefer the port of their name.
+ */
+export function portFor(
+  instance: Pick<InstanceSpec, 'port' | 'ports'>,
+  protocol: 'grpc' | 'http' | 'tcp',
+): number | undefined {
+  const { port, ports } = instance;
+  if (ports === undefined) return port;
+  const ofMain = PROTOCOLS.find((name) => port !== undefined && namedPort(instance, name) === port);
+  if (protocol !== 'http') return namedPort(instance, protocol) ?? (ofMain === undefined ? port : undefined);
+  return ofMain === 'grpc' || ofMain === 'tcp' ? (namedPort(instance, 'http') ?? namedPort(instance, 'https')) : port;
+}

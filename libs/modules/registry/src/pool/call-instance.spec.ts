@@ -53,6 +53,16 @@ describe('a call of a pool', () => {
     expect(await stage.result(registry.pool('api').call(({ url }) => url))).toBe(`${scheme}://10.0.0.1:8443`);
   });
 
+  it('calls only the HTTP port of instances that have registered another protocol first', async () => {
+    const { registry } = await stage.actor();
+    const instance = { service: 'api', address: '10.0.0.1', port: 4000 };
+    await stage.result(registry.register({ ...instance, id: 'a', ports: { tcp: 4000 } }));
+    await stage.result(registry.register({ ...instance, id: 'b', ports: { tcp: 4000, http: 80 } }));
+    const api = registry.pool('api');
+    const urls = await stage.result(Promise.all([1, 2, 3].map(() => api.call(({ url }) => url))));
+    expect(new Set(urls)).toEqual(new Set(['http://10.0.0.1:80']));
+  });
+
   it('passes on a thrown 4xx unchanged, without a retry or an ejection', async () => {
     const notFound = Object.assign(new Error('status code 404'), { response: { status: 404 } });
     await expect(stage.result(pool.call(script(fail(notFound)), { idempotent: true }))).rejects.toBe(notFound);

@@ -6,7 +6,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 
 /** This limit leaves time to repeat one lost packet, which TCP does after a second. */
-const CONNECT_MS_MAX = 1500;
+export const CONNECT_MS_MAX = 1500;
 const CHANNEL = 'net.client.socket';
 
 /** The open attempts for each `HOST:PORT`. Each is a function that tells whether its call has another instance to try. */

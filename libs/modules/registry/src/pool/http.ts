@@ -1,9 +1,10 @@
 import type { ServiceInstance } from '../instance/instance.js';
-import { isHttpsPort, namedPort } from '../instance/named-ports.js';
+import { isHttpsPort, namedPort, portFor } from '../instance/named-ports.js';
 
 /** Where HTTP requests to the instance go, without a slash at the end. */
 export function urlOf(instance: ServiceInstance, portName?: string): string {
-  const { address, port, sslPort } = instance;
+  const { address, sslPort } = instance;
+  const port = portFor(instance, 'http') ?? instance.port;
   const host = address.includes(':') ? `[${address}]` : address;
   if (portName !== undefined) {
     return `${isHttpsPort(instance, portName) ? 'https' : 'http'}://${host}:${namedPort(instance, portName)}`;
@@ -37,7 +38,7 @@ export function isClientError(error: unknown): boolean {
 
 /** Frees the connection of a response that is not read. */
 export function discard(value: unknown): void {
-  const body = isServerError(value) ? value.body : undefined;
+  const { body } = Object(value) as Partial<ResponseLike>;
   if (body instanceof ReadableStream && !body.locked) body.cancel().catch(() => undefined);
 }
 

@@ -11,7 +11,7 @@ import type { checkPoolOptions } from '../check-options.js';
 import { NoInstanceError, RegistryClosedError } from '../errors.js';
 import type { ServiceInstance } from '../instance/instance.js';
 import { type InstanceFilter, matchesFilter } from '../instance/instance-filter.js';
-import { namedPort } from '../instance/named-ports.js';
+import { namedPort, portFor } from '../instance/named-ports.js';
 import type { CallOutcome, CallTarget, InstancePool, PickedInstance, PickOptions, PoolCallOptions } from '../types.js';
 import type { ServiceView } from '../watch/service-view.js';
 import { callInstance } from './call-instance.js';
@@ -61,6 +61,7 @@ export class ViewPool implements InstancePool {
   #candidates: readonly PoolEntry[] = [];
   /** The ejected instances, which are a last resort unless the options allow all instances to be ejected. */
   #reserve: readonly PoolEntry[] = [];
+  #withoutHttp: readonly string[] = [];
   readonly #mayEjectAll: boolean;
   #isOutdated = true;
   #isReady = false;
@@ -142,18 +143,16 @@ export class ViewPool implements InstancePool {
       retries: this.#retries,
       timers: this.#timers,
       portName: this.#portName,
-      lastResort: { pick: (wanted = {}) => this.#pick(wanted, true) },
+      withoutHttp: () => {
+        this.#refreshIfDue();
+        return this.#withoutHttp;
+      },
     });
   }
 
-  pick(options: PickOptions = {}): PickedInstance {
-    return this.#pick(options, false);
-  }
-
-  #pick({ exclude, key }: PickOptions, areExcludedDown: boolean): PickedInstance {
+  pick({ areExcludedDown = false, exclude, key }: PickOptions = {}): PickedInstance {
     if (this.#isClosed || this.#registryClosed.aborted) throw new RegistryClosedError(`the pool of ${this.service}`);
-    const nowMs = this.#timers.nowMs();
-    if (this.#isOutdated || (this.#ejector !== undefined && nowMs >= this.#ejector.wakesAtMs)) this.#refresh(nowMs);
+    this.#refreshIfDue();
     // `null` is how a missing header or column arrives.
     const request = { exclude, key: key == null ? undefined : keyText(key) };
     const isNoneLeft = this.#candidates.every(({ instance }) => areExcludedDown && exclude?.has(instance.id) === true);
@@ -205,9 +204,14 @@ export class ViewPool implements InstancePool {
     } else if (outcome === 'success' && !this.#ejector.rests(id, nowMs)) this.#caller.recovered(id);
   }
 
-  #refresh(nowMs: number): void {
+  #refreshIfDue(): void {
+    const nowMs = this.#timers.nowMs();
+    if (!this.#isOutdated && nowMs < (this.#ejector?.wakesAtMs ?? Infinity)) return;
     this.#isOutdated = false;
     const able = this.instances.filter(isServing);
+    const unfit = able.filter((each) => each.port !== undefined && portFor(each, 'http') === undefined);
+    // If no instance serves HTTP, `call` is being used for another protocol.
+    this.#withoutHttp = this.#portName === undefined && unfit.length < able.length ? unfit.map(({ id }) => id) : [];
     const ids = new Set(able.map(({ id }) => id));
     for (const id of this.#byId.keys()) if (!ids.has(id)) this.#byId.delete(id);
     this.#ejector?.retain(ids, nowMs);

@@ -1,31 +1,28 @@
 import { checkFunction, checkOptionNames, checkPositive } from '@corral/client/internal';
 import type { Key, OptionNames } from '@corral/primitives';
 import type { PoolOptions, ServiceInstance } from '@corral/registry';
-import { namedPort } from '@corral/registry/internal';
 import type { TcpOptions } from './tcp-link.js';
 
 const NUMBERS = ['timeoutMs', 'connectTimeoutMs', 'attemptsMax'] as const;
 const FUNCTIONS = ['keyOf', 'portOf'] as const;
 
-/** A message waits this long for the list of instances, or for the owner of its shard, unless `timeoutMs` is set. */
-export const LOOKUP_MS_DEFAULT = 5000;
-
 /** Options of a service client. */
 export interface ServiceClientSettings {
   /**
    * How long a request waits for its next answer before it fails. As with Nest's own clients, there is no limit by default. The deadline
-   * of a gRPC call takes precedence. The option also limits the wait for the list of instances, which is 5 s by default.
+   * of a gRPC call takes precedence. The option also limits the waits for the list of instances, 5 s by default, and for a connection
+   * or an active, 30 s by default.
    */
   readonly timeoutMs?: number;
-  /** How long a connection may take before another instance is tried. Default: 1 s. */
+  /** How long a connection may take before another instance is tried, if there is one. Default: 1.5 s. */
   readonly connectTimeoutMs?: number;
   /** How many instances the client tries for one message when it cannot connect. Default: 3. */
   readonly attemptsMax?: number;
   /** The key of a message for the strategies `sticky` and `consistent-hash`: messages with the same key go to the same instance. */
   readonly keyOf?: (pattern: unknown, data: unknown) => Key;
   /**
-   * Restricts calls to the instances that have a port of this name. By default, the client uses the port named `tcp` or `grpc`, or the main
-   * port of an instance that has no such port.
+   * Restricts calls to the instances that have a port of this name. By default, the client uses the port named `tcp` or `grpc`, or else the
+   * main port, unless that has the name of another protocol.
    */
   readonly portName?: string;
   /** Chooses the port of an instance, in place of `portName`. Example: `(instance) => Number(instance.metadata?.tcpPort)`. */
@@ -60,14 +57,4 @@ export function checkClientSettings<T extends UncheckedSettings>(service: string
   for (const name of NUMBERS) if (settings[name] !== undefined) checkPositive(above + name, settings[name]);
   for (const name of FUNCTIONS) if (settings[name] !== undefined) checkFunction(above + name, settings[name]);
   return settings;
-}
-
-/** Returns the port on which a client of this protocol calls the instance. */
-export function portFor(
-  instance: ServiceInstance,
-  { portName, portOf }: ServiceClientSettings,
-  protocol: 'grpc' | 'tcp',
-): number | undefined {
-  if (portOf !== undefined) return portOf(instance);
-  return portName === undefined ? (namedPort(instance, protocol) ?? instance.port) : namedPort(instance, portName);
 }

@@ -1,17 +1,18 @@
 /** The parts of @grpc/grpc-js that are used here. Corral does not depend on that package. */
-import type { CallOutcome } from '@corral/registry';
 
 /** These are two of gRPC's connectivity states. The states above `READY` are failures. */
 export const [CONNECTING, READY] = [1, 2];
-/** These are two of gRPC's status codes. */
-export const [DEADLINE_EXCEEDED, UNAVAILABLE] = [4, 14];
+/** These are three of gRPC's status codes. */
+export const [CANCELLED, DEADLINE_EXCEEDED, UNAVAILABLE] = [1, 4, 14];
 
 export type Deadline = Date | number;
 
 export interface GrpcStatus {
   readonly code: number;
   readonly details: string;
-  readonly metadata: object;
+  readonly metadata: { get(key: string): readonly unknown[] };
+  /** The error of Corral that has ended the call. gRPC copies this field into the error that it gives the caller. */
+  readonly cause?: unknown;
 }
 
 export interface GrpcListener {
@@ -23,7 +24,7 @@ export interface GrpcListener {
 export interface GrpcCall {
   start(metadata: object, listener: GrpcListener): void;
   setCredentials(credentials: unknown): void;
-  sendMessageWithContext(context: unknown, message: unknown): void;
+  sendMessageWithContext(context: { readonly callback?: unknown }, message: unknown): void;
   startRead(): void;
   halfClose(): void;
   cancelWithStatus(code: number, details: string): void;
@@ -35,16 +36,6 @@ export interface GrpcChannel {
   getConnectivityState(tryToConnect: boolean): number;
   watchConnectivityState(state: number, deadline: Deadline, callback: (error?: Error) => void): void;
   createCall(path: string, deadline: Deadline, ...rest: unknown[]): GrpcCall;
-}
-
-/** Only a missed deadline and `UNAVAILABLE` count as failures, because any other status is the answer of a working instance. */
-export function outcomeOfStatus(code: unknown): CallOutcome {
-  return code === DEADLINE_EXCEEDED || code === UNAVAILABLE ? 'failure' : 'success';
-}
-
-/** Gives an error the fields by which the callers of a gRPC client tell errors apart. */
-export function withStatus(error: Error, code: number): Error {
-  return Object.assign(error, { code, details: error.message });
 }
 
 /** Calls `expire` at a deadline, which may be `Infinity`. Returns the function that cancels it. */

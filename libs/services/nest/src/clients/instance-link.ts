@@ -5,12 +5,14 @@ export interface InstanceAddress {
   readonly id: string;
   readonly address: string;
   readonly port: number;
+  /** Whether the instance may still be working on its calls after it has left the pool, as one does that shuts down gracefully. */
+  readonly leavesInOrder?: boolean;
 }
 
 /** A connection to one instance, over any transport. */
 export interface Connection {
-  /** Connects, if it is not connected. Rejects if that takes too long; a later call tries again. */
-  open(timeoutMs: number): Promise<void>;
+  /** Connects, if it is not connected. It returns `undefined` if there is nothing to wait for. After a failure, a later call tries again. */
+  open(): Promise<void> | undefined;
   /** Closes the connection. Outstanding requests fail. */
   close(): void;
 }

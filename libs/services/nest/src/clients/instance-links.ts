@@ -1,14 +1,24 @@
+import { systemTimers, type Timers } from '@corral/client';
 import type { Connection, InstanceAddress, InstanceLink } from './instance-link.js';
+
+/** An instance that has only lost its contact with Corral still answers, so its calls end only after this much silence. */
+const VANISHED_SILENCE_MS = 10_000;
 
 /** A link in use. The borrower calls `release` once. */
 export interface BorrowedLink<Link = InstanceLink> {
   readonly link: Link;
+  /** Aborts when the instance has vanished from the pool and is silent. A frozen process keeps its connections open for ever. */
+  readonly lost: AbortSignal;
+  readonly noteAnswer: () => void;
   readonly release: () => void;
 }
 
 interface Entry<Link> {
-  readonly where: InstanceAddress;
+  where: InstanceAddress;
   readonly link: Link;
+  readonly lost: AbortController;
+  hasAnswered: boolean;
+  silenceTimer?: unknown;
   borrowers: number;
   isRetired: boolean;
 }
@@ -18,9 +28,12 @@ export class InstanceLinks<Link extends Connection = InstanceLink> {
   readonly #make: (where: InstanceAddress) => Link;
   readonly #entries = new Map<string, Entry<Link>>();
   readonly #retired = new Set<Entry<Link>>();
+  readonly #timers: Timers;
+  #present = new Map<string, InstanceAddress>();
 
-  constructor(make: (where: InstanceAddress) => Link) {
+  constructor(make: (where: InstanceAddress) => Link, timers: Timers = systemTimers) {
     this.#make = make;
+    this.#timers = timers;
   }
 
   borrow(where: InstanceAddress): BorrowedLink<Link> {
@@ -33,21 +46,22 @@ export class InstanceLinks<Link extends Connection = InstanceLink> {
       entry.borrowers -= 1;
       this.#closeIfDone(entry);
     };
-    return { link: entry.link, release };
+    return { link: entry.link, lost: entry.lost.signal, noteAnswer: () => void (entry.hasAnswered = true), release };
   }
 
   /** Keeps the connections to these instances, and closes the others after their last use. */
   keep(instances: readonly InstanceAddress[]): void {
-    const present = new Map(instances.map((instance) => [instance.id, instance]));
+    this.#present = new Map(instances.map((instance) => [instance.id, instance]));
     for (const entry of this.#entries.values()) {
-      const now = present.get(entry.where.id);
+      const now = this.#present.get(entry.where.id);
       if (now === undefined || !isSamePlace(now, entry.where)) this.#retire(entry);
+      else entry.where = now;
     }
   }
 
   /** Closes all at once. */
   closeAll(): void {
-    for (const entry of [...this.#entries.values(), ...this.#retired]) entry.link.close();
+    for (const entry of [...this.#entries.values(), ...this.#retired]) this.#close(entry);
     this.#entries.clear();
     this.#retired.clear();
   }
@@ -56,7 +70,14 @@ export class InstanceLinks<Link extends Connection = InstanceLink> {
     const known = this.#entries.get(where.id);
     if (known !== undefined && isSamePlace(known.where, where)) return known;
     if (known !== undefined) this.#retire(known);
-    const entry: Entry<Link> = { where, link: this.#make(where), borrowers: 0, isRetired: false };
+    const entry: Entry<Link> = {
+      where,
+      link: this.#make(where),
+      lost: new AbortController(),
+      hasAnswered: false,
+      borrowers: 0,
+      isRetired: false,
+    };
     this.#entries.set(where.id, entry);
     return entry;
   }
@@ -65,11 +86,29 @@ export class InstanceLinks<Link extends Connection = InstanceLink> {
     entry.isRetired = true;
     this.#entries.delete(entry.where.id);
     this.#retired.add(entry);
+    if (entry.borrowers > 0 && entry.where.leavesInOrder !== true) this.#watchSilence(entry);
     this.#closeIfDone(entry);
   }
 
+  #watchSilence(entry: Entry<Link>): void {
+    const { address, id, port } = entry.where;
+    entry.hasAnswered = false;
+    entry.silenceTimer = this.#timers.setTimeout(() => {
+      const now = this.#present.get(id);
+      if (entry.hasAnswered || (now !== undefined && isSamePlace(now, entry.where))) return this.#watchSilence(entry);
+      entry.lost.abort(
+        new Error(`${id} at ${address}:${port} has left the registry without answering; it may have acted on the call`),
+      );
+    }, VANISHED_SILENCE_MS);
+  }
+
+  #close({ link, silenceTimer }: Entry<Link>): void {
+    if (silenceTimer !== undefined) this.#timers.clearTimeout(silenceTimer);
+    link.close();
+  }
+
   #closeIfDone(entry: Entry<Link>): void {
-    if (entry.isRetired && entry.borrowers === 0 && this.#retired.delete(entry)) entry.link.close();
+    if (entry.isRetired && entry.borrowers === 0 && this.#retired.delete(entry)) this.#close(entry);
   }
 }
 

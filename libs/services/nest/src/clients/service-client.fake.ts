@@ -7,7 +7,7 @@ import {
 } from '@corral/registry';
 import type { ReadPacket, WritePacket } from '@nestjs/microservices';
 import type { InstanceAddress, InstanceLink } from './instance-link.js';
-import type { ServicePool } from './service-client.js';
+import type { ServicePool } from './service-pool.js';
 
 /** A pool that picks its instances in turn. The test sets the instances. */
 export class FakePool implements ServicePool {

@@ -1,5 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { lastValueFrom, type Observable, toArray } from 'rxjs';
 import { loadClientProxy } from '../microservices/client-proxy-base.js';
 import { ManualTimers } from './manual-timers.fake.js';
@@ -115,15 +115,16 @@ describe('a client of a service', () => {
     links[0]?.requests[0]?.answer({ response: 'too late', isDisposed: true });
   });
 
-  it('has no time limit by default, but counts a long silence that the caller ends against the instance', async () => {
+  it('has no time limit by default, and tells the pool of a call that its caller has left unanswered', async () => {
     const { client, links, pool, timers } = build({ timeoutMs: undefined });
     const patient = outcomeOf(client.send('price', 1));
     const impatient = client.send('price', 2).subscribe();
     await turn();
     timers.pass(60_000);
     impatient.unsubscribe();
+    await turn();
     links[0]?.requests[0]?.answer({ response: 'late', isDisposed: true });
-    expect([await patient, pool.outcomes]).toEqual([['late'], ['b failure', 'a success']]);
+    expect([await patient, pool.outcomes]).toEqual([['late'], ['b unanswered', 'a success']]);
   });
 
   it('stays connected while instances are replaced, but not while it reaches none', async () => {
@@ -149,6 +150,64 @@ describe('a client of a service', () => {
     expect(pool.outcomes).toEqual(['a success']);
   });
 
+  it('counts an unexpected exception of the service as a failure of the instance, as it does a status 500', async () => {
+    const { client, links, pool } = build();
+    const outcome = outcomeOf(client.send('price', 1));
+    await turn();
+    const err = { status: 'error', message: 'Internal server error' };
+    links[0]?.requests[0]?.answer({ err, isDisposed: true });
+    expect([await outcome, pool.outcomes, links.length]).toEqual([err, ['a failure'], 1]);
+  });
+
+  it('sends nothing to an instance whose only port is for HTTP', async () => {
+    const { client, links, pool } = build();
+    const starting = { ...a, ports: { http: a.port } };
+    pool.set(starting);
+    expect(await outcomeOf(client.send('price', 1))).toMatchObject({
+      message: expect.stringMatching(/no port for tcp/),
+    });
+    const started = { ...b, ports: { http: b.port, tcp: 5000 } };
+    pool.set(starting, started);
+    for (const data of [1, 2]) client.send('price', data).subscribe();
+    await turn();
+    expect(links.map(({ requests, where }) => [where.id, where.port, requests.length])).toEqual([['b', 5000, 2]]);
+  });
+
+  it('leaves an instance that is slow to connect, but gives the last one time', async () => {
+    let connect = (): void => undefined;
+    const opening = new Promise<void>((resolve) => (connect = resolve));
+    const open = jest.spyOn(FakeLink.prototype, 'open').mockReturnValue(opening);
+    const { client, links, timers } = build({ timeoutMs: undefined });
+    client.send('price', 1).subscribe();
+    for (let count = 0; count < 10; count += 1) await turn().then(() => timers.pass(1500));
+    open.mockRestore();
+    connect();
+    await turn();
+    expect(links.map(({ requests }) => requests.length)).toEqual([0, 1]);
+  });
+
+  it.each([
+    ['ends if the instance has vanished and is silent', 'UP', 'silent', /a at 10.0.0.1:4000 has left the registry/],
+    ['goes on if the instance has drained', 'DRAINING', 'silent', /^done$/],
+    ['goes on while the instance answers', 'UP', 'answers', /done$/],
+    ['goes on if the instance registers again', 'UP', 'returns', /^done$/],
+  ])('has a call to an instance that leaves, which %s', async (_name, ownStatus, then, expected) => {
+    const { client, links, pool, timers } = build({ timeoutMs: undefined });
+    const outcome = outcomeOf(client.send('price', 1));
+    await turn();
+    const leaving = { ...a, ownStatus };
+    pool.set(leaving, b);
+    pool.set(b);
+    if (then === 'returns') pool.set(a, b);
+    for (let count = 0; count < 10; count += 1) {
+      if (then === 'answers') links[0]?.requests[0]?.answer({ response: count });
+      timers.pass(5000);
+      await turn();
+    }
+    links[0]?.requests[0]?.answer({ response: 'done', isDisposed: true });
+    expect([String(await outcome), timers.pending]).toEqual([expect.stringMatching(expected), 0]);
+  });
+
   it('fails outstanding requests when the connection is lost', async () => {
     const { client, links, pool } = build();
     const outcome = outcomeOf(client.send('price', 1));
@@ -158,13 +217,14 @@ describe('a client of a service', () => {
     expect(pool.outcomes).toEqual(['a failure']);
   });
 
-  it('stops when the caller unsubscribes, without an outcome', async () => {
+  it('stops when the caller unsubscribes', async () => {
     const { client, links, pool, timers } = build();
     const subscription = client.send('price', 1).subscribe();
     await turn();
     subscription.unsubscribe();
     expect(links[0]?.requests[0]?.isAbandoned).toBe(true);
-    expect(pool.outcomes).toEqual(['a ignored']);
+    await turn();
+    expect(pool.outcomes).toEqual(['a unanswered']);
     expect(timers.pending).toBe(0);
   });
 

@@ -1,33 +1,19 @@
 import { EventEmitter } from 'node:events';
-import { systemTimers, type Timers } from '@corral/client';
-import { keyText } from '@corral/primitives';
-import type { InstancePool, ServiceInstance } from '@corral/registry';
+import type { Timers } from '@corral/client';
+import { onAbort } from '@corral/client/internal';
+import { NoInstanceError } from '@corral/registry';
 import type { OnApplicationShutdown } from '@nestjs/common';
 import type { Observable } from 'rxjs';
 import { ClientProxyBase } from '../microservices/client-proxy-base.js';
+import { statusOfRpcError } from '../microservices/rpc-errors.js';
 import type { ReadPacket, WritePacket } from '../microservices/types.js';
-import {
-  checkClientSettings,
-  LOOKUP_MS_DEFAULT,
-  portFor,
-  type ServiceClientSettings,
-} from './check-client-settings.js';
-import { InstancesUnknownError, NoShardOwnerError } from './client-errors.js';
+import type { ServiceClientSettings } from './check-client-settings.js';
+import { ServiceUnreachableError } from './client-errors.js';
 import { ClientStatus } from './client-status.js';
-import { Exchange } from './exchange.js';
 import type { InstanceAddress, InstanceLink } from './instance-link.js';
-import { InstanceLinks } from './instance-links.js';
-import { reach, type Reached } from './reach.js';
+import { type Exchange, ServiceCaller } from './service-caller.js';
+import type { ServicePool } from './service-pool.js';
 import { createTcpLink } from './tcp-link.js';
-
-/** The part of a registry's pool that a service client uses. */
-export interface ServicePool extends Pick<InstancePool, 'instances' | 'ready' | 'pick' | 'onChange' | 'close'> {
-  /**
-   * A pool in which each key has a single owner implements this method. The promise resolves when `pick` can find the owner. The method
-   * returns `undefined` if there is nothing to wait for.
-   */
-  ownerReady?(key: string, call: { readonly signal: AbortSignal }): Promise<void> | undefined;
-}
 
 /** What the module and tests may change about a client. */
 export interface ServiceClientParts {
@@ -47,8 +33,8 @@ export interface ServiceClientParts {
  *   or message.
  * - `on` listens to the sockets of all instances, each of which is opened by its first message. `unwrap` returns the pool, because there
  *   is no single socket.
- * - `CorralModule.forActive([{ provide: 'orders', group: 'orders' }])` provides a `ClientProxy` for the active candidate. Messages fail
- *   with `NoInstanceError` while there is none. With a `connect` function it provides an `ActiveConnection` of any kind.
+ * - `CorralModule.forActive([{ provide: 'orders', group: 'orders' }])` provides a `ClientProxy` for the active candidate. Messages wait
+ *   while there is none, and are repeated after an `RpcException` with `status: 421`. With a `connect` function it provides an `ActiveConnection` of any kind.
  * - `route: (message) => message.customerId` in `forClients` sends each message to the owner of its key. Messages wait during a hand-off,
  *   then fail with `NoShardOwnerError` after `timeoutMs`, or 5 s. A message already in flight may reach the previous owner.
  *
@@ -69,12 +55,9 @@ export interface ServiceClientParts {
  * ```
  */
 export class ServiceClient extends ClientProxyBase implements OnApplicationShutdown {
-  readonly #service: string;
   readonly #pool: ServicePool;
   readonly #settings: ServiceClientSettings;
-  readonly #links: InstanceLinks;
-  readonly #timers: Timers;
-  readonly #lookupMs: number;
+  readonly #caller: ServiceCaller<InstanceLink>;
   readonly #status: ClientStatus;
   readonly #keepsPool: boolean;
   readonly #stopWatchingPool: () => void;
@@ -88,18 +71,17 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
     parts: ServiceClientParts = {},
   ) {
     super();
-    this.#service = service;
     this.#pool = pool;
-    this.#settings = checkClientSettings(service, settings);
-    this.#timers = parts.timers ?? systemTimers;
-    this.#lookupMs = settings.timeoutMs ?? LOOKUP_MS_DEFAULT;
+    this.#settings = settings;
     this.#keepsPool = parts.keepsPool === true;
     this.#status = new ClientStatus(pool);
-    this.#links = new InstanceLinks(
-      parts.makeLink ?? ((where) => createTcpLink(where, settings.tcp ?? {}, this.#events)),
-    );
+    this.#caller = new ServiceCaller(service, pool, settings, {
+      protocol: 'tcp',
+      makeLink: parts.makeLink ?? ((where) => createTcpLink(where, settings.tcp ?? {}, this.#events)),
+      timers: parts.timers,
+    });
     this.#stopWatchingPool = pool.onChange(() => {
-      this.#links.keep(pool.instances.flatMap((one) => this.#addressOf(one) ?? []));
+      this.#caller.poolChanged();
       this.#status.poolChanged();
     });
   }
@@ -116,17 +98,14 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
 
   /** Resolves when the instances are known. Connections are made when they are needed. @throws InstancesUnknownError */
   async connect(): Promise<void> {
-    await this.#inTime(
-      () => new InstancesUnknownError(this.#service, this.#lookupMs),
-      (signal) => this.#pool.ready({ signal }),
-    );
+    await this.#caller.ready();
     this.#status.open();
   }
 
   /** Closes all connections at once. A client of the module connects again with its next message; one that was created with `new` closes its pool. */
   close(): void {
     if (!this.#keepsPool) this.#closePool();
-    this.#links.closeAll();
+    this.#caller.closeLinks();
     this.#status.close();
     // The closing sockets keep the old emitter, so the existing listeners still receive their last events.
     this.#events = new EventEmitter();
@@ -142,55 +121,45 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
     return this.#pool as T;
   }
 
-  protected publish(packet: ReadPacket, onAnswer: (packet: WritePacket) => void): () => void {
-    let exchange: Exchange | undefined;
-    let isAbandoned = false;
-    this.#reach(packet).then(
-      (reached) => {
-        if (isAbandoned) return reached.finish('ignored');
-        const options = { service: this.#service, timeoutMs: this.#settings.timeoutMs, timers: this.#timers };
-        exchange = new Exchange(reached, options, onAnswer);
-        exchange.begin(packet);
-      },
-      (err: unknown) => onAnswer({ err, isDisposed: true }),
-    );
-    return () => {
-      isAbandoned = true;
-      exchange?.abandon();
-    };
+  protected publish(packet: ReadPacket, deliver: (packet: WritePacket) => void): () => void {
+    const abandoned = new AbortController();
+    let isOver = false;
+    const exchange: Exchange<InstanceLink, WritePacket> = (link, signal, onAnswer) =>
+      new Promise((resolve, reject) => {
+        const stopListening = link.request(packet, (answer) => {
+          const err: unknown = answer.err;
+          // A service's error arrives as JSON. An `Error` object was created here, because the connection was lost.
+          if (err instanceof Error) return reject(err);
+          if (answer.isDisposed === true) return resolve({ value: answer, status: err ? statusOfRpcError(err) : 200 });
+          onAnswer();
+          deliver(answer);
+        });
+        onAbort(signal, stopListening);
+      });
+    void this.#call(packet, exchange, abandoned.signal)
+      .catch((err: unknown): WritePacket => ({ err, isDisposed: true }))
+      .then((last) => {
+        isOver = true;
+        if (!abandoned.signal.aborted) deliver(last);
+      });
+    return () => void (isOver || abandoned.abort());
   }
 
-  protected async dispatchEvent<T>(packet: ReadPacket): Promise<T> {
-    const reached = await this.#reach(packet);
-    try {
-      await reached.link.event(packet);
-      reached.finish('success');
-    } catch (error) {
-      reached.finish('failure');
-      throw error;
-    }
-    return undefined as T;
+  protected dispatchEvent<T>(packet: ReadPacket): Promise<T> {
+    return this.#call(packet, (link) => link.event(packet).then(() => ({ value: undefined as T, status: 200 })));
   }
 
-  async #reach({ pattern, data }: ReadPacket): Promise<Reached> {
-    const { keyOf, attemptsMax = 3, connectTimeoutMs = 1000 } = this.#settings;
-    const key = keyOf === undefined ? {} : { key: keyOf(pattern, data) };
-    // A routed message without a key has no owner, so it is an error.
-    if ('key' in key && this.#pool.ownerReady !== undefined) await this.#ownerReady(keyText(key.key!));
-    const reaching = reach({
-      service: this.#service,
-      links: this.#links,
-      attemptsMax,
-      connectTimeoutMs,
-      pick: (exclude) => this.#pool.pick({ ...key, exclude }),
-      portOf: (instance) => this.#addressOf(instance)?.port,
-    });
-    try {
-      const reached = await reaching;
+  async #call<T>({ data, pattern }: ReadPacket, exchange: Exchange<InstanceLink, T>, signal?: AbortSignal): Promise<T> {
+    const { keyOf, timeoutMs: silenceMs } = this.#settings;
+    const reached: typeof exchange = (...args) => {
       this.#status.setReachable(true);
-      return reached;
+      return exchange(...args);
+    };
+    try {
+      return await this.#caller.call(reached, { key: keyOf?.(pattern, data), signal, silenceMs });
     } catch (error) {
-      this.#status.setReachable(false);
+      if (error instanceof NoInstanceError || error instanceof ServiceUnreachableError)
+        this.#status.setReachable(false);
       throw error;
     }
   }
@@ -198,32 +167,5 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
   #closePool(): void {
     this.#stopWatchingPool();
     this.#pool.close();
-  }
-
-  /**
-   * Waits until the key has an owner, as during a hand-off. The message has not been sent yet, so it can go to the next owner.
-   * @throws NoShardOwnerError
-   */
-  async #ownerReady(key: string): Promise<void> {
-    await this.#inTime(
-      () => new NoShardOwnerError(this.#service, key, this.#lookupMs),
-      (signal) => this.#pool.ownerReady?.(key, { signal }),
-    );
-  }
-
-  /** Aborts a wait that takes longer than the look-up timeout. @throws the error that `tooLate` returns */
-  async #inTime(tooLate: () => Error, wait: (signal: AbortSignal) => Promise<void> | undefined): Promise<void> {
-    const controller = new AbortController();
-    const timer = this.#timers.setTimeout(() => controller.abort(tooLate()), this.#lookupMs);
-    try {
-      await wait(controller.signal);
-    } finally {
-      this.#timers.clearTimeout(timer);
-    }
-  }
-
-  #addressOf(instance: ServiceInstance): InstanceAddress | undefined {
-    const port = portFor(instance, this.#settings, 'tcp');
-    return port === undefined ? undefined : { id: instance.id, address: instance.address, port };
   }
 }

@@ -1,5 +1,4 @@
 import type { EventEmitter } from 'node:events';
-import { withDeadline } from '@corral/client/internal';
 import { microservices } from '../microservices/load.js';
 import type { ReadPacket, TcpClientOptions, WritePacket } from '../microservices/types.js';
 import type { InstanceAddress, InstanceLink } from './instance-link.js';
@@ -46,23 +45,25 @@ function defineTcpLink(): TcpLinkClass {
       return socket;
     }
 
-    async open(timeoutMs: number): Promise<void> {
-      if (this.#opened !== null && this.#opened === this.connectionPromise) return;
-      const late = (): Error => new Error(`no connection within ${timeoutMs} ms`);
-      try {
-        const attempt = this.connect();
-        await withDeadline({ timeoutMs, late }, () => attempt);
-        this.#opened = attempt;
-      } catch (error) {
-        // `end()` would wait for a connection that may never open.
-        this.socket?.netSocket.destroy();
-        throw error;
-      }
+    open(): Promise<void> | undefined {
+      if (this.#opened !== null && this.#opened === this.connectionPromise) return undefined;
+      const attempt = this.connect();
+      return attempt.then(() => void (this.#opened = attempt));
+    }
+
+    override close(): void {
+      // NestJS 11 would wait for a connection that may never open.
+      if (this.socket?.netSocket.connecting === true) this.socket.netSocket.destroy();
+      super.close();
     }
 
     request(packet: ReadPacket, onAnswer: (packet: WritePacket) => void): () => void {
       // The packet is copied, because the transport adds its id to it.
-      return this.publish({ ...packet }, onAnswer);
+      const forget = this.publish({ ...packet }, (answer) => {
+        if (answer.isDisposed === true) forget();
+        onAnswer(answer);
+      });
+      return forget;
     }
 
     async event(packet: ReadPacket): Promise<void> {

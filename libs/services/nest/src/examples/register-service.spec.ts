@@ -4,7 +4,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { ClientProxy } from '@nestjs/microservices';
 import { Registry } from '@corral/registry';
 import { lastValueFrom } from 'rxjs';
-import type { ServicePool } from '../clients/service-client.js';
+import type { ServicePool } from '../clients/service-pool.js';
 import { CorralModule } from '../corral.module.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
 import { startExample, stopExamples } from './example.fake.js';

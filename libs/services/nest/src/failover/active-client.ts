@@ -1,7 +1,9 @@
 import type { ConnectionOptions } from '@corral/failover';
-import { Coordination } from '@corral/sdk/internal';
+import { Connection, Coordination, Discovery, RoleHolders } from '@corral/sdk/internal';
 import type { InjectionToken, Provider } from '@nestjs/common';
 import type { ServiceClientSettings } from '../clients/check-client-settings.js';
+import type { GrpcOptions } from '../clients/grpc-link.js';
+import { createGrpcClient } from '../clients/grpc-service-client.js';
 import { ServiceClient } from '../clients/service-client.js';
 import { loadClientProxy } from '../microservices/client-proxy-base.js';
 import { ActivePool } from './active-pool.js';
@@ -13,25 +15,35 @@ interface OfGroup {
   readonly group: string;
 }
 
+interface OfTransport extends Omit<ServiceClientSettings, 'attemptsMax' | 'keyOf' | 'portName' | 'portOf'> {
+  readonly connect?: undefined;
+  /** The service under which the candidates are registered. It tells the ports of a hybrid application. Default: the name of the group. */
+  readonly service?: string;
+  /** The options of Nest's gRPC transport. With them the client is a `ClientGrpc`. */
+  readonly grpc?: GrpcOptions;
+}
+
 /**
  * The options of a client that follows the active candidate of a failover group, for `forActive`. With `connect`, the client is an
- * `ActiveConnection`. Otherwise it is a `ClientProxy` that calls the active candidate's address, `HOST:PORT`, over the TCP transport of
- * NestJS.
+ * `ActiveConnection`. Otherwise it calls the active over the TCP or gRPC transport of NestJS.
  */
-export type ActiveClientOptions =
-  | (OfGroup & ConnectionOptions<unknown>)
-  | (OfGroup &
-      Omit<ServiceClientSettings, 'attemptsMax' | 'keyOf' | 'portName' | 'portOf'> & { readonly connect?: undefined });
+export type ActiveClientOptions = OfGroup & (ConnectionOptions<unknown> | OfTransport);
+
+type Dependencies = [Coordination, Discovery, RoleHolders, Connection];
 
 export function activeClientProvider(options: ActiveClientOptions): Provider {
-  const { group, provide, ...settings } = options;
+  const { group, provide, ...rest } = options;
   return {
     provide,
-    inject: [Coordination],
-    useFactory: async ({ actives }: Coordination) => {
-      if (settings.connect !== undefined) return actives.connection(group, settings);
+    inject: [Coordination, Discovery, RoleHolders, Connection],
+    useFactory: async (...[{ actives }, discovery, holders, { clock }]: Dependencies) => {
+      if (rest.connect !== undefined) return actives.connection(group, rest);
+      const { connect: _connect, grpc, service = group, ...settings } = rest;
       await loadClientProxy();
-      return new ServiceClient(group, new ActivePool(actives, group), settings, { keepsPool: true });
+      const pool = new ActivePool(group, actives, { holders, clock }, discovery.pool(service, {}));
+      return grpc === undefined
+        ? new ServiceClient(group, pool, settings, { keepsPool: true })
+        : createGrpcClient(group, pool, grpc, settings);
     },
   };
 }

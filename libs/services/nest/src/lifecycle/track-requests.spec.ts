@@ -24,6 +24,9 @@ it.each<[string, Observable<unknown>, unknown, number]>([
 it.each<[string[], unknown, Observable<unknown>]>([
   [['served'], 'prices', of(1)],
   [['failed'], 'prices', throwError(() => ({ status: 'error', message: 'Internal server error' }))],
+  [['refused'], 'prices', throwError(() => ({ status: 'error', message: 'not found' }))],
+  [['failed'], 'prices', throwError(() => ({ status: 503, message: 'no database' }))],
+  [['failed'], 'prices', throwError(() => new TypeError('from a filter'))],
   [['refused'], { service: 'Prices', rpc: 'Get' }, throwError(() => ({ code: 16 }))],
   [[], { service: 'Health', rpc: 'Check' }, of(1)],
 ])('counts %j for a message to %j', async (expected, pattern, result) => {

@@ -1,7 +1,8 @@
 import type { RequestOutcome } from '@corral/live-config';
-import { HANG_MS, outcomeOfStatus, statusOfError } from '@corral/live-config/internal';
+import { HANG_MS, outcomeOfStatus } from '@corral/live-config/internal';
 import type { InProgress, ProcessState } from '@corral/sdk/internal';
 import { defer, finalize, isObservable, tap } from 'rxjs';
+import { markIfMisdirected, statusOfRpcError } from '../microservices/rpc-errors.js';
 import type { MessageHandler, Server } from '../microservices/types.js';
 
 type Counter = Pick<ProcessState, 'countRequest'>;
@@ -9,9 +10,10 @@ type Counter = Pick<ProcessState, 'countRequest'>;
 interface UnaryCall {
   /** Whether the caller has given up, as it does at its deadline. */
   readonly cancelled: boolean;
+  readonly metadata: object;
 }
 
-type UnaryMethod = (call: UnaryCall, callback: unknown) => unknown;
+type UnaryMethod = (call: UnaryCall, callback: (error: unknown, ...rest: unknown[]) => void) => unknown;
 
 interface Observer {
   readonly next: () => void;
@@ -57,7 +59,7 @@ export function trackMessages(server: Server, messages: InProgress, outcomes?: C
         const late = isTimed ? setTimeout(() => isStream() || count('served', Infinity), HANG_MS).unref() : undefined;
         return untilAnswered(() => Reflect.apply(target, self, args), {
           next: () => void (hasEmitted = true),
-          error: (error) => void (status = statusOfError(error)),
+          error: (error) => void (status = statusOfRpcError(error)),
           end: () => {
             end();
             clearTimeout(late);
@@ -88,7 +90,7 @@ function watchUnaryCalls(server: Server): WeakSet<UnaryCall> {
     const method = create(handler);
     return (call, callback) => {
       calls.add(call);
-      return method(call, callback);
+      return method(call, (error, ...rest) => callback(markIfMisdirected(error, call.metadata), ...rest));
     };
   };
   return calls;

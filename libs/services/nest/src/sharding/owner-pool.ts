@@ -2,7 +2,7 @@ import type { CallOptions } from '@corral/client';
 import type { Key } from '@corral/primitives';
 import { NoInstanceError, type PickedInstance, type PickOptions, type ServiceInstance } from '@corral/registry';
 import type { ShardOwners } from '@corral/sdk/internal';
-import type { ServicePool } from '../clients/service-client.js';
+import type { ServicePool } from '../clients/service-pool.js';
 
 /** A pool that picks the instance which owns the shard of a key. The owner is registered under the id of its worker. */
 export class OwnerPool implements ServicePool {

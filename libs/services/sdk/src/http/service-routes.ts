@@ -1,7 +1,9 @@
 import { CallFailedError, type InstancePool, NoInstanceError } from '@corral/registry';
+import { CALL_TIMEOUT_MS_DEFAULT } from '@corral/registry/internal';
+import type { ActiveRoutes } from '../duties/try-active.js';
 import type { Discovery } from '../ports/discovery.js';
 import { anySignal } from './any-signal.js';
-import { type ActiveRoutes, callActive } from './call-active.js';
+import { callActive } from './call-active.js';
 import { checkHttpOptions, type HttpOptions } from './http-options.js';
 
 /** An HTTP request, described independently of the client that sends it. */
@@ -14,7 +16,6 @@ export interface RoutedRequest<T> {
   send(url: string, signal: AbortSignal): Promise<T>;
 }
 
-const TIMEOUT_MS_DEFAULT = 30_000;
 const TIMER_MS_MAX = 0x7fff_ffff;
 /** The caller's client gets this long to raise its own kind of timeout error. */
 const TIMEOUT_MARGIN_MS = 1000;
@@ -77,7 +78,7 @@ export class ServiceRoutes {
   async call<T>(url: string, request: RoutedRequest<T>): Promise<T> {
     const { hostname, origin, password, pathname, search, username } = new URL(url);
     const askedMs = request.timeoutMs && Math.min(TIMER_MS_MAX, Math.ceil(request.timeoutMs) + TIMEOUT_MARGIN_MS);
-    const { attemptsMax, timeoutMs = askedMs || TIMEOUT_MS_DEFAULT } = this.#options;
+    const { attemptsMax, timeoutMs = askedMs || CALL_TIMEOUT_MS_DEFAULT } = this.#options;
     const { body, signal } = request;
     const isStream = typeof body === 'object' && body !== null && ('pipe' in body || Symbol.asyncIterator in body);
     const send = (target: string, limit: AbortSignal): Promise<T> => {
@@ -90,7 +91,7 @@ export class ServiceRoutes {
       return callActive(this.#actives, group, send, { signal, timeoutMs, isRepeatable: !isStream });
     const pool = this.#poolOf(origin, hostname);
     try {
-      if (timeoutMs === TIMER_MS_MAX) await pool.ready({ signal, timeoutMs: TIMEOUT_MS_DEFAULT });
+      if (timeoutMs === TIMER_MS_MAX) await pool.ready({ signal, timeoutMs: CALL_TIMEOUT_MS_DEFAULT });
       const limits = { signal, timeoutMs, attemptsMax: isStream ? 1 : attemptsMax };
       return await pool.call((target) => send(target.url, target.signal), limits);
     } catch (error) {

@@ -1,0 +1,90 @@
+import 'reflect-metadata';
+import { afterAll, expect, it } from '@jest/globals';
+import { Controller, type INestApplicationContext } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import {
+  type ClientGrpc,
+  type ClientProxy,
+  GrpcMethod,
+  MessagePattern,
+  RpcException,
+  Transport,
+} from '@nestjs/microservices';
+import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { firstValueFrom, type Observable } from 'rxjs';
+import { TestCorral } from '../../testing/index.js';
+import { CorralModule } from '../corral.module.js';
+import { RunWhileActive } from './run-while-active.decorator.js';
+
+interface Text {
+  text: string;
+}
+
+const folder = mkdtempSync(join(tmpdir(), 'corral-active-'));
+const grpc = { package: 'shop', protoPath: join(folder, 'shop.proto') };
+writeFileSync(
+  grpc.protoPath,
+  'syntax = "proto3"; package shop; message Text { string text = 1; } service Orders { rpc Add(Text) returns (Text); }',
+);
+afterAll(() => rmSync(folder, { recursive: true }));
+
+it.each(['TCP', 'gRPC'])(
+  'a call by %s waits for a hybrid active, and is repeated only after the status 421',
+  async (protocol) => {
+    const received: string[] = [];
+    @Controller()
+    class Orders {
+      @RunWhileActive('orders') takeOver(): void {}
+
+      @MessagePattern('add', Transport.TCP)
+      message(order: Text): Text {
+        return this.add(order);
+      }
+
+      @GrpcMethod('Orders', 'Add')
+      add({ text }: Text): Text {
+        if (received.push(text) < 3) throw new RpcException({ status: 421, message: 'not the active' });
+        if (text === 'hat') throw new RpcException({ code: 14, message: 'no database' });
+        return { text: `added ${text}` };
+      }
+    }
+    const corral = new TestCorral();
+    const apps: INestApplicationContext[] = [];
+    try {
+      const client = CorralModule.forActive([{ provide: 'it', group: 'orders', ...(protocol === 'gRPC' && { grpc }) }]);
+      const root = { module: class Gateway {}, imports: [corral.module(), client] };
+      const gateway = await NestFactory.createApplicationContext(root, { logger: false });
+      apps.push(gateway);
+      const orders = gateway.get<ClientGrpc & ClientProxy>('it');
+      const add = (text: string): Promise<Text> =>
+        firstValueFrom(
+          protocol === 'TCP'
+            ? orders.send<Text>('add', { text })
+            : orders.getService<{ add(order: Text): Observable<Text> }>('Orders').add({ text }),
+        );
+      const early = add('tea');
+
+      const imports = [corral.module({ registerService: { name: 'orders', drainGraceMs: 0 } })];
+      const service = await NestFactory.create(
+        { module: class Service {}, imports, controllers: [Orders] },
+        new FastifyAdapter(),
+        { logger: false },
+      );
+      apps.push(service);
+      service.connectMicroservice({ transport: Transport.TCP, options: { host: '127.0.0.1', port: 0 } });
+      service.connectMicroservice({ transport: Transport.GRPC, options: { ...grpc, url: '127.0.0.1:0' } });
+      await service.listen(0, '127.0.0.1');
+      await service.startAllMicroservices();
+
+      expect(await early).toEqual({ text: 'added tea' });
+      await expect(add('hat')).rejects.toMatchObject({ code: 14 });
+      expect(received).toEqual(['tea', 'tea', 'tea', 'hat']);
+    } finally {
+      for (const app of apps) await app.close();
+      await corral.close();
+    }
+  },
+);
