@@ -210,7 +210,7 @@ export function deliverySuite(stage: InterfaceStage): void {
 
   it('a namespace that requires approval holds on every transport, and audits an emergency rollback', async () => {
     await text(`policy prod ${write('policy.yaml', 'requireApproval: true')}`, 'root');
-    const changes = [{ name: 'main', format: 'yaml' as const, content: 'a: 1' }];
+    const changes = [{ name: 'main', format: 'yaml' as const, content: 'password: "{encrypted}"\nport: 1' }];
     const [api, http] = [grpcAs('ada'), stage.http(stage.platform.url, tokenOf('root'))];
     const overGrpc = await api.call('Publish', { namespace: 'prod', application: 'web', changes }).catch(problemIn);
     api.close();

@@ -22,13 +22,6 @@ it('tells files of one name apart, and names a file alike in every checkout', ()
   }
 });
 
-it.each([
-  ['/tmp/tmp.Xk29fLqa0B/app.yaml', '/tmp/tmp.9dPw3mZr7c/app.yaml'],
-  ['/tmp/tmpa8_k2x0q/app.yaml', '/tmp/tmpz71mbb4e/app.yaml'],
-])('names a rendered file alike in every run: %s', (first, second) => {
-  expect(rememberedName(first)).toBe(rememberedName(second));
-});
-
-it('tells two temporary files apart, because they may be a base and its overlay', () => {
-  expect(rememberedName('/tmp/tmp.Xk29fLqa0B.yaml')).not.toBe(rememberedName('/tmp/tmp.9dPw3mZr7c.yaml'));
+it.each(['-', '/dev/stdin', '/dev/fd/63'])('gives the pipe %s no name', (pipe) => {
+  expect(rememberedName(pipe)).toBe('-');
 });

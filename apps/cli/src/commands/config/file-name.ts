@@ -2,20 +2,17 @@ import { spawnSync } from 'node:child_process';
 import { limits } from '@corral/live-config/internal';
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 
-/** The random name of a folder from `mktemp -d` or Python's `tempfile`. A file's own random name stays, because nothing else tells it apart. */
-const TEMPORARY_FOLDER = /(?<=^|\/)tmp(?:\.\w{8,10}|\w{8})(?=\/)/gu;
-
 /**
  * Returns the name under which Corral remembers a file. Two files with one name erase each other's keys, so it includes the folders and the
- * repository. A file whose name changes deletes no keys, so it leaves out what differs between checkouts and between runs of a pipeline.
+ * repository, and leaves out what differs between checkouts. Corral recognizes a pipe, or a file at a random path, by its content.
  */
 export function rememberedName(file: string): string {
-  if (file === '-') return file;
+  if (file === '-' || /^\/(?:dev|proc)\/(?:stdin|fd|self)\b/u.test(file)) return '-';
   const folder = git(dirname(file), 'rev-parse', '--show-prefix');
   // A file that was rendered outside git belongs to the repository whose pipeline runs the command.
   const repository = repositoryAt(folder === undefined ? '.' : dirname(file));
   const path = folder === undefined ? pathOnMachine(file) : folder + basename(file);
-  const name = `${repository === undefined ? '' : `${repository}:`}${path.replaceAll(TEMPORARY_FOLDER, 'tmp')}`;
+  const name = `${repository === undefined ? '' : `${repository}:`}${path}`;
   return name.slice(-limits.hostLengthMax);
 }
 

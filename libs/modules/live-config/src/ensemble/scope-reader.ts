@@ -41,6 +41,8 @@ export interface FolderClaim {
   readonly matched: number;
 }
 
+export type StableRelease = CurrentRelease & Pick<CurrentZnode, 'version'> & { readonly record: ReleaseRecord };
+
 /** Reads the current release, the records and the contents of scopes. Nothing is returned before its hash has been verified. */
 export class ScopeReader {
   readonly #client: ConfigClient;
@@ -76,6 +78,12 @@ export class ScopeReader {
   async current(scope: Scope, signal?: AbortSignal): Promise<CurrentZnode> {
     const znode = await this.#client.getOrUndefined(this.paths(scope).current, withSignal(signal));
     return this.pointerIn(scope, znode, signal);
+  }
+
+  /** Reads the record of the release in force, together with the current release that names it. @throws IntegrityError */
+  async stable(scope: Scope, signal?: AbortSignal): Promise<StableRelease> {
+    const { current, version } = await this.current(scope, signal);
+    return { ...current, version, record: await this.record(scope, current.stable, current.inline, signal) };
   }
 
   async claim(scope: Scope, signal?: AbortSignal): Promise<FolderClaim | undefined> {

@@ -123,7 +123,7 @@ it('names the application whose copy keeps a secret that the defaults replace', 
   await write('a/other', 'n: 5');
   await edit('a/web', [{ name: 'l[0].port', text: '2' }]);
   expect(await defaults('leaked', 2)).not.toHaveProperty('warnings');
-  expect(await defaults('fresh', 3)).toMatchObject({ warnings: [expect.stringContaining('a/web has its own l')] });
+  expect(await defaults('fresh', 3)).toMatchObject({ warnings: [expect.stringContaining('a/web keeps the old l')] });
 });
 
 it('promotes secrets, marked keys, inherited keys and removals only by their exact names', async () => {

@@ -23,7 +23,7 @@ const values = async (): Promise<unknown> => (await stage.run(store.effective(SC
 const set = (name: string, text: string, more: Partial<ReleaseRequest> = {}): Promise<ReleaseResult> =>
   stage.run(store.publish({ scope: SCOPE, changes: [], edits: [{ name, text }], ...more }));
 const publish = (file: string, content: string, more: Partial<ReleaseRequest> = {}): Promise<ReleaseResult> => {
-  const format = file.split('.')[1] as DocumentWrite['format'];
+  const format = (file.split('.')[1] ?? 'yaml') as DocumentWrite['format'];
   return stage.run(store.publish({ scope: SCOPE, changes: [{ name: 'main', format, content }], file, ...more }));
 };
 
@@ -76,6 +76,71 @@ describe('a file', () => {
     await publish('prod.yaml', 'pool: 20\nm: 1');
     await publish('base.yaml', 'pool: 6\nn: 2', { force: true });
     expect(await values()).toEqual({ pool: 6, n: 2, m: 1 });
+  });
+
+  it('stays beneath its overlay when it gains a key of that, also after a rename', async () => {
+    await publish('base.yaml', 'n: 1\no: 1');
+    await publish('prod.yaml', 'pool: 20\nsize: 20');
+    await publish('base.yaml', 'n: 1\no: 1\npool: 5');
+    await publish('common.yaml', 'n: 1\no: 1\npool: 5');
+    await publish('common.yaml', 'n: 1\no: 1\npool: 5\nsize: 5');
+    await publish('prod.yaml', 'size: 20\nn: 2');
+    expect(await values()).toEqual({ n: 2, o: 1, pool: 5, size: 20 });
+  });
+
+  it.each([
+    ['a random folder', (run: number): string => `/build/${run}/app.yaml`],
+    ['a random name', (run: number): string => `/tmp/app${run}.yaml`],
+    ['standard input', (): string => '-'],
+  ])('deletes its keys, and keeps an edit, if it comes from %s', async (_, nameOf) => {
+    await publish(nameOf(1), 'a: 1\nb: 1\nc: 1\nold: 1');
+    await set('a', '2');
+    await publish(nameOf(2), 'a: 1\nb: 1\nc: 2');
+    expect(await values()).toEqual({ a: 2, b: 1, c: 2 });
+  });
+
+  it('leaves the keys of another generator on standard input, and deletes its own', async () => {
+    for (const run of [1, 2]) {
+      await publish('-', `tz: UTC\nhost: db\nport: 1\n${run === 1 ? 'old: 1' : ''}`);
+      await publish('-', `tz: UTC\nversion: ${run}`);
+      await publish('-', `single: ${run}`);
+    }
+    expect(await values()).toEqual({ tz: 'UTC', host: 'db', port: 1, version: 2, single: 2 });
+  });
+
+  it.each([
+    ['-', '-', 'force', { a: 1, b: 1, c: 1, d: 1 }],
+    ['-', '-', 'reapply', { a: 1, b: 1, d: 1 }],
+    ['one.yaml', 'two.yaml', 'force', { a: 1, b: 1, c: 1, d: 1 }],
+    ['one.yaml', 'two.yaml', 'reapply', { a: 1, b: 1, d: 1 }],
+  ])('is refused once if it may be %s or another file %s, and goes on with %s', async (first, second, flag, left) => {
+    await publish(first, 'a: 1\nb: 1\nc: 1');
+    await expect(publish(second, 'a: 1\nb: 1\nd: 1')).rejects.toThrow(/lacks c in main.*--reapply.*--force/);
+    await publish(second, 'a: 1\nb: 1\nd: 1', { [flag]: true });
+    await publish(second, 'a: 1\nb: 1\nd: 1');
+    expect(await values()).toEqual(left);
+  });
+
+  it('brings back a document that was deleted, but not one that a rollback has taken away', async () => {
+    await stage.run(store.publish({ scope: SCOPE, changes: [{ name: 'other', format: 'yaml', content: '{}' }] }));
+    await publish('web.yaml', 'a: 1');
+    await stage.run(store.publish({ scope: SCOPE, changes: [{ name: 'main', delete: true }] }));
+    await publish('web.yaml', 'a: 1');
+    expect(await values()).toEqual({ a: 1 });
+    await stage.run(store.rollback(SCOPE, 3));
+    await publish('web.yaml', 'a: 1');
+    expect(await values()).toEqual({});
+  });
+
+  it('is not erased by a writer who replaces its document without knowing it', async () => {
+    const replace = (content: string, more: Partial<ReleaseRequest> = {}): Promise<ReleaseResult> =>
+      stage.run(store.publish({ scope: SCOPE, changes: [{ name: 'main', format: 'yaml', content }], ...more }));
+    await publish('shared.env', 'HOST=db\nOLD=1');
+    await expect(replace('discount: 5')).rejects.toThrow('every key of main:shared.env');
+    await replace('HOST: other');
+    await replace('discount: 5', { expectedRelease: 2 });
+    await replace('price: 5');
+    expect(await values()).toEqual({ price: 5 });
   });
 
   it('is refused as a plain text over the keys of others, and as keys over their text', async () => {
@@ -140,6 +205,18 @@ describe('a folder', () => {
     expect([await values(), plan?.drift]).toEqual([{ pw: 'fresh', n: 2 }, [{ document: 'app', name: 'pw' }]]);
     expect(await stage.run(store.listDocuments(SCOPE))).toMatchObject([{ name: 'app' }]);
   });
+
+  it.each([{}, { main: 'm: 1' }] as Record<string, string>[])(
+    'takes over a key that was set by hand, and then deletes it: %j',
+    async (more) => {
+      await apply({ ...more, web: 'a: 1' });
+      await set('limit', '5');
+      await set('other', '1');
+      await apply({ ...more, web: 'a: 1\nlimit: 5' });
+      await apply({ ...more, web: 'a: 1' });
+      expect(await values()).toEqual({ a: 1, other: 1, ...('main' in more && { m: 1 }) });
+    },
+  );
 
   it('remembers a change that alters no value, so that its revert is one', async () => {
     await apply({ main: 'a: 1' });

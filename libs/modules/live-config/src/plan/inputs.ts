@@ -5,7 +5,10 @@ import type { SecretsContext } from '../store/publishing/secret-holders.js';
 import type { ReleaseRequest } from '../store/types.js';
 import type { Supplies } from './supplies.js';
 
-export type Change = Pick<ReleaseRequest, 'changes' | 'edits' | 'file' | 'force' | 'reapply' | 'schemas' | 'source'>;
+export type Change = Pick<
+  ReleaseRequest,
+  'changes' | 'edits' | 'emergency' | 'expectedRelease' | 'file' | 'force' | 'reapply' | 'schemas' | 'source'
+>;
 
 /** What is stored when a change is planned. */
 export interface State extends SecretsContext {
@@ -14,6 +17,8 @@ export interface State extends SecretsContext {
   readonly supplies: Supplies;
   /** The profiles of each running replica. */
   readonly profilesInUse: readonly (readonly string[])[];
+  /** A change that comes from no file seldom needs the supplies, so `supplies` is empty for it, and this reads them. */
+  readonly readSupplies: () => Promise<Supplies>;
   /** Looks a content up by its hash. The result is `undefined` if the content is damaged. */
   readonly read: (entry: DocumentEntry) => Promise<EncryptableDocument | undefined>;
 }

@@ -4,7 +4,7 @@
  */
 import { rewriteSecrets } from '../background/offload.js';
 import { budgetOf } from '../background/run-in-background.js';
-import { type EncryptableDocument, hasEncryptedValues } from '../encryption/encrypted-document.js';
+import { hasEncryptedValues } from '../encryption/encrypted-document.js';
 import { isEncrypted } from '../encryption/encrypted-value.js';
 import { InvalidInputError } from '../errors.js';
 import type { DocumentEntry, Supply } from '../layout/record.js';
@@ -12,11 +12,12 @@ import { describeScope, documentId } from '../names.js';
 import { type PreparedChange, type PreparedWrite, prepareWrite } from '../store/publishing/draft.js';
 import { unlessUnreadable } from '../store/publishing/secret-holders.js';
 import type { DocumentKeyName } from '../store/types.js';
-import { isTree } from '../values/tree.js';
 import type { Change, State } from './inputs.js';
 import { isSame } from './masked-diff.js';
-import { isSameValue, mergeKeys, type PlacedKeys, type PlacedValue, placedKeysOf } from './merge-keys.js';
-import { haveSameValues, valuesOf, WHOLE_DOCUMENT, withKeys } from './restore-keys.js';
+import { isSameValue, mergeKeys, type PlacedKeys } from './merge-keys.js';
+import { haveSameValues, WHOLE_DOCUMENT, withKeys } from './restore-keys.js';
+import { reveal, type Side, sideOf } from './document-keys.js';
+import { filesInForce, FOLDER } from './supplies.js';
 
 export interface MergedFile {
   readonly changes: readonly PreparedChange[];
@@ -26,12 +27,6 @@ export interface MergedFile {
   readonly replaces: Supply['replaces'];
   /** A release with exactly this file that Corral has taken back. */
   readonly failedRelease: number | undefined;
-}
-
-/** A document with its secrets revealed. */
-interface Side {
-  readonly document?: EncryptableDocument;
-  readonly keys: Map<string, PlacedValue>;
 }
 
 /** The versions of one document. */
@@ -46,6 +41,8 @@ interface Versions extends Readonly<Record<'file' | 'present' | 'supplied', Side
 interface Neighbour {
   readonly name: string;
   readonly documents: ReadonlyMap<string, PlacedKeys>;
+  /** A file that was first published after this one is its overlay. */
+  readonly isOverlay: boolean;
 }
 
 /** `changes` are documents of the file, and the deletions of those that it no longer has. @throws InvalidInputError */
@@ -69,8 +66,11 @@ export async function mergeFile(
   // A moved key is taken out of its old document, so the stored keys are copied first.
   const stored = new Map(all.map(({ id, present }) => [id, new Map(present.keys)]));
   if (!reapply) for (const each of all) await completeAncestor(each, all, byFile[file], state);
-  const neighbours = await neighboursOf(file, state);
-  if (!reapply && !force) for (const each of all) checkOverrides(each, neighbours);
+  const files = await neighboursOf(file, state);
+  const predecessors = files.filter((each) => isPredecessor(each, all));
+  const isTakeover = reapply && !(file in byFile);
+  const neighbours = files.filter((each) => !isTakeover || !predecessors.includes(each));
+  if (!reapply && !force) for (const each of all) respectOverrides(each, neighbours);
   const merged = { changes: [] as PreparedChange[], kept: [] as DocumentKeyName[] };
   for (const each of all) {
     const { change, entry, file: wanted, id, present, supplied } = each;
@@ -97,24 +97,24 @@ export async function mergeFile(
     if (isAsWritten) merged.changes.push(...(change.entry === undefined && !present.document ? [] : [change]));
     else merged.changes.push(await writeKeys(each, keys, state));
   }
+  if (file === FOLDER && file in byFile) merged.changes = await adoptEdits(merged.changes, all, neighbours, state);
   const replaces = [
     ...(byFile[file]?.replaces ?? []).filter((name) => name in byFile),
-    ...neighbours.filter((each) => isPredecessor(each, all)).map(({ name }) => name),
+    ...predecessors.map(({ name }) => name),
   ];
   const failedRelease = reapply ? undefined : await findFailure(file, all, news, state);
   return { ...merged, news, replaces, failedRelease };
 }
 
-/** Returns the other files that hold keys in the scope, with the latest one last. */
+/** Returns the other files that hold keys in the scope, with the strongest one last. */
 async function neighboursOf(file: string, state: State): Promise<Neighbour[]> {
-  const supplies = Object.entries(state.supplies.byFile);
-  const replaced = new Set(supplies.flatMap(([, { replaces = [] }]) => replaces));
+  const order = Object.keys(state.supplies.byFile);
   const neighbours: Neighbour[] = [];
-  for (const [name, supply] of supplies) {
-    if (name === file || replaced.has(name)) continue;
+  for (const [name, supply] of filesInForce(state.supplies)) {
+    if (name === file) continue;
     const documents = new Map<string, PlacedKeys>();
     for (const entry of supply.documents) documents.set(documentId(entry), (await sideOf(entry, state)).keys);
-    neighbours.push({ name, documents });
+    neighbours.push({ name, documents, isOverlay: order.includes(file) && order.indexOf(name) > order.indexOf(file) });
   }
   return neighbours;
 }
@@ -128,8 +128,15 @@ function isPredecessor({ documents }: Neighbour, all: readonly Versions[]): bool
   return matches.filter(Boolean).length * 2 > matches.length;
 }
 
-/** The other file has not changed, so it would never bring its value back. @throws InvalidInputError */
-function checkOverrides({ file, id, present, supplied }: Versions, neighbours: readonly Neighbour[]): void {
+/**
+ * The other file has not changed, so it would never bring its value back. A new key goes beneath an overlay that has it, and the change of
+ * an overridden key is refused. @throws InvalidInputError
+ */
+function respectOverrides({ file, id, present, supplied }: Versions, neighbours: readonly Neighbour[]): void {
+  for (const { documents } of neighbours.filter(({ isOverlay }) => isOverlay))
+    for (const name of documents.get(id)?.keys() ?? [])
+      if (file.keys.has(name) && present.keys.has(name) && !supplied.keys.has(name))
+        supplied.keys.set(name, file.keys.get(name)!);
   for (const [name, { value: last }] of supplied.keys) {
     const [wanted, now] = [file, present].map(({ keys }) => keys.get(name)?.value);
     if (wanted === undefined || now === undefined) continue;
@@ -143,19 +150,39 @@ function checkOverrides({ file, id, present, supplied }: Versions, neighbours: r
   }
 }
 
+/** An edit puts a new key into `main`. Once another file of the folder gains that key, it leaves `main`, where it would outlive the file's. */
+async function adoptEdits(
+  changes: PreparedChange[],
+  all: readonly Versions[],
+  neighbours: readonly Neighbour[],
+  state: State,
+): Promise<PreparedChange[]> {
+  let result = changes;
+  for (const profile of new Set(all.map(({ file }) => file.document?.profile))) {
+    const id = documentId({ name: 'main', profile });
+    const gained = all
+      .filter((each) => each.id !== id && each.file.document?.profile === profile)
+      .flatMap(({ file, supplied }) =>
+        [...file.keys.keys()].filter((name) => name !== WHOLE_DOCUMENT && !supplied.keys.has(name)),
+      );
+    if (gained.length === 0) continue;
+    const file =
+      all.find((each) => each.id === id)?.file ?? (await sideOf(entryIn(state.supplies.byFile[FOLDER], id), state));
+    const change = changes.find((each) => each.id === id);
+    const present = await (change
+      ? reveal(change.entry && change.stored, state)
+      : sideOf(entryIn(state.base, id), state));
+    const holders = [file.keys, ...neighbours.map(({ documents }) => documents.get(id))];
+    const edited = gained.filter((name) => present.keys.has(name) && holders.every((keys) => keys?.has(name) !== true));
+    if (edited.length === 0) continue;
+    for (const name of edited) present.keys.delete(name);
+    result = [...result.filter((each) => each.id !== id), await writeKeys({ id, file, present }, present.keys, state)];
+  }
+  return result;
+}
+
 const entryIn = (holder: Pick<Supply, 'documents'> | undefined, id: string): DocumentEntry | undefined =>
   holder?.documents.find((each) => documentId(each) === id);
-
-const sideOf = async (entry: DocumentEntry | undefined, state: State): Promise<Side> =>
-  reveal(entry && (await state.read(entry)), state);
-
-/** A secret that cannot be decrypted keeps its ciphertext. */
-async function reveal(stored: EncryptableDocument | undefined, { keys, scope }: State): Promise<Side> {
-  if (stored === undefined) return { keys: new Map() };
-  const document = (await rewriteSecrets('reveal', stored, scope, keys).catch(unlessUnreadable)) ?? stored;
-  const value = isEncrypted(document.content) ? document.content : await valuesOf(document, scope);
-  return { document, keys: isTree(value) ? placedKeysOf(value) : new Map([[WHOLE_DOCUMENT, { path: [], value }]]) };
-}
 
 /** The memory is renewed after a rotation of the encryption key too, because it would be unreadable once the old key is retired. */
 async function isRemembered(
@@ -224,8 +251,8 @@ async function completeAncestor(
 
 /** The file gives the layout, unless the stored document has another format. Properties cannot hold the types of other formats. */
 async function writeKeys(
-  { file, id, present }: Versions,
-  keys: Parameters<typeof withKeys>[1],
+  { file, id, present }: Pick<Versions, 'file' | 'id' | 'present'>,
+  keys: PlacedKeys,
   { keys: ring, scope }: State,
 ): Promise<PreparedChange | PreparedWrite> {
   if (keys.size === 0 && (file.document === undefined || present.document === undefined))

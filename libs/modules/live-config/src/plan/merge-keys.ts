@@ -29,7 +29,7 @@ export function placedKeysOf(
   return keys;
 }
 
-const isSecret = (value: ConfigValue | undefined): value is string =>
+export const isSecret = (value: ConfigValue | undefined): value is string =>
   typeof value === 'string' && value.startsWith(ENCRYPT_MARK);
 const clearText = (value: ConfigValue | undefined): string | undefined =>
   isSecret(value) ? value.slice(ENCRYPT_MARK.length) : typeof value === 'object' ? undefined : value?.toString();

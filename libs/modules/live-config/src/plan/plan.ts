@@ -18,7 +18,6 @@ import { documentId } from '../names.js';
 import { applyChanges, type Draft, type PreparedChange, prepareChanges } from '../store/publishing/draft.js';
 import { keepSecrets } from '../store/publishing/keep-secrets.js';
 import { changeSchema, checkSchemaName } from '../store/publishing/release-builders.js';
-import { rotationWarnings } from '../store/publishing/rotation-warnings.js';
 import {
   readInherited,
   readIntact,
@@ -26,10 +25,12 @@ import {
   unlessUnreadable,
 } from '../store/publishing/secret-holders.js';
 import type { ConfigValue } from '../values/tree.js';
+import { identifyFile } from './file-identity.js';
 import type { Change, State } from './inputs.js';
 import { KeyReader } from './key-reader.js';
 import { type MergedFile, mergeFile } from './merge-file.js';
-import { checkEffect, checkSpelling } from './refusals.js';
+import { checkEffect, checkKeepsFiles, checkSpelling } from './refusals.js';
+import { findSecretCopies } from './secret-copies.js';
 import { fileOf, NO_SUPPLIES, readSupplies } from './supplies.js';
 
 export interface Plan {
@@ -55,6 +56,7 @@ export async function readState(
     base,
     inherited: known.inherited ?? (await readInherited(context)),
     supplies: isFile ? await readSupplies(reader, scope, base.release, signal) : NO_SUPPLIES,
+    readSupplies: () => readSupplies(reader, scope, base.release, signal),
     profilesInUse: known.profilesInUse ?? [],
     read: async (entry) => (await readIntact([entry], context))[0],
   };
@@ -65,8 +67,9 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
   const { edits = [], force = false } = change;
   const { base, inherited, keys, scope } = state;
   const written = await prepareChanges(change.changes, scope, keys, budget);
-  const file = fileOf(change);
-  if (file !== undefined && edits.length > 0) throw new InvalidInputError('edits', 'cannot be combined with a file');
+  const sender = fileOf(change);
+  if (sender !== undefined && edits.length > 0) throw new InvalidInputError('edits', 'cannot be combined with a file');
+  const file = sender && (await identifyFile(sender, written, change, state));
   const before = byId(await readIntact(base.documents, state));
   const supply = file === undefined ? undefined : state.supplies.byFile[file];
   const supplied = byId(await readIntact(supply?.documents ?? [], state));
@@ -77,6 +80,8 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
       [before.get(each.id), ...new Set([...before.values(), ...supplied.values()])],
       state,
     );
+    // A writer who names the release has seen what the document holds.
+    if ((file ?? change.expectedRelease) === undefined) await checkKeepsFiles(each.stored, before.get(each.id), state);
   }
   const edited = edits.length === 0 ? undefined : await resolveEdits({ ...change, edits }, base, state, budget);
   const given = edited ? await prepareChanges(edited.changes, scope, keys, budget, edited.parsed) : written;
@@ -93,13 +98,20 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
     after: documents,
     inherited,
     authored: laidOver(supplied, wanted),
-    edited: edited && state,
+    edited: edited && { ...state, isEmergency: change.emergency !== undefined },
     reader: new KeyReader(state),
   };
   for (const each of changes) {
     if (each.entry === undefined) continue;
     if (!force) warnings.push(...(await checkEffect(each.stored, around)));
-    warnings.push(...(await rotationWarnings(each.stored, base, state)));
+    const copies = await findSecretCopies(each.stored, around);
+    // The next file of a pipeline may replace the copy, so only an edit is refused.
+    if (edited && !force && copies.length > 0)
+      throw new InvalidInputError(
+        each.id,
+        `would not replace the secret everywhere: ${copies.join('; ')}; set or unset it there first, or pass --force`,
+      );
+    warnings.push(...copies.map((copy) => `${copy}, so change that secret there too`));
   }
   let draft = await withSchemas(applyChanges(base, changes), change, state, budget);
   if (merged !== undefined) draft = withSupplyOf(file!, merged, draft, change, supply);

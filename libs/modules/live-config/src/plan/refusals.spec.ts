@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { SCOPE } from '../config-stage.fake.js';
 import type { SourceFormat } from '../documents.js';
+import { KeyRing } from '../encryption/key-ring.js';
 import { RolloutController } from '../rollout/controller.js';
 import { client, stage, store } from '../store-stage.fake.js';
 import type { ReleaseRequest, ReleaseResult } from '../store/types.js';
@@ -65,6 +66,34 @@ it('refuses an edit that another document hides, or the profile of every replica
   await expect(set('b', '4')).rejects.toThrow('--profile eu');
 });
 
+it('refuses an emergency that the profile of one replica hides, until that profile has the value too', async () => {
+  const edit = (text: string, more: Partial<ReleaseRequest> = {}, profile?: string): Promise<ReleaseResult> =>
+    stage.run(store.publish({ scope: SCOPE, changes: [], edits: [{ name: 'b', text, profile }], ...more }));
+  await edit('1');
+  await edit('2', {}, 'eu');
+  for (const profiles of [['eu'], []])
+    await stage.run(stage.subscribe(client, { profiles, instanceId: `i${profiles.length}` }).started());
+  await stage.pass(1000);
+  await edit('3');
+  await expect(edit('0', { emergency: 'down' })).rejects.toThrow('--profile eu');
+  await edit('0', { emergency: 'down' }, 'eu');
+  await edit('0', { emergency: 'down' });
+});
+
+it('refuses an edit of a secret while an application or a profile keeps a copy of the old one', async () => {
+  const keyed = stage.store(client, { keys: new KeyRing([{ id: 'k', key: Buffer.alloc(32) }]) });
+  const edit = (scope: string, text: string, profile?: string): Promise<ReleaseResult> =>
+    stage.run(keyed.publish({ scope, changes: [], edits: [{ name: 'password', text, profile }] }));
+  for (const scope of ['shop', 'shop/cart']) await edit(scope, 'leaked');
+  await edit('shop/billing', 'its own');
+  await edit('shop/cart', 'leaked', 'eu');
+  await expect(edit('shop', 'fresh')).rejects.toThrow('shop/cart keeps the old password');
+  await expect(edit('shop/cart', 'fresh')).rejects.toThrow('document eu/main');
+  await edit('shop/cart', 'fresh', 'eu');
+  await edit('shop/cart', 'fresh');
+  expect((await edit('shop', 'fresh')).warnings).toBeUndefined();
+});
+
 it('lets the strongest layer replace a flag whole, and a part of a definition change that part', async () => {
   await publish(FLAG, { scope: 'shop' });
   await set('flags.f', 'False');
@@ -90,6 +119,19 @@ it("refuses a rollback over a colleague's emergency, but not over one's own", as
   await expect(stage.run(store.rollback(SCOPE, 1, { author: 'ci' }))).rejects.toThrow(/by ada \(down\).*--force/);
   await expect(stage.run(store.emergencyRollback(SCOPE, 1, 'too', { author: 'ci' }))).rejects.toThrow('--force');
   await stage.run(store.rollback(SCOPE, 1, { author: 'ada' }));
+});
+
+it('releases an emergency beside a replica that rejects the current release, unless it reaches no other', async () => {
+  await publish('a: 1');
+  const validators = [({ values: all }: { values: object }) => ('modern' in all ? [{ path: '', message: 'no' }] : [])];
+  await stage.run(stage.subscribe(client, { instanceId: 'old', validators }).started());
+  await publish('modern: 1', { force: true });
+  await stage.pass(1000);
+  await expect(publish('modern: 2', { emergency: 'down' })).rejects.toThrow('old would reject');
+  await stage.run(stage.subscribe(client, { instanceId: 'new' }).started());
+  await stage.pass(1000);
+  await publish('modern: 2', { emergency: 'down' });
+  expect(await values()).toEqual({ modern: 2 });
 });
 
 describe('with running replicas', () => {

@@ -10,9 +10,12 @@ import { documentId, type Scope } from '../names.js';
 import { hasEmptyShare } from '../values/flags.js';
 import { leavesOf } from '../values/json-pointer.js';
 import { REMOVE_MARK } from '../values/removals.js';
-import type { ConfigValue } from '../values/tree.js';
+import { type ConfigValue, isTree } from '../values/tree.js';
+import type { State } from './inputs.js';
 import type { KeyReader } from './key-reader.js';
 import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
+import { filesInForce } from './supplies.js';
+import { isDocumentMask } from '../store/publishing/draft.js';
 
 const WARNINGS_MAX = 10;
 const SWITCH = /^(?:true|false|yes|no|on|off)$/iu;
@@ -29,14 +32,14 @@ export interface Surroundings {
   /** The documents as the author has written them. An author who writes a value and its override means both. */
   readonly authored: ReadonlyMap<string, EncryptableDocument>;
   /** The profiles of each running replica, if the change consists of edits, whose types have been checked. */
-  readonly edited: { readonly profilesInUse: readonly (readonly string[])[] } | undefined;
+  readonly edited: (Pick<State, 'profilesInUse'> & { readonly isEmergency: boolean }) | undefined;
   readonly reader: KeyReader;
 }
 
 /** Checks one written document, and returns warnings. @throws InvalidInputError */
 export async function checkEffect(document: EncryptableDocument, around: Surroundings): Promise<string[]> {
   const { after, authored, before, edited, inherited, reader } = around;
-  const { profilesInUse = [] } = edited ?? {};
+  const { isEmergency = false, profilesInUse = [] } = edited ?? {};
   const id = documentId(document);
   const stronger = after.filter((each) => each.format !== 'text' && overridesDocument(each, document));
   const isTyped = document.format === 'json' || document.format === 'yaml';
@@ -49,11 +52,16 @@ export async function checkEffect(document: EncryptableDocument, around: Surroun
   const warnings: string[] = [];
   for (const other of stronger) {
     const [hiding, own] = [await reader.keysOf(other), await reader.keysOf(authored.get(documentId(other)))];
-    const isForAll = profilesInUse.length > 0 && profilesInUse.every((each) => each.includes(other.profile!));
+    // An override is how a profile keeps its own value, but an emergency is meant for every replica.
+    const missed = profilesInUse.filter((each) => each.includes(other.profile!)).length;
+    const missesReplicas = missed > 0 && (isEmergency || missed === profilesInUse.length);
     for (const [name, value] of changed) {
       if (!hiding.has(name) || own.has(name) || isDeepStrictEqual(hiding.get(name), value)) continue;
-      if (other.profile === document.profile || isForAll)
-        throw new InvalidInputError(id, `would have no effect: ${overrideWarning(other, name)}, or unset it there`);
+      if (other.profile === document.profile || missesReplicas)
+        throw new InvalidInputError(
+          id,
+          `would have no effect${missesReplicas ? ` on ${missed} running replicas` : ''}: ${overrideWarning(other, name)}, or unset it there`,
+        );
       // A new value beneath a profile is how that profile gets its default.
       if (edited || old.has(name)) warnings.push(overrideWarning(other, name));
     }
@@ -76,6 +84,31 @@ export async function checkEffect(document: EncryptableDocument, around: Surroun
     }
   }
   return warnings.slice(0, WARNINGS_MAX);
+}
+
+/** A writer who replaces a document, and keeps no section of a file in it, does not know of that file. @throws InvalidInputError */
+export async function checkKeepsFiles(
+  document: EncryptableDocument,
+  present: EncryptableDocument | undefined,
+  state: State,
+): Promise<void> {
+  if (present === undefined || isDocumentMask(document)) return;
+  const sectionsOf = async (one: EncryptableDocument | undefined): Promise<string[]> => {
+    const value = one?.encrypted === false ? await valuesOf(one, state.scope) : undefined;
+    return isTree(value) ? Object.keys(value).map((key) => key.split('.')[0]!) : [];
+  };
+  const staying = new Set(await sectionsOf(document));
+  const lost = new Set((await sectionsOf(present)).filter((name) => !staying.has(name)));
+  if (staying.size === 0 || lost.size === 0) return;
+  for (const [file, { documents }] of filesInForce(await state.readSupplies())) {
+    const entry = documents.find((each) => documentId(each) === documentId(document));
+    const own = await sectionsOf(entry && (await state.read(entry)));
+    if (own.some((name) => lost.has(name)) && !own.some((name) => staying.has(name)))
+      throw new InvalidInputError(
+        documentId(document),
+        `would lose every key of ${file}; to add your keys to those, give them a name with file, or to replace them, pass expectedRelease`,
+      );
+  }
 }
 
 /** A program gets `1.10` as `1.1`, which is another version. A number that an earlier document has had may stay. @throws InvalidInputError */

@@ -84,7 +84,7 @@ it.each([
   await apply('shop/web', '{}', 'c1');
   await apply('shop/web', '{"host":"db"}', 'c2');
   await apply('shop', '{}', 'c2');
-  await apply(scope, '{"later":1}');
+  await stage.run(store.publish({ scope, changes: [], edits: [{ name: 'later', text: '1' }] }));
   expect((await stage.run(store.rollback(scope, 1))).warnings).toEqual([
     expect.stringMatching(new RegExp(`^release 2 of .*${other} came with`)),
   ]);

@@ -2,11 +2,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { budgetOf } from '../background/run-in-background.js';
 import type { EncryptableDocument } from '../encryption/encrypted-document.js';
-import { isLarge, parseInBackground } from '../ensemble/content-cache.js';
+import { isLarge, parseInBackground, valueCache } from '../ensemble/content-cache.js';
 import { InvalidInputError } from '../errors.js';
 import { parseContent } from '../formats/parse.js';
 import { editInBackground } from '../keys/resolve-edits.js';
 import type { KeyEdit } from '../keys/types.js';
+import { sha256 } from '../layout/content.js';
 import type { Scope } from '../names.js';
 import { mergeTrees } from '../values/merge.js';
 import type { ConfigTree, ConfigValue } from '../values/tree.js';
@@ -17,7 +18,8 @@ export const WHOLE_DOCUMENT = '';
 
 export async function valuesOf({ content, format, name }: EncryptableDocument, scope: Scope): Promise<ConfigValue> {
   if (!isLarge(format, content)) return parseContent(format, content, name);
-  return parseInBackground({ how: 'values', format, content, document: name }, budgetOf(scope, Infinity));
+  const known = valueCache.get(sha256(Buffer.from(content)), format);
+  return known ?? parseInBackground({ how: 'values', format, content, document: name }, budgetOf(scope, Infinity));
 }
 
 /** `document` must not be one ciphertext. If its keys cannot be edited alone, as inside a YAML anchor, it is written anew. */

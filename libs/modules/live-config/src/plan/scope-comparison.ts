@@ -77,7 +77,11 @@ export async function compareScope(
   const schemas = schemaChanges(before.schemas, freshSchemas);
   const bound = Object.fromEntries(schemas.map(({ name }) => [name, freshSchemas.get(name)]));
   const source = partial ? undefined : { plan: '' };
-  const planned = await plan({ changes, schemas: bound, force, reapply, source }, state, budgetOf(scope));
+  const planned = await plan(
+    { changes, expectedRelease: record.release, schemas: bound, force, reapply, source },
+    state,
+    budgetOf(scope),
+  );
   const fresh = new Map(planned.documents.map((document) => [documentId(document), document]));
   const pace = new Pace();
   const documents: ScopePlan['documents'][number][] = [];

@@ -1,7 +1,7 @@
 /**
  * Corral remembers what each file has last supplied, so that its next release carries only the difference. A release from a file records
  * the supplies of all files of its scope, and the collector keeps the newest such record. Other releases record nothing, so an edit or a
- * rollback leaves the memory as it is.
+ * rollback leaves the memory as it is. Only a document that somebody deletes outside an emergency is forgotten.
  */
 import type { FolderClaim, ScopeReader } from '../ensemble/scope-reader.js';
 import type { DocumentEntry, ReleaseRecord, Supply } from '../layout/record.js';
@@ -12,11 +12,12 @@ import type { ReleaseRequest } from '../store/types.js';
 export const FOLDER = 'folder';
 /** The author of the rollbacks that the controller makes. */
 export const CONTROLLER = 'corral';
-/** A script may publish a temporary file with a new name each time, so the oldest files are forgotten. */
+/** A script may publish a temporary file with a new name each time, so the files that were replaced, or else the oldest, are forgotten. */
 const FILES_MAX = 32;
 const EARLIER_MAX = 20;
 
 export interface Supplies {
+  /** The files are in the order in which they were first published. */
   readonly byFile: Readonly<Record<string, Supply>>;
   /** The release whose record holds `byFile`, or 0. */
   readonly release: number;
@@ -44,12 +45,30 @@ export function fileOf({
   return `${documentId(changes[0])}:${file}`;
 }
 
+/** Returns the files that no other has replaced. */
+export function filesInForce({ byFile }: Pick<Supplies, 'byFile'>): [string, Supply][] {
+  const replaced = new Set(Object.values(byFile).flatMap(({ replaces = [] }) => replaces));
+  return Object.entries(byFile).filter(([name]) => !replaced.has(name));
+}
+
 export function withSupply({ byFile }: Supplies, file: string, supply: Supply): Supplies['byFile'] {
-  const others = Object.entries(byFile)
-    .filter(([name]) => name !== file)
-    .map(([name, each]) => [name, { ...each, replaces: each.replaces?.filter((one) => one !== file) }] as const);
-  const recent = others.filter(([name], i) => name === FOLDER || i > others.length - FILES_MAX);
-  return Object.fromEntries([...recent, [file, supply]]);
+  const names = Object.keys(byFile);
+  // A renamed file keeps its place beneath its overlays.
+  if (!(file in byFile)) names.splice(names.indexOf(supply.replaces?.[0] ?? file) + 1 || names.length, 0, file);
+  const inForce = new Map(filesInForce({ byFile }));
+  const others = names.filter((name) => name !== file && name !== FOLDER);
+  const forgotten = names.length > FILES_MAX ? (others.find((name) => !inForce.has(name)) ?? others[0]) : undefined;
+  const supplyOf = (name: string): Supply =>
+    name === file ? supply : { ...byFile[name]!, replaces: byFile[name]!.replaces?.filter((one) => one !== file) };
+  return Object.fromEntries(names.filter((name) => name !== forgotten).map((name) => [name, supplyOf(name)]));
+}
+
+function withoutDocuments(byFile: Supplies['byFile'], ids: ReadonlySet<string>): Supplies['byFile'] {
+  const rest = (supply: Supply): Supply => ({
+    ...supply,
+    documents: supply.documents.filter((each) => !ids.has(documentId(each))),
+  });
+  return Object.fromEntries(Object.entries(byFile).map(([name, supply]) => [name, rest(supply)]));
 }
 
 /** Reads the history backwards. A release that is being rolled out counts only if it is `base`. */
@@ -62,7 +81,8 @@ export async function readSupplies(
   const { lastRelease, lastRollout, rollout } = (await reader.current(scope, signal)).current;
   const found = { later: [] as ReleaseRecord[], failed: [] as ReleaseRecord[], earlier: [] as DocumentEntry[] };
   const claim = await reader.claim(scope, signal);
-  let rolledBackTo = Infinity;
+  const deleted = new Set<string>();
+  let [rolledBackTo, undoneTo] = [Infinity, Infinity];
   for (const release of base === 0 && rollout === undefined ? [] : await reader.retainedReleases(scope, signal)) {
     const isPending = release > lastRelease || (release === rollout?.candidate.release && release !== base);
     const record = isPending ? undefined : await reader.intactRecord(scope, release, signal);
@@ -74,8 +94,12 @@ export async function readSupplies(
     const byFile = record.supplied ?? folderOf060(record, claim);
     if (byFile !== undefined && (ending === 'rolled-back' || release > rolledBackTo))
       found.failed.push({ ...record, supplied: byFile, file: record.file ?? FOLDER });
-    else if (byFile !== undefined && !isDisplaced) return { ...found, byFile, release };
+    else if (byFile !== undefined && !isDisplaced)
+      return { ...found, byFile: withoutDocuments(byFile, deleted), release };
     found.later.push(record);
+    undoneTo = Math.min(record.rollbackOf ?? Infinity, undoneTo);
+    if (release <= undoneTo && (ending ?? 'completed') === 'completed' && record.emergency !== true)
+      for (const each of record.changes) if (each.kind === 'removed') deleted.add(documentId(each));
     if (record.author === CONTROLLER) rolledBackTo = Math.min(record.rollbackOf ?? Infinity, rolledBackTo);
     const changed = new Set(record.file === undefined ? record.changes.map(documentId) : []);
     if (found.earlier.length < EARLIER_MAX)

@@ -178,7 +178,12 @@ function reportOf(acks: ReadonlyMap<string, Ack>, id: string, wasAsked: (path: s
   const accepted: PreflightInstance[] = [];
   const rejected: PreflightReport['rejected'][number][] = [];
   const unknown: PreflightReport['unknown'][number][] = [];
-  for (const [path, { instanceId, details }] of acks) {
+  // One replica that is stuck on an earlier release must not keep a change, such as an emergency, from the others.
+  const isStuck = ({ details, failed }: Ack): boolean =>
+    failed !== undefined && failed.error === details?.preflight?.error;
+  const reachesOthers = ![...acks.values()].every(isStuck);
+  for (const [path, ack] of acks) {
+    const { details, instanceId } = ack;
     const instance = { application: applicationOfAck(path), instanceId };
     const answer = details?.preflight;
     if (details === undefined) {
@@ -191,6 +196,8 @@ function reportOf(acks: ReadonlyMap<string, Ack>, id: string, wasAsked: (path: s
         reason: 'its program sees a value only when it runs it; give "corral run" --validate',
       });
     } else if (answer.error === undefined) accepted.push(instance);
+    else if (reachesOthers && isStuck(ack))
+      unknown.push({ ...instance, reason: 'rejects the current release for the same reason' });
     else rejected.push({ ...instance, error: answer.error });
   }
   const parts = [

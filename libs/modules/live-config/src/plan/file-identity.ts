@@ -1,0 +1,81 @@
+/**
+ * Decides which remembered file a change continues. A known name decides. Otherwise the content does, as when git finds a rename.
+ * A wrong guess would delete the keys of another file, so a doubtful case is refused.
+ */
+import { InvalidInputError } from '../errors.js';
+import { documentId } from '../names.js';
+import type { PreparedChange } from '../store/publishing/draft.js';
+import type { ConfigValue } from '../values/tree.js';
+import { reveal, type Side, sideOf } from './document-keys.js';
+import type { Change, State } from './inputs.js';
+import { isSameValue } from './merge-keys.js';
+import { filesInForce, FOLDER } from './supplies.js';
+
+/** Standard input and an absolute path may be another file, or have another name, in each run of a pipeline. */
+const TEMPORARY = /:(?:-$|\/)/u;
+const NAMES_MAX = 5;
+
+/** How a file compares with a remembered one. */
+interface Likeness {
+  readonly name: string;
+  /** The numbers of keys that both have, that have the same value in both, and that only the new file has. */
+  readonly counts: Readonly<Record<'added' | 'equal' | 'shared', number>>;
+  /** The keys that only the remembered file has. */
+  readonly missing: readonly string[];
+}
+
+/** Returns the name under which the file is remembered. @throws InvalidInputError */
+export async function identifyFile(
+  file: string,
+  changes: readonly PreparedChange[],
+  { force = false, reapply = false }: Change,
+  state: State,
+): Promise<string> {
+  if (file === FOLDER || file in state.supplies.byFile) return file;
+  const written = changes.filter((each) => each.entry !== undefined);
+  const own = new Map<string, ConfigValue>();
+  for (const { id, stored } of written) addKeys(own, id, await reveal(stored, state));
+  const [isTemporary, isInput] = [TEMPORARY.test(file), file.endsWith(':-')];
+  const newName = isInput ? `${file}:/${written[0]?.entry.content.hash.slice(0, 8)}` : file;
+  const like = await findMostAlike(file, own, state);
+  if (like === undefined) return newName;
+  const { counts, missing, name } = like;
+  const areTemporary = isTemporary && TEMPORARY.test(name);
+  const isAlike = areTemporary
+    ? counts.shared >= missing.length
+    : counts.equal > counts.shared - counts.equal + missing.length;
+  if (!isAlike) return newName;
+  if (missing.length === 0) return areTemporary ? name : newName;
+  const isClear = counts.equal > missing.length + counts.added || (!isInput && baseOf(file) === baseOf(name));
+  if (areTemporary && (isClear || reapply)) return name;
+  if (force || reapply) return newName;
+  throw new InvalidInputError(
+    file,
+    `resembles ${name}, but lacks ${missing.slice(0, NAMES_MAX).join(', ')}; if it takes the place of that file, pass --reapply, and if it is another file, --force`,
+  );
+}
+
+const baseOf = (name: string): string => name.replace(/:\/.*\//u, ':');
+
+function addKeys(all: Map<string, ConfigValue>, id: string, { keys }: Side): void {
+  for (const [name, { value }] of keys) all.set(name === '' ? id : `${name} in ${id}`, value);
+}
+
+async function findMostAlike(
+  file: string,
+  own: ReadonlyMap<string, ConfigValue>,
+  state: State,
+): Promise<Likeness | undefined> {
+  const all: Likeness[] = [];
+  for (const [name, { documents }] of filesInForce(state.supplies)) {
+    if (!name.startsWith(file.slice(0, file.indexOf(':') + 1))) continue;
+    const keys = new Map<string, ConfigValue>();
+    for (const entry of documents) addKeys(keys, documentId(entry), await sideOf(entry, state));
+    const missing = [...keys.keys()].filter((key) => !own.has(key));
+    const shared = keys.size - missing.length;
+    const equal = [...keys].filter(([key, value]) => isSameValue(value, own.get(key))).length;
+    if (shared > 0) all.push({ name, missing, counts: { shared, equal, added: own.size - shared } });
+  }
+  const scoreOf = ({ counts, missing }: Likeness): number => counts.equal - counts.added - missing.length;
+  return all.sort((a, b) => scoreOf(b) - scoreOf(a))[0];
+}
