@@ -153,7 +153,13 @@ describe.each(WAYS)('every operation, %s', (way) => {
 
   it('requires a second identity under a policy', async () => {
     await call('config.setPolicy', { namespace, requireApproval: true });
-    expect(await call('config.policy', { namespace })).toMatchObject({ requireApproval: true });
+    await call('config.changePolicy', { namespace, rules: { environmentKeys: ['db'], watchMs: 60_000 } });
+    await call('config.changePolicy', { namespace, rules: { watchMs: null } });
+    expect(await call('config.policy', { namespace })).toEqual({
+      requireApproval: true,
+      environmentKeys: ['db'],
+      strategies: {},
+    });
     const propose = async (content: string): Promise<string> => {
       const problem = await call('config.publish', { ...cart, changes: main(content) }).catch(
         (error: unknown) => error,

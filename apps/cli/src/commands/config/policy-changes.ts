@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ConfigValue, NamespacePolicy } from '@corral/live-config';
-import { isTree } from '@corral/live-config/internal';
+import type { NamespacePolicy } from '@corral/live-config';
 
 const rulesOf = ({ strategies, ...rules }: NamespacePolicy): Map<string, unknown> =>
   new Map([
@@ -16,17 +15,5 @@ export function policyChangeLines(before: NamespacePolicy, after: NamespacePolic
     if (isDeepStrictEqual(sides[0], sides[1])) return [];
     const sign = sides[0] === undefined ? '+' : sides[1] === undefined ? '-' : '~';
     return `${sign} ${name}: ${sides.flatMap((side) => JSON.stringify(side) ?? []).join(' -> ')}`;
-  });
-}
-
-/** A file changes only the rules and the strategies that it names, and `null` removes one. */
-export function withRules(before: NamespacePolicy | undefined, file: unknown): unknown {
-  if (!isTree(file as ConfigValue)) return file;
-  const laidOver = (old: object | undefined, named: object): Record<string, unknown> =>
-    Object.fromEntries(Object.entries({ ...old, ...named }).filter(([, value]) => value !== null));
-  const { strategies } = file as Record<string, ConfigValue>;
-  return laidOver(before, {
-    ...(file as object),
-    ...(isTree(strategies) && { strategies: laidOver(before?.strategies, strategies) }),
   });
 }

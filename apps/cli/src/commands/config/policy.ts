@@ -1,7 +1,6 @@
 import type { Command } from '@commander-js/extra-typings';
-import { isProblem } from '@corral/api';
-import type { Approval, NamespacePolicy } from '@corral/live-config';
-import { checkPolicy, describeScope, documentId } from '@corral/live-config/internal';
+import type { Approval, PolicyRules } from '@corral/live-config';
+import { describeScope, documentId } from '@corral/live-config/internal';
 import { Exit } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { outputOption, show } from '../../output/output-option.js';
@@ -10,7 +9,7 @@ import { tableOf } from '../../table.js';
 import { diffLines, printable, stageLines } from './as-code/plan-lines.js';
 import { awaitRelease, waitingOf } from './await-release.js';
 import { confirmedOption, keyFileOption, printWarnings, waitOption } from './document-options.js';
-import { policyChangeLines, withRules } from './policy-changes.js';
+import { policyChangeLines } from './policy-changes.js';
 import { readSpec } from './read-spec.js';
 import { withStore } from './with-store.js';
 
@@ -28,14 +27,10 @@ export function definePolicy(parent: Command): void {
     .action(async (namespace, file, options) => {
       const policy = await withStore(options, async (store) => {
         if (file === undefined) return store.policy({ namespace });
-        const rules = readSpec(file);
+        const rules = readSpec(file) as PolicyRules;
         // A damaged policy cannot be read, and setting it again is the repair.
-        const before = await store.policy({ namespace }).catch((error: unknown) => {
-          if (!isProblem(error, 'ensemble-refused')) throw error;
-          return undefined;
-        });
-        const wanted = checkPolicy(withRules(before, rules) as NamespacePolicy);
-        const after = await store.setPolicy({ namespace, ...wanted });
+        const before = await store.policy({ namespace }).catch(() => undefined);
+        const after = await store.changePolicy({ namespace, rules });
         // Scripts read the policy from standard output.
         for (const line of before ? policyChangeLines(before, after) : []) console.error(printable(line));
         return after;

@@ -6,7 +6,6 @@ import {
   ENCRYPT_MARK,
   isEncrypted,
   unmarkedSecretsOf,
-  isLarge,
   isTree,
   parseInBackground,
   parseNewContent,
@@ -342,9 +341,7 @@ class KeyEditor {
 /** Returns how many names a document has at its top, or `undefined` if it is no valid map. */
 async function countValues(format: 'properties' | 'yaml', content: string): Promise<number | undefined> {
   try {
-    const value = isLarge(format, content)
-      ? await parseInBackground({ how: 'new', format, content, document: FILE_DOCUMENT })
-      : parseNewContent(format, content, FILE_DOCUMENT);
+    const value = await parseInBackground('new', { format, content, name: FILE_DOCUMENT });
     return isTree(value) ? Object.keys(value).length : undefined;
   } catch (error) {
     if (error instanceof LiveConfigError) return undefined;

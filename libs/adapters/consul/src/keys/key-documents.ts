@@ -2,14 +2,11 @@ import type { ConfigValue, KeyRing, Scope } from '@corral/live-config';
 import {
   clearDocument,
   decryptAhead,
-  documentId,
   hasEncryptedValues,
-  isLarge,
   levelDocument,
   type LevelDocument,
   maskedLevel,
   parseInBackground,
-  parseTexts,
   readDocuments,
   type ReleaseRecord,
   type ScopeReader,
@@ -56,11 +53,6 @@ export async function readKeyDocuments(
 
 /** Parses a document so that every value is the text that was written. */
 export async function parseAsTexts(level: LevelDocument): Promise<ConfigValue> {
-  const { content, format, value } = level;
   // These formats have only texts, so they need not be parsed again.
-  if (format === 'properties' || format === 'text') return value;
-  const document = documentId(level);
-  return isLarge(format, content)
-    ? parseInBackground({ how: 'texts', format, content, document })
-    : parseTexts(format, content, document);
+  return level.format === 'properties' || level.format === 'text' ? level.value : parseInBackground('texts', level);
 }

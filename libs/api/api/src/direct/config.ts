@@ -1,4 +1,11 @@
-import type { ConfigStoreOptions, DocumentChange, ReleaseRequest, RolloutSpec, Scope } from '@corral/live-config';
+import type {
+  ConfigStoreOptions,
+  DocumentChange,
+  NamespacePolicy,
+  ReleaseRequest,
+  RolloutSpec,
+  Scope,
+} from '@corral/live-config';
 import {
   CALLER,
   choicesUnder,
@@ -211,10 +218,13 @@ const namespaces = (
     return store.plan({ ...request, scopes, rollout: request.rollout as RolloutSpec }, { signal });
   },
   policy: ({ namespace }, { signal }) => store.policy(namespace, { signal }),
-  setPolicy: async ({ namespace, ...policy }, call) => {
-    const { requireApproval, requiredStrategy = 'none' } = policy;
-    const text = `set the policy: approval ${requireApproval ? 'required' : 'off'}, required strategy ${requiredStrategy}${policy.emergencyRequiresAdmin === true ? ', emergency releases for admins only' : ''}`;
-    return recorded({ namespace }, call, text, await store.setPolicy(namespace, policy, { signal: call.signal }));
+  setPolicy: async ({ namespace, ...wanted }, call) => {
+    const policy = await store.setPolicy(namespace, wanted, { signal: call.signal });
+    return recorded({ namespace }, call, policyInWords(policy), policy);
+  },
+  changePolicy: async ({ namespace, rules }, call) => {
+    const policy = await store.changePolicy(namespace, rules, { signal: call.signal });
+    return recorded({ namespace }, call, policyInWords(policy), policy);
   },
   approvals: async ({ namespace }, { signal }) => ({ approvals: await store.approvals.list(namespace, { signal }) }),
   pendingApprovals: async (_request, { signal }) => ({
@@ -231,6 +241,13 @@ const namespaces = (
       await store.approvals.reject(namespace, id, reason, onBehalfOf(call)),
     ),
 });
+
+const policyInWords = ({
+  emergencyRequiresAdmin,
+  requireApproval,
+  requiredStrategy = 'none',
+}: NamespacePolicy): string =>
+  `set the policy: approval ${requireApproval ? 'required' : 'off'}, required strategy ${requiredStrategy}${emergencyRequiresAdmin === true ? ', emergency releases for admins only' : ''}`;
 
 const scopeOf = ({ namespace, application }: Scope): Scope => ({ namespace, application });
 

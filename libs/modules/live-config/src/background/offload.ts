@@ -7,10 +7,11 @@ import type { EncryptionKey, KeyRing } from '../encryption/key-ring.js';
 import { type NamedValue, namedValuesOf } from '../encryption/named-values.js';
 import { valueCache } from '../ensemble/content-cache.js';
 import { toStoredFormat } from '../formats/convert.js';
-import { documentId, type Scope } from '../names.js';
+import { sha256 } from '../layout/content.js';
+import { byId, documentId, type Scope } from '../names.js';
 import { isSame, maskedDiff, type StoredPair } from '../plan/masked-diff.js';
 import type { ConfigValue } from '../values/tree.js';
-import { type Pace, workOf } from './pace.js';
+import { Pace, workOf } from './pace.js';
 import { budgetOf, runWithin, type TimeBudget } from './run-in-background.js';
 import { REWRITES } from './tasks.js';
 
@@ -88,21 +89,32 @@ export async function diffInBackground(
 }
 
 /** Returns the values of a document without secrets if they are cached, and if comparing them takes only a few milliseconds. */
-function cachedValueOf(document: EncryptableDocument | undefined, hash: string | undefined): ConfigValue | undefined {
-  if (document === undefined || hash === undefined || mayHaveSecrets(document)) return undefined;
-  return workOf('json', document.content) > 2 ? undefined : valueCache.get(hash, document.format);
+function cachedValueOf(document: EncryptableDocument | undefined): ConfigValue | undefined {
+  if (document === undefined || mayHaveSecrets(document) || workOf('json', document.content) > 2) return undefined;
+  return valueCache.get(sha256(Buffer.from(document.content)), document.format);
 }
 
-/** As `maskedDiff`, in a list that is empty if nothing differs. The `hashes` of the stored contents may save parsing them. */
-export async function maskedDiffInBackground(
+/** Compares two sets of stored documents as `maskedDiff` does, in the order of their ids. */
+export async function maskedDiffs(
+  before: readonly EncryptableDocument[],
+  after: readonly EncryptableDocument[],
+  { keys, scope }: { readonly keys: KeyRing | undefined; readonly scope: Scope },
+): Promise<DocumentDiff[]> {
+  const [old, fresh] = [byId(before), byId(after)];
+  const [pace, diffs] = [new Pace(), [] as DocumentDiff[]];
+  for (const id of [...new Set([...old.keys(), ...fresh.keys()])].sort())
+    diffs.push(...(await maskedDiffInBackground([old.get(id), fresh.get(id)], scope, keys, pace)));
+  return diffs;
+}
+
+async function maskedDiffInBackground(
   pair: StoredPair,
   scope: Scope,
   keys: KeyRing | undefined,
   pace: Pace,
-  hashes: readonly (string | undefined)[] = [],
 ): Promise<DocumentDiff[]> {
   if (isSame(...pair)) return [];
-  const [before, after] = pair.map((document, i) => cachedValueOf(document, hashes[i]));
+  const [before, after] = pair.map(cachedValueOf);
   if (before !== undefined && after !== undefined) {
     await pace.before(workOf('json', pair[0]!.content + pair[1]!.content));
     return maskedDiff(pair, scope, keys, [before, after]);

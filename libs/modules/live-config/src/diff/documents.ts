@@ -1,7 +1,7 @@
 import type { DocumentFormat } from '../documents.js';
 import { parseContent } from '../formats/parse.js';
 import { isEncrypted, MASK, maskTokens } from '../encryption/encrypted-value.js';
-import { type DocumentKey, documentId } from '../names.js';
+import { byId, type DocumentKey, documentId } from '../names.js';
 import { leavesOf } from '../values/json-pointer.js';
 import type { ConfigValue } from '../values/tree.js';
 import { unifiedDiff } from './lines.js';
@@ -41,8 +41,8 @@ export interface DiffableDocument extends DocumentKey {
 
 /** The differences between two sets of documents, in the order of their ids. */
 export function diffDocuments(before: readonly DiffableDocument[], after: readonly DiffableDocument[]): DocumentDiff[] {
-  const old = new Map(before.map((document) => [documentId(document), document]));
-  const fresh = new Map(after.map((document) => [documentId(document), document]));
+  const old = byId(before);
+  const fresh = byId(after);
   const ids = [...new Set([...old.keys(), ...fresh.keys()])].sort();
   return ids.flatMap((id) => diffDocument(old.get(id), fresh.get(id)) ?? []);
 }

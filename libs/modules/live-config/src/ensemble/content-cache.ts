@@ -1,9 +1,10 @@
 import { workOf } from '../background/pace.js';
 import { runWithin, type TimeBudget } from '../background/run-in-background.js';
-import type { ParseTask } from '../background/tasks.js';
+import { type ParseTask, perform } from '../background/tasks.js';
 import type { DocumentFormat } from '../documents.js';
 import { parseContent } from '../formats/parse.js';
 import type { ReleaseRecord } from '../layout/record.js';
+import { type DocumentKey, documentId } from '../names.js';
 import type { ConfigValue } from '../values/tree.js';
 import { BoundedCache } from './bounded-cache.js';
 
@@ -53,9 +54,14 @@ export function isLarge(format: DocumentFormat, content: string): boolean {
   return format !== 'text' && workOf(format, content) > 1;
 }
 
-/** Parses a document in a worker thread. @throws as `parseContent` */
-export async function parseInBackground(source: Omit<ParseTask, 'kind'>, budget?: TimeBudget): Promise<ConfigValue> {
-  return (await runWithin({ kind: 'parse', ...source }, budget, source.document)) as ConfigValue;
+/** Parses a document, in a worker thread if it is large. @throws as `parseContent` */
+export async function parseInBackground(
+  how: ParseTask['how'],
+  { content, format, ...key }: DocumentKey & Pick<ParseTask, 'content' | 'format'>,
+  budget?: TimeBudget,
+): Promise<ConfigValue> {
+  const task = { kind: 'parse', how, format, content, document: documentId(key) } as const;
+  return (isLarge(format, content) ? runWithin(task, budget, task.document) : perform(task)) as Promise<ConfigValue>;
 }
 
 const parsing = new Map<string, Promise<ConfigValue>>();
@@ -70,7 +76,7 @@ export async function parseAhead(
 ): Promise<void> {
   if (!isLarge(format, content) || valueCache.get(hash, format) !== undefined) return;
   const key = `${format}:${hash}`;
-  const underWay = parsing.get(key) ?? parseInBackground({ how: 'values', format, content, document }, budget);
+  const underWay = parsing.get(key) ?? parseInBackground('values', { format, content, name: document }, budget);
   parsing.set(key, underWay);
   try {
     valueCache.set(hash, format, await underWay, content.length);

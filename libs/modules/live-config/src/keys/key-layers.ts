@@ -6,7 +6,7 @@ import { ENCRYPT_MARK } from '../encryption/encrypted-document.js';
 import { isEncrypted, keyIdOf, MASK } from '../encryption/encrypted-value.js';
 import type { KeyRing } from '../encryption/key-ring.js';
 import type { Scope } from '../names.js';
-import { asStored, clearDocument, decryptAhead, levelDocument } from '../store/reading/levels.js';
+import { asStored, clearLevels, levelDocument } from '../store/reading/levels.js';
 import { mapLeaves } from '../store/reading/masked-level.js';
 import { mergeLayers, REMOVE_MARK } from '../values/removals.js';
 import { type ConfigTree, type ConfigValue, isTree } from '../values/tree.js';
@@ -34,8 +34,7 @@ export async function layerOf(
 }
 
 async function clearValueOf(document: StoredDocument, scope: Scope, ring: KeyRing | undefined): Promise<ConfigValue> {
-  const [opened] = await decryptAhead([document], scope, ring);
-  return levelDocument(clearDocument(opened!, scope, ring)).value;
+  return (await clearLevels([document], scope, ring))[0]!.value;
 }
 
 export function maskedValue({ document, keys }: KeyLayer, name: string): ConfigValue {

@@ -23,8 +23,7 @@ export async function readLayers(
   profiles: readonly string[],
   signal: AbortSignal | undefined,
 ): Promise<ScopeLayers> {
-  const { inline, rollout, stable } = (await reader.current(scope, signal)).current;
-  const record = await reader.record(scope, stable, inline, signal);
+  const { inline, record, rollout } = await reader.stable(scope, signal);
   const layers: KeyLayer[] = [];
   const otherDocuments: string[] = [];
   let characters = 0;

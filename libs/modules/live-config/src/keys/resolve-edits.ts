@@ -27,6 +27,7 @@ import { effectiveKeysOf, type KeyLayer, revealedText } from './key-layers.js';
 import { jsonIn } from './key-names.js';
 import { readLayers } from './read-layers.js';
 import type { EffectiveKey, KeyEdit } from './types.js';
+import { readSchemas } from '../store/reading/levels.js';
 
 /** An edit parses its document about this often. */
 const PARSES_PER_EDIT = 3;
@@ -147,9 +148,10 @@ async function readTypeHints(
   context: SecretsContext,
 ): Promise<Pick<EditTask, 'inherited' | 'schemas'>> {
   const { reader, scope, signal } = context;
-  const hints = { schemas: new Map<string, unknown>(), inherited: new Map<string, ConfigValue>() };
-  for (const [name, ref] of Object.entries(base.schemas))
-    hints.schemas.set(name, JSON.parse(await reader.content(scope, ref, {}, signal)));
+  const hints = {
+    schemas: await readSchemas(reader, scope, base, { signal }),
+    inherited: new Map<string, ConfigValue>(),
+  };
   for (const { tree } of await readDefaults([...new Set(edits.flatMap(({ profile }) => profile ?? []))], context))
     for (const { name } of edits) {
       const value = valueAt(tree, name);

@@ -7,17 +7,16 @@
  * 3. A change that cannot take effect is refused (`refusals.ts`). `publisher.ts` adds the verdicts of schemas and of running replicas.
  */
 import { rewriteSecrets } from '../background/offload.js';
-import { Pace } from '../background/pace.js';
 import type { TimeBudget } from '../background/run-in-background.js';
 import type { EncryptableDocument } from '../encryption/encrypted-document.js';
 import { InvalidInputError } from '../errors.js';
 import { isBlank } from '../formats/blank.js';
 import { resolveEdits } from '../keys/resolve-edits.js';
 import type { ReleaseRecord, Supply } from '../layout/record.js';
-import { documentId } from '../names.js';
+import { byId, documentId } from '../names.js';
 import { applyChanges, type Draft, type PreparedChange, prepareChanges } from '../store/publishing/draft.js';
 import { keepSecrets } from '../store/publishing/keep-secrets.js';
-import { changeSchema, checkSchemaName } from '../store/publishing/release-builders.js';
+import { withSchemas } from '../store/publishing/release-builders.js';
 import {
   readInherited,
   readIntact,
@@ -113,7 +112,7 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
       );
     warnings.push(...copies.map((copy) => `${copy}, so change that secret there too`));
   }
-  let draft = await withSchemas(applyChanges(base, changes), change, state, budget);
+  let draft = await withSchemas(applyChanges(base, changes), change.schemas ?? {}, budget);
   if (merged !== undefined) draft = withSupplyOf(file!, merged, draft, change, supply);
   return {
     draft: { ...draft, findings: { warnings, kept: merged?.kept } },
@@ -123,9 +122,6 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
     failedRelease: merged?.failedRelease,
   };
 }
-
-const byId = (documents: readonly EncryptableDocument[]): Map<string, EncryptableDocument> =>
-  new Map(documents.map((each) => [documentId(each), each]));
 
 function laidOver(
   documents: ReadonlyMap<string, EncryptableDocument>,
@@ -160,25 +156,6 @@ async function checkWritten(
     return (await Promise.all(opened)).flat();
   };
   await checkSpelling(given, readKnown, scope);
-}
-
-async function withSchemas(
-  draft: Draft,
-  { schemas = {} }: Change,
-  { base }: State,
-  budget: TimeBudget,
-): Promise<Draft> {
-  const pace = new Pace();
-  let result = draft;
-  for (const [name, schema] of Object.entries(schemas)) {
-    const { contents, ...next } = await (
-      await changeSchema(checkSchemaName(name), schema, budget)
-    )({ ...base, ...result });
-    result = { ...next, contents: [...result.contents, ...contents] };
-    // Compiling a small schema takes a few milliseconds inline.
-    await pace.before(0.5);
-  }
-  return result;
 }
 
 /** Adds what must be remembered of the file. */

@@ -3,9 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { budgetOf } from '../background/run-in-background.js';
 import { overridesDocument, overrideWarning } from '../effective.js';
 import type { EncryptableDocument } from '../encryption/encrypted-document.js';
-import { isLarge, parseInBackground } from '../ensemble/content-cache.js';
+import { parseInBackground } from '../ensemble/content-cache.js';
 import { InvalidInputError } from '../errors.js';
-import { parseTexts } from '../formats/parse.js';
 import { documentId, type Scope } from '../names.js';
 import { hasEmptyShare } from '../values/flags.js';
 import { leavesOf } from '../values/json-pointer.js';
@@ -135,13 +134,5 @@ export async function checkSpelling(
     );
 }
 
-async function textsOf(
-  { content, format, name }: EncryptableDocument,
-  scope: Scope,
-): Promise<Map<string, ConfigValue>> {
-  const task = { how: 'texts', format, content, document: name } as const;
-  const texts = isLarge(format, content)
-    ? await parseInBackground(task, budgetOf(scope))
-    : parseTexts(format, content, name);
-  return new Map(leavesOf(texts));
-}
+const textsOf = async (document: EncryptableDocument, scope: Scope): Promise<Map<string, ConfigValue>> =>
+  new Map(leavesOf(await parseInBackground('texts', document, budgetOf(scope))));

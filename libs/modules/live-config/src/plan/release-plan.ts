@@ -1,5 +1,4 @@
-import { maskedDiffInBackground } from '../background/offload.js';
-import { Pace } from '../background/pace.js';
+import { maskedDiffs } from '../background/offload.js';
 import type { DocumentDiff } from '../diff/documents.js';
 import { InvalidInputError } from '../errors.js';
 import { checkScope, documentId } from '../names.js';
@@ -9,6 +8,8 @@ import { inlineOf } from '../store/publishing/release-check.js';
 import { rollBackInEmergency, type RollbackMaker, rollBackTo } from '../store/publishing/rollbacks.js';
 import { readIntact, type SecretsContext } from '../store/publishing/secret-holders.js';
 import type { PlanOptions, ReleasePlan, ReleasePlanRequest } from './types.js';
+import type { EncryptableDocument } from '../encryption/encrypted-document.js';
+import type { Draft } from '../store/publishing/draft.js';
 
 /** Describes what publishing a change would commit. @throws as `ConfigStore.publish` */
 export async function planRelease(
@@ -60,14 +61,11 @@ async function diffOf(
   { base, draft, record: { changes } }: PlannedRelease,
   context: SecretsContext,
 ): Promise<DocumentDiff[]> {
-  const reading = { ...context, inline: inlineOf(draft) };
-  const pace = new Pace();
-  const diffs: DocumentDiff[] = [];
-  for (const id of changes.map(documentId)) {
-    const entries = [base, draft].map(({ documents }) => documents.filter((each) => documentId(each) === id));
-    const [before, after] = await Promise.all(entries.map((each) => readIntact(each, reading)));
-    const hashes = entries.map(([entry]) => entry?.content.hash);
-    diffs.push(...(await maskedDiffInBackground([before![0], after![0]], context.scope, context.keys, pace, hashes)));
-  }
-  return diffs;
+  const changed = new Set(changes.map(documentId));
+  const read = ({ documents }: Pick<Draft, 'documents'>): Promise<EncryptableDocument[]> =>
+    readIntact(
+      documents.filter((each) => changed.has(documentId(each))),
+      { ...context, inline: inlineOf(draft) },
+    );
+  return maskedDiffs(await read(base), await read(draft), context);
 }

@@ -2,9 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { budgetOf } from '../background/run-in-background.js';
 import type { EncryptableDocument } from '../encryption/encrypted-document.js';
-import { isLarge, parseInBackground, valueCache } from '../ensemble/content-cache.js';
+import { parseInBackground, valueCache } from '../ensemble/content-cache.js';
 import { InvalidInputError } from '../errors.js';
-import { parseContent } from '../formats/parse.js';
 import { editInBackground } from '../keys/resolve-edits.js';
 import type { KeyEdit } from '../keys/types.js';
 import { sha256 } from '../layout/content.js';
@@ -16,10 +15,9 @@ import { type PlacedKeys, placedKeysOf } from './merge-keys.js';
 /** A document without keys, such as a plain text, counts as one key with this name. */
 export const WHOLE_DOCUMENT = '';
 
-export async function valuesOf({ content, format, name }: EncryptableDocument, scope: Scope): Promise<ConfigValue> {
-  if (!isLarge(format, content)) return parseContent(format, content, name);
-  const known = valueCache.get(sha256(Buffer.from(content)), format);
-  return known ?? parseInBackground({ how: 'values', format, content, document: name }, budgetOf(scope, Infinity));
+export async function valuesOf(document: EncryptableDocument, scope: Scope): Promise<ConfigValue> {
+  const known = valueCache.get(sha256(Buffer.from(document.content)), document.format);
+  return known ?? parseInBackground('values', document, budgetOf(scope, Infinity));
 }
 
 /** `document` must not be one ciphertext. If its keys cannot be edited alone, as inside a YAML anchor, it is written anew. */

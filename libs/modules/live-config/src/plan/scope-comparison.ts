@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { maskedDiffInBackground } from '../background/offload.js';
-import { Pace } from '../background/pace.js';
+import { maskedDiffs } from '../background/offload.js';
 import { budgetOf } from '../background/run-in-background.js';
 import type { DocumentChange } from '../documents.js';
 import type { EncryptableDocument } from '../encryption/encrypted-document.js';
@@ -9,18 +8,12 @@ import { sha256 } from '../layout/content.js';
 import type { ReleaseRecord } from '../layout/record.js';
 import { describeScope, documentId } from '../names.js';
 import type { SecretsContext } from '../store/publishing/secret-holders.js';
-import { readDocuments } from '../store/reading/levels.js';
 import { type Plan, plan, readState } from './plan.js';
 import { FOLDER } from './supplies.js';
 import type { DesiredScope, PlanRequest, SchemaChange, ScopePlan } from './types.js';
+import { readContent, type ScopeContent } from '../store/publishing/release-check.js';
 
 const EDITS_MAX = 20;
-
-/** The documents of a scope as they are stored, and its schemas. */
-export interface ScopeContent {
-  readonly documents: readonly EncryptableDocument[];
-  readonly schemas: ReadonlyMap<string, unknown>;
-}
 
 export interface Comparison
   extends
@@ -35,6 +28,10 @@ export interface ComparisonContext extends SecretsContext {
   readonly inherited: readonly EncryptableDocument[];
 }
 
+export function noDifference(before: ScopeContent): Comparison {
+  return { before, after: before, documents: [], schemas: [], unmanaged: [], outsideEdits: [] };
+}
+
 /** Plans what a folder has for one scope, and describes the result. @throws as `plan` */
 export async function compareScope(
   record: ReleaseRecord,
@@ -42,8 +39,8 @@ export async function compareScope(
   { force, partial = false, prune = false, reapply = false }: PlanRequest,
   context: ComparisonContext,
 ): Promise<Comparison> {
-  const { inherited, keys, scope } = context;
-  const before = await contentOf(record, context);
+  const { inherited, reader, scope, signal } = context;
+  const before = await readContent(reader, scope, record, { signal });
   const old = new Map(before.documents.map((document) => [documentId(document), document]));
   if (desired === undefined) {
     if (prune && !partial && old.size > 0)
@@ -51,7 +48,7 @@ export async function compareScope(
         describeScope(scope),
         `is missing from the folder, which may be the wrong one; to remove it, run: corral config delete ${describeScope(scope)} --all`,
       );
-    return { before, after: before, documents: [], schemas: [], unmanaged: [], outsideEdits: [] };
+    return noDifference(before);
   }
   const state = await readState(record, context, { isFile: !partial, inherited });
   const supply = state.supplies.byFile[FOLDER];
@@ -82,19 +79,15 @@ export async function compareScope(
     state,
     budgetOf(scope),
   );
-  const fresh = new Map(planned.documents.map((document) => [documentId(document), document]));
-  const pace = new Pace();
-  const documents: ScopePlan['documents'][number][] = [];
-  for (const id of [...new Set([...old.keys(), ...fresh.keys()])].sort())
-    documents.push(...(await maskedDiffInBackground([old.get(id), fresh.get(id)], scope, keys, pace)));
+  const documents = await maskedDiffs(before.documents, planned.documents, context);
   const unmanaged = [
-    ...[...fresh.keys()].filter((id) => !wanted.has(id)),
+    ...planned.documents.map(documentId).filter((id) => !wanted.has(id)),
     ...[...freshSchemas.keys()].filter((name) => !wantedSchemas.has(name)).map((name) => `schema:${name}`),
   ];
   const { kept: drift = [], warnings = [] } = planned.draft.findings!;
   const differing = new Set([...drift.map(({ document }) => document), ...unmanaged]);
   const outsideEdits = editsOf(differing, state.supplies.later);
-  const after = { documents: planned.documents, schemas: freshSchemas };
+  const after = { scope, release: record.release + 1, documents: planned.documents, schemas: freshSchemas };
   const { failedRelease, news } = planned;
   return {
     before,
@@ -115,14 +108,6 @@ function editsOf(differing: ReadonlySet<string>, releases: readonly ReleaseRecor
     .filter((each) => each.source === undefined && each.changes.some((change) => differing.has(documentId(change))))
     .slice(0, EDITS_MAX)
     .map(({ author, comment, release }) => ({ release, author, comment }));
-}
-
-async function contentOf(record: ReleaseRecord, { reader, scope, signal }: ComparisonContext): Promise<ScopeContent> {
-  const schemas = new Map<string, unknown>();
-  for (const [name, ref] of Object.entries(record.schemas)) {
-    schemas.set(name, JSON.parse(await reader.content(scope, ref, {}, signal)));
-  }
-  return { documents: await readDocuments(reader, scope, record, { signal }), schemas };
 }
 
 function schemaChanges(before: ScopeContent['schemas'], after: ScopeContent['schemas']): SchemaChange[] {

@@ -24,6 +24,9 @@ export interface NamespacePolicy {
   readonly watchMs?: number | undefined;
 }
 
+/** The rules and the `strategies` of a policy that are to change. `null` removes one. */
+export type PolicyRules = Readonly<Record<string, unknown>>;
+
 /** What the policy lets a writer choose for a release. */
 export interface ReleaseChoices {
   /** The strategies that a release may name. */
@@ -82,6 +85,16 @@ export function checkPolicy(policy: Partial<NamespacePolicy>, gates?: readonly s
   if (requiredStrategy === undefined) return { strategies: checked, ...rules };
   strategyNamed(checked, 'requiredStrategy', requiredStrategy);
   return { strategies: checked, requiredStrategy, ...rules };
+}
+
+/** Returns a policy that has yet to be checked. @throws InvalidInputError */
+export function withRules(before: NamespacePolicy | undefined, rules: PolicyRules): Partial<NamespacePolicy> {
+  const laidOver = (old: object | undefined, named: object): object =>
+    Object.fromEntries(Object.entries({ ...old, ...named }).filter(([, value]) => value !== null));
+  const { strategies } = objectAt('policy', rules);
+  const named =
+    strategies == null ? {} : { strategies: laidOver(before?.strategies, objectAt('strategies', strategies)) };
+  return laidOver(before, { ...rules, ...named });
 }
 
 /** @throws InvalidInputError */

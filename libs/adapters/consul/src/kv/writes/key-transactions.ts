@@ -138,7 +138,9 @@ export class KeyTransactions {
         isOnTree(each) ? each.verb === 'get-tree' && state.keys.list(each.key).length > 0 : isIn(scope, each.key),
       );
       const documents = own.length === 0 ? [] : await editKeys(state.keys, own, await this.loader.loadSchemas(stable));
-      if (isRead || documents.length > 0) parts.push({ scope, expectedRelease: release, changes: documents });
+      // Consul's keys need no application, so a new name that resembles another is no mistake.
+      const force = release === 0;
+      if (isRead || documents.length > 0) parts.push({ scope, expectedRelease: release, changes: documents, force });
     }
     return parts;
   }
@@ -159,9 +161,7 @@ export class KeyTransactions {
     if (parts.length > 1) return this.platform.feeds.writing(this.#joint.publish(parts, { author, comment, signal }));
     // The request carries the caller's identity, so that it cannot approve its own proposal.
     const { signal: _signal, ...identity } = onBehalfOf({ actor, signal });
-    // Consul's keys need no application, so a new name that resembles another is no mistake.
-    const force = parts[0]!.expectedRelease === 0;
-    const publishing = this.store.publish({ ...parts[0]!, force, author, comment, ...identity }, { signal });
+    const publishing = this.store.publish({ ...parts[0]!, author, comment, ...identity }, { signal });
     return [(await this.platform.feeds.writing(publishing)).release.release];
   }
 

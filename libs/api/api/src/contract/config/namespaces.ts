@@ -93,6 +93,14 @@ export class PolicyDto {
   readonly watchMs?: number;
 }
 
+export class PolicyChangeDto {
+  @ObjectField({
+    description: 'The rules and strategies that change, as in a policy; null removes one',
+    example: { requireApproval: true, requiredStrategy: null },
+  })
+  readonly rules!: Readonly<Record<string, unknown>>;
+}
+
 export class RejectDto {
   @TextField({ description: 'Reason', min: 1, max: 2048, example: 'not before the sale has ended' })
   readonly reason!: string;
@@ -107,6 +115,7 @@ export interface NamespaceOperations {
   readonly plan: Operation<NamespaceRef & PlanDto, NamespacePlan>;
   readonly policy: Operation<NamespaceRef, NamespacePolicy>;
   readonly setPolicy: Operation<NamespaceRef & PolicyDto, NamespacePolicy>;
+  readonly changePolicy: Operation<NamespaceRef & PolicyChangeDto, NamespacePolicy>;
   readonly approvals: Operation<NamespaceRef, ApprovalList>;
   readonly pendingApprovals: Operation<Nothing, ApprovalList>;
   readonly approval: Operation<ApprovalRef, ApprovalDetails>;
@@ -142,6 +151,15 @@ export const NAMESPACE_OPERATIONS: Feature<NamespaceOperations>['operations'] = 
     summary: 'Replace the policy of a namespace',
     http: `PUT ${NAMESPACE_PATH}/policy`,
     input: PolicyDto,
+    role: 'admin',
+    on: theNamespace,
+    effect: 'idempotent',
+  },
+  changePolicy: {
+    id: 'changePolicy',
+    summary: 'Change some rules of the policy of a namespace, and keep the others',
+    http: `PATCH ${NAMESPACE_PATH}/policy`,
+    input: PolicyChangeDto,
     role: 'admin',
     on: theNamespace,
     effect: 'idempotent',

@@ -7,12 +7,11 @@ import type { KeyRing } from '../../encryption/key-ring.js';
 import { ENCRYPT_MARK, type EncryptableDocument } from '../../encryption/encrypted-document.js';
 import { isEncrypted, MASK } from '../../encryption/encrypted-value.js';
 import { InvalidInputError, NotFoundError, TooLargeError } from '../../errors.js';
-import { isLarge, parseInBackground, textCache, valueCache } from '../../ensemble/content-cache.js';
-import { parseNewContent } from '../../formats/parse.js';
+import { parseInBackground, textCache, valueCache } from '../../ensemble/content-cache.js';
 import { type EncodedContent, encodeLargeContent } from '../../layout/content.js';
 import type { DocumentEntry, ReleaseRecord, Supply } from '../../layout/record.js';
 import { limits } from '../../limits.js';
-import { checkDocumentKey, documentId, KEY_TABLE, PROPERTIES_DOCUMENT, type Scope } from '../../names.js';
+import { byId, checkDocumentKey, documentId, KEY_TABLE, PROPERTIES_DOCUMENT, type Scope } from '../../names.js';
 import { checkOptionNames } from '../../option-names.js';
 import { leavesOf } from '../../values/json-pointer.js';
 import type { ConfigValue } from '../../values/tree.js';
@@ -152,11 +151,7 @@ export async function prepareWrite(
     [KEY_TABLE, PROPERTIES_DOCUMENT].includes(given.name) && stored.content.length > QUICK_CHARACTERS_MIN;
   const encoded = await encodeLargeContent(stored.content, holdsKeys ? 'quick' : 'usual');
   if (holdsKeys) textCache.set(encoded.ref.hash, stored.content);
-  const value =
-    parsed?.get(clear) ??
-    (isLarge(format, clear)
-      ? await parseInBackground({ how: 'new', format, content: clear, document: id }, budget)
-      : parseNewContent(format, clear, id));
+  const value = parsed?.get(clear) ?? (await parseInBackground('new', { ...given, content: clear }, budget));
   // The validation and the subscribers of this process need not parse it again. What was decrypted is not kept.
   if (clear === stored.content && format !== 'text') valueCache.set(encoded.ref.hash, format, value, clear.length);
   const entry = { ...described, content: encoded.ref };
@@ -195,7 +190,7 @@ const bytesOf = (documents: readonly DocumentEntry[]): number =>
 
 /** Lays changes over a release. @throws NotFoundError when what is to be deleted is not there; TooLargeError */
 export function applyChanges(base: ReleaseRecord, changes: readonly PreparedChange[]): Draft {
-  const documents = new Map(base.documents.map((entry) => [documentId(entry), entry]));
+  const documents = byId(base.documents);
   const contents = new Map<string, EncodedContent>();
   for (const change of changes) {
     if (change.entry === undefined) {
@@ -221,8 +216,8 @@ export function changesBetween(
   before: readonly DocumentEntry[],
   after: readonly DocumentEntry[],
 ): readonly DocumentChangeInfo[] {
-  const old = new Map(before.map((entry) => [documentId(entry), entry]));
-  const fresh = new Map(after.map((entry) => [documentId(entry), entry]));
+  const old = byId(before);
+  const fresh = byId(after);
   const named = ({ profile, name }: DocumentEntry): { profile?: string; name: string } =>
     profile === undefined ? { name } : { profile, name };
   const written = after.flatMap((entry): DocumentChangeInfo[] => {

@@ -31,11 +31,12 @@ import type { ReleaseResult, ReleaseSource, RollbackOptions } from '../types.js'
 import { AT_ONCE, planStaging, type Staging } from '../../plan/staging.js';
 import { type Group, groupsOf } from '../../rollout/groups.js';
 import { previousRelease } from '../reading/withdrawals.js';
-import { ValidationError } from '../../errors.js';
+import { ForbiddenError, ValidationError } from '../../errors.js';
 import { checkIsMeant } from '../../plan/mistyped-scope.js';
 import { CONTROLLER } from '../../plan/supplies.js';
 import type { Preflight } from '../subscribers/preflight.js';
 import { hasCode } from '../../ensemble/client-port.js';
+import type { Precondition } from './precondition.js';
 
 /** The publisher runs the collector once in this many releases, so that a scope stays bounded even where no controller runs. */
 const COLLECT_EVERY = 20;
@@ -129,6 +130,22 @@ export class Publisher {
       ...(warnings.length > 0 && { warnings }),
       ...(wait && { acknowledgement: await this.#in.subscribers.waitFor(scope, record.release, wait, signal) }),
     };
+  }
+
+  /** Commits releases of several scopes at once. Their policies must require neither approval nor stages. @throws as `make` */
+  async makeTogether(intents: readonly Intent[], readOthers: () => Promise<Precondition[]>): Promise<ReleaseRecord[]> {
+    const prepared = await Promise.all(intents.map((intent) => this.#prepare(intent)));
+    for (const { commit, policy } of prepared) {
+      if (!policy.requireApproval && policy.requiredStrategy === undefined) continue;
+      const rule = policy.requireApproval ? 'approval' : `the strategy ${policy.requiredStrategy}`;
+      throw new ForbiddenError(
+        `the policy of the namespace ${commit.scope.namespace} requires ${rule}, so a change cannot span several applications; change one at a time`,
+      );
+    }
+    return this.#in.publisher.commitTogether(
+      prepared.map(({ commit }) => commit),
+      readOthers,
+    );
   }
 
   async #plan({ commit, findings, policy }: Prepared): Promise<PlannedRelease> {

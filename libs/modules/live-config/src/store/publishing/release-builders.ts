@@ -33,25 +33,31 @@ export function repeatRelease(
   };
 }
 
-/** Checks what a schema is bound to: the name of a document, or `*`. @throws InvalidInputError | TooLargeError */
-export const checkSchemaName = (name: string): string =>
-  name === APPLICATION_SCHEMA ? name : checkName('schema name', name);
-
 /**
- * A release that binds a schema to a document or to the merged tree, or takes it away.
+ * Binds schemas to documents or, with the name `*`, to the merged tree. `undefined` takes one away.
  * @throws InvalidInputError | TooLargeError; NotFoundError when there is none to take away
  */
-export async function changeSchema(name: string, schema: unknown, budget: TimeBudget): Promise<DraftBuilder> {
-  const content = schema === undefined ? undefined : encodeContent(await checkNewSchema(schema, 'schema', budget));
-  return ({ documents, schemas }): Draft => {
-    if (content === undefined && !Object.hasOwn(schemas, name)) throw new NotFoundError(`schema of ${name}`);
-    const { [name]: _old, ...others } = schemas;
-    if (content === undefined) return { documents, schemas: others, contents: [] };
-    const all = { ...others, [name]: content.ref };
-    const count = Object.keys(all).length;
-    if (count > limits.schemasMax) throw new TooLargeError('number of schemas', count, limits.schemasMax);
-    return { documents, schemas: all, contents: [content] };
-  };
+export async function withSchemas(
+  draft: Draft,
+  changes: Readonly<Record<string, unknown>>,
+  budget: TimeBudget,
+): Promise<Draft> {
+  const [schemas, contents] = [new Map(Object.entries(draft.schemas)), [...draft.contents]];
+  const pace = new Pace();
+  for (const [name, schema] of Object.entries(changes)) {
+    if (name !== APPLICATION_SCHEMA) checkName('schema name', name);
+    if (schema === undefined) {
+      if (!schemas.delete(name)) throw new NotFoundError(`schema of ${name}`);
+      continue;
+    }
+    const content = encodeContent(await checkNewSchema(schema, 'schema', budget));
+    contents.push(content);
+    if (schemas.set(name, content.ref).size > limits.schemasMax)
+      throw new TooLargeError('number of schemas', schemas.size, limits.schemasMax);
+    // Compiling a small schema takes a few milliseconds inline.
+    await pace.before(0.5);
+  }
+  return { ...draft, schemas: Object.fromEntries(schemas), contents };
 }
 
 /** A release in which everything encrypted is so with the ring's first key. */

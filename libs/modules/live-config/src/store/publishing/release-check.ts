@@ -1,20 +1,22 @@
+import { rewriteSecrets, rewriteWorkOf } from '../../background/offload.js';
+import { Pace } from '../../background/pace.js';
 import type { TimeBudget } from '../../background/run-in-background.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import { type ConfigClient, withSignal } from '../../ensemble/client-port.js';
 import { childrenOf } from '../../ensemble/ensure-znodes.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import type { LevelDocument } from '../../effective.js';
-import { decodeContent } from '../../layout/content.js';
 import { isApplicationNode, partsOfAckName } from '../../layout/paths.js';
 import type { CurrentRelease } from '../../layout/current-release.js';
 import type { ReleaseRecord } from '../../layout/record.js';
 import type { Scope } from '../../names.js';
-import { knownProfileSets, validateProposal } from '../../validation/validate.js';
-import type { ConfigValidator } from '../../validation/validate.js';
+import { type ConfigValidator, knownProfileSets, validateProposal } from '../../validation/validate.js';
 import type { Draft } from './draft.js';
-import { clearDocument, decryptAhead, levelsOf, readDocuments } from '../reading/levels.js';
-import { readStableLevels } from '../reading/stable-levels.js';
+import { levelDocument, readDocuments, type Reading, readSchemas } from '../reading/levels.js';
 import { type Precondition, withinRequestSize } from './precondition.js';
+import type { EncryptableDocument } from '../../encryption/encrypted-document.js';
+import { valuesOf } from '../../plan/restore-keys.js';
+import { skipUnreadable } from './application-warnings.js';
 
 /** What a release is checked with. */
 export interface ReleaseCheckInputs {
@@ -34,18 +36,22 @@ export interface CheckCall {
   readonly warnings: Set<string>;
 }
 
-/** A scope's release, there or about to be. */
-interface ScopeState {
+/** The documents of a scope as they are stored, or as they will be, and its schemas. */
+export interface ScopeContent {
   readonly scope: Scope;
-  readonly record: ReleaseRecord;
-  readonly documents: readonly LevelDocument[];
+  readonly release: number;
+  readonly documents: readonly EncryptableDocument[];
+  readonly schemas: ReadonlyMap<string, unknown>;
 }
 
-/** The release that stands in another scope, and the znode that must not change until this one is made. */
-interface OtherRelease {
-  readonly record: ReleaseRecord;
-  readonly inline: CurrentRelease['inline'];
-  readonly precondition: Precondition;
+export async function readContent(
+  reader: ScopeReader,
+  scope: Scope,
+  record: ReleaseRecord,
+  reading: Reading,
+): Promise<ScopeContent> {
+  const documents = await readDocuments(reader, scope, record, reading);
+  return { scope, release: record.release, documents, schemas: await readSchemas(reader, scope, record, reading) };
 }
 
 export const inlineOf = ({ contents }: Draft): CurrentRelease['inline'] =>
@@ -57,6 +63,8 @@ export const inlineOf = ({ contents }: Draft): CurrentRelease['inline'] =>
  */
 export class ReleaseCheck {
   readonly #in: ReleaseCheckInputs;
+  /** The defaults are parsed once for all their applications. */
+  readonly #levels = new WeakMap<ScopeContent, Promise<LevelDocument[]>>();
 
   constructor(inputs: ReleaseCheckInputs) {
     this.#in = inputs;
@@ -67,22 +75,21 @@ export class ReleaseCheck {
    * checked anew. @throws ValidationError | KeyMissingError, and errors of reading
    */
   async check(scope: Scope, record: ReleaseRecord, draft: Draft, call: CheckCall): Promise<readonly Precondition[]> {
+    const { reader } = this.#in;
     const { signal } = call;
-    if (scope.application === undefined) return this.#checkDefaults(scope, record, inlineOf(draft), call);
+    const readProposed = (): Promise<ScopeContent> =>
+      readContent(reader, scope, record, { inline: inlineOf(draft), signal });
+    if (scope.application === undefined) return this.#checkDefaults(scope, record, readProposed, call);
     if (!this.#hasChecks(scope, record)) return [];
-    const inline = inlineOf(draft);
-    const proposed = await this.#state(scope, record, inline, signal);
-    const defaultsScope = { namespace: scope.namespace };
-    const { precondition, ...current } = await this.#current(defaultsScope, signal);
-    const defaults = await this.#state(defaultsScope, current.record, current.inline, signal);
-    await this.#validate([defaults, proposed], proposed, inline, call);
-    return [precondition];
+    const defaults = await this.#stable({ namespace: scope.namespace }, signal);
+    await this.validate([await defaults.read(), await readProposed()], call);
+    return [defaults.precondition];
   }
 
   async #checkDefaults(
     scope: Scope,
     record: ReleaseRecord,
-    inline: CurrentRelease['inline'],
+    readProposed: () => Promise<ScopeContent>,
     call: CheckCall,
   ): Promise<readonly Precondition[]> {
     const { signal } = call;
@@ -90,20 +97,16 @@ export class ReleaseCheck {
     const namespace = await this.#namespace(scope, signal);
     const applications = (await childrenOf(this.#in.client, namespace.path, signal)).filter(isApplicationNode);
     if (!this.#hasChecks(scope, record) && applications.length === 0) return [namespace];
-    const proposed = await this.#state(scope, record, inline, signal);
-    await this.#validate([proposed], proposed, inline, call);
+    const proposed = await readProposed();
+    await this.validate([proposed], call);
     const judged: Precondition[] = [];
     const others: Precondition[] = [];
     for (const application of applications) {
-      const heirScope = { namespace: scope.namespace, application };
-      const { record: heirRecord, inline: heirInline, precondition } = await this.#current(heirScope, signal);
-      const hasChecks = Object.keys(heirRecord.schemas).length > 0 || this.#in.applicationValidators.has(application);
+      const { precondition, read, record: own } = await this.#stable({ ...scope, application }, signal);
       // Without a check its documents do not matter: they may be damaged, or need a key that is not here.
-      if (hasChecks) {
-        const heir = await this.#state(heirScope, heirRecord, heirInline, signal);
-        // Its warnings are about its own documents, so they belong to its own releases.
-        await this.#validate([proposed, heir], heir, {}, { ...call, warnings: new Set() });
-      }
+      const hasChecks = Object.keys(own.schemas).length > 0 || this.#in.applicationValidators.has(application);
+      // Its warnings are about its own documents, so they belong to its own releases.
+      if (hasChecks) await this.validate([proposed, await read()], { ...call, warnings: new Set() });
       // One without a current release is yet to have its first release, and one without a schema may be about to get one.
       if (precondition.version !== undefined) (hasChecks ? judged : others).push(precondition);
     }
@@ -119,68 +122,58 @@ export class ReleaseCheck {
     return own === undefined ? this.#in.validators : [...this.#in.validators, own];
   }
 
-  async #validate(
-    states: readonly ScopeState[],
-    judged: ScopeState,
-    inline: CurrentRelease['inline'],
-    { signal, budget, warnings }: CheckCall,
-  ): Promise<void> {
+  /** Validates what the subscribers of the last of `contents` would see. The defaults come first. @throws as `check` */
+  async validate(contents: readonly ScopeContent[], { budget, signal, warnings }: CheckCall): Promise<void> {
     const { client, reader } = this.#in;
-    const acks = await childrenOf(client, reader.paths(judged.scope).acks, signal);
-    const documents = states.flatMap((state) => state.documents);
+    const { release, schemas, scope } = contents.at(-1)!;
+    const validators = this.#validatorsOf(scope);
+    if (schemas.size + validators.length === 0) return;
+    const acks = await childrenOf(client, reader.paths(scope).acks, signal);
+    const scopes = await Promise.all(contents.map((each) => this.levelsOf(each)));
+    const readStable = (each: Scope): Promise<ScopeContent> => this.#stable(each, signal).then(({ read }) => read());
     const proposal = {
-      release: judged.scope.application === undefined ? 0 : judged.record.release,
-      defaultsRelease: states[0]!.scope.application === undefined ? states[0]!.record.release : 0,
-      scopes: states.map((state) => state.documents),
-      schemas: await this.#schemas(judged, inline, signal),
-      validators: this.#validatorsOf(judged.scope),
-      readStable: () => readStableLevels(this.#in, judged.scope, signal),
-      readStableSchemas: async () => {
-        const stable = await this.#current(judged.scope, signal);
-        return this.#schemas({ ...judged, record: stable.record }, stable.inline, signal);
-      },
+      release: scope.application === undefined ? 0 : release,
+      defaultsRelease: contents[0]!.release,
+      scopes,
+      schemas: [...schemas],
+      validators,
+      // A release may repair a damaged one, which therefore counts as empty.
+      readStable: () =>
+        Promise.all(contents.map(async (each) => this.levelsOf(await readStable(each.scope)))).catch(skipUnreadable),
+      readStableSchemas: async () => [...(await readStable(scope)).schemas],
       profileSets: knownProfileSets(
-        documents,
+        scopes.flat(),
         acks.map((name) => partsOfAckName(name).profiles),
       ),
     };
     for (const warning of await validateProposal(proposal, budget)) warnings.add(warning);
   }
 
-  async #schemas(
-    { scope, record }: ScopeState,
-    inline: CurrentRelease['inline'],
-    signal: AbortSignal | undefined,
-  ): Promise<[name: string, schema: unknown][]> {
-    const schemas: [string, unknown][] = [];
-    for (const [name, ref] of Object.entries(record.schemas)) {
-      const inlined = inline[ref.hash];
-      const text =
-        inlined === undefined
-          ? await this.#in.reader.content(scope, ref, {}, signal)
-          : decodeContent(ref, Buffer.from(inlined, 'base64'), name);
-      schemas.push([name, JSON.parse(text)]);
-    }
-    return schemas;
+  /** Returns the values of the documents in the clear. @throws KeyMissingError | IntegrityError */
+  levelsOf(content: ScopeContent): Promise<LevelDocument[]> {
+    const read = async (): Promise<LevelDocument[]> => {
+      const { documents, scope } = content;
+      const [pace, levels] = [new Pace(), [] as LevelDocument[]];
+      for (const stored of documents) {
+        await pace.before(rewriteWorkOf(stored));
+        const clear = await rewriteSecrets('decrypt', stored, scope, this.#in.keys);
+        levels.push(levelDocument({ ...clear, value: await valuesOf(clear, scope) }));
+      }
+      return levels;
+    };
+    if (!this.#levels.has(content)) this.#levels.set(content, read());
+    return this.#levels.get(content)!;
   }
 
-  async #current(scope: Scope, signal: AbortSignal | undefined): Promise<OtherRelease> {
-    const { reader } = this.#in;
-    const { current, version } = await reader.current(scope, signal);
-    const record = await reader.record(scope, current.stable, current.inline, signal);
-    return { record, inline: current.inline, precondition: { path: reader.paths(scope).current, version } };
-  }
-
-  async #state(
+  /** Returns the release in force, with the znode that must not change until the checked one is made. */
+  async #stable(
     scope: Scope,
-    record: ReleaseRecord,
-    inline: CurrentRelease['inline'],
     signal: AbortSignal | undefined,
-  ): Promise<ScopeState> {
-    const { reader, keys } = this.#in;
-    const documents = await readDocuments(reader, scope, record, { inline, signal });
-    const clear = (await decryptAhead(documents, scope, keys)).map((document) => clearDocument(document, scope, keys));
-    return { scope, record, documents: levelsOf(clear) };
+  ): Promise<{ record: ReleaseRecord; precondition: Precondition; read: () => Promise<ScopeContent> }> {
+    const { reader } = this.#in;
+    const { inline, record, version } = await reader.stable(scope, signal);
+    const precondition = { path: reader.paths(scope).current, version };
+    return { record, precondition, read: () => readContent(reader, scope, record, { inline, signal }) };
   }
 
   async #namespace(scope: Scope, signal: AbortSignal | undefined): Promise<Precondition & { version: number }> {

@@ -19,7 +19,7 @@ import {
 } from '../../layout/record.js';
 import { lastReleaseIn } from '../../layout/release-counter.js';
 import { limits } from '../../limits.js';
-import { describeScope, type Scope } from '../../names.js';
+import { describeScope, documentId, type Scope } from '../../names.js';
 import { abortRollout, type RolloutState } from '../../rollout/state.js';
 import { type JudgingOptions, startWatch } from '../../rollout/watch/release-watch.js';
 import { changesBetween, type Draft, type DraftBuilder } from './draft.js';
@@ -413,9 +413,7 @@ function checkNoRollout({ origin }: Commit, { rollout, stable }: CurrentRelease)
 function checkBase({ expectedRelease, touches }: Commit, first: ReleaseRecord | undefined, base: ReleaseRecord): void {
   if (expectedRelease !== undefined && expectedRelease !== base.release) throw new ConflictError(base.release);
   if (first === undefined || first.release === base.release) return;
-  const changed = changesBetween(first.documents, base.documents).map(({ profile, name }) =>
-    profile === undefined ? name : `${profile}/${name}`,
-  );
+  const changed = changesBetween(first.documents, base.documents).map(documentId);
   const contested = touches.filter((id) => changed.includes(id));
   if (contested.length > 0) throw new ConflictError(base.release, contested);
 }

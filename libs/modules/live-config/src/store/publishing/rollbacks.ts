@@ -88,8 +88,7 @@ async function restore<Result>(scope: Scope, options: RestoreOptions, maker: Rol
     });
   const refusal = await attempt({});
   if (!(refusal instanceof ValidationError)) return refusal;
-  const { inline, stable } = (await reader.current(scope, signal)).current;
-  const { changes, schemas } = await reader.record(scope, stable, inline, signal);
+  const { changes, schemas } = (await reader.stable(scope, signal)).record;
   const hasOtherSchemas = !withSchemas && !isDeepStrictEqual(schemas, repeats.schemas);
   if (repeats.release !== (await previousRelease(reader, scope, signal))) {
     const remedy = `an admin can restore release ${repeats.release} with the schemas that it had: corral config rollback ${describeScope(scope)} ${repeats.release} --with-schemas`;

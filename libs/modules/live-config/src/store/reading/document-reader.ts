@@ -9,15 +9,7 @@ import { type CurrentRelease, releaseFor } from '../../layout/current-release.js
 import { describeRecord, type ReleaseRecord } from '../../layout/record.js';
 import { describeScope, type DocumentKey, documentId, type ProfiledScope, type Scope } from '../../names.js';
 import type { InstanceIdentity } from '../../rollout/spec.js';
-import {
-  asStored,
-  clearDocument,
-  decryptAhead,
-  type LevelSource,
-  levelsOf,
-  readDocuments,
-  storedDocument,
-} from './levels.js';
+import { asStored, clearLevels, levelsOf, readDocuments, storedDocument } from './levels.js';
 import { checkRelease } from './release-history.js';
 import type { DocumentInfo } from '../types.js';
 
@@ -79,10 +71,9 @@ export class DocumentReader {
         const record = await this.#reader.record(scope, ref, current.inline, options.signal);
         const reading = { inline: current.inline, signal: options.signal };
         const stored = await readDocuments(this.#reader, scope, record, reading, profiles);
-        const documents = options.decrypt === true ? await decryptAhead(stored, scope, this.#keys) : stored;
-        const clear = (document: StoredDocument): LevelSource =>
-          options.decrypt === true ? clearDocument(document, scope, this.#keys) : asStored(document);
-        return { release: record.release, levels: levelsOf(documents.map(clear)) };
+        const levels =
+          options.decrypt === true ? await clearLevels(stored, scope, this.#keys) : levelsOf(stored.map(asStored));
+        return { release: record.release, levels };
       }),
     );
     const merged = mergeLevels([defaults!.levels, own!.levels], profiles);
@@ -104,8 +95,6 @@ export class DocumentReader {
     if (release !== undefined) {
       return { record: await this.#reader.recordOf(scope, checkRelease('release', release), signal), inline: {} };
     }
-    const { current } = await this.#reader.current(scope, signal);
-    const record = await this.#reader.record(scope, current.stable, current.inline, signal);
-    return { record, inline: current.inline };
+    return this.#reader.stable(scope, signal);
   }
 }

@@ -84,11 +84,8 @@ export async function decryptAhead(
   for (const [index, document] of documents.entries()) {
     if (!isWanted(document)) continue;
     await pace.before(rewriteWorkOf(document));
-    const { format, content } = await rewriteSecrets('decrypt', document, scope, keys);
-    const id = documentId(document);
-    const value = isLarge(format, content)
-      ? await parseInBackground({ how: 'values', format, content, document: id }, budgetOf(scope, Infinity))
-      : parseContent(format, content, id);
+    const { content } = await rewriteSecrets('decrypt', document, scope, keys);
+    const value = await parseInBackground('values', { ...document, content }, budgetOf(scope, Infinity));
     copies[index] = { ...document, opened: { ...document, content, encrypted: false, value } };
   }
   return copies;
@@ -112,6 +109,28 @@ export function clearDocument(document: OpenedDocument, scope: Scope, keys: KeyR
   if (document.opened !== undefined) return document.opened;
   const clear = decryptDocument(document, scope, keys);
   return clear === document ? asStored(document) : { ...document, content: clear.content, encrypted: false };
+}
+
+/** Reads stored documents into their values in the clear. @throws as `clearDocument` */
+export async function clearLevels(
+  documents: readonly StoredDocument[],
+  scope: Scope,
+  keys: KeyRing | undefined,
+): Promise<LevelDocument[]> {
+  return levelsOf((await decryptAhead(documents, scope, keys)).map((each) => clearDocument(each, scope, keys)));
+}
+
+/** Reads the schemas of a release by their names. @throws IntegrityError */
+export async function readSchemas(
+  reader: ScopeReader,
+  scope: Scope,
+  { schemas }: Pick<ReleaseRecord, 'schemas'>,
+  { inline, signal }: Reading,
+): Promise<Map<string, unknown>> {
+  const read = new Map<string, unknown>();
+  for (const [name, ref] of Object.entries(schemas))
+    read.set(name, JSON.parse(await reader.content(scope, ref, inline, signal)));
+  return read;
 }
 
 /** Reads documents into values. One that is still encrypted whole is a text: its values are unknown. */
