@@ -9,21 +9,12 @@ export interface SourceFile {
 
 /** A document, and where it belongs. */
 export interface ImportedDocument {
-  /** A document without a namespace goes into the one that the import names. */
-  readonly namespace?: string | undefined;
   /** A document without an application belongs to the defaults of the namespace. */
   readonly application?: string | undefined;
   readonly profile?: string | undefined;
   readonly name: string;
   readonly format: DocumentFormat;
   readonly content: string;
-}
-
-/** A JSON Schema for a document, or with the name `*` for the merged ones. */
-export interface ImportedSchema {
-  readonly application?: string | undefined;
-  readonly name: string;
-  readonly schema: unknown;
 }
 
 /** Other stores use this application name for the configuration that all applications share. */

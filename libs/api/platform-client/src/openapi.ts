@@ -88,6 +88,10 @@ export interface paths {
       readonly body: components['schemas']['PolicyDto'];
       readonly 200: components['schemas']['NamespacePolicy'];
     };
+    readonly patch: {
+      readonly body: components['schemas']['PolicyChangeDto'];
+      readonly 200: components['schemas']['NamespacePolicy'];
+    };
   };
   readonly '/v1/config/namespaces/{namespace}/approvals': {
     readonly get: { readonly 200: components['schemas']['ApprovalList'] };
@@ -972,6 +976,7 @@ export interface components {
       readonly environmentKeys?: readonly string[];
       readonly watchMs?: number;
     };
+    readonly PolicyChangeDto: { readonly rules: { readonly [key: string]: unknown } };
     readonly RejectDto: { readonly reason: string };
     readonly KeyEditDto: {
       readonly name: string;

@@ -3,7 +3,7 @@ import type { ConfigApi } from '@corral/api';
 import type { Scope } from '@corral/live-config';
 import { checkScope, describeScope } from '@corral/live-config/internal';
 import { writeFileSync } from 'node:fs';
-import { CommandFailedError, Exit, ExitCode, UsageError } from '../../command.js';
+import { Exit, ExitCode, UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { FORMATS, sourceFormatOf } from '../../config-import/format-of.js';
 import { outputOption, show } from '../../output/output-option.js';
@@ -12,7 +12,7 @@ import { problemIn } from '../../platform/with-api.js';
 import { tableOf } from '../../table.js';
 import { keyFileOption, keyOf, ofScope, printWarnings } from './document-options.js';
 import { readText } from './read-text.js';
-import { isRejection, withStore, withWritableStore } from './with-store.js';
+import { isRejection, requireReleases, withStore, withWritableStore } from './with-store.js';
 
 interface Reencrypted {
   readonly scope: string;
@@ -88,11 +88,7 @@ function defineReencrypt(parent: Command): void {
 async function scopesIn(store: ConfigApi, scope: Scope): Promise<Scope[]> {
   const { application, namespace } = scope;
   const others = application === undefined ? (await store.applications({ namespace })).applications : [];
-  if (others.length === 0 && (await store.status(scope)).lastRelease === 0) {
-    throw new CommandFailedError(
-      `${describeScope(scope)} has no configuration; "corral config list" shows what there is`,
-    );
-  }
+  if (others.length === 0) await requireReleases(store, describeScope(scope));
   return [scope, ...others.map((each) => ({ namespace, application: each }))];
 }
 

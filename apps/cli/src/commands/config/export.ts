@@ -5,11 +5,12 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
-import { exportPathOf, schemaPathOf } from '../../config-import/from-corral.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { Progress } from '../../output/progress.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { withStore } from './with-store.js';
+import { exportPathOf, schemaPathOf } from './as-code/read-folder.js';
+import { readScope } from './read-scope.js';
 
 /** `corral config export NAMESPACE DIR` */
 export function defineExport(parent: Command): void {
@@ -52,21 +53,14 @@ async function exportAll(store: ConfigApi, scopes: readonly Scope[], directory: 
     writeFileSync(file, text, { mode: 0o600 });
     progress.add();
   };
-  let [documents, schemas] = [0, 0];
+  const counts = { documents: 0, schemas: 0 };
   for (const scope of scopes) {
-    const { release } = await store.status(scope);
-    if (release === 0) continue;
-    const info = await store.release({ ...scope, release });
-    for (const { name, profile } of info.documents) {
-      const document = await store.document({ ...scope, name, profile, release });
-      write(exportPathOf(scope, document), document.content);
-    }
-    for (const name of info.schemas) {
-      write(schemaPathOf(scope, name), `${JSON.stringify(await store.schema({ ...scope, name }), undefined, 2)}\n`);
-    }
-    documents += info.documents.length;
-    schemas += info.schemas.length;
+    const { documents, schemas } = await readScope(store, scope);
+    for (const document of documents) write(exportPathOf(scope, document), document.content);
+    for (const [name, schema] of schemas) write(schemaPathOf(scope, name), `${JSON.stringify(schema, undefined, 2)}\n`);
+    counts.documents += documents.length;
+    counts.schemas += schemas.size;
   }
   progress.end();
-  return { documents, schemas };
+  return counts;
 }

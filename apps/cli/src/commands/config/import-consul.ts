@@ -14,30 +14,19 @@ import type { ImportedDocument } from '../../config-import/imported-document.js'
 import { readFiles } from '../../config-import/read-files.js';
 import { some } from '../../config-import/source.js';
 import { withoutControls } from '../../output/coloured-diff.js';
-import { outputOption } from '../../output/output-option.js';
-import { viaPlatform } from '../../platform/platform-options.js';
-import { keyFileOption } from './document-options.js';
-import { importAll, type Imported } from './import-all.js';
+import { importAll, type ImportedScope } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
-import { importForceOption, printNotes, refuseSkipping, showImport } from './import-output.js';
+import { importCommand, printNotes, refuseSkipping, showImport } from './import-output.js';
 import { PresentScopes } from './present-scopes.js';
 import { withWritableStore } from './with-store.js';
 
 const WHAT = 'the output of "consul kv export"';
-const DESCRIPTION = `Release ${WHAT}, one release for each application. Consul's clients read
-every key under its own name, with the same bytes and flags. Unchanged documents are skipped.`;
+const DESCRIPTION = "Consul's clients read every key under its own name, with the same bytes and flags. ";
 
 /** `corral config import consul PATH` */
 export function defineConsulImport(group: Command): void {
-  viaPlatform(group.command('consul'))
-    .summary(WHAT)
-    .description(DESCRIPTION)
-    .argument('<path>', WHAT)
+  importCommand(group, 'consul', WHAT, DESCRIPTION)
     .option('--namespace <name>', 'import only the keys below the prefix, with this name in its place')
-    .option('--dry-run', 'preview without publishing')
-    .addOption(importForceOption())
-    .addOption(keyFileOption())
-    .addOption(outputOption())
     .option('--applications <names>', 'all applications; needed if a file name is ambiguous', listed)
     .option('--prefix <folder>', 'import only this folder; inferred if --namespace is given')
     .addOption(
@@ -62,12 +51,7 @@ export function defineConsulImport(group: Command): void {
       const results = await withWritableStore(options, namespace, async (store) => {
         checkScope(namespace);
         const imported = await planImport(store, selected, options, warnings);
-        return importAll(store, imported, {
-          namespace,
-          comment: 'imported from consul',
-          isPlan: options.dryRun === true,
-          force: options.force,
-        });
+        return importAll(store, imported, { ...options, namespace, comment: 'imported from consul' });
       });
       await showImport(options, results, [...warnings, ...left]);
     });
@@ -78,9 +62,9 @@ async function planImport(
   keys: readonly ExportedKey[],
   options: ConsulOptions,
   warnings: string[],
-): Promise<Imported> {
+): Promise<ImportedScope[]> {
   const byScope = keysByScope(keys);
-  const documents: ImportedDocument[] = [];
+  const imported: ImportedScope[] = [];
   const scopes = new PresentScopes(store);
   for (const namespace of new Set([...byScope.keys()].map((name) => checkScope(name).namespace))) {
     const names = [...byScope.keys()].filter((name) => checkScope(name).namespace === namespace);
@@ -104,11 +88,11 @@ async function planImport(
       const yielded = conversion.documents.filter(({ application }) => application === scope.application);
       const added =
         edits === undefined ? convertedDocuments(present, own, conversion) : editedDocuments(present, edits, yielded);
-      documents.push(...added.map((document) => ({ ...document, ...scope })));
+      // The table of keys is rewritten as a whole, so a key that is written meanwhile must make the release fail.
+      imported.push({ ...scope, documents: added, expectedRelease: scopes.releases.get(name) });
     }
   }
-  // The table of keys is rewritten as a whole, so a key that is written meanwhile must make the release fail.
-  return { documents, schemas: [], expectedReleases: scopes.releases };
+  return imported;
 }
 
 function convertedDocuments(

@@ -1,8 +1,10 @@
-import { Option } from '@commander-js/extra-typings';
+import type { Command } from '@commander-js/extra-typings';
 import { CommandFailedError, Exit } from '../../command.js';
 import { withoutControls } from '../../output/coloured-diff.js';
-import { show } from '../../output/output-option.js';
+import { outputOption, show } from '../../output/output-option.js';
+import { viaPlatform } from '../../platform/platform-options.js';
 import { tableOf } from '../../table.js';
+import { keyFileOption } from './document-options.js';
 import type { ImportResult } from './import-all.js';
 
 /**
@@ -28,8 +30,16 @@ export function printNotes(lines: readonly string[] = []): void {
   for (const line of lines) console.error(`corral: ${withoutControls(line)}`);
 }
 
-export const importForceOption = () =>
-  new Option('--force', 'import although some keys or files are skipped, or running replicas reject the result');
+/** Defines an import with the flags that all have. */
+export const importCommand = (group: Command, name: string, what: string, description: string) =>
+  viaPlatform(group.command(name))
+    .summary(what)
+    .description(`Release ${what}, one release for each application. ${description}Unchanged documents are skipped.`)
+    .argument('<path>', what)
+    .option('--dry-run', 'preview without publishing')
+    .option('--force', 'import although some keys or files are skipped, or running replicas reject the result')
+    .addOption(keyFileOption())
+    .addOption(outputOption());
 
 /** @throws CommandFailedError if an import would leave something out, and its user has not accepted that */
 export function refuseSkipping(

@@ -3,20 +3,17 @@ import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { listed } from '../../command-line/parsers.js';
 import { type ApolloOptions, fromApollo } from '../../config-import/from-apollo.js';
-import { fromCorral, schemasFromCorral } from '../../config-import/from-corral.js';
 import { fromNacos, type NacosOptions } from '../../config-import/from-nacos.js';
 import { fromSpring, type SpringOptions } from '../../config-import/from-spring.js';
-import type { SourceFile } from '../../config-import/imported-document.js';
+import type { ImportedDocument, SourceFile } from '../../config-import/imported-document.js';
 import { preserveValues } from '../../config-import/preserve-values.js';
 import { readFiles } from '../../config-import/read-files.js';
 import { some, type Source } from '../../config-import/source.js';
-import { outputOption } from '../../output/output-option.js';
-import { viaPlatform } from '../../platform/platform-options.js';
-import { keyFileOption } from './document-options.js';
-import { importAll } from './import-all.js';
+import { readFolder } from './as-code/read-folder.js';
+import { importAll, type ImportedScope } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
 import { defineConsulImport } from './import-consul.js';
-import { importForceOption, printNotes, refuseSkipping, showImport } from './import-output.js';
+import { importCommand, printNotes, refuseSkipping, showImport } from './import-output.js';
 import { withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';
 
@@ -72,34 +69,23 @@ const IMPORTERS: Readonly<Record<string, Importer>> = {
 export function defineImport(parent: Command): void {
   const group = parent.command('import').summary('import configuration from another store').helpCommand(false);
   for (const [name, { what, read, options: ownOptions }] of Object.entries(IMPORTERS)) {
-    const command = viaPlatform(group.command(name))
-      .summary(what)
-      .description(`Release ${what}, one release for each application. Unchanged documents are skipped.`)
-      .argument('<path>', what)
+    const command = importCommand(group, name, what, '')
       .requiredOption('--namespace <name>', 'target namespace')
-      .option('--dry-run', 'preview without publishing')
-      .addOption(importForceOption())
-      .addOption(keyFileOption())
-      .addOption(outputOption())
       .addHelpText(
         'after',
         notes({ examples: [`corral config import ${name} from-${name} --namespace shop --dry-run`] }),
       );
     for (const option of ownOptions()) command.addOption(option);
     command.action(async (path, options) => {
-      const { dryRun = false, namespace } = options;
+      const { namespace } = options;
       const own = options as SourceOptions;
-      const files = readFiles(path);
-      const source = read?.(files, own);
+      const source = read?.(readFiles(path), own);
       const preserved = source && preserveValues(source, own.profiles);
-      const imported =
-        preserved === undefined
-          ? { documents: fromCorral(files), schemas: schemasFromCorral(files) }
-          : { documents: preserved.documents, schemas: [] };
+      const scopes = preserved === undefined ? readFolder(path) : byScope(preserved.documents);
       printNotes(preserved?.notes);
       for (const { application = '_defaults', content, format, name: document, profile } of preserved?.documents ?? [])
         warnOfDoubts(format, content, [application, profile, document].filter(Boolean).join('/'));
-      if (imported.documents.length + imported.schemas.length === 0)
+      if (scopes.length === 0)
         throw new CommandFailedError(
           `${path} has no configuration to import; check the options, and that it is ${what}`,
         );
@@ -107,17 +93,20 @@ export function defineImport(parent: Command): void {
       refuseSkipping(skipped, options);
       const results = await withWritableStore(options, namespace, async (store) => {
         printNotes(preserved && (await checkExisting(store, namespace, preserved)));
-        return importAll(store, imported, {
-          namespace,
-          comment: `imported from ${name}`,
-          isPlan: dryRun,
-          force: options.force,
-        });
+        return importAll(store, scopes, { ...options, comment: `imported from ${name}` });
       });
       await showImport(options, results, skipped);
     });
   }
   defineConsulImport(group);
+}
+
+function byScope(documents: readonly ImportedDocument[]): ImportedScope[] {
+  const applications = [...new Set(documents.map(({ application }) => application))];
+  return applications.map((application) => ({
+    application,
+    documents: documents.filter((each) => each.application === application),
+  }));
 }
 
 function skippedSummary({ skipped = [] }: Source): string[] {

@@ -9,6 +9,7 @@ import {
   type StoredDocument,
 } from '@corral/live-config/internal';
 import { type PresentDocument, PresentScope } from '../../config-import/consul/consul-scope.js';
+import { readScope } from './read-scope.js';
 
 /** Reads what the scopes have before an import of Consul's keys. Each scope is read once. */
 export class PresentScopes {
@@ -26,24 +27,22 @@ export class PresentScopes {
 
   async #load(scope: Scope): Promise<PresentScope> {
     const { store } = this;
-    const { release } = await store.status(scope);
+    const { documents: stored, release, schemas } = await readScope(store, scope);
     this.releases.set(describeScope(scope), release);
     const documents: PresentDocument[] = [];
-    const schemas = new Map<string, unknown>();
-    if (release > 0) {
-      const info = await store.release({ ...scope, release });
-      for (const { name, profile } of (await store.documents(scope)).documents)
-        documents.push(await readDocument(store, { ...scope, name, profile }));
-      for (const name of info.schemas) schemas.set(name, await store.schema({ ...scope, name }));
-    }
+    for (const each of stored)
+      documents.push(await readDocument(store, { ...scope, name: each.name, profile: each.profile }, each));
     const inherits = scope.application !== undefined && !isLooseScope(scope);
     const defaults = inherits ? await this.read({ namespace: scope.namespace }) : undefined;
     return new PresentScope(scope, documents, schemas, defaults);
   }
 }
 
-async function readDocument(store: ConfigApi, key: DocumentKey & Scope): Promise<PresentDocument> {
-  const stored = await store.document(key);
+async function readDocument(
+  store: ConfigApi,
+  key: DocumentKey & Scope,
+  stored: StoredDocument,
+): Promise<PresentDocument> {
   const revealed = hasEncryptedValues(stored.content) ? await reveal(store, key, stored) : stored;
   const clear =
     revealed === stored || stored.encrypted ? revealed.content : revealed.content.replaceAll(ENCRYPT_MARK, '');

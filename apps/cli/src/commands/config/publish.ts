@@ -5,26 +5,17 @@ import {
   isBlank,
   limits,
   SOURCE_FORMATS,
-  type StoredDocument,
+  type DocumentInfo,
 } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { sourceFormatOf } from '../../config-import/format-of.js';
-import {
-  emergencyOption,
-  keyFileOption,
-  keyOf,
-  ofScope,
-  printRelease,
-  reapplyOption,
-  releasing,
-  rolloutOf,
-} from './document-options.js';
-import { dryRunOption, publishOrPlan } from './dry-run.js';
+import { emergencyOption, keyFileOption, keyOf, ofScope, reapplyOption, releasing } from './document-options.js';
+import { dryRunOption, releaseChange } from './release-change.js';
 import { rememberedName } from './file-name.js';
 import { readText } from './read-text.js';
 import { isSectionOf, springSections } from './spring-sections.js';
-import { documentIfAny, withWritableStore } from './with-store.js';
+import { withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';
 
 export function definePublish(parent: Command): void {
@@ -41,7 +32,7 @@ export function definePublish(parent: Command): void {
     .addOption(emergencyOption())
     .addOption(keyFileOption())
     .addHelpText('after', notes({ examples: ['corral config publish shop/web web.yaml --comment "more workers"'] }))
-    .action(async (scope, file, { comment, document: name, format: given, profile, ...options }) => {
+    .action(async (scope, file, { document: name, format: given, profile, ...options }) => {
       const content = await readText(file);
       const format = given ?? (file === '-' ? 'yaml' : sourceFormatOf(file));
       const sizeBytes = Buffer.byteLength(content);
@@ -56,38 +47,31 @@ export function definePublish(parent: Command): void {
         );
       }
       const key = keyOf(name, profile);
-      let isSplit = false;
-      const result = await withWritableStore(options, scope, async (store) => {
-        const status = await store.status(checkScope(scope));
-        if (given === undefined && format === 'text') checkIsText(file, await documentIfAny(store, scope, key));
-        const sections = (format === 'yaml' || format === 'properties'
-          ? springSections(content, file, key, format)
-          : undefined) ?? [{ ...key, content }];
-        isSplit = sections.length > 1;
-        const written = new Set(sections.map(documentId));
-        const stored = status.release === 0 ? [] : (await store.documents(checkScope(scope))).documents;
-        const outdated = stored.filter((each) => isSectionOf(key, each) && !written.has(documentId(each)));
-        return publishOrPlan(store, options, {
-          ...checkScope(scope),
-          changes: [
-            ...sections.map((section) => ({ ...section, format })),
-            ...outdated.map((each) => ({ name: each.name, profile: each.profile, delete: true })),
-          ],
-          file: rememberedName(file),
-          reapply: options.reapply,
-          comment,
-          emergency: options.emergency,
-          ...rolloutOf(options),
-        });
-      });
+      const split =
+        format === 'yaml' || format === 'properties' ? springSections(content, file, key, format) : undefined;
+      const sections = split ?? [{ ...key, content }];
+      const { documents: stored } = await withWritableStore(options, scope, (store) =>
+        store.documents(checkScope(scope)),
+      );
+      if (given === undefined && format === 'text')
+        checkIsText(
+          file,
+          stored.find((each) => documentId(each) === documentId(key)),
+        );
+      const written = new Set(sections.map(documentId));
+      const outdated = stored.filter((each) => isSectionOf(key, each) && !written.has(documentId(each)));
+      const changes = [
+        ...sections.map((section) => ({ ...section, format })),
+        ...outdated.map((each) => ({ name: each.name, profile: each.profile, delete: true })),
+      ];
       // A split file needs no warning, because its sections have been rewritten to the values that Spring reads in them.
-      if (!isSplit) warnOfDoubts(format, content, file);
-      await printRelease(options, scope, result);
+      if (split === undefined) warnOfDoubts(format, content, file);
+      await releaseChange(scope, options, { changes, file: rememberedName(file), reapply: options.reapply });
     });
 }
 
 /** A file whose name tells no format is plain text, which has no values. @throws CommandFailedError if it would replace values */
-function checkIsText(file: string, before: StoredDocument | undefined): void {
+function checkIsText(file: string, before: DocumentInfo | undefined): void {
   if (before === undefined)
     console.error(`corral: ${file} is published as plain text and gives no values; --format names another format`);
   if (before === undefined || before.format === 'text') return;

@@ -11,7 +11,7 @@ import { problemIn } from '../../platform/with-api.js';
 import { tableOf } from '../../table.js';
 import { keyFileOption, keyOf, ofScope } from './document-options.js';
 import { describeRejections, type Rejection, rejectionsIn } from './rejections.js';
-import { requireReleases, withStore } from './with-store.js';
+import { noConfiguration, requireReleases, withStore } from './with-store.js';
 
 export function defineReads(parent: Command): void {
   viaPlatform(parent.command('list'))
@@ -92,8 +92,7 @@ function defineGet(parent: Command): void {
             profiles: profile === undefined ? profiles : [...(profiles ?? []), profile],
           }),
         );
-        if (release + defaultsRelease === 0)
-          throw new CommandFailedError(`${scope} has no configuration; "corral config list" shows what there is`);
+        if (release + defaultsRelease === 0) throw noConfiguration(scope);
         return show({ output: options.output === 'table' ? 'yaml' : options.output }, values, () => []);
       }
       const document = await withStore(options, (store) =>

@@ -18,7 +18,7 @@ import {
   rolloutOf,
   stagesOf,
 } from './document-options.js';
-import { dryRunOption } from './dry-run.js';
+import { dryRunOption } from './release-change.js';
 import { type StoreOptions, targetFlagOf, withWritableStore } from './with-store.js';
 
 interface RollbackFlags extends ReleaseOptions, StoreOptions {

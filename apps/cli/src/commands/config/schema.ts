@@ -2,9 +2,10 @@ import type { Command } from '@commander-js/extra-typings';
 import { checkScope } from '@corral/live-config/internal';
 import { UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
-import { parseSchema } from '../../config-import/from-corral.js';
 import { outputOption, show } from '../../output/output-option.js';
-import { ofScope, printRelease } from './document-options.js';
+import { parseSchema } from './as-code/read-folder.js';
+import { ofScope } from './document-options.js';
+import { releaseChange } from './release-change.js';
 import { readText } from './read-text.js';
 import { withStore } from './with-store.js';
 
@@ -36,12 +37,6 @@ export function defineSchema(parent: Command): void {
       const schema = file === undefined ? null : parseSchema(file, await readText(file));
       if (file !== undefined && schema === null)
         throw new UsageError(`${file} holds null, which is no schema; to remove the schema, use --delete`);
-      return printRelease(
-        options,
-        scope,
-        await withStore(options, (store) =>
-          store.publish({ ...checkScope(scope), changes: [], schemas: { [name]: schema }, comment }),
-        ),
-      );
+      return releaseChange(scope, { ...options, comment }, { schemas: { [name]: schema } });
     });
 }

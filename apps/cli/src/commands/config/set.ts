@@ -1,17 +1,8 @@
 import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { checkScope } from '@corral/live-config/internal';
+import type { KeyEdit } from '@corral/live-config';
 import { notes } from '../../command-line/help-text.js';
-import {
-  emergencyOption,
-  keyFileOption,
-  keyOf,
-  ofScope,
-  printRelease,
-  releasing,
-  rolloutOf,
-} from './document-options.js';
-import { dryRunOption, publishOrPlan } from './dry-run.js';
-import { withWritableStore } from './with-store.js';
+import { emergencyOption, keyFileOption, keyOf, ofScope, releasing } from './document-options.js';
+import { dryRunOption, releaseChange } from './release-change.js';
 
 const DESCRIPTION = `Set keys in the documents that have them, and publish the result. Other values and
 comments are kept. The text is read as the type that the key has, or is refused; --type changes
@@ -37,30 +28,15 @@ export function defineSet(parent: Command): void {
       'after',
       notes({ examples: ['corral config set shop/web currency=EUR', 'corral config set shop/web server.port=8080'] }),
     )
-    .action(async (scope, values, { comment, document, emergency, profile, type, ...options }) => {
+    .action((scope, values, { document, profile, type, ...options }) => {
       const key = document === undefined ? { name: undefined, profile } : keyOf(document, profile);
-      const edits = values.map(({ name, value: text }) => ({
-        name,
-        text,
-        type,
-        document: key.name,
-        profile: key.profile,
-      }));
-      const request = { changes: [], edits, comment, emergency };
-      const result = await withWritableStore(options, scope, (store) =>
-        publishOrPlan(store, options, { ...checkScope(scope), ...request, ...rolloutOf(options) }),
-      );
-      await printRelease(options, scope, result);
+      const edits = values.map((value) => ({ ...value, type, document: key.name, profile: key.profile }));
+      return releaseChange(scope, options, { edits });
     });
 }
 
-interface Assignment {
-  readonly name: string;
-  readonly value: string;
-}
-
-function assignments(text: string, before: readonly Assignment[] = []): readonly Assignment[] {
-  const [, name, value] = /^([^=]+)=([^]*)$/.exec(text) ?? [];
-  if (name === undefined || value === undefined) throw new InvalidArgumentError('Write it as currency=EUR.');
-  return [...before, { name, value }];
+function assignments(given: string, before: readonly KeyEdit[] = []): readonly KeyEdit[] {
+  const [, name, text] = /^([^=]+)=([^]*)$/.exec(given) ?? [];
+  if (name === undefined || text === undefined) throw new InvalidArgumentError('Write it as currency=EUR.');
+  return [...before, { name, text }];
 }

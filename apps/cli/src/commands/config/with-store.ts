@@ -77,9 +77,11 @@ const keysOf = async (file: string | undefined, options: PlatformOptions): Promi
 
 /** For lists that are empty: a scope without releases is rather a misspelt one. @throws CommandFailedError */
 export async function requireReleases(store: ConfigApi, scope: string): Promise<void> {
-  if ((await store.status(checkScope(scope))).lastRelease > 0) return;
-  throw new CommandFailedError(`${scope} has no configuration; "corral config list" shows what there is`);
+  if ((await store.status(checkScope(scope))).lastRelease === 0) throw noConfiguration(scope);
 }
+
+export const noConfiguration = (scope: string): CommandFailedError =>
+  new CommandFailedError(`${scope} has no configuration; "corral config list" shows what there is`);
 
 /** The document as it is now, or `undefined` if there is none. */
 export function documentIfAny(

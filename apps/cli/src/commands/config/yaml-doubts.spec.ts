@@ -6,8 +6,6 @@ it.each([
   ['pages: { 404: /missing }', 'main:1: 404: the key is delivered as a string'],
   ['ports: [22:22]', 'ports: the value is delivered as a string, but is a number'],
   ['mode: 0755', 'mode: the value is delivered as a string, but is a number'],
-  ['tag: 1.10', 'tag: the number is delivered without its trailing zeros'],
-  ['commit: 12e3', 'commit: the value is delivered as a number'],
   ['day: 2027-01-31', 'day: the date is delivered as a string'],
 ])('warns of %j', (content, warning) => {
   expect(yamlDoubts(content, 'main')).toEqual([expect.stringContaining(warning)]);

@@ -39,13 +39,8 @@ function doubtAboutValue({ source = '', value }: Scalar): string | undefined {
   if (OLD_NUMBER.test(source) && (typeof value === 'string' || /^[-+]?0\d+$/.test(source))) {
     return 'the value is delivered as a string, but is a number in YAML 1.1; write a plain decimal, or quote it';
   }
-  if (typeof value === 'string' && DATE.test(source)) return 'the date is delivered as a string; quote it to say so';
-  if (typeof value !== 'number') return undefined;
-  if (/^[-+]?\d+\.\d*0$/.test(source))
-    return 'the number is delivered without its trailing zeros; remove them, or quote it';
-  const isNew = /^0o|^[-+]?\d+e|^[-+]?[\d.]+e\d/i.test(source);
-  return isNew
-    ? 'the value is delivered as a number, but is a string in YAML 1.1; write it as 1.5e+3, or quote it'
+  return typeof value === 'string' && DATE.test(source)
+    ? 'the date is delivered as a string; quote it to say so'
     : undefined;
 }
 

@@ -61,13 +61,13 @@ function checked<T>(check: () => T): T {
 }
 
 /**
- * Reads the stored documents of the current release that apply to these profiles. All belong to one release, even if another is published
+ * Reads the stored documents of the current release that apply to these profiles, by default to any. All belong to one release, even if another is published
  * meanwhile.
  */
 export async function readRelease(
   config: ConfigOperations,
   scope: Scope,
-  profiles: readonly string[],
+  profiles?: readonly string[],
   options?: CallOptions,
 ): Promise<{ release: number; documents: StoredDocument[] }> {
   const { release } = await config.status(scope, options);
@@ -75,7 +75,7 @@ export async function readRelease(
   for (const { name, profile } of release === 0
     ? []
     : (await config.documents({ ...scope, release }, options)).documents) {
-    if (profile === undefined || profiles.includes(profile))
+    if (profile === undefined || profiles?.includes(profile) !== false)
       documents.push(await config.document({ ...scope, name, profile, release }, options));
   }
   return { release, documents };

@@ -1,14 +1,22 @@
 import type { Command } from '@commander-js/extra-typings';
 import { type ConfigApi, isProblem } from '@corral/api';
+import { readRelease } from '@corral/api/internal';
 import type { DesiredScope, NamespacePlan, PlanRequest, Scope } from '@corral/live-config';
-import { checkScope, hasChanges, hasEncryptedValues, matchesKey } from '@corral/live-config/internal';
+import {
+  checkScope,
+  hasChanges,
+  hasEncryptedValues,
+  matchesKey,
+  type StoredDocument,
+} from '@corral/live-config/internal';
 import { CommandFailedError } from '../../../command.js';
 import { notes } from '../../../command-line/help-text.js';
 import { ask } from '../../../output/ask.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
 import { waitingOf } from '../await-release.js';
 import { keyFileOption, releasing, rolloutOf, stagesOf } from '../document-options.js';
-import { withWritableStore } from '../with-store.js';
+import { readScope } from '../read-scope.js';
+import { noConfiguration, withWritableStore } from '../with-store.js';
 import { applyPlan } from './apply-plan.js';
 import { APPLY_EXIT_CODES, reviewPlan, showResults } from './plan-and-apply.js';
 import { nameOf, printable } from './plan-lines.js';
@@ -29,13 +37,13 @@ export function defineCopy(parent: Command): void {
       withWritableStore(options, to, async (store) => {
         const rollout = rolloutOf(options);
         const { application, namespace } = checkScope(to);
-        const { release } = await store.status(checkScope(from));
-        if (release === 0)
-          throw new CommandFailedError(`${from} has no configuration; "corral config list" shows what there is`);
+        const { documents, release } = await readRelease(store, checkScope(from));
+        if (release === 0) throw noConfiguration(from);
         const desired = {
           application,
-          documents: await documentsOf(store, checkScope(from), release),
-          schemas: await schemasOf(store, checkScope(to)),
+          documents: await withSecrets(store, { ...checkScope(from), release }, documents),
+          // The target's own schemas are named, so that pruning keeps them.
+          schemas: Object.fromEntries((await readScope(store, checkScope(to))).schemas),
         };
         const request: PlanRequest = {
           namespace,
@@ -84,22 +92,17 @@ async function refuseEnvironmentKeys(
 }
 
 /** Only documents with secrets are revealed, since a platform audits each. */
-async function documentsOf(store: ConfigApi, scope: Scope, release: number): Promise<DesiredScope['documents']> {
-  const documents = [];
-  for (const { name, profile } of (await store.documents({ ...scope, release })).documents) {
-    const stored = await store.document({ ...scope, name, profile, release });
-    const hasSecrets = hasEncryptedValues(stored.content);
-    const { content, format } = hasSecrets ? await store.revealDocument({ ...scope, name, profile, release }) : stored;
-    documents.push({ name, profile, format, content, encrypted: stored.encrypted || undefined });
+async function withSecrets(
+  store: ConfigApi,
+  release: Scope & { readonly release: number },
+  documents: readonly StoredDocument[],
+): Promise<DesiredScope['documents']> {
+  const revealed = [];
+  for (const { encrypted, name, profile, ...stored } of documents) {
+    const { content, format } = hasEncryptedValues(stored.content)
+      ? await store.revealDocument({ ...release, name, profile })
+      : stored;
+    revealed.push({ name, profile, format, content, encrypted: encrypted || undefined });
   }
-  return documents;
-}
-
-/** The target's own, so that pruning keeps them. */
-async function schemasOf(store: ConfigApi, scope: Scope): Promise<Record<string, unknown>> {
-  const { release } = await store.status(scope);
-  const names = release === 0 ? [] : (await store.release({ ...scope, release })).schemas;
-  return Object.fromEntries(
-    await Promise.all(names.map(async (name) => [name, await store.schema({ ...scope, name })] as const)),
-  );
+  return revealed;
 }

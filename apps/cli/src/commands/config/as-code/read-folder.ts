@@ -1,5 +1,5 @@
-import type { DesiredScope } from '@corral/live-config';
-import { documentId } from '@corral/live-config/internal';
+import type { DesiredScope, Scope } from '@corral/live-config';
+import { documentId, type StoredDocument } from '@corral/live-config/internal';
 import { describeSystemError } from '@corral/primitives';
 import { readdirSync } from 'node:fs';
 import { extname, join, parse } from 'node:path';
@@ -8,6 +8,17 @@ import { sourceFormatOf } from '../../../config-import/format-of.js';
 import { readTextFile } from '../../../config-import/read-text-file.js';
 
 const IGNORED = /^(?:\.git.*|\.DS_Store|README(?:\.md)?)$/;
+const [DEFAULTS, SCHEMAS] = ['_defaults', '_schemas'];
+/** The file of the schema that the merged documents of an application have to satisfy. No document has this name. */
+const MERGED = '_merged';
+
+/** Where `corral config export` writes a document of a namespace: `web/main.yaml`, `web/eu/main.yaml`, `_defaults/main.yaml`. */
+export const exportPathOf = (scope: Scope, document: Pick<StoredDocument, 'format' | 'name' | 'profile'>): string =>
+  `${scope.application ?? DEFAULTS}/${documentId(document)}.${document.format === 'text' ? 'txt' : document.format}`;
+
+/** Where it writes a JSON Schema: `web/_schemas/main.json`. */
+export const schemaPathOf = ({ application = DEFAULTS }: Scope, name: string): string =>
+  `${application}/${SCHEMAS}/${name === '*' ? MERGED : name}.json`;
 
 /**
  * The desired state in a folder with the layout of `corral config export`. A file that fits nowhere is an error: skipping it would
@@ -17,7 +28,7 @@ export function readFolder(folder: string): DesiredScope[] {
   const { files, folders } = entriesOf(folder, (name) => !name.startsWith('.'));
   const stray = files.find((file) => sourceFormatOf(file) !== 'text');
   if (stray !== undefined) fail(join(folder, stray), 'must be in the folder of an application, or in _defaults');
-  const scopes = folders.map((name) => readScope(join(folder, name), name === '_defaults' ? undefined : name));
+  const scopes = folders.map((name) => readScope(join(folder, name), name === DEFAULTS ? undefined : name));
   const filled = scopes.filter(({ documents, schemas }) => documents.length + Object.keys(schemas ?? {}).length > 0);
   if (filled.length === 0) fail(folder, 'has no documents; they are named APPLICATION/main.yaml');
   return filled;
@@ -32,7 +43,7 @@ function readScope(home: string, application: string | undefined): DesiredScope 
     if (below.folders[0] !== undefined)
       fail(join(home, folder, below.folders[0]), 'is too deep; a profile has only files');
     for (const path of below.files.map((file) => join(home, folder, file))) {
-      if (folder === '_schemas') schemas.push(schemaAt(path));
+      if (folder === SCHEMAS) schemas.push(schemaAt(path));
       else documents.push(documentAt(path, folder));
     }
   }
@@ -53,9 +64,13 @@ function documentAt(path: string, profile: string | undefined): DesiredScope['do
 
 function schemaAt(path: string): [string, unknown] {
   const { name } = parse(path);
-  const text = readTextFile(path);
+  return [name === MERGED ? '*' : name, parseSchema(path, readTextFile(path))];
+}
+
+/** @throws CommandFailedError */
+export function parseSchema(path: string, text: string): unknown {
   try {
-    return [name === '_merged' ? '*' : name, JSON.parse(text)];
+    return JSON.parse(text);
   } catch (error) {
     return fail(path, `must be JSON: ${(error as Error).message}`);
   }

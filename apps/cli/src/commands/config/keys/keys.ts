@@ -1,21 +1,13 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { EffectiveKey } from '@corral/live-config';
-import { checkScope, describeScope, documentId } from '@corral/live-config/internal';
+import { describeScope, documentId } from '@corral/live-config/internal';
 import { notes } from '../../../command-line/help-text.js';
 import { listed } from '../../../command-line/parsers.js';
 import { outputOption, show } from '../../../output/output-option.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
 import { tableOf } from '../../../table.js';
-import {
-  emergencyOption,
-  keyFileOption,
-  ofScope,
-  printRelease,
-  printWarnings,
-  releasing,
-  rolloutOf,
-} from '../document-options.js';
-import { dryRunOption, publishOrPlan } from '../dry-run.js';
+import { emergencyOption, keyFileOption, ofScope, printWarnings, releasing } from '../document-options.js';
+import { dryRunOption, releaseChange } from '../release-change.js';
 import { withStore } from '../with-store.js';
 import { cellOf, readKeys } from './comparison.js';
 
@@ -96,18 +88,7 @@ export function defineUnset(parent: Command): void {
     .addOption(emergencyOption())
     .addOption(keyFileOption())
     .addHelpText('after', notes({ examples: ['corral config unset shop/web server.port'] }))
-    .action(async (scope, names, { comment, document, emergency, profile, ...options }) => {
-      const edits = names.map((name) => ({ name, document, profile, unset: true }));
-      const result = await withStore(options, (store) =>
-        publishOrPlan(store, options, {
-          ...checkScope(scope),
-          changes: [],
-          edits,
-          comment,
-          emergency,
-          ...rolloutOf(options),
-        }),
-      );
-      await printRelease(options, scope, result);
-    });
+    .action((scope, names, { document, profile, ...options }) =>
+      releaseChange(scope, options, { edits: names.map((name) => ({ name, document, profile, unset: true })) }),
+    );
 }

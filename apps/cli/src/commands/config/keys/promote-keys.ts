@@ -11,7 +11,7 @@ import { show } from '../../../output/output-option.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
 import { printable } from '../as-code/plan-lines.js';
 import { keyFileOption, printRelease, releasing, rolloutOf } from '../document-options.js';
-import { dryRunOption, publishOrPlan } from '../dry-run.js';
+import { dryRunOption, publishOrPlan } from '../release-change.js';
 import { withStore } from '../with-store.js';
 import { compareSides, compareWith, HELD_BACK, labelOf, type Side, sidesOf } from './comparison.js';
 

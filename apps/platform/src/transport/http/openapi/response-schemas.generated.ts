@@ -194,6 +194,7 @@ export const RESULT_SCHEMAS: Readonly<Record<string, object>> = {
   "config.plan": {"$ref":"#/components/schemas/NamespacePlan"},
   "config.policy": {"$ref":"#/components/schemas/NamespacePolicy"},
   "config.setPolicy": {"$ref":"#/components/schemas/NamespacePolicy"},
+  "config.changePolicy": {"$ref":"#/components/schemas/NamespacePolicy"},
   "config.approvals": {"$ref":"#/components/schemas/ApprovalList"},
   "config.pendingApprovals": {"$ref":"#/components/schemas/ApprovalList"},
   "config.approval": {"$ref":"#/components/schemas/ApprovalDetails"},
