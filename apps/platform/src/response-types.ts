@@ -71,6 +71,8 @@ declare module './transport/http/openapi/response.decorators.js' {
     InstanceLease: registry.InstanceLease;
     InstanceList: api.InstanceList;
     IssuedCertificate: identity.IssuedCertificate;
+    DeclaredKey: config.ListedDeclaredKey;
+    StoredDeclaration: api.StoredDeclaration;
     EffectiveKey: config.EffectiveKey;
     KeyComparison: config.KeyComparison;
     KeyDifference: config.KeyDifference;

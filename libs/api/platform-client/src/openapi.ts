@@ -264,6 +264,12 @@ export interface paths {
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}/acknowledgement': {
     readonly post: { readonly body: components['schemas']['AcknowledgementDto']; readonly 204: undefined };
   };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/declarations': {
+    readonly post: {
+      readonly body: components['schemas']['DeclarationDto'];
+      readonly 200: components['schemas']['StoredDeclaration'];
+    };
+  };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}/heartbeat': {
     readonly post: {
       readonly query: { readonly profiles?: readonly string[]; readonly incarnation?: string };
@@ -1077,6 +1083,7 @@ export interface components {
       readonly countsRequests: boolean;
       readonly countProblem?: string;
       readonly validates: boolean;
+      readonly declaration?: string;
     };
     readonly PreflightAnswerDto: { readonly id: string; readonly error?: string };
     readonly AcknowledgementDto: {
@@ -1094,6 +1101,7 @@ export interface components {
       readonly abilities?: components['schemas']['AbilitiesDto'];
       readonly preflight?: components['schemas']['PreflightAnswerDto'];
     };
+    readonly DeclarationDto: { readonly declaration: { readonly [key: string]: unknown } };
     readonly SpringImportDto: {
       readonly applications?: readonly string[];
       readonly defaults?: boolean;
@@ -1431,6 +1439,7 @@ export interface components {
       readonly failedCount: number;
       readonly lost?: readonly string[];
       readonly lostCount?: number;
+      readonly unreadKeys?: readonly string[];
     };
     readonly ApplicationList: { readonly applications: readonly string[] };
     readonly ApplicationSummaries: {
@@ -1986,6 +1995,18 @@ export interface components {
       readonly issuedAtMs: number;
       readonly expiresAtMs: number;
     };
+    readonly DeclaredKey: {
+      readonly name: string;
+      readonly type?: 'boolean' | 'integer' | 'number' | 'string' | 'array' | 'object';
+      readonly defaultText?: string;
+      readonly minimum?: number;
+      readonly maximum?: number;
+      readonly choices?: readonly string[];
+      readonly description?: string;
+      readonly allowed: string;
+      readonly isSet: boolean;
+    };
+    readonly StoredDeclaration: { readonly id: string };
     readonly EffectiveKey: {
       readonly name: string;
       readonly path?: readonly string[];
@@ -2007,6 +2028,7 @@ export interface components {
         readonly mayBeOlder?: boolean;
       };
       readonly awaitsRestart?: boolean;
+      readonly isUnread?: boolean;
     };
     readonly KeyComparison: {
       readonly release: number;
@@ -2047,6 +2069,7 @@ export interface components {
       readonly release: number;
       readonly rollingOut?: number;
       readonly keys: readonly components['schemas']['EffectiveKey'][];
+      readonly declared?: readonly components['schemas']['DeclaredKey'][];
       readonly profiles: readonly string[];
       readonly otherDocuments: readonly string[];
     };

@@ -16,7 +16,7 @@ export function nearest(word: string, candidates: readonly string[]): string | u
 const ABBREVIATION_LENGTH_MIN = 3;
 
 /** How many letters to insert, drop or replace, or to swap with the next one. */
-function editDistance(from: string, to: string): number {
+export function editDistance(from: string, to: string): number {
   let before: number[] = [];
   let row = Array.from({ length: to.length + 1 }, (_, column) => column);
   for (let i = 1; i <= from.length; i += 1) {

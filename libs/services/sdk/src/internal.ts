@@ -53,3 +53,4 @@ export * from './variables/loaded-variables.js';
 export * from './variables/protected-variables.js';
 export { checkDefaultScope } from './names/check-default-scope.js';
 export { Environment } from './variables/variables.js';
+export * from './config/declare-keys.js';

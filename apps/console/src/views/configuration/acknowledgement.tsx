@@ -34,14 +34,15 @@ export function Acknowledgement({ scope, status }: AcknowledgementProps): React.
   if (report.failedCount > 0) return <Refusals scope={scope} status={status} report={report} />;
   const isStaged = status.rollout !== undefined;
   const isDone = !isStaged && isAppliedByAll(report);
+  const hasDoubt = hasLosses || (isDone && report.unreadKeys !== undefined);
   return (
     <Group gap={6} role="status" wrap="nowrap">
       <Text
-        c={hasLosses ? 'orange' : isDone && report.delivered === undefined ? 'teal' : 'blue'}
+        c={hasDoubt ? 'orange' : isDone && report.delivered === undefined ? 'teal' : 'blue'}
         component="span"
         lh={0}
       >
-        <Icon path={hasLosses ? mdiAlertCircle : isDone ? mdiCheckCircle : mdiProgressClock} />
+        <Icon path={hasDoubt ? mdiAlertCircle : isDone ? mdiCheckCircle : mdiProgressClock} />
       </Text>
       <Text size="sm">{describe(report, isStaged)}</Text>
     </Group>
@@ -58,10 +59,13 @@ function describe(
     release,
     subscribers,
     superseded = 0,
+    unreadKeys,
   }: AcknowledgementReport,
   isStaged: boolean,
 ): string {
   if (subscribers + lostCount === 0) return `No instance belongs to this stage of release ${release}`;
+  if (unreadKeys !== undefined && !isStaged)
+    return `Release ${release} is stored, but no running replica reads ${unreadKeys.slice(0, SHOWN_MAX).join(', ')}`;
   const later = superseded === 0 ? '' : `; ${superseded} on a later release`;
   const unconfirmed = delivered === 0 ? '' : `; delivered to ${delivered} without evidence of a reload`;
   const lost = lostCount === 0 ? '' : `; ${lostCount} ended abruptly after getting it`;

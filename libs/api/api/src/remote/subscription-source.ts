@@ -1,6 +1,7 @@
 import type { ConfigSnapshot, SubscriptionFailure } from '@corral/live-config';
 import {
   type Choice,
+  type Declaration,
   effectiveSnapshot,
   type EffectiveState,
   isSame,
@@ -20,6 +21,7 @@ import type { PreflightQuestion, SoakQuestion } from '../contract/config/respons
 import type { CallOptions } from '../contract/operation.js';
 import { isTransient } from '../contract/problem.js';
 import type { LinkEvent } from '../contract/processes/link.js';
+import { remoteProblem } from './connection.js';
 import type { Follower } from './link/link-parts.js';
 import type { Link } from './link/link.js';
 import { SubscriptionReports } from './subscription-reports.js';
@@ -140,6 +142,21 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
 
   report(): void {
     this.#reports?.report();
+  }
+
+  async declare(declaration: Declaration): Promise<string | undefined> {
+    const input = {
+      path: this.#path,
+      body: { declaration: { ...declaration } },
+      idempotent: true,
+      signal: this.#subscriber.closed,
+    };
+    try {
+      return (await this.#parts.platform.request('post', `${APPLICATION}/declarations`, input)).id;
+    } catch (error) {
+      if (isTransient(remoteProblem(error))) throw error;
+      return undefined;
+    }
   }
 
   healthChanged(): void {

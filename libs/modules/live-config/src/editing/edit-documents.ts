@@ -32,6 +32,8 @@ export interface EditTask {
   readonly schemas: ReadonlyMap<string, unknown>;
   /** The values that the edited keys have in the defaults of the namespace. */
   readonly inherited: ReadonlyMap<string, ConfigValue>;
+  /** For each edit, the type that the running replicas have declared for its key. */
+  readonly declaredTypes?: readonly (string | undefined)[];
   /** For each edit of a part of a list, the list that is in force. */
   readonly lists?: readonly (ListInForce | undefined)[];
 }
@@ -71,7 +73,14 @@ function hasValue({ tree }: Target, name: string): boolean {
 }
 
 /** @throws InvalidInputError | ParseError */
-export function editDocuments({ documents, edits, inherited, lists, schemas }: EditTask): EditedDocuments {
+export function editDocuments({
+  declaredTypes,
+  documents,
+  edits,
+  inherited,
+  lists,
+  schemas,
+}: EditTask): EditedDocuments {
   const targets = documents.map(targetOf);
   const warnings: string[] = [];
   const replaced = edits.map((edit) =>
@@ -92,6 +101,7 @@ export function editDocuments({ documents, edits, inherited, lists, schemas }: E
     const json = typedValueOf(edit, text, {
       replaced: holder === undefined ? inherited.get(name) : valueAt(holder.tree, name),
       schemas: [schemas.get(target.name), schemas.get('*')],
+      declaredType: declaredTypes?.[i],
       isUntyped: target.format === 'properties',
     });
     const list = lists?.[i];

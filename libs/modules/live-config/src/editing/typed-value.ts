@@ -22,6 +22,8 @@ interface Schema {
 export interface TypeHints {
   readonly replaced: ConfigValue | undefined;
   readonly schemas: readonly unknown[];
+  /** It applies to a new key without a schema. It refuses nothing, because the service may convert a text such as `5s` itself. */
+  readonly declaredType?: string | undefined;
   /** Properties have no types, but only strings and lists. */
   readonly isUntyped: boolean;
 }
@@ -33,7 +35,7 @@ export const isAmbiguous = (text: string): boolean => !['string', 'undefined'].i
 export function typedValueOf(
   { isNumber, name, type }: KeyEdit,
   text: string,
-  { isUntyped, replaced, schemas }: TypeHints,
+  { declaredType, isUntyped, replaced, schemas }: TypeHints,
 ): string {
   const [asString, asJson, value] = [JSON.stringify(text), text.trim(), jsonIn(text)];
   if (type === 'string') return asString;
@@ -44,6 +46,11 @@ export function typedValueOf(
   if (isUntyped && !isList(replaced)) return asText;
   const declared = schemas.flatMap((schema) => typesIn(schemaOf(name, schema as Schema | undefined)));
   const types = declared.length > 0 ? declared : typesOf(name, replaced);
+  if (types.length === 0 && value !== null) {
+    if (declaredType === 'string') return asText;
+    if (declaredType === 'boolean' && BOOLEAN.test(asJson)) return asJson.toLowerCase();
+    if (declaredType?.replace('integer', 'number') === kindOf(value)) return asJson;
+  }
   // A variable is one text, whatever it looks like.
   const isText = typeof value === 'object' && value !== null && replaced === undefined && VARIABLE.test(name);
   if (types.length === 0) return value === undefined || isText || isRespelled(asJson, value) ? asText : asJson;
@@ -61,13 +68,14 @@ export function typedValueOf(
     throw new InvalidInputError(name, `is a string; to say what ${asJson} means, pass --type json or --type string`);
   if (types.includes('string') && (!fits || wasText)) return asText;
   if (fits || value === null) return asJson;
-  if (types.includes('boolean') && /^(?:true|false)$/iu.test(asJson)) return asJson.toLowerCase();
+  if (types.includes('boolean') && BOOLEAN.test(asJson)) return asJson.toLowerCase();
   throw new InvalidInputError(
     name,
     `must be ${types.map((each) => EXAMPLES[each] ?? each).join(', or ')}; to change its type, pass --type string or --type json`,
   );
 }
 
+const BOOLEAN = /^(?:true|false)$/iu;
 const VARIABLE = /^[A-Z][A-Z\d_]*$/u;
 const EXAMPLES: Readonly<Record<string, string>> = {
   boolean: 'true or false',

@@ -68,17 +68,21 @@ export class ConfigKeys {
     const subscribers = await this.#in.subscribers.list(scope, signal);
     const awaitsRestart = restartTestOf(subscribers.flatMap(({ failed }) => failed?.error ?? []));
     const documents = levels.flatMap(({ record }) => record.documents);
+    const declared = await this.#in.subscribers.declaredKeys(scope, signal);
     const describe = await this.#describer(scope, levels, signal);
     return {
       release,
       rollingOut: levels.at(-1)!.rollingOut,
       keys: keys.map(([key, layer]) => ({
         ...key,
-        description: describe(key),
+        description: describe(key) ?? declared.byName.get(key.name)?.description,
         changed: changes.get(layer)!.get(key.name),
         ...(coversKey(patterns, key.name, key.value) && { isEnvironmentKey: true }),
         ...(awaitsRestart(key.name) && { awaitsRestart: true }),
+        ...(declared.isUnread(key.name) && { isUnread: true }),
       })),
+      ...(scope.application !== undefined &&
+        declared.byName.size > 0 && { declared: declared.list(keys.map(([{ name }]) => name)) }),
       profiles: [...new Set(documents.flatMap(({ profile }) => profile ?? []))].sort(),
       otherDocuments: levels.at(-1)!.otherDocuments,
     };

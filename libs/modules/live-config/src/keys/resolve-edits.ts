@@ -12,6 +12,7 @@ import {
   type EditTask,
   type ListInForce,
 } from '../editing/edit-documents.js';
+import type { DeclaredKeys } from '../declarations/declared-keys.js';
 import { isList, listNamesIn, quotedPathIn } from '../editing/key-path.js';
 import { valueCache } from '../ensemble/content-cache.js';
 import { hasCode } from '../ensemble/client-port.js';
@@ -42,12 +43,20 @@ export interface ResolvedEdits extends Omit<EditedDocuments, 'edited'> {
 export async function resolveEdits(
   { changes, edits }: { readonly changes: readonly DocumentChange[]; readonly edits: readonly KeyEdit[] },
   base: ReleaseRecord,
-  context: SecretsContext,
+  context: SecretsContext & { readonly declared: DeclaredKeys },
   budget: TimeBudget,
 ): Promise<ResolvedEdits> {
+  // The defaults of a namespace serve many applications, so none of them decides their types.
+  const declaredTypes = edits.map(({ name }) => context.scope.application && context.declared.byName.get(name)?.type);
   const documents = await readEditable(base, { changes, edits }, context, budget);
   const { edited, ...notes } = await editInBackground(
-    { documents, edits, lists: await readLists(edits, context), ...(await readTypeHints(base, edits, context)) },
+    {
+      documents,
+      edits,
+      declaredTypes,
+      lists: await readLists(edits, context),
+      ...(await readTypeHints(base, edits, context)),
+    },
     budget,
   );
   const ids = new Set(edited.map(documentId));

@@ -1,3 +1,4 @@
+import type { DeclaredKey } from '../declarations/declaration.js';
 import type { Scope } from '../names.js';
 import type { ConfigValue } from '../values/tree.js';
 
@@ -65,6 +66,16 @@ export interface EffectiveKey extends PortableKey {
   readonly changed?: KeyChange | undefined;
   /** Whether a running process has reported that it applies this value only after a restart. */
   readonly awaitsRestart?: boolean | undefined;
+  /** Whether replicas run, and have all declared keys among which this one is not. */
+  readonly isUnread?: boolean | undefined;
+}
+
+/** A key that a running replica has declared. */
+export interface ListedDeclaredKey extends DeclaredKey {
+  /** Its type and limits in words, such as `a whole number, at most 90`. */
+  readonly allowed: string;
+  /** Whether there is a value at or below it. Otherwise the service uses its own default. */
+  readonly isSet: boolean;
 }
 
 /** The effective keys of a scope for one combination of profiles, sorted by name. */
@@ -73,6 +84,8 @@ export interface KeyTable {
   /** The release that is being rolled out. Its values are listed only once all subscribers get them. */
   readonly rollingOut?: number | undefined;
   readonly keys: readonly EffectiveKey[];
+  /** The keys that the running replicas of an application have declared, whether or not they are set. */
+  readonly declared?: readonly ListedDeclaredKey[] | undefined;
   /** All profiles that have a document in the scope or in its defaults. */
   readonly profiles: readonly string[];
   /** The documents that have no keys to show: plain texts, and those that cannot be decrypted. */

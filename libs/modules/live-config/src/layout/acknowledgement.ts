@@ -13,6 +13,8 @@ export interface Abilities {
   readonly countProblem?: string | undefined;
   /** This is false if the subscriber finds a bad value only by running it, so that its consent in a preflight means nothing. */
   readonly validates: boolean;
+  /** The id of the stored declaration of its keys. */
+  readonly declaration?: string | undefined;
 }
 
 /** The fields that reach the `details` of the znode unchanged. */

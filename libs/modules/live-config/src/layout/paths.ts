@@ -22,6 +22,8 @@ export interface ScopePaths {
   readonly acks: string;
   /** How subscribers have ended, by incarnation. */
   readonly endings: string;
+  /** The keys that subscribers have declared, by the id of each distinct declaration. */
+  readonly declarations: string;
   /** The candidate that subscribers are asked to validate. This znode is ephemeral. */
   readonly preflight: string;
   /** The documents of the folder that an `apply` of 0.6.0 has released. */
@@ -40,6 +42,7 @@ export function scopePaths(root: string, { namespace, application }: Scope): Sco
     contents: `${home}/contents`,
     acks: `${home}/acks`,
     endings: `${home}/endings`,
+    declarations: `${home}/declarations`,
     preflight: `${home}/preflight`,
     owner: `${home}/owner`,
   };

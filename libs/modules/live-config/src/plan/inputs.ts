@@ -1,4 +1,5 @@
 /** The two arguments of `plan`. */
+import type { DeclaredKeys } from '../declarations/declared-keys.js';
 import type { EncryptableDocument } from '../encryption/encrypted-document.js';
 import type { DocumentEntry, ReleaseRecord } from '../layout/record.js';
 import type { SecretsContext } from '../store/publishing/secret-holders.js';
@@ -15,6 +16,8 @@ export interface State extends SecretsContext {
   readonly base: ReleaseRecord;
   readonly inherited: readonly EncryptableDocument[];
   readonly supplies: Supplies;
+  /** What the running replicas read. */
+  readonly declared: DeclaredKeys;
   /** The profiles of each running replica. */
   readonly profilesInUse: readonly (readonly string[])[];
   /** A change that comes from no file seldom needs the supplies, so `supplies` is empty for it, and this reads them. */

@@ -8,6 +8,7 @@
  */
 import { rewriteSecrets } from '../background/offload.js';
 import type { TimeBudget } from '../background/run-in-background.js';
+import { DeclaredKeys } from '../declarations/declared-keys.js';
 import type { EncryptableDocument } from '../encryption/encrypted-document.js';
 import { InvalidInputError } from '../errors.js';
 import { isBlank } from '../formats/blank.js';
@@ -31,6 +32,7 @@ import { type MergedFile, mergeFile } from './merge-file.js';
 import { checkEffect, checkKeepsFiles, checkSpelling } from './refusals.js';
 import { findSecretCopies } from './secret-copies.js';
 import { fileOf, NO_SUPPLIES, readSupplies } from './supplies.js';
+import { checkReaders } from './unread-keys.js';
 
 export interface Plan {
   readonly draft: Draft;
@@ -47,7 +49,7 @@ export interface Plan {
 export async function readState(
   base: ReleaseRecord,
   context: SecretsContext,
-  { isFile, ...known }: Partial<Pick<State, 'inherited' | 'profilesInUse'>> & { readonly isFile: boolean },
+  { isFile, ...known }: Partial<Pick<State, 'declared' | 'inherited' | 'profilesInUse'>> & { readonly isFile: boolean },
 ): Promise<State> {
   const { reader, scope, signal } = context;
   return {
@@ -56,6 +58,7 @@ export async function readState(
     inherited: known.inherited ?? (await readInherited(context)),
     supplies: isFile ? await readSupplies(reader, scope, base.release, signal) : NO_SUPPLIES,
     readSupplies: () => readSupplies(reader, scope, base.release, signal),
+    declared: known.declared ?? DeclaredKeys.NONE,
     profilesInUse: known.profilesInUse ?? [],
     read: async (entry) => (await readIntact([entry], context))[0],
   };
@@ -103,6 +106,9 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
   for (const each of changes) {
     if (each.entry === undefined) continue;
     if (!force) warnings.push(...(await checkEffect(each.stored, around)));
+    warnings.push(
+      ...(await checkReaders(each.stored, around, state.declared, !force && scope.application !== undefined)),
+    );
     const copies = await findSecretCopies(each.stored, around);
     // The next file of a pipeline may replace the copy, so only an edit is refused.
     if (edited && !force && copies.length > 0)

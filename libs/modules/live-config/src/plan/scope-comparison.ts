@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { maskedDiffs } from '../background/offload.js';
 import { budgetOf } from '../background/run-in-background.js';
 import type { DocumentChange } from '../documents.js';
+import type { DeclaredKeys } from '../declarations/declared-keys.js';
 import type { EncryptableDocument } from '../encryption/encrypted-document.js';
 import { InvalidInputError } from '../errors.js';
 import { sha256 } from '../layout/content.js';
@@ -26,6 +27,7 @@ export interface Comparison
 export interface ComparisonContext extends SecretsContext {
   /** The documents that the namespace's defaults will have when the scope is released. */
   readonly inherited: readonly EncryptableDocument[];
+  readonly declared: DeclaredKeys;
 }
 
 export function noDifference(before: ScopeContent): Comparison {
@@ -50,7 +52,7 @@ export async function compareScope(
       );
     return noDifference(before);
   }
-  const state = await readState(record, context, { isFile: !partial, inherited });
+  const state = await readState(record, context, { isFile: !partial, inherited, declared: context.declared });
   const supply = state.supplies.byFile[FOLDER];
   const wanted = new Set(desired.documents.map(documentId));
   const remembered = new Map(supply?.documents.map((entry) => [documentId(entry), entry]));

@@ -1,4 +1,5 @@
 /** The interface between the rules of a subscription and the source of its releases, which is the ensemble or the platforms. */
+import type { Declaration } from '../declarations/declaration.js';
 import type { Remarks } from '../layout/acknowledgement.js';
 import type { RequestCounter } from '../rollout/requests/request-counter.js';
 import type { SubscriberCallbacks } from './applying/subscriber-callbacks.js';
@@ -72,6 +73,8 @@ export interface ReleaseSource<Releases> {
   conceal(text: string, snapshot: ConfigSnapshot, running: ConfigSnapshot | undefined): string | Promise<string>;
   /** Reports `Subscriber.status` in the background, and keeps the report in place through outages. */
   report(): void;
+  /** Stores a declaration, and returns its id. The result is `undefined` if the subscriber may not, or the platform is of 0.6.0. */
+  declare(declaration: Declaration): Promise<string | undefined>;
   /** Called when `status.isHealthy` has changed. */
   healthChanged(): void;
   /** Resolves when `wanted` includes every release that has been made. A source that cannot tell does not have this method. */

@@ -12,6 +12,7 @@ export interface ProgramFacts {
   /** Whether the program cannot vouch for any release. */
   readonly isAlwaysUnconfirmed: boolean;
   readonly validates: boolean;
+  readonly declaration?: string | undefined;
   readonly countsRequests: boolean;
   readonly countProblem?: string | undefined;
 }
@@ -28,7 +29,7 @@ export function deriveStatus(
   const running = restartReason === undefined ? numbers : (replaced ?? NO_RELEASE);
   const retracted = isSameIfGiven(running, refused) ? refused : undefined;
   const doubts = [phase.inForce?.isUnconfirmed, program.isAlwaysUnconfirmed, isRestartPending, isUnconfirmed];
-  const { countProblem, countsRequests, validates } = program;
+  const { countProblem, countsRequests, declaration, validates } = program;
   return {
     running,
     failure: state.failure ?? (restartReason === undefined ? undefined : { ...numbers!, error: restartReason }),
@@ -43,7 +44,7 @@ export function deriveStatus(
       isHarmed: isSameIfGiven(retracted ?? state.failure, state.harmful) || undefined,
       unconfirmed: doubts.includes(true) || undefined,
       counts,
-      abilities: { countsRequests: countsRequests && countProblem === undefined, countProblem, validates },
+      abilities: { countsRequests: countsRequests && countProblem === undefined, countProblem, validates, declaration },
       restartPending: isRestartPending === true || undefined,
       restarting: phase.name === 'applying' ? phase.isCanaryRestart : undefined,
     },

@@ -10,9 +10,10 @@
  * instance takes, `applying/` calls the program's validators and handlers, `reporting/` writes the acknowledgements, and `snapshots/`
  * builds what the program reads and its local copy.
  */
-import { pauseUnlessAborted } from '@corral/client/internal';
+import { keepTrying, pauseUnlessAborted } from '@corral/client/internal';
 import { Backoff, messageOf } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
+import type { Declaration } from '../declarations/declaration.js';
 import { cutError } from '../layout/ack.js';
 import { RequestCounter } from '../rollout/requests/request-counter.js';
 import { JOB_PREFIX } from '../rollout/routes/histogram.js';
@@ -74,6 +75,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   /** Only `#dispatch` replaces the state. Code that continues after an `await` must read it again. */
   #state: SubscriptionState<Releases>;
   #program: ProgramFacts;
+  #declaration: Declaration | undefined;
   /** What the last reload set out to take. */
   #judging: Releases | undefined;
   #reservationsOf: ((snapshot: ConfigSnapshot) => Reservations) | undefined;
@@ -241,6 +243,25 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     if (countProblem === this.#program.countProblem) return;
     this.#program = { ...this.#program, countProblem };
     this.#reportAbilities();
+  }
+
+  /** @internal Declares the keys that the process reads, in the background. Until that is done, the process counts as reading any key. */
+  declare(declaration: Declaration): void {
+    const { acknowledge, clock } = this.#settings;
+    if (!acknowledge) return;
+    this.#declaration = declaration;
+    const retries = {
+      timers: clock.background,
+      signal: this.closed,
+      pauseMs: RETRY_LIMITS.minMs,
+      pauseMsMax: RETRY_LIMITS.maxMs,
+    };
+    void keepTrying(retries, async () => {
+      const id = await this.source.declare(declaration);
+      if (this.#declaration !== declaration) return;
+      this.#program = { ...this.#program, declaration: id };
+      this.#reportAbilities();
+    });
   }
 
   #reportAbilities(): void {

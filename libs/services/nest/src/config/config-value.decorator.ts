@@ -61,6 +61,7 @@ export function declaredValuesOf(prototype: Decorated): DeclaredValue[] {
   return (prototype[PROPERTIES] ?? []).map(({ property, path, options }) => ({
     path,
     type: typeOf(prototype, property, options),
+    default: options.default,
   }));
 }
 

@@ -17,8 +17,9 @@ export function convertFields(instance: object, plain: unknown, above: string): 
   return Object.keys(fields).flatMap((name): ConfigIssue[] => {
     const path = above === '' ? name : `${above}.${name}`;
     const published = (plain as Record<string, unknown> | null | undefined)?.[name];
-    const value = fields[name];
-    const type = typeOfField(instance, name);
+    const fault = faultByDefault(instance, name);
+    if (fault !== undefined) return [{ path, message: fault }];
+    const [value, type] = [fields[name], typeOfField(instance, name)];
     if (type === undefined || type === 'string') {
       return typeof value === 'object' && value !== null ? convertFields(value, published, path) : [];
     }
@@ -35,15 +36,32 @@ export function convertFields(instance: object, plain: unknown, above: string): 
   });
 }
 
+const rulesOf = ({ constructor }: object): { propertyName: string; name?: string }[] =>
+  typeof constructor === 'function'
+    ? getMetadataStorage().getTargetValidationMetadatas(constructor, '', false, false)
+    : [];
+
+/** Only a configuration class is constructed again, and not that of a value, such as a `URL`. */
+const defaultOf = (instance: object, name: string): unknown =>
+  rulesOf(instance).length > 0 ? new (instance.constructor as new () => Record<string, unknown>)()[name] : undefined;
+
+/** Gives a field without a validator the type of its default, and says why if its value cannot have that. */
+function faultByDefault(instance: object, name: string): string | undefined {
+  if (rulesOf(instance).some(({ propertyName }) => propertyName === name)) return undefined;
+  const [fields, byDefault] = [instance as Record<string, unknown>, defaultOf(instance, name)];
+  const [value, type] = [fields[name], typeOfValue(byDefault)];
+  if (byDefault == null || value == null) return undefined;
+  if (Array.isArray(byDefault)) return Array.isArray(value) ? undefined : 'must be a list';
+  if (type === undefined) return typeof value === 'object' ? undefined : 'must be a section';
+  fields[name] = convert(value, type) ?? value;
+  return typeFault(value, type);
+}
+
 /** By the annotation, or else by the validators. Without an annotation TypeScript emits `Object`, even if there is a default. */
 function typeOfField(instance: object, name: string): ScalarType | undefined {
   const annotated = scalarTypeOf(Reflect.getMetadata('design:type', instance, name));
-  if (annotated !== undefined || Array.isArray(instance) || typeof instance.constructor !== 'function')
-    return annotated;
-  const rules = getMetadataStorage()
-    .getTargetValidationMetadatas(instance.constructor, '', false, false)
-    .filter(({ propertyName }) => propertyName === name);
+  if (annotated !== undefined) return annotated;
+  const rules = rulesOf(instance).filter(({ propertyName }) => propertyName === name);
   const validated = rules.map((rule) => TYPES_OF_VALIDATORS[rule.name ?? '']).find((type) => type !== undefined);
-  if (validated !== undefined || rules.length === 0) return validated;
-  return typeOfValue(new (instance.constructor as new () => Record<string, unknown>)()[name]);
+  return validated ?? typeOfValue(defaultOf(instance, name));
 }

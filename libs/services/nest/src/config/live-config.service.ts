@@ -1,5 +1,6 @@
 import { onAbort } from '@corral/client/internal';
 import type { CloseOptions, ConfigSnapshot, ConfigValue, SubscriptionFailure } from '@corral/live-config';
+import type { Declaration, DeclaredKey } from '@corral/live-config/internal';
 import {
   ChangeHandlers,
   type ConfigSource,
@@ -41,6 +42,8 @@ export class LiveConfigService {
   readonly #given: ConfigSource | undefined;
   readonly #typed: TypedConfigs;
   readonly #changes = new Subject<ConfigSnapshot>();
+  /** The declared keys by their names, for as long as the application has read no others. */
+  #declared: ReadonlyMap<string, DeclaredKey> | undefined;
   readonly #stopWatchingSource: (() => void) | undefined;
 
   /** Without a source, every read throws a `ConfigUsageError`. */
@@ -61,6 +64,7 @@ export class LiveConfigService {
   get<T extends ConfigValue = ConfigValue>(path: string, fallback: T): T;
   get<T extends ConfigValue>(path: string, fallback?: T): T | undefined {
     if (this.startReads.isStarting) this.startReads.note(path, (snapshot) => snapshot.get(path) ?? fallback);
+    this.#noteRead(path);
     return this.#source.current.get<T>(path) ?? fallback;
   }
 
@@ -77,6 +81,7 @@ export class LiveConfigService {
     { signal }: { readonly signal?: AbortSignal } = {},
   ): ConfigStream<T | undefined> {
     this.startReads.follow(path);
+    this.#noteRead(path);
     return new ConfigStream((subscriber) => {
       if (signal?.aborted) return subscriber.complete();
       let shown = this.#source.current.get<T>(path);
@@ -131,6 +136,18 @@ export class LiveConfigService {
   /** @internal `@corral/openfeature` follows and validates the releases through this method. */
   source(): ConfigSource {
     return this.#source;
+  }
+
+  /** @internal */
+  declare(declaration: Declaration): void {
+    const { isPartial, keys } = declaration;
+    this.#declared = isPartial === true ? undefined : new Map(keys.map((key) => [key.name, key]));
+    if (keys.length > 0) this.#given?.declare?.(declaration);
+  }
+
+  /** Code that has this service from `app.get()` shows only by its reads. */
+  #noteRead(path: string): void {
+    if (this.#declared?.has(path) === false) this.declare({ keys: [...this.#declared.values()], isPartial: true });
   }
 
   /** Ends the subscription and all streams. The last values can still be read. */

@@ -1,6 +1,5 @@
 import 'reflect-metadata';
 import { describe, expect, it } from '@jest/globals';
-import type { Logger } from '@corral/primitives';
 import { Type } from 'class-transformer';
 import { IsInt, IsString, Max, Min, registerDecorator, ValidateNested } from 'class-validator';
 import { LiveConfigService } from './live-config.service.js';
@@ -117,20 +116,33 @@ describe('a configuration class', () => {
     expect(await source.publish({ greeting: { text: 'oi' } })).toBe('greeting.text: must be polite');
   });
 
-  it('has decorators of class-validator: without any it is rejected, and a field without one is logged', () => {
+  it('has decorators of class-validator: without any it is rejected, and a field without one has the type of its default', async () => {
     class Bare {
       size = 1;
     }
     class Half {
       @IsInt() size = 1;
       name = '';
+      isOn = true;
+      hosts = ['a'];
+      pool = { size: 1 };
     }
-    const lines: unknown[] = [];
-    const log: Logger = (_level, _message, fields) => void lines.push(fields);
-    expect(() => checkDecorators(typedConfig('a', Bare), log)).toThrow('Bare accepts anything');
-    checkDecorators(typedConfig('a', Half), log);
-    checkDecorators(typedConfig('a', DatabaseConfig), log);
-    expect(lines).toEqual([{ class: 'Half', fields: 'name' }]);
+    expect(() => checkDecorators(typedConfig('a', Bare))).toThrow('Bare accepts anything');
+    const typed = new TypedConfigs([typedConfig('a', Half)]);
+    const source = await FakeConfigSource.begin(
+      { a: { name: 15, isOn: 'False', hosts: ['b'], pool: { size: 2 } } },
+      typed,
+    );
+    expect({ ...typed.of(source.current, typedConfig('a', Half)) }).toEqual({
+      size: 1,
+      name: '15',
+      isOn: false,
+      hosts: ['b'],
+      pool: { size: 2 },
+    });
+    expect(await source.publish({ a: { name: {}, isOn: 'maybe', hosts: 'b', pool: 2 } })).toBe(
+      'a.name: must be a string; a.isOn: must be true or false; a.hosts: must be a list; a.pool: must be a section',
+    );
   });
 
   it('must be declared before it is read', async () => {

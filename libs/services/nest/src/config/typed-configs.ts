@@ -10,6 +10,7 @@ import { declarationOf, type TypedConfig } from './typed-config.js';
 export interface DeclaredValue {
   readonly path: string;
   readonly type: ScalarType | undefined;
+  readonly default?: unknown;
 }
 
 interface ConfigInstance {

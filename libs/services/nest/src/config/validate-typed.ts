@@ -1,9 +1,10 @@
 import { plainToInstance } from 'class-transformer';
-import type { Logger } from '@corral/primitives';
 import { getMetadataStorage, validate, type ValidationError } from 'class-validator';
 import { type ConfigIssue, ConfigUsageError } from '@corral/sdk/internal';
 import { convertFields } from './convert-fields.js';
 import type { TypedConfig } from './typed-config.js';
+
+export { keySchemaOfClass } from './class-keys.js';
 
 /** An instance of the class, or why there is none. */
 export type Verdict<T> = { readonly instance: T } | { readonly issues: readonly ConfigIssue[] };
@@ -27,8 +28,8 @@ export async function validateTyped<T extends object>(declared: TypedConfig<T>, 
   return { instance: deepFreeze(instance) };
 }
 
-/** Logs fields that accept any value. @throws ConfigUsageError if the class has no decorator at all */
-export function checkDecorators({ type }: TypedConfig, log: Logger): void {
+/** @throws ConfigUsageError if the class has no decorator at all */
+export function checkDecorators({ type }: TypedConfig): void {
   const decorated = getMetadataStorage().getTargetValidationMetadatas(type, '', false, false);
   if (decorated.length === 0) {
     const right = 'such as @IsInt() or @IsString(); @Allow() accepts any value';
@@ -36,13 +37,6 @@ export function checkDecorators({ type }: TypedConfig, log: Logger): void {
       `${type.name} accepts anything: give its fields decorators of class-validator, ${right}`,
     );
   }
-  const known = new Set(decorated.map(({ propertyName }) => propertyName));
-  const fields = Object.keys(new type()).filter((name) => !known.has(name));
-  if (fields.length === 0) return;
-  log('warn', 'fields without a decorator of class-validator accept any value', {
-    class: type.name,
-    fields: fields.join(','),
-  });
 }
 
 function issuesOf(error: ValidationError, above: string): ConfigIssue[] {

@@ -76,6 +76,9 @@ export class PendingRestart {
         this.#validators.add(validator);
         return () => this.#validators.delete(validator);
       },
+      // A process with variables reads them from `process.env`, which no schema describes.
+      declare: ({ isPartial, keys }) =>
+        source.declare?.({ keys, isPartial: isPartial === true || this.#parts.variables !== undefined }),
       countRequest: source.countRequest.bind(source),
       setHealthy: source.setHealthy.bind(source),
       setReservations: source.setReservations.bind(source),

@@ -7,6 +7,7 @@ import type {
   SubscribeOptions,
   SubscriptionFailure,
 } from '@corral/live-config';
+import type { Declaration } from '@corral/live-config/internal';
 
 /** The part of `ConfigSubscription` that this package uses. */
 export interface ConfigSource {
@@ -20,6 +21,8 @@ export interface ConfigSource {
   onChange(handler: SnapshotHandler): () => void;
   /** @internal Lets a further validator judge the releases from now on, and returns a function that removes it. */
   addValidator?(validator: SnapshotValidator): () => void;
+  /** @internal Declares the keys that the process reads, in the background. */
+  declare?(declaration: Declaration): void;
   /** @internal A platform's snapshots do not say whether they are in a rollout, so this method asks. */
   isCandidate?(release: ConfigSnapshot): Promise<boolean>;
   /** Ends the subscription. */

@@ -1,6 +1,6 @@
 /** The messages between a supervisor and its application. */
 import type { ConfigSnapshot, RequestOutcome } from '@corral/live-config';
-import type { Reservations } from '@corral/live-config/internal';
+import type { Declaration, Reservations } from '@corral/live-config/internal';
 import type { Subscription } from '../ports/configuration.js';
 
 /** The supervisor describes itself to its application in this variable, as JSON. */
@@ -41,6 +41,8 @@ export interface ApplicationStatus {
   readonly isReady: boolean;
   readonly isHealthy: boolean;
   readonly service: string | undefined;
+  /** What the application has declared since the last status. */
+  readonly declaration?: Declaration | undefined;
   /** The requests since the last status. */
   readonly requests: readonly CountedRequests[];
 }

@@ -10,6 +10,7 @@ import type {
 import {
   ConfigNotReadyError,
   OTHER_REQUESTS,
+  type Declaration,
   type Reservations,
   SubscriberCallbacks,
   valueAt,
@@ -67,6 +68,7 @@ export class SupervisorLink implements Subscription {
   #application: { readonly registrar: () => Registrar | undefined; readonly drain: () => Promise<void> } | undefined;
   readonly #requests = new RequestBatch();
   #hasStarted = false;
+  #declaration: Declaration | undefined;
   #isHealthy = false;
 
   readonly #answers: Questions = {
@@ -87,7 +89,9 @@ export class SupervisorLink implements Subscription {
           ? registrar?.notServingReason === undefined
           : ownStatusOf(instance) === 'UP' && !registrar!.failsCheck;
       const isReady = hasStarted && wouldServe;
-      return { hasStarted, isReady, isHealthy, service: instance?.service, requests };
+      const declaration = this.#declaration;
+      this.#declaration = undefined;
+      return { hasStarted, isReady, isHealthy, service: instance?.service, declaration, requests };
     },
   };
 
@@ -140,6 +144,10 @@ export class SupervisorLink implements Subscription {
       route,
       durationMs,
     );
+  }
+
+  declare(declaration: Declaration): void {
+    this.#declaration = declaration;
   }
 
   setHealthy(isHealthy: boolean): void {

@@ -278,6 +278,7 @@ export class Supervisor {
       const isHealthy = (isBlocked ? this.#status : status)?.isHealthy ?? runsUnsubscribed;
       this.#subscription?.setBlocked(isBlocked);
       this.#subscription?.setHealthy(isHealthy && !this.#isChanging);
+      if (status?.declaration !== undefined) this.#subscription?.declare?.(status.declaration);
       for (const requests of status?.requests ?? []) this.#subscription?.countRequest(...requests);
       await this.#own.connection.clock.sleep(STATUS_MS);
     }

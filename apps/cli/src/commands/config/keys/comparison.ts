@@ -42,12 +42,14 @@ export const labelOf = ({ options: { chosenContext }, scope }: Side): string =>
 export function readKeys({ options, scope }: Side, profiles: readonly string[] | undefined): Promise<KeyTable> {
   return withStore(options, async (store) => {
     const table = await store.keys({ ...checkScope(scope), profiles });
-    if (table.keys.length === 0) await requireReleases(store, scope);
+    if (table.keys.length === 0 && table.declared === undefined) await requireReleases(store, scope);
     const others = table.profiles.filter((profile) => profiles?.includes(profile) !== true);
     if (profiles === undefined && others.length > 0)
       console.error(`corral: ${scope} also has values for ${others.join(', ')}; --profiles includes them`);
     printWarnings([
-      ...(table.release === 0 ? [`${scope} has no release, so these are only the defaults of its namespace`] : []),
+      ...(table.release === 0 && table.keys.length > 0
+        ? [`${scope} has no release, so these are only the defaults of its namespace`]
+        : []),
       ...(table.rollingOut === undefined
         ? []
         : [`release ${table.rollingOut} of ${scope} is still being rolled out, so its values are left out`]),

@@ -1,5 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
-import type { EffectiveKey } from '@corral/live-config';
+import type { EffectiveKey, ListedDeclaredKey } from '@corral/live-config';
 import { describeScope, documentId } from '@corral/live-config/internal';
 import { notes } from '../../../command-line/help-text.js';
 import { listed } from '../../../command-line/parsers.js';
@@ -19,8 +19,13 @@ export function defineKeyReads(parent: Command): void {
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral config keys shop/web'] }))
     .action(async (scope, options) => {
-      const { keys } = await readKeys({ scope, options }, options.profiles);
-      await show(options, keys, () => tableOf([['key', 'value', 'from', 'changed by', 'notes'], ...keys.map(rowOf)]));
+      const table = await readKeys({ scope, options }, options.profiles);
+      const declared = new Map(table.declared?.map((key) => [key.name, key]));
+      const rows = [
+        ...table.keys.map((key) => rowOf(key, declared.get(key.name))),
+        ...[...declared.values()].filter(({ isSet }) => !isSet).map(rowOfUnset),
+      ];
+      await show(options, table.keys, () => tableOf([['key', 'value', 'from', 'changed by', 'notes'], ...rows]));
     });
   viaPlatform(parent.command('search'))
     .summary('find a text in all keys and values')
@@ -52,17 +57,17 @@ export function defineKeyReads(parent: Command): void {
     });
 }
 
-function rowOf({
-  awaitsRestart,
-  changed,
-  document,
-  isEnvironmentKey,
-  isInherited,
-  isSecret,
+const rowOfUnset = ({ allowed, defaultText, name }: ListedDeclaredKey): string[] => [
   name,
-  profile,
-  text,
-}: EffectiveKey): string[] {
+  cellOf(defaultText),
+  'the service',
+  '',
+  allowed,
+];
+
+function rowOf(key: EffectiveKey, declared: ListedDeclaredKey | undefined): string[] {
+  const { awaitsRestart, changed, document, isEnvironmentKey, isInherited, isSecret, isUnread, name, profile, text } =
+    key;
   return [
     name,
     cellOf(text),
@@ -70,7 +75,13 @@ function rowOf({
     changed?.mayBeOlder === true
       ? `release ${changed.release} or earlier`
       : `${changed?.author} in release ${changed?.release}`,
-    [isSecret && 'secret', isEnvironmentKey && 'environment', awaitsRestart && 'needs a restart']
+    [
+      isSecret && 'secret',
+      isEnvironmentKey && 'environment',
+      awaitsRestart && 'needs a restart',
+      isUnread && 'no running replica reads it',
+      declared?.allowed,
+    ]
       .filter(Boolean)
       .join(', '),
   ];

@@ -91,7 +91,7 @@ export function Tag({
 }
 
 export function KeyTags({
-  of: { awaitsRestart, isEnvironmentKey, isSecret },
+  of: { awaitsRestart, isEnvironmentKey, isSecret, isUnread },
 }: {
   readonly of: EffectiveKey;
 }): React.JSX.Element {
@@ -104,6 +104,11 @@ export function KeyTags({
         </Tag>
       )}
       {awaitsRestart && <Tag color="orange">needs a restart</Tag>}
+      {isUnread && (
+        <Tag color="orange" title="No running replica has declared this key">
+          unread
+        </Tag>
+      )}
     </>
   );
 }

@@ -1,4 +1,4 @@
-import type { EffectiveKey, KeyEdit, KeyTable } from '@corral/live-config';
+import type { EffectiveKey, KeyEdit, KeyTable, ListedDeclaredKey } from '@corral/live-config';
 import { Button, Checkbox, Group, Select, Stack, Text, Textarea, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
@@ -7,15 +7,17 @@ import { Form, openForm } from '../../../common/ui/form.js';
 import { MASK } from '../leaves.js';
 import { type Scope, subjectOf } from '../scope.js';
 import { LastChange, withoutQuotes } from './cells.js';
+import { DeclaredInput, hasOwnInput, isOutOfRange } from './declared-input.js';
 import { ENCRYPT_MARK, type KeyDraft, REMOVE_MARK, useKeyDrafts } from './key-drafts.js';
 import { NO_PROFILES, revealKey } from './use-keys.js';
 
 const CODE = { input: { fontFamily: 'var(--mantine-font-family-monospace)' } };
 
-/** A key that is released, or in the draft, or both. */
+/** A key that is released, declared by a running replica, or in the draft. */
 export interface KeyRow {
   readonly name: string;
   readonly released?: EffectiveKey | undefined;
+  readonly declared?: ListedDeclaredKey | undefined;
   readonly draft?: KeyDraft | undefined;
 }
 
@@ -78,7 +80,10 @@ function KeyForm({
   const [typedName, setName] = useState(row?.name ?? '');
   const name = row?.name ?? typedName.trim();
   const released = table.keys.find((key) => key.name === name);
-  const [text, setText] = useState(withoutMark(earlier?.text ?? editableTextOf(released)));
+  const declared = table.declared?.find((key) => key.name === name);
+  const firstText = released ? editableTextOf(released) : withoutQuotes(declared?.defaultText ?? '');
+  const [text, setText] = useState(withoutMark(earlier?.text ?? firstText));
+  const description = released?.description ?? declared?.description;
   const [profile, setProfile] = useState((earlier ?? released)?.profile);
   const [encrypts, setEncrypts] = useState(earlier?.text?.startsWith(ENCRYPT_MARK) === true);
   const [isJson, setJson] = useState(earlier?.type === 'json');
@@ -92,17 +97,21 @@ function KeyForm({
   const fields = (
     <>
       <NameInput name={typedName} onChange={row ? undefined : setName} />
-      {released?.description && (
+      {description && (
         <Text size="sm" style={{ overflowWrap: 'anywhere' }}>
-          {released.description}
+          {description}
         </Text>
       )}
-      <ValueInput
-        text={text}
-        isString={type === 'string' || encrypts || released?.text === MASK}
-        isHidden={released?.text === MASK}
-        onChange={mayWrite ? setText : undefined}
-      />
+      {mayWrite && !released?.isSecret && hasOwnInput(declared) ? (
+        <DeclaredInput declared={declared} text={text} onChange={setText} />
+      ) : (
+        <ValueInput
+          text={text}
+          isString={type === 'string' || encrypts || released?.text === MASK}
+          isHidden={released?.text === MASK}
+          onChange={mayWrite ? setText : undefined}
+        />
+      )}
       {released?.isSecret && <RevealButton scope={scope} name={name} profiles={profiles} onRevealed={setText} />}
       {released && <Origin of={released} />}
     </>
@@ -113,7 +122,7 @@ function KeyForm({
     <Form
       submit="Add to draft"
       onSubmit={save}
-      isValid={name !== '' && (text !== '' || !released?.isSecret)}
+      isValid={name !== '' && !isOutOfRange(declared, text) && (text !== '' || !released?.isSecret)}
       aside={remove}
     >
       {fields}

@@ -1,4 +1,4 @@
-import type { EffectiveKey } from '@corral/live-config';
+import type { EffectiveKey, KeyTable } from '@corral/live-config';
 import { Button, Checkbox, Skeleton, Stack, Text } from '@mantine/core';
 import { mdiPlus } from '@mdi/js';
 import { useMemo } from 'react';
@@ -28,7 +28,7 @@ export function KeysTab({ scope, revision }: { readonly scope: Scope; readonly r
   const [only, setOnly] = useUrlState('only');
   const rows = useMemo(
     () =>
-      rowsOf(data?.keys ?? [], [...drafts.entries.values()], profiles).filter(
+      rowsOf(data ?? { keys: [] }, [...drafts.entries.values()], profiles).filter(
         ({ draft, released }) => only === '' || draft !== undefined || !released?.isInherited,
       ),
     [data, drafts, only, profiles],
@@ -82,7 +82,7 @@ export function KeysTab({ scope, revision }: { readonly scope: Scope; readonly r
 }
 
 /** Properties have no types, so their booleans are strings, and stay strings. */
-function flip(scope: Scope, release: number, { name, profile, value }: EffectiveKey): void {
+function flip(scope: Scope, release: number, { name, profile, value }: Flag): void {
   const edit = {
     name,
     profile,
@@ -92,19 +92,42 @@ function flip(scope: Scope, release: number, { name, profile, value }: Effective
   openPublishForm({ scope, release, documents: [], edits: [edit], onDone: () => undefined });
 }
 
+type Flag = Pick<EffectiveKey, 'name' | 'profile' | 'value'>;
+
 const isOn = (value: EffectiveKey['value']): boolean => value === true || value === 'true';
-const isFlag = ({ value }: EffectiveKey): boolean => isOn(value) || value === false || value === 'false';
+
+/** A declared boolean that is not set has a switch too, if its default is known. */
+function flagOf({ declared, name, released }: KeyRow): Flag | undefined {
+  if (released !== undefined)
+    return [true, false, 'true', 'false'].includes(released.value as boolean) ? released : undefined;
+  const hasDefault = declared?.type === 'boolean' && declared.defaultText !== undefined;
+  return hasDefault ? { name, value: declared.defaultText === 'true' } : undefined;
+}
 
 interface RowActions {
   readonly open: (row: KeyRow) => void;
-  readonly flip: (key: EffectiveKey) => void;
+  readonly flip: (key: Flag) => void;
 }
 
 /** A change that belongs to no shown key gets a row at the top, so that no part of the draft is out of sight. */
-function rowsOf(keys: readonly EffectiveKey[], drafts: readonly KeyDraft[], profiles: readonly string[]): KeyRow[] {
+function rowsOf(
+  { declared = [], keys }: Pick<KeyTable, 'declared' | 'keys'>,
+  drafts: readonly KeyDraft[],
+  profiles: readonly string[],
+): KeyRow[] {
   const seen = drafts.filter(({ edit: { profile } }) => profile === undefined || profiles.includes(profile));
   const byName = new Map(seen.map((draft) => [draft.edit.name, draft]));
-  const rows = keys.map((released) => ({ name: released.name, released, draft: byName.get(released.name) }));
+  const declaredByName = new Map(declared.map((each) => [each.name, each]));
+  const rowOf = (name: string, released?: EffectiveKey): KeyRow => ({
+    name,
+    released,
+    declared: declaredByName.get(name),
+    draft: byName.get(name),
+  });
+  const rows = [
+    ...keys.map((key) => rowOf(key.name, key)),
+    ...declared.flatMap(({ isSet, name }) => (isSet ? [] : rowOf(name))),
+  ];
   const placed = new Set(rows.map(({ draft }) => draft));
   return [...drafts.filter((draft) => !placed.has(draft)).map((draft) => ({ name: draft.edit.name, draft })), ...rows];
 }
@@ -112,7 +135,9 @@ function rowsOf(keys: readonly EffectiveKey[], drafts: readonly KeyDraft[], prof
 /** Without `drafts`, the user may only look. */
 function columnsOf({ flip: onFlip, open }: RowActions, drafts: KeyDrafts | undefined): Column<KeyRow>[] {
   const fromOf = ({ draft, released }: KeyRow): string =>
-    originOf(draft ? { document: 'your draft', profile: draft.edit.profile } : released!);
+    originOf(
+      draft ? { document: 'your draft', profile: draft.edit.profile } : (released ?? { document: 'the service' }),
+    );
   return [
     {
       name: 'key',
@@ -123,7 +148,7 @@ function columnsOf({ flip: onFlip, open }: RowActions, drafts: KeyDrafts | undef
           <RowButton onClick={() => open(row)}>
             <KeyName name={row.name} />
           </RowButton>
-          <Description text={row.released?.description} />
+          <Description text={row.released?.description ?? row.declared?.description} />
         </>
       ),
     },
@@ -161,18 +186,20 @@ function columnsOf({ flip: onFlip, open }: RowActions, drafts: KeyDrafts | undef
 }
 
 function ValueCell({
-  draft,
   onFlip,
-  released,
+  ...row
 }: KeyRow & { readonly onFlip: RowActions['flip'] | undefined }): React.JSX.Element {
+  const { declared, draft, released } = row;
+  const flag = flagOf(row);
   if (draft === undefined)
     return (
       <Line>
-        {released && onFlip && isFlag(released) && (
-          <Toggle aria-label={released.name} checked={isOn(released.value)} onChange={() => onFlip(released)} />
+        {flag && onFlip && <Toggle aria-label={flag.name} checked={isOn(flag.value)} onChange={() => onFlip(flag)} />}
+        <KeyValue text={released?.text ?? declared?.defaultText} />
+        {released ? <KeyTags of={released} /> : declared?.defaultText !== undefined && <Tag color="gray">default</Tag>}
+        {(declared?.choices ?? declared?.minimum ?? declared?.maximum) !== undefined && (
+          <Quiet>{declared?.allowed}</Quiet>
         )}
-        <KeyValue text={released?.text} />
-        {released && <KeyTags of={released} />}
       </Line>
     );
   const { text, type, unset } = draft.edit;

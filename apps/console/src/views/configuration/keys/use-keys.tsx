@@ -10,6 +10,8 @@ import { useSubscribers } from '../use-subscribers.js';
 /** In a URL, this stands for the deliberate choice of no profile. */
 export const NO_PROFILES = '-';
 
+const REFRESH_MS = 15_000;
+
 export interface KeysView extends Answer<KeyTable> {
   readonly profiles: readonly string[];
   /** The control with which the user chooses other profiles, and a note while a rollout runs. */
@@ -31,7 +33,9 @@ export function useKeys(scope: Scope, revision: string): KeysView {
   const rejections = [...new Set(subscribers?.flatMap(({ failed }) => failed?.error ?? []))].join();
   const query = text ? `?profiles=${encodeURIComponent(text)}` : '';
   const answer = useAnswer<KeyTable>(text === undefined ? undefined : `${apiOf(scope)}/keys${query}`, {
-    after: revision + rejections,
+    after: revision + rejections + subscribers?.length,
+    // A replica declares its keys a moment after it has subscribed, and a deployment changes them without a release.
+    refreshMs: REFRESH_MS,
   });
   const known = [...new Set([...(answer.data?.profiles ?? []), ...profiles])];
   const picker = known.length > 0 && (

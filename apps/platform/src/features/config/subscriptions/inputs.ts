@@ -12,6 +12,7 @@ import {
   LongPollQuery,
   NameField,
   NamesField,
+  ObjectField,
   PartField,
   PartsField,
   RevisionField,
@@ -169,6 +170,18 @@ export class AbilitiesDto {
   @Converted({ mayBeEmpty: true })
   @FlagField({ description: 'false: it finds a bad value only by running it, so preflights list it as unknown' })
   readonly validates!: boolean;
+
+  @NameField({ description: 'The id of the declaration of its keys', optional: true })
+  readonly declaration?: string;
+}
+
+export class DeclarationDto {
+  @ObjectField({
+    description:
+      'keys: a list of those that it reads, as `declared` of listKeys shows them. isPartial: true if it may read others too',
+    example: { keys: [{ name: 'discount.percent', type: 'integer', defaultText: '0', maximum: 90 }] },
+  })
+  readonly declaration!: Readonly<Record<string, unknown>>;
 }
 
 /** The requests of one route. */

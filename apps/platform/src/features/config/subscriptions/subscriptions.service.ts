@@ -71,6 +71,9 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
       return this.#watch(call, targetOf(request), subscribing, watcher);
     },
     acknowledge: (request, { call }) => this.#acknowledge(call, applicationOf(request), request.instance, request),
+    declare: async (request, { signal }) => ({
+      id: await this.hosted.declare(applicationOf(request), request.declaration, signal),
+    }),
     heartbeat: (request, { call }) => {
       const [scope, subscriber] = [applicationOf(request), subscriberOf(request, call)];
       return this.hosted.renewFromMemory(scope, subscriber) ? undefined : this.#renew(scope, subscriber);

@@ -1,4 +1,4 @@
-import type { EffectiveDocument, PreflightQuestion, SoakQuestion } from '@corral/api';
+import type { EffectiveDocument, PreflightQuestion, SoakQuestion, StoredDeclaration } from '@corral/api';
 import {
   APPLICATION,
   type CachedRead,
@@ -12,6 +12,7 @@ import {
 import type { Scope } from '@corral/live-config';
 import {
   AcknowledgementDto,
+  DeclarationDto,
   EffectiveQuery,
   EffectiveReadQuery,
   LeaveQuery,
@@ -34,6 +35,7 @@ export interface SubscriptionOperations {
   readonly watch: Stream<Scope & EffectiveQuery, EffectiveDocument>;
   readonly subscribe: Stream<SubscriberRef & SubscriptionQuery, EffectiveDocument | SoakQuestion | PreflightQuestion>;
   readonly acknowledge: Operation<SubscriberRef & AcknowledgementDto, void>;
+  readonly declare: Operation<Scope & DeclarationDto, StoredDeclaration>;
   readonly heartbeat: Operation<SubscriberRef & SubscriberQuery, void>;
   readonly leave: Operation<SubscriberRef & LeaveQuery, void>;
 }
@@ -83,6 +85,18 @@ export const SUBSCRIPTIONS: Feature<SubscriptionOperations> = {
       role: 'reader',
       on: theNamespace,
       viewersMayNot: 'acknowledge releases',
+      rate: 'reads',
+    },
+    declare: {
+      id: 'declareKeys',
+      summary:
+        'Store the keys that a subscriber reads, and get the id to name in the abilities of its acknowledgements',
+      http: `POST ${SCOPE_PATH}/declarations`,
+      input: DeclarationDto,
+      role: 'reader',
+      on: theNamespace,
+      viewersMayNot: 'declare keys',
+      effect: 'idempotent',
       rate: 'reads',
     },
     heartbeat: {

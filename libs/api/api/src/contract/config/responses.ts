@@ -139,3 +139,9 @@ export interface RevealedKey {
   /** The value as an edit takes it, with `{encrypt}` before each secret. */
   readonly text: string;
 }
+
+/** The keys that a subscriber has declared. */
+export interface StoredDeclaration {
+  /** Equal declarations have the same id. */
+  readonly id: string;
+}

@@ -1,5 +1,6 @@
 import { type MultiOperation, ops } from '@corral/client';
 import type { HostClock } from '@corral/client/internal';
+import { pruneDeclarations } from '../../declarations/declaration-store.js';
 import { type ConfigClient, withSignal } from '../../ensemble/client-port.js';
 import { pruneEndings } from '../../ensemble/endings.js';
 import { childrenOf } from '../../ensemble/ensure-znodes.js';
@@ -44,6 +45,7 @@ export class Collector {
   /** Removes what one scope no longer needs. */
   async collect(scope: Scope, signal?: AbortSignal): Promise<Collected> {
     await pruneEndings(this.#client, this.#reader.paths(scope), signal);
+    await pruneDeclarations(this.#client, this.#reader.paths(scope), this.#clock.wallClockMs(), signal);
     const { current, version, damage } = await this.#reader.current(scope, signal);
     if (version === undefined || damage !== undefined) return { releases: 0, contents: 0 };
     const paths = this.#reader.paths(scope);

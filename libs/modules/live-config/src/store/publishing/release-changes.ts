@@ -42,7 +42,8 @@ export function intentOf(request: ReleaseRequest, options: PublishOptions, sourc
   const build: DraftBuilder = async (base) => {
     const profilesInUse =
       edits.length === 0 ? [] : await subscribers.profilesInUse(scope, signal).catch(skipUnreadable);
-    const state = await readState(base, { scope, keys, reader, signal }, { isFile, profilesInUse });
+    const declared = await subscribers.declaredKeys(scope, signal);
+    const state = await readState(base, { scope, keys, reader, signal }, { declared, isFile, profilesInUse });
     const planned = await plan({ ...request, edits }, state, budget);
     if (planned.failedRelease !== undefined)
       throw new InvalidInputError(file ?? 'the folder', failureInWords(planned.failedRelease));

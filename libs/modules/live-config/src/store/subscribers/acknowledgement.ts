@@ -1,3 +1,4 @@
+import { unreadInWords } from '../../declarations/describe.js';
 import { isKeyMissingText } from '../../encryption/key-missing.js';
 import type { Ack } from '../../layout/ack.js';
 import { describeScope, type Scope } from '../../names.js';
@@ -97,6 +98,13 @@ export function reportOf(
 export function withdrawnReport(scope: Scope, release: number, reason: string): AcknowledgementReport {
   const summary = `release ${release} of ${describeScope(scope)} was ${reason}`;
   return { ...reportOf(scope, release, [], 1), summary, reached: false };
+}
+
+/** A release whose changes nobody reads has had no effect, so its report must not call it applied. */
+export function withUnreadKeys(report: AcknowledgementReport, names: readonly string[]): AcknowledgementReport {
+  if (names.length === 0) return report;
+  const summary = `release ${report.release} is stored, but ${unreadInWords(names)}`;
+  return { ...report, summary, unreadKeys: names.slice(0, NAMES_MAX) };
 }
 
 export const deliveredInWords = (names: readonly string[]): string =>

@@ -1,6 +1,8 @@
 import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import { ErrorCode, nodeName } from '@corral/model';
 import { backoffMs } from '@corral/primitives';
+import { readDeclaredKeys } from '../../declarations/declaration-store.js';
+import { DeclaredKeys } from '../../declarations/declared-keys.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import { ENDINGS_RETAINED, takeCensus, writeEnding } from '../../ensemble/endings.js';
 import { InvalidInputError, NotFoundError } from '../../errors.js';
@@ -14,9 +16,11 @@ import { applicationOfAck, isApplicationNode, partsOfAckName } from '../../layou
 import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
 import { describeScope, type Scope } from '../../names.js';
 import { checkOptionNames } from '../../option-names.js';
+import { KeyReader } from '../../plan/key-reader.js';
+import { WHOLE_DOCUMENT } from '../../plan/restore-keys.js';
 import type { Fleet } from '../../rollout/groups.js';
 import { type Withdrawals, withdrawalsSince } from '../reading/withdrawals.js';
-import { releaseOf, reportOf, withdrawnReport } from './acknowledgement.js';
+import { releaseOf, reportOf, withdrawnReport, withUnreadKeys } from './acknowledgement.js';
 import { lostInDoubt, lostOn, WAIT_SHARE, withLosses } from './losses.js';
 import { ReportMasker } from './report-masker.js';
 import type { AcknowledgementReport, EndedSubscriber, PublishWait, SubscriberInfo } from '../types.js';
@@ -40,11 +44,13 @@ export class Subscribers {
   readonly #client: ConfigClient;
   readonly #reader: ScopeReader;
   readonly #clock: HostClock;
+  readonly #keys: KeyRing | undefined;
   readonly masker: ReportMasker;
 
   /** With `keys`, secrets are masked in rejections. */
   constructor(client: ConfigClient, reader: ScopeReader, clock: HostClock, keys?: KeyRing) {
     this.masker = new ReportMasker(reader, keys);
+    this.#keys = keys;
     this.#client = client;
     this.#reader = reader;
     this.#clock = clock;
@@ -58,6 +64,21 @@ export class Subscribers {
   /** Works like `list`, but returns the complete records by the paths of their znodes. */
   async acks(scope: Scope, signal?: AbortSignal): Promise<Map<string, Ack>> {
     return this.#masked(scope, await readAcks(this.#client, await this.#names(scope, signal), signal), signal);
+  }
+
+  /** Returns the keys that the present subscribers have declared. */
+  async declaredKeys(scope: Scope, signal?: AbortSignal): Promise<DeclaredKeys> {
+    try {
+      return await readDeclaredKeys(
+        this.#client,
+        await readAcks(this.#client, await this.#names(scope, signal), signal),
+        signal,
+      );
+    } catch (error) {
+      // ACLs may hide some applications from a writer of the defaults.
+      if (hasCode(error, ErrorCode.noAuth)) return DeclaredKeys.NONE;
+      throw error;
+    }
   }
 
   /** Returns the profiles of each present subscriber, without reading its record. */
@@ -163,7 +184,20 @@ export class Subscribers {
     const { release, scope } = question;
     const { endings, fleet } = await this.census(scope, signal);
     const lost = [...lostOn(scope, release, endings), ...lostInDoubt(seenIncarnations, endings)];
-    return this.#reportOn(question, [...fleet.values()].flat(), lost, signal);
+    const present = [...fleet.values()].flat();
+    const report = await this.#reportOn(question, present, lost, signal);
+    const mayBeUnread =
+      report.reached && present.length > 0 && present.every(({ details }) => details?.abilities?.declaration);
+    return mayBeUnread ? withUnreadKeys(report, await this.#changesIfUnread(question, signal)) : report;
+  }
+
+  /** Returns the keys that a release has changed, if no running replica reads any of them. */
+  async #changesIfUnread({ release, scope }: Question, signal: AbortSignal | undefined): Promise<string[]> {
+    const declared = await this.declaredKeys(scope, signal);
+    const record = declared.isComplete ? await this.#reader.intactRecord(scope, release, signal) : undefined;
+    const reader = new KeyReader({ scope, keys: this.#keys, reader: this.#reader, signal });
+    const names = record === undefined ? [] : (await reader.changedBy(record)).map(({ name }) => name);
+    return names.every((name) => name !== WHOLE_DOCUMENT && declared.isUnread(name)) ? names : [];
   }
 
   async #reportOn(

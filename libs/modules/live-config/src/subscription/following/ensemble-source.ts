@@ -2,6 +2,8 @@ import { isConnected } from '@corral/client';
 import { isCurrent, pauseUnlessAborted } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
 import { messageOf } from '@corral/primitives';
+import { storeDeclaration } from '../../declarations/declaration-store.js';
+import type { Declaration } from '../../declarations/declaration.js';
 import { maskSecrets } from '../../encryption/mask-secrets.js';
 import { type ConfigClient, hasCode, isConnectionLost } from '../../ensemble/client-port.js';
 import { type CurrentZnode, ScopeReader } from '../../ensemble/scope-reader.js';
@@ -136,6 +138,13 @@ export class EnsembleSource implements ReleaseSource<Releases> {
       this.#catchUp.stateChanged(state);
       if (state === 'closed') void this.#subscriber.close();
     });
+  }
+
+  async declare(declaration: Declaration): Promise<string | undefined> {
+    const paths = this.#reader.paths(this.#settings.scope);
+    return storeDeclaration(this.#client, paths, declaration, this.#subscriber.closed).catch((error: unknown) =>
+      hasCode(error, ErrorCode.noAuth) ? undefined : Promise.reject(error as Error),
+    );
   }
 
   isSame(one: Releases | undefined, other: Releases): boolean {

@@ -1,0 +1,66 @@
+import type { KeySchema } from '@corral/sdk/internal';
+import type { Type } from '@nestjs/common';
+import { plainToInstance } from 'class-transformer';
+import { getMetadataStorage } from 'class-validator';
+import { scalarTypeOf, typeOfValue } from './declared-type.js';
+
+/** What the validators of class-validator say about a key, by their names. */
+const RULES: Readonly<Record<string, (constraint: never) => KeySchema>> = {
+  isBoolean: () => ({ type: 'boolean' }),
+  isInt: () => ({ type: 'integer' }),
+  isNumber: () => ({ type: 'number' }),
+  isString: () => ({ type: 'string' }),
+  isArray: () => ({ type: 'array' }),
+  min: (minimum: number) => ({ minimum }),
+  max: (maximum: number) => ({ maximum }),
+  isIn: (values: readonly unknown[]) => ({ enum: values }),
+  // TypeScript maps the numbers of an enum back to their names.
+  isEnum: (entity: Record<string, unknown>) => ({
+    enum: Object.entries(entity).flatMap(([key, value]) =>
+      Array.isArray(entity) || !/^\d+$/u.test(key) ? [value] : [],
+    ),
+  }),
+};
+
+const rulesOf = (type: Type): ReturnType<ReturnType<typeof getMetadataStorage>['getTargetValidationMetadatas']> =>
+  getMetadataStorage().getTargetValidationMetadatas(type, '', false, false);
+
+/** Describes a class with decorators of class-validator. `above` are the classes that contain it, because one may contain itself. */
+export function keySchemaOfClass(type: Type<object>, above: readonly Type[] = []): KeySchema {
+  const [rules, defaults] = [rulesOf(type), new type() as Record<string, unknown>];
+  const fieldOf = (name: string): KeySchema => {
+    const [value, annotated] = [defaults[name], Reflect.getMetadata('design:type', defaults, name) as Type | undefined];
+    const swagger = Reflect.getMetadata('swagger/apiModelProperties', defaults, name) as KeySchema | undefined;
+    const own = rules.filter(({ propertyName }) => propertyName === name);
+    const known = { default: value, description: swagger?.description };
+    if (own.some(({ each }) => each) || Array.isArray(value)) return { ...known, type: 'array' };
+    const nested = [annotated, value?.constructor as Type | undefined].find((each) => each && rulesOf(each).length > 0);
+    if (nested !== undefined && nested !== type && !above.includes(nested))
+      return { ...known, ...keySchemaOfClass(nested as Type<object>, [...above, type]) };
+    const said = own.map((rule) => RULES[rule.name ?? '']?.(rule.constraints?.[0] as never));
+    return Object.assign({ ...known, type: scalarTypeOf(annotated) ?? typeOfValue(value) }, ...said) as KeySchema;
+  };
+  const names = new Set([...Object.keys(defaults), ...rules.map(({ propertyName }) => propertyName)]);
+  const properties = Object.fromEntries([...names].map((name) => [name, fieldOf(name)]));
+  const renamed = namesReadBy(type)?.filter((name) => !names.has(name));
+  if (renamed === undefined) return { properties, additionalProperties: true };
+  return { properties: { ...properties, ...Object.fromEntries(renamed.map((name) => [name, {}])) } };
+}
+
+/**
+ * `@Expose({ name })` lets a field read a key of another name. class-transformer does not publish its metadata, so this function records
+ * which names it asks for. The result is `undefined` if a `@Transform` cannot do without values.
+ */
+function namesReadBy(type: Type<object>): string[] | undefined {
+  const names = new Set<string>();
+  const note = (target: object, name: string | symbol): unknown => {
+    if (typeof name === 'string' && !(name in target) && name !== 'then') names.add(name);
+    return Reflect.get(target, name);
+  };
+  try {
+    plainToInstance(type, new Proxy({}, { get: note }));
+    return [...names];
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,145 @@
+/** A service's class is its schema: the keys that replicas declare, in lists and in plans. */
+import 'reflect-metadata';
+import * as corral from '@corral/nest';
+import { describe, expect, it } from '@jest/globals';
+import { Injectable, type Provider } from '@nestjs/common';
+import { Expose, Transform, Type } from 'class-transformer';
+import { IsBoolean, IsEnum, IsInt, IsString, Max, Min, ValidateNested } from 'class-validator';
+import { z } from 'zod';
+import { start, two, type Way } from './replicas.js';
+
+const APP = '/v1/config/namespaces/shop/applications/cart';
+enum Mode {
+  Fast = 'fast',
+  Safe = 'safe',
+}
+
+class Pool {
+  @IsInt() @Min(1) size: number = 10;
+}
+
+@corral.ConfigClass('limits')
+class Limits {
+  @IsInt() @Max(90) amountMax: number = 0;
+  @IsBoolean() express: boolean = true;
+  @IsString() version: string = 'v1';
+  @IsEnum(Mode) mode: Mode = Mode.Safe;
+  @IsString() password: string = 'hunter2';
+  @IsString() home: string = process.env['PATH']!;
+  @ValidateNested() @Type(() => Pool) pool: Pool = new Pool();
+  @Transform(({ value }) => (typeof value === 'string' ? Number.parseInt(value) * 1000 : value))
+  @IsInt()
+  timeoutMs: number = 1000;
+}
+
+@corral.ConfigClass('limits')
+class NextLimits {
+  @Expose({ name: 'amount_min' }) @IsInt() amountMin: number = 0;
+}
+
+@corral.ConfigClass('limits')
+class ZodLimits extends corral.fromSchema(
+  z.object({
+    amountMax: z.int().max(90).default(0).describe('In percent'),
+    since: z.coerce.date().optional(),
+    rates: z.record(z.string(), z.number()).default({}),
+  }),
+) {}
+
+describe.each<Way>(['platform', 'session'])('declared keys, with a %s', (way) => {
+  let count = 0;
+  async function replica(type: new () => object, providers: Provider[] = []) {
+    const uses = { processName: `cart-${count++}`, config: { namespace: 'shop', application: 'cart' } };
+    const started = await start(way, uses, { imports: [corral.CorralModule.forFeature([type])], providers });
+    await two.stage.sleep(2000);
+    return started;
+  }
+  const table = async () => (await two.apis[0].get(`${APP}/keys`)).body;
+  const release = async (body: object, path = APP) => {
+    const answer = await two.apis[0].send('POST', `${path}/releases`, { changes: [], wait: {}, ...body });
+    return answer.body.detail ?? answer.body.acknowledgement.summary;
+  };
+  const set = (name: string, text: string, more = {}) => release({ edits: [{ name, text }], ...more });
+  const publish = (content: string) =>
+    release({ file: 'cart.yaml', changes: [{ name: 'cart', format: 'yaml', content }] });
+
+  it('are listed before any release, without the defaults that may be secrets', async () => {
+    const { close } = await replica(Limits);
+    const { declared } = await table();
+    expect(declared.map(({ allowed, defaultText, name }: never) => `${name}=${defaultText}: ${allowed}`)).toEqual([
+      'limits.amountMax=0: a whole number, at most 90',
+      'limits.express=true: true or false',
+      'limits.home=undefined: text',
+      'limits.mode=safe: one of fast, safe',
+      'limits.password=undefined: text',
+      'limits.pool.size=10: a whole number, at least 1',
+      'limits.timeoutMs=1000: a whole number',
+      'limits.version=v1: text',
+    ]);
+    await close();
+    expect((await table()).declared).toBeUndefined();
+  });
+
+  it('come from a Standard Schema too', async () => {
+    const { close } = await replica(ZodLimits);
+    expect((await table()).declared).toMatchObject([
+      { name: 'limits.amountMax', defaultText: '0', allowed: 'a whole number, at most 90', description: 'In percent' },
+      { name: 'limits.rates', type: 'object' },
+      { name: 'limits.since' },
+    ]);
+    expect(await set('limits.rates.eur', '2')).toContain('is applied by 1 of 1');
+    expect(await set('limits.amountMax', '95')).toContain('limits.amountMax');
+    await close();
+  });
+
+  it('give a new key its type, and leave the verdict on a value to the replica', async () => {
+    const { close } = await replica(Limits);
+    for (const [name, text] of Object.entries({ express: 'False', version: '15', timeoutMs: '5s' }))
+      expect(await set(`limits.${name}`, text)).toContain('is applied by 1 of 1');
+    expect((await table()).keys.map(({ value }: never) => value)).toEqual([false, '5s', '15']);
+    expect(await set('limits.amountMax', '95')).toContain('must not be greater than 90');
+    await close();
+  });
+
+  it('refuse a misspelt key, and release any other with the fact that nobody reads it', async () => {
+    const { close } = await replica(Limits);
+    expect(await set('limits.amontMax', '5')).toContain('write limits.amountMax');
+    expect(await publish('limits: { amount_max: 5 }')).toContain('write limits.amountMax');
+    expect((await table()).release).toBe(0);
+    expect(await set('limits.amountMin', '1')).toBe(
+      'release 1 is stored, but no running replica reads the key limits.amountMin',
+    );
+    expect(await publish('limits: { mode: fast, modes: [fast] }')).toContain('is applied by 1 of 1');
+    expect(await set('flags.dark', 'true')).toContain('is applied by 1 of 1');
+    expect(await set('limits.amontMax', '5', { force: true })).toContain('no running replica reads');
+    expect(await set('limits.amontMax', '6')).toContain('no running replica reads');
+    const ofDefaults = await release(
+      { edits: [{ name: 'limits.expres', text: '1' }] },
+      APP.replace('cart', '_defaults'),
+    );
+    expect(ofDefaults).toContain('no running replica reads');
+    const unread = (await table()).keys.flatMap(({ isUnread, name }: never) => (isUnread ? name : []));
+    expect(unread).toEqual(['limits.amontMax', 'limits.amountMin', 'limits.expres', 'limits.modes']);
+    await close();
+  });
+
+  it('are those of any version during a deployment, and each version is stored once', async () => {
+    const replicas = [await replica(Limits), await replica(Limits), await replica(NextLimits)];
+    expect(await set('limits.amount_min', '1')).toContain('is applied by 3 of 3');
+    const stored = two.stage.connectClient().children('/corral/config/shop/cart/declarations');
+    expect(await two.stage.wait(stored)).toHaveLength(2);
+    for (const { close } of replicas) await close();
+  });
+
+  it.each(['injects', 'gets'])('call nothing unread beside a replica that %s the service', async (how) => {
+    @Injectable()
+    class Reader {
+      constructor(readonly config: corral.LiveConfigService) {}
+    }
+    const replicas = [await replica(Limits), await replica(Limits, how === 'injects' ? [Reader] : [])];
+    if (how === 'gets') replicas[1]!.app.get(corral.LiveConfigService).get('other');
+    await two.stage.sleep(2000);
+    expect(await set('limits.amontMax', '5')).toContain('is applied by 2 of 2');
+    for (const { close } of replicas) await close();
+  });
+});
