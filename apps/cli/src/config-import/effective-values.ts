@@ -1,6 +1,5 @@
 import type { ConfigValue } from '@corral/live-config';
 import { flatKeysOf, isTree, mergeLevels, mergeTrees } from '@corral/live-config/internal';
-import { isDeepStrictEqual } from 'node:util';
 import type { ImportedDocument } from './imported-document.js';
 import type { Content } from './source.js';
 
@@ -25,13 +24,6 @@ export function effectiveValues(documents: readonly ParsedDocument[], { applicat
     documents.filter((document) => document.application === owner),
   );
   return flatKeysOf(mergeLevels(scopes, profiles).values);
-}
-
-/** The names that have another value, or a value on one side only. */
-export function differingNames(one: Values, other: Values): string[] {
-  return [...new Set([...one.keys(), ...other.keys()])].filter(
-    (name) => !isDeepStrictEqual(one.get(name), other.get(name)),
-  );
 }
 
 export function describeView({ application = 'shared configuration', profiles }: View): string {

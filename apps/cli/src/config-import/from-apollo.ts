@@ -1,6 +1,6 @@
-import { jsonIn, propertiesText } from '@corral/live-config/internal';
+import { differingNames, jsonIn, propertiesText } from '@corral/live-config/internal';
 import { CommandFailedError } from '../command.js';
-import { differingNames, mergedValues } from './effective-values.js';
+import { mergedValues } from './effective-values.js';
 import { formatOf } from './format-of.js';
 import { type SourceFile, stemOf } from './imported-document.js';
 import { type Content, contentOf, noteOn, type Part, some, type Source } from './source.js';

@@ -1,7 +1,7 @@
-import { valueAt } from '@corral/live-config/internal';
+import { differingNames, valueAt } from '@corral/live-config/internal';
 import { posix } from 'node:path';
 import { CommandFailedError } from '../command.js';
-import { differingNames, mergedValues } from './effective-values.js';
+import { mergedValues } from './effective-values.js';
 import { applicationOf, SHARED, type SourceFile } from './imported-document.js';
 import { matches, profilesIn } from './profile-expression.js';
 import { type FolderEntry, inferSearchPaths, type Location, locationOf } from './search-paths.js';

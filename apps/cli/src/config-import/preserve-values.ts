@@ -1,10 +1,9 @@
 /** Turns the parts of another system into documents whose effective values are the ones that it serves. */
-import { flatKeysOf } from '@corral/live-config/internal';
+import { differingNames, flatKeysOf } from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { CommandFailedError } from '../command.js';
 import {
   describeView,
-  differingNames,
   effectiveValues,
   mergedValues,
   type ParsedDocument,

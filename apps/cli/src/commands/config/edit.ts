@@ -8,17 +8,10 @@ import { colouredDiff } from '../../output/coloured-diff.js';
 import { show } from '../../output/output-option.js';
 import { problemIn } from '../../platform/with-api.js';
 import { printLines } from '../../print-lines.js';
-import {
-  emergencyOption,
-  keyFileOption,
-  keyOf,
-  ofScope,
-  printRelease,
-  releasing,
-  rolloutOf,
-} from './document-options.js';
+import { emergencyOption, keyFileOption, keyOf, ofScope, printRelease, releasing } from './document-options.js';
 import { EditedFile } from './edited-file.js';
-import { editableDocument, isRejection, withStore, withWritableStore } from './with-store.js';
+import { requestOf } from './release-change.js';
+import { documentIfAny, isRejection, withStore, withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';
 
 const DESCRIPTION = `Open a document in $VISUAL or $EDITOR, show the diff, and publish it. On a
@@ -33,11 +26,16 @@ export function defineEdit(parent: Command): void {
     .addOption(emergencyOption())
     .addOption(keyFileOption())
     .addHelpText('after', notes({ examples: ['corral config edit shop/web', 'corral config edit shop/web logging'] }))
-    .action(async (scope, name, { comment, profile, ...options }) => {
+    .action(async (scope, name, { profile, ...options }) => {
       const key = keyOf(name, profile);
       const [before, expectedRelease] = await withWritableStore(options, scope, async (store) => {
         const { release } = await store.status(checkScope(scope));
-        return [await editableDocument(store, scope, key), release];
+        const stored = await documentIfAny(store, scope, key);
+        // A document that is encrypted whole is edited in the clear, and publishing encrypts it again.
+        return [
+          stored?.encrypted === true ? await store.revealDocument({ ...checkScope(scope), ...key }) : stored,
+          release,
+        ];
       });
       const { content = '', format = 'yaml' }: Partial<StoredDocument> = before ?? {};
       const file = new EditedFile(key.name, format, content);
@@ -60,17 +58,8 @@ export function defineEdit(parent: Command): void {
         if (answer === 'n') throw new CommandFailedError(`nothing was released; your text is in ${file.path}`);
         let result: ReleaseResult;
         try {
-          const changes = [{ ...key, format, content: edited }];
-          result = await withStore(options, (store) =>
-            store.publish({
-              ...checkScope(scope),
-              changes,
-              comment,
-              emergency: options.emergency,
-              expectedRelease,
-              ...rolloutOf(options),
-            }),
-          );
+          const change = { changes: [{ ...key, format, content: edited }], expectedRelease };
+          result = await withStore(options, (store) => store.publish(requestOf(scope, options, change)));
         } catch (error) {
           const problem = problemIn(error);
           if (!isRejection(problem)) throw error;

@@ -1,11 +1,6 @@
 import type { ConfigApi } from '@corral/api';
-import { describeScope, documentId, levelsOf } from '@corral/live-config/internal';
-import {
-  describeView,
-  differingNames,
-  effectiveValues,
-  type ParsedDocument,
-} from '../../config-import/effective-values.js';
+import { differingNames, describeScope, documentId, levelsOf } from '@corral/live-config/internal';
+import { describeView, effectiveValues, type ParsedDocument } from '../../config-import/effective-values.js';
 import { notPreserved, type Preserved } from '../../config-import/preserve-values.js';
 import { noteOn, some } from '../../config-import/source.js';
 

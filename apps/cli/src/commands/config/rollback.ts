@@ -13,17 +13,14 @@ import {
   ofScope,
   printRelease,
   printWarnings,
-  type ReleaseOptions,
   releasing,
   rolloutOf,
   stagesOf,
 } from './document-options.js';
-import { dryRunOption } from './release-change.js';
-import { type StoreOptions, targetFlagOf, withWritableStore } from './with-store.js';
+import { type ChangeFlags, dryRunOption } from './release-change.js';
+import { targetFlagOf, withWritableStore } from './with-store.js';
 
-interface RollbackFlags extends ReleaseOptions, StoreOptions {
-  readonly dryRun?: boolean | undefined;
-  readonly emergency?: string | undefined;
+interface RollbackFlags extends ChangeFlags {
   readonly withSchemas?: boolean | undefined;
 }
 

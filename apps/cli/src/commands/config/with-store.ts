@@ -1,6 +1,6 @@
 import { type ConfigApi, isProblem, type ProblemError, unlessMissing } from '@corral/api';
 import { configProblem } from '@corral/api/internal';
-import { type DocumentKey, KeyRing } from '@corral/live-config';
+import { KeyRing } from '@corral/live-config';
 import { checkScope, type StoredDocument } from '@corral/live-config/internal';
 import { CommandFailedError, ExitCode, UsageError } from '../../command.js';
 import { localPlatformUrl } from '../../platform/local-platform.js';
@@ -90,14 +90,4 @@ export function documentIfAny(
   key: { readonly name: string; readonly profile?: string | undefined },
 ): Promise<StoredDocument | undefined> {
   return store.document({ ...checkScope(scope), name: key.name, profile: key.profile }).catch(unlessMissing);
-}
-
-/** The same for editing: a document that is encrypted whole is decrypted. Publishing it encrypts it again. */
-export async function editableDocument(
-  store: ConfigApi,
-  scope: string,
-  key: DocumentKey,
-): Promise<StoredDocument | undefined> {
-  const document = await documentIfAny(store, scope, key);
-  return document?.encrypted === true ? store.revealDocument({ ...checkScope(scope), ...key }) : document;
 }

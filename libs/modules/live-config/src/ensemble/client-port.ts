@@ -26,6 +26,12 @@ export function hasCode(error: unknown, code: ErrorCode): boolean {
   return error instanceof Error && (error as { code?: unknown }).code === code;
 }
 
+/** ACLs may confine a publisher to its application or its namespace. It then goes by what it can read. */
+export function unlessDenied(error: unknown): undefined {
+  if (hasCode(error, ErrorCode.noAuth)) return undefined;
+  throw error;
+}
+
 /** Options with a signal only when there is one. */
 export function withSignal(signal: AbortSignal | undefined): { signal?: AbortSignal } {
   return signal === undefined ? {} : { signal };

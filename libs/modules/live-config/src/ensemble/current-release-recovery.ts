@@ -52,7 +52,11 @@ export async function recoverCurrentRelease(
 }
 
 /** The numbers of the releases that are kept, newest first. */
-async function releasesIn(client: ConfigClient, paths: ScopePaths, signal: AbortSignal | undefined): Promise<number[]> {
+export async function releasesIn(
+  client: ConfigClient,
+  paths: ScopePaths,
+  signal: AbortSignal | undefined,
+): Promise<number[]> {
   const names = await childrenOf(client, paths.releases, signal);
   return names.flatMap((name) => releaseOfName(name) ?? []).sort((a, b) => b - a);
 }

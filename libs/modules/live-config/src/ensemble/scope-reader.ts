@@ -3,14 +3,7 @@ import { decodeRecord as decodeJsonRecord } from '@corral/primitives';
 import { checkClient } from '@corral/client/internal';
 import { IntegrityError, NotFoundError } from '../errors.js';
 import { type ContentRef, decodeContent } from '../layout/content.js';
-import {
-  isApplicationNode,
-  releaseOfName,
-  releasePath,
-  ROOT_DEFAULT,
-  type ScopePaths,
-  scopePaths,
-} from '../layout/paths.js';
+import { isApplicationNode, releasePath, ROOT_DEFAULT, type ScopePaths, scopePaths } from '../layout/paths.js';
 import { decodeCurrentRelease, NEVER_RELEASED, type CurrentRelease } from '../layout/current-release.js';
 import {
   decodeRecord,
@@ -22,7 +15,7 @@ import {
 } from '../layout/record.js';
 import { describeScope, type Scope } from '../names.js';
 import { type ConfigClient, withSignal } from './client-port.js';
-import { recoverCurrentRelease } from './current-release-recovery.js';
+import { recoverCurrentRelease, releasesIn } from './current-release-recovery.js';
 import { recordCache, textCache } from './content-cache.js';
 import { childrenOf } from './ensure-znodes.js';
 import { SecretRecords } from './secret-records.js';
@@ -206,8 +199,7 @@ export class ScopeReader {
 
   /** The numbers of the releases that have a record, newest first. */
   async retainedReleases(scope: Scope, signal?: AbortSignal): Promise<number[]> {
-    const names = await childrenOf(this.#client, this.paths(scope).releases, signal);
-    return names.flatMap((name) => releaseOfName(name) ?? []).sort((a, b) => b - a);
+    return releasesIn(this.#client, this.paths(scope), signal);
   }
 
   /** Reads the record of a release, or returns `undefined` if it is missing or damaged. */

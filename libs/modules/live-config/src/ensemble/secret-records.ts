@@ -7,7 +7,7 @@ import { ErrorCode } from '@corral/model';
 import { decodeRecord, encodeRecord } from '@corral/primitives';
 import type { SecretMemory } from '../encryption/secret-rule.js';
 import { secretsPath } from '../layout/paths.js';
-import { type ConfigClient, hasCode, withSignal } from './client-port.js';
+import { type ConfigClient, hasCode, withSignal, unlessDenied } from './client-port.js';
 import { ensureZnode } from './ensure-znodes.js';
 
 /** A full record forgets its oldest keys. A key that is a secret now stays one in its own scope all the same. */
@@ -22,12 +22,6 @@ export interface SecretRecord {
 export function decodeSecretRecord(data: Buffer | null | undefined): SecretRecord {
   const { keyIds, shapes } = decodeRecord<Partial<SecretRecord>>(data?.toString() ?? '') ?? {};
   return { shapes: Array.isArray(shapes) ? shapes : [], keyIds: Array.isArray(keyIds) ? keyIds : [] };
-}
-
-/** ACLs may confine a publisher to its application, and that one goes by the documents alone. */
-function unlessDenied(error: unknown): undefined {
-  if (hasCode(error, ErrorCode.noAuth)) return undefined;
-  throw error;
 }
 
 const volatileClients = new WeakSet<ConfigClient>();

@@ -1,4 +1,5 @@
 /** Converts between trees and flat keys, and matches the names of keys. */
+import { isDeepStrictEqual } from 'node:util';
 import type { DocumentFormat } from '../documents.js';
 import { leavesOf } from '../values/json-pointer.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
@@ -17,6 +18,10 @@ export function flatKeysOf(
   }
   return keys;
 }
+
+/** Returns the names that have another value, or a value on one side only. */
+export const differingNames = (one: FlatKeys, other: FlatKeys): string[] =>
+  [...new Set([...one.keys(), ...other.keys()])].filter((name) => !isDeepStrictEqual(one.get(name), other.get(name)));
 
 export const isWithin = (name: string, section: string): boolean => name === section || name.startsWith(`${section}.`);
 

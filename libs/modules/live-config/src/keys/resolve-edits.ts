@@ -1,5 +1,4 @@
 /** Turns the key edits of a request into changes of documents, so that they take the same way as every other release. */
-import { ErrorCode } from '@corral/model';
 import { convertInBackground, rewriteSecrets } from '../background/offload.js';
 import { workOf } from '../background/pace.js';
 import { runWithin, type TimeBudget } from '../background/run-in-background.js';
@@ -15,7 +14,7 @@ import {
 import type { DeclaredKeys } from '../declarations/declared-keys.js';
 import { isList, listNamesIn, quotedPathIn } from '../editing/key-path.js';
 import { valueCache } from '../ensemble/content-cache.js';
-import { hasCode } from '../ensemble/client-port.js';
+import { unlessDenied } from '../ensemble/client-port.js';
 import { InvalidInputError, KeyMissingError, TooLargeError } from '../errors.js';
 import type { ReleaseRecord } from '../layout/record.js';
 import { limits } from '../limits.js';
@@ -211,11 +210,6 @@ async function readDefaults(
   { keys: ring, reader, scope, signal }: SecretsContext,
 ): Promise<readonly KeyLayer[]> {
   if (scope.application === undefined) return [];
-  try {
-    return (await readLayers({ reader, ring }, { namespace: scope.namespace }, profiles, signal)).layers;
-  } catch (error) {
-    // ACLs may confine a publisher to its application.
-    if (hasCode(error, ErrorCode.noAuth)) return [];
-    throw error;
-  }
+  const reading = readLayers({ reader, ring }, { namespace: scope.namespace }, profiles, signal);
+  return (await reading.catch(unlessDenied))?.layers ?? [];
 }

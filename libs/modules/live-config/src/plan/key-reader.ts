@@ -1,11 +1,9 @@
-import { isDeepStrictEqual } from 'node:util';
 import { rewriteSecrets } from '../background/offload.js';
 import type { EncryptableDocument } from '../encryption/encrypted-document.js';
-import { IntegrityError, KeyMissingError } from '../errors.js';
-import { type FlatKeys, flatKeysOf } from '../keys/key-names.js';
+import { differingNames, type FlatKeys, flatKeysOf } from '../keys/key-names.js';
 import { EMPTY_RECORD, type ReleaseRecord } from '../layout/record.js';
 import { documentId } from '../names.js';
-import { readIntact, type SecretsContext } from '../store/publishing/secret-holders.js';
+import { readIntact, type SecretsContext, unlessUnreadable } from '../store/publishing/secret-holders.js';
 import type { Draft } from '../store/publishing/draft.js';
 import { inlineOf } from '../store/publishing/release-check.js';
 import type { DocumentKeyName } from '../store/types.js';
@@ -27,10 +25,7 @@ export class KeyReader {
     const scope = isOwn ? this.context.scope : { namespace: this.context.scope.namespace };
     const known = this.#byContent.get(document.content);
     if (known !== undefined) return known;
-    const clear = await rewriteSecrets('decrypt', document, scope, keys).catch((error: unknown) => {
-      if (error instanceof KeyMissingError || error instanceof IntegrityError) return document;
-      throw error;
-    });
+    const clear = (await rewriteSecrets('decrypt', document, scope, keys).catch(unlessUnreadable)) ?? document;
     const value = clear.encrypted ? clear.content : await valuesOf(clear, scope);
     const flat = isTree(value) ? flatKeysOf(value) : new Map([[WHOLE_DOCUMENT, value]]);
     this.#byContent.set(document.content, flat);
@@ -65,8 +60,7 @@ export class KeyReader {
     for (const document of changes.map(documentId)) {
       const [before, after] = [await this.keysIn(parent, document), await this.keysIn(release, document)];
       if (before === undefined || after === undefined) continue;
-      for (const name of new Set([...before.keys(), ...after.keys()]))
-        if (!isDeepStrictEqual(before.get(name), after.get(name))) changed.push({ document, name });
+      changed.push(...differingNames(before, after).map((name) => ({ document, name })));
     }
     return changed;
   }

@@ -5,7 +5,7 @@ import { checkScope, documentId } from '../names.js';
 import type { PlannedRelease } from '../store/publishing/publisher.js';
 import { intentOf } from '../store/publishing/release-changes.js';
 import { inlineOf } from '../store/publishing/release-check.js';
-import { rollBackInEmergency, type RollbackMaker, rollBackTo } from '../store/publishing/rollbacks.js';
+import { type RollbackMaker, rollBackTo } from '../store/publishing/rollbacks.js';
 import { readIntact, type SecretsContext } from '../store/publishing/secret-holders.js';
 import type { PlanOptions, ReleasePlan, ReleasePlanRequest } from './types.js';
 import type { EncryptableDocument } from '../encryption/encrypted-document.js';
@@ -28,12 +28,10 @@ export async function planRelease(
   )
     throw new InvalidInputError('emergency', 'cannot be combined with withSchemas, a rollout or a strategy');
   // The plan of a rollback is how a person learns which emergencies it undoes, so those do not refuse it.
-  const how = { force: true, signal };
+  const how = { force: true, rollout, signal, strategy, withSchemas: rollback?.withSchemas };
   const planned = await (rollback === undefined
     ? maker.run(intentOf({ ...request, changes: changes ?? [] }, { signal }, maker))
-    : emergency !== undefined
-      ? rollBackInEmergency(scope, rollback.release, { ...how, reason: emergency }, maker)
-      : rollBackTo(scope, rollback.release, { ...how, rollout, strategy, withSchemas: rollback.withSchemas }, maker));
+    : rollBackTo(scope, rollback.release, how, maker, emergency === undefined ? undefined : { reason: emergency }));
   const { record: release, warnings } = planned;
   const { kept = [], undone = [] } = planned.draft.findings ?? {};
   const { state: _state, ...staging } = planned.staging;

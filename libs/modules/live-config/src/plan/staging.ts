@@ -1,5 +1,4 @@
 /** Decides how a change reaches its subscribers. Every way of publishing and every preview calls `planStaging`, so they cannot disagree. */
-import { InvalidInputError } from '../errors.js';
 import { describeScope, type Scope } from '../names.js';
 import { type NamespacePolicy, type RolloutChoice, rolloutUnder } from '../policy/policy.js';
 import type { Group } from '../rollout/groups.js';
@@ -43,7 +42,6 @@ export function planStaging(change: StagedChange, policy: NamespacePolicy, group
   if (stages === undefined) return AT_ONCE;
   const strategySkipped = whySkipped(change, stages, groups);
   if (strategySkipped !== undefined) return { strategySkipped, warnings: [] };
-  checkKnowSeats(groups);
   let last: RolloutState = {
     ...startRollout(change.release, change.base, stages, 0),
     ...(groups.length > 0 && { seats: [] }),
@@ -59,15 +57,6 @@ export function planStaging(change: StagedChange, policy: NamespacePolicy, group
     warnings: [...unmatchedStages(stages, groups), ...planned.flatMap(({ warnings }) => warnings)],
     state: states[0],
   };
-}
-
-/** A library before 0.4.0 knows no seats, and would take the release outside its stage. Later ones always state their abilities. */
-function checkKnowSeats(groups: readonly Group[]): void {
-  const old = groups
-    .flatMap(({ members }) => [...members.keys()])
-    .find(({ details, hosting, release }) => hosting === undefined && release > 0 && details?.abilities === undefined);
-  if (old !== undefined)
-    throw new InvalidInputError('rollout', `cannot include ${old.instanceId}, whose library is too old; upgrade it`);
 }
 
 function whySkipped(change: StagedChange, stages: readonly StageSpec[], groups: readonly Group[]): string | undefined {

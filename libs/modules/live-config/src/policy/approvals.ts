@@ -17,6 +17,7 @@ import { identitiesOf } from './identity.js';
 import type { Approval, Decision, Proposal, ProposalStore, ProposedChange } from './proposal-store.js';
 import { rebaseDraft } from './rebase.js';
 import type { StagingPlan } from '../plan/types.js';
+import { inlineOf } from '../store/publishing/release-check.js';
 
 type Call = Pick<CallOptions, 'signal'>;
 
@@ -77,9 +78,7 @@ export class Approvals {
     const { base, scope } = approval;
     const change = await proposals.changeOf(approval, signal);
     const { draft } = change;
-    const inline = Object.fromEntries(
-      (draft?.contents ?? []).map(({ bytes, ref }) => [ref.hash, bytes.toString('base64')]),
-    );
+    const inline = draft && inlineOf(draft);
     const records = [await reader.recordOf(scope, base, signal), { ...EMPTY_RECORD, ...draft }];
     const [before, after] = await Promise.all(
       records.map(async (record) => ({

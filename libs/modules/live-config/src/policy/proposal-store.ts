@@ -15,7 +15,7 @@ import { limits } from '../limits.js';
 import { describeScope, type Scope } from '../names.js';
 import { judgingOf } from '../rollout/watch/release-watch.js';
 import type { Draft } from '../store/publishing/draft.js';
-import { isRace } from '../store/publishing/release-writer.js';
+import { unlessRace } from '../store/publishing/release-writer.js';
 import type { DocumentChangeInfo, DocumentKeyName, ReleaseSource } from '../store/types.js';
 import { meaningOf } from './change-meaning.js';
 import { identitiesOf, type OnBehalfOf } from './identity.js';
@@ -237,9 +237,7 @@ export class ProposalStore {
     for (const { approval, version } of closed.slice(Math.floor(closed.length / 2))) {
       const path = this.#path(namespace, approval.id);
       const child = approval.status === 'outdated' ? [ops.delete(`${path}/change`)] : [];
-      await this.#client.multi([...child, ops.delete(path, version)], withSignal(signal)).catch((error: unknown) => {
-        if (!isRace(error)) throw error;
-      });
+      await this.#client.multi([...child, ops.delete(path, version)], withSignal(signal)).catch(unlessRace);
     }
   }
 

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { budgetOf } from '../background/run-in-background.js';
 import { ConflictError } from '../errors.js';
-import { isWithin } from '../keys/key-names.js';
+import { differingNames, isWithin } from '../keys/key-names.js';
 import type { ReleaseRecord } from '../layout/record.js';
 import { documentId } from '../names.js';
 import { KeyReader } from '../plan/key-reader.js';
@@ -35,9 +35,7 @@ export async function proposedKeys(
   for (const document of changesBetween(base.documents, draft.documents).map(documentId)) {
     const [old, fresh] = [base, draft].map(({ documents }) => documents.find((each) => documentId(each) === document));
     const [before, after] = [await history.keysIn(base.release, document), await history.keysInDraft(draft, document)];
-    const names = [...new Set([...(before?.keys() ?? []), ...after.keys()])].filter(
-      (name) => !isDeepStrictEqual(before?.get(name), after.get(name)),
-    );
+    const names = differingNames(before ?? new Map(), after);
     const isReshaped = old !== undefined && (old.format !== fresh?.format || old.encrypted !== fresh.encrypted);
     if (isReshaped || names.length === 0) names.push(WHOLE_DOCUMENT);
     for (const name of names) keys.push({ document, name });

@@ -1,8 +1,9 @@
 import type { CallOptions } from '@corral/client';
 import type { DocumentWrite } from '../documents.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
-import { LiveConfigError, NotFoundError } from '../errors.js';
-import { checkName, checkScope, describeScope, type Scope } from '../names.js';
+import { LiveConfigError } from '../errors.js';
+import { sha256 } from '../layout/content.js';
+import { byId, checkName, checkScope, describeScope, documentId, type Scope } from '../names.js';
 import { CALLER, type OnBehalfOf } from '../policy/identity.js';
 import type { ConfigStore } from '../store/config-store.js';
 import { propertiesIn, type SpringContext, SpringLayout, writtenFrom } from './layout.js';
@@ -100,10 +101,11 @@ export class SpringImport {
   ): Promise<SpringImported> {
     const contexts = [...documents.keys()];
     try {
-      const changes: DocumentWrite[] = [];
-      for (const document of documents.values()) {
-        if (!(await this.#isThere(scope, document, signal))) changes.push(document);
-      }
+      const stored = byId(await this.#store.listDocuments(scope, { signal }));
+      const changes = [...documents.values()].filter((document) => {
+        const there = stored.get(documentId(document));
+        return there?.format !== document.format || there.hash !== sha256(Buffer.from(document.content));
+      });
       if (changes.length === 0) return { scope, contexts, outcome: 'unchanged' };
       const note = {
         [CALLER]: caller,
@@ -117,17 +119,6 @@ export class SpringImport {
     } catch (error) {
       if (!(error instanceof LiveConfigError)) throw error;
       return { scope, contexts, outcome: 'failed', reason: error.message };
-    }
-  }
-
-  async #isThere(scope: Scope, document: DocumentWrite, signal: AbortSignal | undefined): Promise<boolean> {
-    const { profile, name, format, content } = document;
-    try {
-      const there = await this.#store.getDocument(scope, { profile, name }, { signal });
-      return there.format === format && there.content === content;
-    } catch (error) {
-      if (error instanceof NotFoundError) return false;
-      throw error;
     }
   }
 }

@@ -3,6 +3,7 @@ import type { NamespacePlan, PlanRequest, ReleaseRequest, ScopePlan } from '@cor
 import { checkScope, describeScope, hasChanges, isReached } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../../command.js';
 import { awaitRelease, type Say, type Waiting } from '../await-release.js';
+import type { rolloutOf } from '../document-options.js';
 import { isRejection, type StoreOptions, targetFlagOf } from '../with-store.js';
 import { type Release, releasesOf } from './checked-plan.js';
 import { skippedInWords } from './plan-lines.js';
@@ -18,19 +19,7 @@ export interface Applied {
 }
 
 export interface ApplyOptions extends Waiting, Pick<StoreOptions, 'chosenContext'> {
-  readonly note: Pick<
-    ReleaseRequest,
-    | 'allowRefusals'
-    | 'allowSlower'
-    | 'watchMs'
-    | 'comment'
-    | 'emergency'
-    | 'force'
-    | 'reapply'
-    | 'rollout'
-    | 'source'
-    | 'strategy'
-  >;
+  readonly note: ReturnType<typeof rolloutOf> & Pick<ReleaseRequest, 'comment' | 'emergency' | 'reapply' | 'source'>;
 }
 
 /**

@@ -10,8 +10,8 @@ import { ask } from '../../../output/ask.js';
 import { show } from '../../../output/output-option.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
 import { printable } from '../as-code/plan-lines.js';
-import { keyFileOption, printRelease, releasing, rolloutOf } from '../document-options.js';
-import { dryRunOption, publishOrPlan } from '../release-change.js';
+import { keyFileOption, printRelease, releasing } from '../document-options.js';
+import { dryRunOption, publishOrPlan, requestOf } from '../release-change.js';
 import { withStore } from '../with-store.js';
 import { compareSides, compareWith, HELD_BACK, labelOf, type Side, sidesOf } from './comparison.js';
 
@@ -36,7 +36,7 @@ export function definePromoteKeys(parent: Command): void {
         exitCodes: { [ExitCode.awaitsApproval]: 'the change waits for approval' },
       }),
     )
-    .action(async (first, second, names, { all, comment, profiles, ...given }) => {
+    .action(async (first, second, names, { all, profiles, ...given }) => {
       const patterns = all === true ? ['*', ...names] : names;
       if (patterns.length === 0)
         throw new UsageError(`name the keys, or give --all; "corral config diff ${first} ${second}" lists them`);
@@ -48,14 +48,8 @@ export function definePromoteKeys(parent: Command): void {
         const chosen = chooseDifferences(differences, source.keys, patterns);
         reportHeldBack(differences, chosen, patterns);
         if (chosen.length === 0) return undefined;
-        const request = {
-          ...checkScope(scope),
-          changes: [],
-          edits: await editsOf(chosen, from!, profiles),
-          comment,
-          promotedFrom: `${labelOf(from!)} release ${source.release}`,
-          ...rolloutOf(options),
-        };
+        const promotedFrom = `${labelOf(from!)} release ${source.release}`;
+        const request = requestOf(scope, options, { edits: await editsOf(chosen, from!, profiles), promotedFrom });
         if (options.dryRun === true) return publishOrPlan(store, options, request);
         const publish = (): Promise<ReleaseResult> =>
           publishUnlessChanged(store, request, { release, differences: chosen }, () =>

@@ -9,7 +9,6 @@
  * validates the result, `plan/staging.ts` decides on a rollout, and `release-writer.ts` writes and retries.
  */
 import type { MultiOperation } from '@corral/client';
-import { ErrorCode } from '@corral/model';
 import type { Logger } from '@corral/primitives';
 import { budgetOf, type TimeBudget } from '../../background/run-in-background.js';
 import { limits } from '../../limits.js';
@@ -35,7 +34,7 @@ import { ForbiddenError, ValidationError } from '../../errors.js';
 import { checkIsMeant } from '../../plan/mistyped-scope.js';
 import { CONTROLLER } from '../../plan/supplies.js';
 import type { Preflight } from '../subscribers/preflight.js';
-import { hasCode } from '../../ensemble/client-port.js';
+import { unlessDenied } from '../../ensemble/client-port.js';
 import type { Precondition } from './precondition.js';
 
 /** The publisher runs the collector once in this many releases, so that a scope stays bounded even where no controller runs. */
@@ -199,11 +198,7 @@ export class Publisher {
   async #checkAudience({ scope, signal, source }: Intent, record: ReleaseRecord, draft: Draft): Promise<boolean> {
     const { preflight, reader } = this.#in;
     const asking = preflight.ask({ scope, release: record.release, draft }, undefined, signal);
-    // ACLs may let a client publish, but not see the subscribers.
-    const { accepted, rejected, unknown } = await asking.catch((error: unknown) => {
-      if (!hasCode(error, ErrorCode.noAuth)) throw error;
-      return { accepted: [], rejected: [], unknown: [] };
-    });
+    const { accepted = [], rejected = [], unknown = [] } = (await asking.catch(unlessDenied)) ?? {};
     if (rejected.length > 0) {
       const issues = rejected.slice(0, REJECTIONS_MAX).map(({ error, instanceId }) => {
         return { document: '*', path: '', message: `${instanceId} would reject ${error}`, profiles: [] };

@@ -82,7 +82,8 @@ export class ReleaseCheck {
     if (scope.application === undefined) return this.#checkDefaults(scope, record, readProposed, call);
     if (!this.#hasChecks(scope, record)) return [];
     const defaults = await this.#stable({ namespace: scope.namespace }, signal);
-    await this.validate([await defaults.read(), await readProposed()], call);
+    // The schemas of the defaults do not judge an application.
+    await this.validate([await defaults.read({ schemas: {} }), await readProposed()], call);
     return [defaults.precondition];
   }
 
@@ -169,11 +170,19 @@ export class ReleaseCheck {
   async #stable(
     scope: Scope,
     signal: AbortSignal | undefined,
-  ): Promise<{ record: ReleaseRecord; precondition: Precondition; read: () => Promise<ScopeContent> }> {
+  ): Promise<{
+    record: ReleaseRecord;
+    precondition: Precondition;
+    read: (part?: Partial<ReleaseRecord>) => Promise<ScopeContent>;
+  }> {
     const { reader } = this.#in;
     const { inline, record, version } = await reader.stable(scope, signal);
     const precondition = { path: reader.paths(scope).current, version };
-    return { record, precondition, read: () => readContent(reader, scope, record, { inline, signal }) };
+    return {
+      record,
+      precondition,
+      read: (part) => readContent(reader, scope, { ...record, ...part }, { inline, signal }),
+    };
   }
 
   async #namespace(scope: Scope, signal: AbortSignal | undefined): Promise<Precondition & { version: number }> {

@@ -1,7 +1,7 @@
 import { type Fence, MultiError, type MultiOperation, ops } from '@corral/client';
 import type { HostClock } from '@corral/client/internal';
 import { ErrorCode, parentPath } from '@corral/model';
-import { type ConfigClient, hasCode, isConnectionLost, withSignal } from '../../ensemble/client-port.js';
+import { type ConfigClient, hasCode, isConnectionLost, withSignal, unlessDenied } from '../../ensemble/client-port.js';
 import { prepareContents } from '../../ensemble/content-writer.js';
 import { ensureScope, ensureZnode } from '../../ensemble/ensure-znodes.js';
 import { currentReleaseWrites } from '../../ensemble/current-release-recovery.js';
@@ -151,18 +151,11 @@ export class ReleaseWriter {
   async #unchangedDefaults({ scope: { application, namespace }, signal }: Commit): Promise<Precondition[]> {
     if (application === undefined) return [];
     const paths = this.#reader.paths({ namespace });
-    try {
-      // No transaction can check that a znode is absent, but the first release of a scope changes the znode of its namespace.
-      const [home, current] = await Promise.all(
-        [paths.namespace, paths.current].map((path) => this.#client.getOrUndefined(path, withSignal(signal))),
-      );
-      if (current !== undefined) return [{ path: paths.current, version: current.stat.version }];
-      return home === undefined ? [] : [{ path: paths.namespace, version: home.stat.version }];
-    } catch (error) {
-      // ACLs may confine a publisher to its application.
-      if (hasCode(error, ErrorCode.noAuth)) return [];
-      throw error;
-    }
+    // No transaction can check that a znode is absent, but the first release of a scope changes the znode of its namespace.
+    const reads = [paths.namespace, paths.current].map((path) => this.#client.getOrUndefined(path, withSignal(signal)));
+    const [home, current] = (await Promise.all(reads).catch(unlessDenied)) ?? [];
+    if (current !== undefined) return [{ path: paths.current, version: current.stat.version }];
+    return home === undefined ? [] : [{ path: paths.namespace, version: home.stat.version }];
   }
 
   /** Makes the releases of several scopes in one multi, which also checks what `readOthers` returns. @throws as `commit` */
@@ -305,14 +298,8 @@ export class ReleaseWriter {
    * Reads the release counter of the root. A restore may have lost this scope with all its releases, whose numbers are below that counter.
    */
   async #lastReleaseOfRoot(signal: AbortSignal | undefined): Promise<number> {
-    try {
-      const root = await this.#client.getOrUndefined(this.#reader.root, withSignal(signal));
-      return lastReleaseIn(root?.data ?? null) ?? 0;
-    } catch (error) {
-      // ACLs may confine a publisher to its namespace.
-      if (hasCode(error, ErrorCode.noAuth)) return 0;
-      throw error;
-    }
+    const root = await this.#client.getOrUndefined(this.#reader.root, withSignal(signal)).catch(unlessDenied);
+    return lastReleaseIn(root?.data ?? null) ?? 0;
   }
 
   /** Sends the multi of a release. It returns false if another release was first, or if the answer was lost. */
@@ -353,7 +340,9 @@ export class ReleaseWriter {
       if (version === undefined) await ensureZnode(this.#client, parentPath(path), signal);
     }
     const roomBytes = isJoint ? 0 : limits.znodeBytesMax - sizeBytes;
-    const contents = await unlessRace(prepareContents(this.#client, paths, draft.contents, { roomBytes, signal }));
+    const contents = await prepareContents(this.#client, paths, draft.contents, { roomBytes, signal }).catch(
+      unlessRace,
+    );
     if (contents === undefined) return undefined;
     const wasMarked = (from.current.rollout ?? from.current.watch) !== undefined;
     const isMarked = isOnTrial === true || (rollout ?? watch) !== undefined;
@@ -375,15 +364,6 @@ export class ReleaseWriter {
   }
 }
 
-async function unlessRace<T>(work: Promise<T>): Promise<T | undefined> {
-  try {
-    return await work;
-  } catch (error) {
-    if (isRace(error)) return undefined;
-    throw error;
-  }
-}
-
 /**
  * Checks that the current release and the record fit into one request. Its inline contents are bounded, so the error blames the stages of
  * the rollout.
@@ -402,6 +382,11 @@ const RACES = [ErrorCode.badVersion, ErrorCode.nodeExists, ErrorCode.noNode, Err
 /** Whether a multi was refused because a znode had changed since it was read. */
 export function isRace(error: unknown): boolean {
   return RACES.some((code) => hasCode(error, code));
+}
+
+export function unlessRace(error: unknown): undefined {
+  if (isRace(error)) return undefined;
+  throw error;
 }
 
 /** @throws RolloutActiveError */

@@ -23,20 +23,32 @@ export interface RollbackMaker<Result> extends StateSources {
   readonly author: string;
 }
 
-/** Releases the documents of an earlier release, by default those of the previous one. @throws as `ConfigStore.rollback` */
+/**
+ * Releases the documents of an earlier release, by default those of the previous one. `emergency` is the reason for passing the policy by.
+ * @throws as `ConfigStore.rollback` and `ConfigStore.emergencyRollback`
+ */
 export async function rollBackTo<Result>(
   scope: Scope,
   wanted: number | undefined,
   options: RollbackOptions,
   maker: RollbackMaker<Result>,
+  emergency?: { readonly reason: string },
 ): Promise<Result> {
   const { reader } = maker;
   const { comment, signal } = checkRollbackOptions(options);
   if (wanted !== undefined) checkRelease('release', wanted);
+  if (emergency && checkText('reason', emergency.reason).trim() === '')
+    throw new InvalidInputError('reason', 'must not be empty');
   await reader.sync(scope, signal);
   const release = wanted ?? (await defaultTarget(scope, maker, signal));
   const repeats = await reader.recordOf(scope, release, signal);
-  return restore(scope, { ...options, comment: comment ?? `back to release ${release}`, repeats }, maker);
+  if (emergency === undefined)
+    return restore(scope, { ...options, comment: comment ?? `back to release ${release}`, repeats }, maker);
+  const { current } = await reader.current(scope, signal);
+  const withdrawals = await withdrawalsSince(reader, { scope, current, first: release }, signal);
+  if (release === 0 || release === current.rollout?.candidate.release || withdrawals.has(release))
+    throw new ForbiddenError('an emergency rollback requires a release that was in force, and has not been withdrawn');
+  return restore(scope, { ...options, comment: emergency.reason, repeats, isEmergency: true }, maker);
 }
 
 /** A rollout may fail a moment before its writer rolls it back, and that must not undo the good release before it. */
@@ -46,28 +58,6 @@ async function defaultTarget(scope: Scope, { reader }: StateSources, signal?: Ab
   const release = await previousRelease(reader, scope, signal);
   if (release === undefined) throw new NotFoundError(`previous release of ${describeScope(scope)}`);
   return release;
-}
-
-/** @throws as `ConfigStore.emergencyRollback` */
-export async function rollBackInEmergency<Result>(
-  scope: Scope,
-  wanted: number | undefined,
-  {
-    reason,
-    ...options
-  }: Pick<RollbackOptions, 'author' | 'expectedRelease' | 'force' | 'signal' | 'wait'> & { readonly reason: string },
-  maker: RollbackMaker<Result>,
-): Promise<Result> {
-  const [{ reader }, { signal }] = [maker, options];
-  if (checkText('reason', reason).trim() === '') throw new InvalidInputError('reason', 'must not be empty');
-  await reader.sync(scope, signal);
-  const release = wanted === undefined ? await defaultTarget(scope, maker, signal) : checkRelease('release', wanted);
-  const repeats = await reader.recordOf(scope, release, signal);
-  const { current } = await reader.current(scope, signal);
-  const withdrawals = await withdrawalsSince(reader, { scope, current, first: release }, signal);
-  if (release === 0 || release === current.rollout?.candidate.release || withdrawals.has(release))
-    throw new ForbiddenError('an emergency rollback requires a release that was in force, and has not been withdrawn');
-  return restore(scope, { ...options, comment: reason, repeats, isEmergency: true }, maker);
 }
 
 type RestoreOptions = Omit<Intent, 'build' | 'scope' | 'touches'> &

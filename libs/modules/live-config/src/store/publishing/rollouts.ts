@@ -11,7 +11,7 @@ import type { CurrentRelease } from '../../layout/current-release.js';
 import { describeScope, type Scope } from '../../names.js';
 import { abortRollout, promoteRollout, type RolloutState, type RolloutStep } from '../../rollout/state.js';
 import { type ReleaseWatch, startWatch } from '../../rollout/watch/release-watch.js';
-import { isRace } from './release-writer.js';
+import { isRace, unlessRace } from './release-writer.js';
 import { ScopeIndex } from '../maintenance/scope-index.js';
 import type { PromoteOptions } from '../types.js';
 import type { Group } from '../../rollout/groups.js';
@@ -134,9 +134,7 @@ export class Rollouts {
       ops.check(this.#reader.paths(scope).current, version),
       ...(await this.#marks.removing(scope, signal)),
     ];
-    await this.#client.multi(operations, { signal, fence: this.#fenceOf() }).catch((error: unknown) => {
-      if (!isRace(error)) throw error;
-    });
+    await this.#client.multi(operations, { signal, fence: this.#fenceOf() }).catch(unlessRace);
   }
 
   async #write(

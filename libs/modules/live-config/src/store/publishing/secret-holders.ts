@@ -1,5 +1,4 @@
 /** Reads which keys are secret in a scope and in the defaults that it inherits. */
-import { ErrorCode } from '@corral/model';
 import { namedValuesInBackground, rewriteSecrets, rewriteWorkOf } from '../../background/offload.js';
 import type { Pace } from '../../background/pace.js';
 import { type EncryptableDocument, hasEncryptedValues } from '../../encryption/encrypted-document.js';
@@ -7,7 +6,7 @@ import { isEncrypted } from '../../encryption/encrypted-value.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import type { NamedValue } from '../../encryption/named-values.js';
 import type { SecretHolder } from '../../encryption/secret-rule.js';
-import { hasCode } from '../../ensemble/client-port.js';
+import { unlessDenied } from '../../ensemble/client-port.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { IntegrityError, KeyMissingError } from '../../errors.js';
 import type { CurrentRelease } from '../../layout/current-release.js';
@@ -62,8 +61,7 @@ export async function readInherited(context: SecretsContext): Promise<Encryptabl
     const entries = records.flatMap(({ documents }) => documents);
     return await readIntact(entries, { ...context, scope, inline });
   } catch (error) {
-    // ACLs may confine a publisher to its application.
-    return hasCode(error, ErrorCode.noAuth) ? [] : (unlessUnreadable(error) ?? []);
+    return error instanceof IntegrityError ? [] : (unlessDenied(error) ?? []);
   }
 }
 
