@@ -8,11 +8,9 @@ export function plannedRelease(
   desired: DesiredScope | undefined,
 ): ReleaseRequest {
   const wanted = new Map(desired?.documents.map((document) => [documentId(document), document]));
-  // A document that the folder lacks may only lose a key to one of its files, and must then not be deleted.
-  const ids = documents.filter((each) => each.kind === 'removed' || wanted.has(documentId(each))).map(documentId);
   return {
     scope,
-    changes: [...new Set([...ids, ...news])].map((id) => {
+    changes: [...new Set([...documents.map(documentId), ...news])].map((id) => {
       const [name = '', profile] = id.split('/').reverse();
       return wanted.get(id) ?? { name, profile, delete: true };
     }),

@@ -81,7 +81,13 @@ export async function compareScope(
     state,
     budgetOf(scope),
   );
-  const documents = await maskedDiffs(before.documents, planned.documents, context);
+  const diffs = await maskedDiffs(before.documents, planned.documents, context);
+  // A client deletes each listed document that its folder lacks, so one that only loses keys to the folder's files is not listed.
+  const sent = new Set([...wanted, ...changes.map(documentId)]);
+  const documents = diffs.filter((each) => each.kind === 'removed' || sent.has(documentId(each)));
+  const moves = diffs
+    .filter((each) => !documents.includes(each))
+    .map((each) => `${documentId(each)} loses the keys that were set there by hand, and that the folder has now`);
   const unmanaged = [
     ...planned.documents.map(documentId).filter((id) => !wanted.has(id)),
     ...[...freshSchemas.keys()].filter((name) => !wantedSchemas.has(name)).map((name) => `schema:${name}`),
@@ -101,7 +107,7 @@ export async function compareScope(
     drift,
     news,
     failedRelease,
-    warnings: [...new Set(warnings)],
+    warnings: [...new Set([...warnings, ...moves])],
   };
 }
 
