@@ -46,15 +46,25 @@ export async function identifyFile(
     : counts.equal > counts.shared - counts.equal + missing.length;
   if (!isAlike) return newName;
   if (missing.length === 0) return areTemporary ? name : newName;
-  const isClear = counts.equal > missing.length + counts.added || (!isInput && baseOf(file) === baseOf(name));
+  // A second file that only repeats values of the first would have no purpose.
+  const isClear =
+    counts.equal === own.size ||
+    counts.equal > missing.length + counts.added ||
+    (!isInput && baseOf(file) === baseOf(name));
   if (areTemporary && (isClear || reapply)) return name;
   if (force || reapply) return newName;
   throw new InvalidInputError(
-    file,
-    `resembles ${name}, but lacks ${missing.slice(0, NAMES_MAX).join(', ')}; if it takes the place of that file, pass --reapply, and if it is another file, --force`,
+    inWords(file),
+    `resembles ${inWords(name)}, but lacks ${missing.slice(0, NAMES_MAX).join(', ')}; to replace that file and any edits by hand, pass --reapply, and to add it as another file, --force`,
   );
 }
 
+const inWords = (name: string): string =>
+  name.endsWith(':-')
+    ? 'standard input'
+    : name.includes(':-:/')
+      ? 'an earlier input'
+      : name.slice(name.indexOf(':') + 1);
 const baseOf = (name: string): string => name.replace(/:\/.*\//u, ':');
 
 function addKeys(all: Map<string, ConfigValue>, id: string, { keys }: Side): void {

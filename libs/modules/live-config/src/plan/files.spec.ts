@@ -97,6 +97,9 @@ describe('a file', () => {
     await set('a', '2');
     await publish(nameOf(2), 'a: 1\nb: 1\nc: 2');
     expect(await values()).toEqual({ a: 2, b: 1, c: 2 });
+    await publish(nameOf(3), 'a: 1\nb: 1');
+    await publish(nameOf(4), 'a: 1');
+    expect(await values()).toEqual({ a: 2 });
   });
 
   it('leaves the keys of another generator on standard input, and deletes its own', async () => {
