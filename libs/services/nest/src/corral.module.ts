@@ -41,6 +41,7 @@ import { ServiceHttp } from './http/service-http.js';
 import { JobMethods } from './jobs/job-methods.js';
 import { FirstToStopModule, GracefulShutdown } from './lifecycle/graceful-shutdown.js';
 import { ProcessHealth } from './lifecycle/process-health.js';
+import { SettledStart } from './lifecycle/settled-start.js';
 import { SlowStart } from './lifecycle/slow-start.js';
 import { NameCollisions } from './names/name-collisions.js';
 import { ServiceRegistrar } from './registration/service-registrar.js';
@@ -65,6 +66,7 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     NameCollisions,
     JobMethods,
     ServiceHttp,
+    SettledStart,
     ShardWorkers,
     SlowStart,
   ],

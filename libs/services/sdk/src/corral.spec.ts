@@ -5,6 +5,7 @@ import { createServer, type RequestListener, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import { TestCorral } from '../testing/index.js';
 import { connect } from './connect.js';
@@ -153,6 +154,57 @@ it('runs without a server in the local mode, whatever CORRAL_URL says', async ()
   ]).toEqual(['ran', 'tea']);
   await local.close();
   await expect(connect({ logger })).rejects.toThrow(/CORRAL_LOCAL.*ENOENT/);
+});
+
+it('follows the edits of its file in the local mode, and ignores an invalid one', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'corral-local-'));
+  const file = join(folder, 'local.json');
+  writeFileSync(file, '{ "limit": 3 }');
+  jest.replaceProperty(process, 'env', { CORRAL_LOCAL: file });
+  const lines: string[] = [];
+  const local = await connect({ logger: (_level, line) => void lines.push(line) });
+  const config = await local.config('shop/web');
+  writeFileSync(file, '{ "limit": ');
+  while (!lines.includes('ignored an invalid edit of the local file')) await delay(20);
+  expect(config.current).toEqual({ limit: 3 });
+  writeFileSync(file, '{ "limit": 40 }');
+  expect(await new Promise((resolve) => config.onChange(resolve))).toEqual({ limit: 40 });
+  await local.close();
+  rmSync(folder, { recursive: true });
+});
+
+it('as a guest, reads and calls, but is no instance, leader or subscriber', async () => {
+  const [shared, own] = ['shared', 'own'].map((text) => listen((_request, response) => response.end(text)));
+  await Promise.all([once(shared!, 'listening'), once(own!, 'listening')]);
+  const portOf = (server: Server): number => (server.address() as AddressInfo).port;
+  for (const service of ['catalog', 'stock'])
+    await kit.addInstance({ service, address: '127.0.0.1', port: portOf(shared!) });
+  jest.replaceProperty(process, 'env', {
+    CORRAL_GUEST: 'true',
+    CORRAL_LOCAL_SERVICES: `stock=127.0.0.1:${portOf(own!)}`,
+  });
+  const guest = await kit.connect({ logger, roles: true });
+  const config = await guest.config('shop/web');
+  await guest.register('web', own!);
+  const lead = jest.fn();
+  guest.lead('cleanup', lead);
+  const changed = new Promise((resolve) => config.onChange(resolve));
+  const { acknowledgement } = await kit.publish('shop/web', { limit: 4 });
+  expect(await changed).toEqual({ limit: 4 });
+  const textOf = async (url: string): Promise<string> => (await guest.fetch(url)).text();
+  expect([await textOf('http://catalog/'), await textOf('http://stock/')]).toEqual(['shared', 'own']);
+  await kit.settle();
+  const web = corral.pool('web');
+  await web.ready();
+  expect([web.instances, acknowledgement?.subscribers ?? 0, lead.mock.calls, guest.readiness().status]).toEqual([
+    [],
+    0,
+    [],
+    200,
+  ]);
+  await guest.close();
+  process.env['CORRAL_GUEST'] = 'yes';
+  await expect(kit.connect({ logger })).rejects.toThrow('CORRAL_GUEST: must be true or false');
 });
 
 it('warns of a logger that is no function, instead of crashing at the first line that it would log', async () => {

@@ -1,9 +1,12 @@
+import { endsWithin } from '@corral/client/internal';
+import { messageOf } from '@corral/primitives';
 import {
   Connection,
   type CorralOptions,
   ExclusiveJobs,
   finishWork,
   ServerActivity,
+  SHUTDOWN_TIMEOUT_MS_DEFAULT,
   supervisorLink,
 } from '@corral/sdk/internal';
 import {
@@ -14,11 +17,12 @@ import {
   type OnApplicationShutdown,
   type OnModuleDestroy,
 } from '@nestjs/common';
-import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
+import { DiscoveryService, HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Server as HttpServer } from 'node:http';
 import { constants } from 'node:os';
-import { setTimeout as delay } from 'node:timers/promises';
+import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { OPTIONS_IN_FORCE } from '../corral-options.js';
+import { prepareStop, queueWorkerStops, type StopConsuming } from '../microservices/stop-consuming.js';
 import { hasHiddenTransport, onTransportServer, protocolOf } from '../microservices/transport-servers.js';
 import type { Server } from '../microservices/types.js';
 import { log } from '../nest-logging.js';
@@ -48,13 +52,19 @@ export class FirstToStopModule implements OnApplicationBootstrap, OnModuleDestro
   }
 }
 
-/** Deregisters, hands work over, and waits for requests and jobs, before any shutdown hook of the application runs. */
+/** Stops consuming, deregisters, hands work over, and waits for requests and jobs, before any shutdown hook of the application runs. */
 @Injectable()
 export class GracefulShutdown {
+  readonly #brokerStops: StopConsuming[] = [];
+  /** A custom transport can be stopped only by closing it. */
+  readonly #customCloses: StopConsuming[] = [];
   #hasTransport = false;
+  #isAttached = false;
+  #isHandlingSigterm = false;
   #drained: Promise<void> | undefined;
 
   @Inject(HttpAdapterHost) private readonly http!: HttpAdapterHost;
+  @Inject(DiscoveryService) private readonly discovery!: DiscoveryService;
   @Inject(ExclusiveJobs) private readonly jobs!: ExclusiveJobs;
   @Inject(Connection) private readonly connection!: Connection;
   @Inject(ProcessHealth) private readonly health!: ProcessHealth;
@@ -76,6 +86,8 @@ export class GracefulShutdown {
   }
 
   onModuleInit(): void {
+    if (this.#isAttached) return;
+    this.#isAttached = true;
     if (hasHiddenTransport(this.modules))
       log(
         'warn',
@@ -91,19 +103,34 @@ export class GracefulShutdown {
       () => this.registrar,
       () => this.drain(),
     );
-    for (const { instance } of this.modules.values()) {
-      if (!(instance instanceof FirstToStopModule)) continue;
-      instance.starts.push(() => this.health.started());
-      if (supervisorLink() === undefined)
-        instance.starts.push(() => process.prependOnceListener('SIGTERM', this.#onSigterm));
-      instance.drains.push(() => this.drain());
-    }
+    this.onStarted(() => {
+      this.health.started();
+      this.handleSigterm();
+    });
+    this.#firstToStop?.drains.push(() => this.drain());
     const server = this.http.httpAdapter?.getHttpServer() as HttpServer | undefined;
     if (typeof server?.prependListener === 'function') this.activity.attachHttp(server);
     // NestJS awaits this method before any hook, and `return503OnClosing` refuses requests from then on, while callers still send them.
     const adapter = this.http.httpAdapter as { beforeClose?: () => unknown } | undefined;
     const beforeClose = adapter?.beforeClose?.bind(adapter);
     if (adapter && beforeClose) adapter.beforeClose = () => this.drain().then(beforeClose);
+  }
+
+  /** Calls the listener after the last `onApplicationBootstrap` hook. */
+  onStarted(listener: () => void): void {
+    this.#firstToStop?.starts.push(listener);
+  }
+
+  get #firstToStop(): FirstToStopModule | undefined {
+    const instances = [...this.modules.values()].map(({ instance }): unknown => instance);
+    return instances.find((instance) => instance instanceof FirstToStopModule);
+  }
+
+  /** Lets SIGTERM begin the shutdown from now on. */
+  handleSigterm(): void {
+    if (this.#isHandlingSigterm || this.#drained !== undefined || supervisorLink() !== undefined) return;
+    this.#isHandlingSigterm = true;
+    process.prependOnceListener('SIGTERM', this.#onSigterm);
   }
 
   /** Runs the graceful shutdown once. Later calls return the same promise. */
@@ -132,7 +159,17 @@ export class GracefulShutdown {
   #attach(server: Server): void {
     this.#hasTransport = true;
     trackMessages(server, this.activity.attachMessages(protocolOf(server) !== undefined), this.health);
-    const close = server.close.bind(server) as () => unknown;
+    let close = server.close.bind(server) as () => unknown;
+    const stop = prepareStop(server);
+    if (stop !== undefined) this.#brokerStops.push(stop);
+    else if (protocolOf(server) === undefined) {
+      const closeNow = close;
+      this.#customCloses.push(async () => {
+        // NestJS closes the transport again later.
+        close = () => undefined;
+        await closeNow();
+      });
+    }
     // A microservice closes its server before it calls any hook, so the drain must begin here. In a hybrid application, closing the server
     // does not end the application, so no drain begins.
     server.close = async () => {
@@ -145,6 +182,12 @@ export class GracefulShutdown {
     process.off('SIGTERM', this.#onSigterm);
     this.health.stopping();
     const { activity, jobs, methods, registrar } = this;
+    const { clock } = this.connection;
+    const endsAtMs = clock.nowMs() + (this.options.shutdownTimeoutMs ?? SHUTDOWN_TIMEOUT_MS_DEFAULT);
+    // The stops count as work in progress, so the shutdown waits for them, and then for the handlers that have begun meanwhile.
+    const messages = activity.attachMessages(false);
+    for (const stop of [...this.#brokerStops, ...queueWorkerStops(this.discovery)])
+      void messages.during(() => stopLogged(stop));
     const work = {
       activity,
       jobs,
@@ -152,7 +195,16 @@ export class GracefulShutdown {
       deregister: async (limitMs: number) => (registrar as Partial<ServiceRegistrar>).leave?.(limitMs),
       stopRoles: async () => (methods as Partial<ShardWorkers>).beforeApplicationShutdown?.(),
     };
-    await finishWork(work, this.options, { clock: this.connection.clock, log });
+    await finishWork(work, this.options, { clock, log });
     if (this.#hasTransport) await delay(REPLY_MS);
+    if (this.#customCloses.length === 0) return;
+    const ended = Promise.all(this.#customCloses.map(stopLogged)).then(() => messages.ended());
+    await endsWithin(clock, Math.max(0, Math.ceil(endsAtMs - clock.nowMs())), ended);
   }
+}
+
+async function stopLogged(stop: StopConsuming): Promise<void> {
+  await stop().catch((error: unknown) => log('warn', 'failed to stop consuming', { error: messageOf(error) }));
+  // A message that has just arrived reaches its handler only after it is deserialized.
+  await nextTurn();
 }

@@ -16,6 +16,12 @@ const WARN_AFTER_MS = 10_000;
 const WAIT_MS_DEFAULT = 300_000;
 const REMEDY = 'a hook must not await a role or a scheduled job; if it is only slow, raise startWaitMsMax';
 
+export function hasRolesOrJobs(discovery: DiscoveryService): boolean {
+  return [activeMethods, exclusiveMethods, leaderMethods, shardMethods].some(
+    (each) => each.marksIn(discovery).length > 0,
+  );
+}
+
 /**
  * Roles wait for the bootstrap hooks, but a hook may itself wait for a role, or never return. So a slow hook is named in the log, and fails
  * the start after `startWaitMsMax`.
@@ -33,8 +39,7 @@ export class SlowStart implements OnModuleInit, OnModuleDestroy {
 
   onModuleInit(): void {
     const { discovery } = this;
-    const marks = [activeMethods, exclusiveMethods, leaderMethods, shardMethods];
-    if (marks.every((each) => each.marksIn(discovery).length === 0)) return;
+    if (!hasRolesOrJobs(discovery)) return;
     const wrappers = [...discovery.getProviders(), ...discovery.getControllers()];
     for (const instance of new Set(wrappers.map((wrapper) => Object(wrapper.instance) as object)))
       this.#observe(instance);

@@ -13,30 +13,40 @@ export function onTransportServer(modules: ModulesContainer, listener: (server: 
 /** Whether the application has handlers for a microservice whose server `onTransportServer` cannot report. */
 export function hasHiddenTransport(modules: ModulesContainer): boolean {
   if (typeof modules.getRpcTargetRegistry === 'function') return false;
+  return hasControllerMethod(modules, 'microservices:pattern');
+}
+
+/** Whether a method of a controller has this metadata of NestJS. */
+export function hasControllerMethod(modules: ModulesContainer, key: 'microservices:pattern' | 'path'): boolean {
   const controllers = [...modules.values()].flatMap((module) => [...module.controllers.values()]);
   return controllers.some(({ metatype }) => {
     const prototype = Object(metatype?.prototype) as Record<string, object>;
     const names = new MetadataScanner().getAllMethodNames(prototype);
-    return names.some((name) => Reflect.hasMetadata('microservices:pattern', prototype[name]!));
+    return names.some((name) => Reflect.hasMetadata(key, prototype[name]!));
   });
 }
 
-const PROTOCOLS: Readonly<Record<string, 'grpc' | 'tcp'>> = { ServerGrpc: 'grpc', ServerTCP: 'tcp' };
-
-/** The protocol of a server that listens on a port of its own. Its class is known by name, because `instanceof` would load the package. */
-export function protocolOf(server: Server): 'grpc' | 'tcp' | undefined {
-  for (let type: object | null = server.constructor; typeof type === 'function'; type = Reflect.getPrototypeOf(type)) {
-    if (Object.hasOwn(PROTOCOLS, type.name)) return PROTOCOLS[type.name];
+/** Returns the entry for the class of an object, or for one that it extends. Classes are known by name, because `instanceof` would load their package. */
+export function byClassName<T>(object: object, entries: Readonly<Record<string, T>>): T | undefined {
+  for (let type: object | null = object.constructor; typeof type === 'function'; type = Reflect.getPrototypeOf(type)) {
+    if (Object.hasOwn(entries, type.name)) return entries[type.name];
   }
   return undefined;
 }
 
+/** The protocol of a server that listens on a port of its own. */
+export function protocolOf(server: Server): 'grpc' | 'tcp' | undefined {
+  return byClassName(server, { ServerGrpc: 'grpc', ServerTCP: 'tcp' } as const);
+}
+
 /** Calls the listener whenever the server has begun to listen, or has connected to its broker. NestJS has no hook for that. */
-export function afterListen(server: Server, listener: () => void): void {
+export function afterListen(server: Server, listener: () => void, onBegin?: () => void): void {
   const listen = server.listen.bind(server);
-  server.listen = (callback: (...results: unknown[]) => unknown): unknown =>
-    listen((...results) => {
+  server.listen = (callback: (...results: unknown[]) => unknown): unknown => {
+    onBegin?.();
+    return listen((...results) => {
       if (results[0] == null) listener();
       return callback(...results);
     });
+  };
 }

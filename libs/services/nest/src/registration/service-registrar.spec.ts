@@ -31,7 +31,10 @@ function build(options: ServiceOptions | undefined, { isHttp = true } = {}) {
     addressTowardsEnsemble: async () => '172.18.0.5',
     log: (level, message, fields) => lines.push(`${level}: ${message} ${JSON.stringify(fields)}`),
   });
-  const listenOnTcp = () => onListening({ protocol: 'tcp', address: '127.0.0.1', port: 4000 });
+  const listenOnTcp = () => {
+    onListening({ protocol: 'tcp', address: '127.0.0.1', port: 4000 });
+    registrar.settle();
+  };
   return { listenOnTcp, registry, timers, http, server, lines, registrar };
 }
 

@@ -1,3 +1,4 @@
+import { allChecks } from '@corral/registry/internal';
 import {
   type Listener,
   Registrar,
@@ -22,10 +23,10 @@ export interface RegistrarParts extends CommonParts {
  * Registers this instance when it listens, and removes the registration before the server closes. An instance that declares a check is
  * `DOWN` until that has passed once.
  *
- * An application is registered when its HTTP server listens, and a microservice without HTTP when its TCP or gRPC transport does. Every
- * port is also registered under the name of its protocol. If no such server listens within 10 s of the start, a warning says so. That
- * happens with a broker as the transport, and with NestJS before 11.1.4, which does not tell a module of its microservices. Call
- * `announce` yourself then.
+ * An application is registered when its first server listens and its hooks have run. Every port is also registered under the name of its
+ * protocol, and later ports are added. An application that only consumes from a broker is not registered. If another one has no server
+ * within 10 s of the start, a warning says so. That happens with NestJS before 11.1.4, which does not tell a module of its microservices.
+ * Call `announce` yourself then.
  *
  * @example
  * ```ts
@@ -40,12 +41,21 @@ export interface RegistrarParts extends CommonParts {
  */
 export class ServiceRegistrar extends Registrar implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #parts: RegistrarParts;
+  /** Such a check probes the main port, which cannot change, so that port must be the one of the HTTP server. */
+  readonly #isCheckedByHttp: boolean;
+  #firstTransport: Listener | undefined;
 
   /** @throws InvalidInstanceError for options that cannot be registered */
   constructor(options: ServiceOptions | undefined, parts: RegistrarParts) {
     super(options, parts);
     this.#parts = parts;
-    if (options !== undefined) parts.onListening?.((listener) => this.#onTransportListening(listener));
+    this.#isCheckedByHttp = allChecks(options ?? {}).some(
+      (check) => check.kind === 'http' && (check.port ?? check.portName) === undefined,
+    );
+    parts.onListening?.((listener) => {
+      this.#firstTransport ??= listener;
+      this.addListener(listener);
+    });
   }
 
   onApplicationBootstrap(): void {
@@ -66,13 +76,14 @@ export class ServiceRegistrar extends Registrar implements OnApplicationBootstra
     return this.leave();
   }
 
-  #onTransportListening(listener: Listener): void {
-    this.addListener(listener);
-    const { http, timers } = this.#parts;
-    if (http?.httpAdapter != null) return this.warnUnlessAnnounced(REMEDY);
+  /** @internal Registers the first transport, unless an HTTP server has been registered. The application has a transport or a worker. */
+  settle(): void {
     // A call of `announce` directly after `listen()` comes first, because it may name another address.
-    timers.setTimeout(() => {
-      if (this.isUnannounced) this.announce(listener);
+    this.#parts.timers.setTimeout(() => {
+      if (!this.isUnannounced) return;
+      if (this.#firstTransport === undefined) this.expectNoServer();
+      else if (this.#isCheckedByHttp && this.#parts.http?.httpAdapter != null) this.warnUnlessAnnounced(REMEDY);
+      else this.announce(this.#firstTransport);
     }, 0);
   }
 }

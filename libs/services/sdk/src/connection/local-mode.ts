@@ -1,11 +1,13 @@
 /** The local mode runs the test kit's member in this process, so that every feature keeps its real rules. */
 import { InvalidOptionError } from '@corral/client';
+import type { Scope } from '@corral/live-config';
 import { publish } from '@corral/live-config/internal';
-import { decodeText, messageOf } from '@corral/primitives';
+import { decodeText, type Logger, messageOf } from '@corral/primitives';
 import type { InstanceSpec } from '@corral/registry';
-import { readFileSync } from 'node:fs';
+import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import { basename } from 'node:path';
 import type { CorralUses, SharedClient } from '../corral-options.js';
+import { localServices } from './guest.js';
 import type { DirectOptions, LocalServer } from './resolve-connection.js';
 
 /** The kit is built after this package, so its types are not available here. */
@@ -17,30 +19,50 @@ interface TestKit {
   };
 }
 
+const POLL_MS = 300;
 const FORMATS = { json: 'json', properties: 'properties', toml: 'toml', yaml: 'yaml', yml: 'yaml' } as const;
 
 /** `file` is `true` or `1` if the application has only its defaults. @throws InvalidOptionError */
-export async function startLocalMode(uses: CorralUses, file: string, services: string): Promise<DirectOptions> {
-  const text = ['1', 'true'].includes(file) ? undefined : readText(file);
-  const instances = services
-    .split(',')
-    .filter((entry) => entry.trim() !== '')
-    .map(instanceOf);
+export async function startLocalMode(uses: CorralUses, file: string, log: Logger): Promise<DirectOptions> {
+  let text = ['1', 'true'].includes(file) ? undefined : readText(file);
+  const instances = localServices();
   // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-assertion -- The compiler must not resolve the name, but the bundler must.
   const { TestCorral } = (await import('@corral/sdk/testing' as string)) as TestKit;
   const server = new TestCorral();
   for (const instance of instances) await server.addInstance(instance);
   const format =
     Object.entries(FORMATS).find(([ending]) => basename(file).toLowerCase().endsWith(`.${ending}`))?.[1] ?? 'env';
+  const scopes = new Set<Scope>();
+  const release = (scope: Scope, values: string): Promise<unknown> =>
+    publish(server.client, scope, values, { format, force: true });
+  const follow = async (): Promise<void> => {
+    try {
+      const edited = readText(file);
+      // An editor may empty the file before it writes it.
+      if (edited === '') return;
+      for (const scope of scopes) await release(scope, edited);
+      text = edited;
+    } catch (error) {
+      log('warn', 'ignored an invalid edit of the local file', { file, error: messageOf(error) });
+    }
+  };
+  const onEdit = (): void => void follow();
+  // Polling also follows an editor that replaces the file, and a file that is mounted into a container.
+  if (text !== undefined) watchFile(file, { persistent: false, interval: POLL_MS }, onEdit);
   const local: LocalServer = {
     prepare: async (scope) => {
+      if (text === undefined) return;
+      scopes.add(scope);
       try {
-        if (text !== undefined) await publish(server.client, scope, text, { format, force: true });
+        await release(scope, text);
       } catch (cause) {
         throw new InvalidOptionError('CORRAL_LOCAL', `names an invalid file, ${file}: ${messageOf(cause)}`, { cause });
       }
     },
-    close: () => server.close(),
+    close: () => {
+      unwatchFile(file, onEdit);
+      return server.close();
+    },
   };
   return { ...server.adjust(uses), local };
 }
@@ -55,13 +77,4 @@ function readText(file: string): string {
       { cause },
     );
   }
-}
-
-function instanceOf(entry: string): InstanceSpec {
-  const [, service, address, port] = /^([^=\s]+)=(?:http:\/\/)?\[?([^\]/]+?)\]?:(\d+)\/?$/.exec(entry.trim()) ?? [];
-  if (service !== undefined) return { service, address: address!, port: Number(port) };
-  throw new InvalidOptionError(
-    'CORRAL_LOCAL_SERVICES',
-    `must be a list such as catalog=127.0.0.1:3001, not ${JSON.stringify(entry)}`,
-  );
 }

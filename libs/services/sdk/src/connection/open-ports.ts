@@ -12,6 +12,7 @@ import { openPlatformPorts } from '../platform/platform-ports.js';
 import { placeCaller } from '../ports/place-caller.js';
 import type { Ports } from '../ports/ports.js';
 import { checkServiceOptions } from '../registration/check-service-options.js';
+import { limitIfGuest } from './guest.js';
 import { type DirectOptions, isThroughPlatforms, type ResolvedOptions } from './resolve-connection.js';
 
 interface Session {
@@ -43,7 +44,7 @@ export function directPorts({ client, failover, registry }: Session, options: Di
     },
     coordination: new DirectCoordination(client, failover),
   };
-  return placeCaller(ports, options.config);
+  return placeCaller(limitIfGuest(ports), options.config);
 }
 
 /** The client connects in the background, so that an application with a local copy starts without the ensemble. */

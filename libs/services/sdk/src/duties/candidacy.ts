@@ -95,7 +95,9 @@ export function candidacy(
     run: async (signal) => {
       if (options.address !== undefined || registrar === undefined || registrar.state === 'none')
         return join(options.address, signal);
-      if (!state.hasServer) await joinUntilAnnounced(signal);
+      const isServerless = (): boolean => !state.hasServer || registrar.isOnlyConsumer;
+      await state.until(() => isServerless() || registrar.state !== 'waiting', signal);
+      if (isServerless()) await joinUntilAnnounced(signal);
       const { instance } = await unlessAborted(registrar.whenRegistered, signal);
       return join(hostPortOf(instance), signal);
     },

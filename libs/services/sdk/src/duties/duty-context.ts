@@ -12,7 +12,7 @@ export interface DutyContext {
   readonly state: ProcessState;
   readonly clock: HostClock;
   readonly uses: CorralUses;
-  readonly registrar: Pick<Registrar, 'state' | 'whenRegistered'> | undefined;
+  readonly registrar: Pick<Registrar, 'isOnlyConsumer' | 'state' | 'whenRegistered'> | undefined;
   readonly processName: string;
   /** The id is that of the instance, because clients look up the owner of a shard among the instances by id. */
   readonly role: ProcessReference & { readonly id: string };

@@ -168,12 +168,18 @@ export class ProcessState implements ProcessCondition {
 
   /** Records that the application's own start has ended. Its servers may begin to listen afterwards. */
   started(): void {
-    if (this.#state !== 'starting') return;
+    if (this.#hasStarted || (this.#state !== 'starting' && this.#state !== 'running')) return;
     this.#hasStarted = true;
     this.#become('running');
     if (this.#waiting.size === 0) this.#completeStart();
     else setTimeout(() => this.#completeStart(), LISTEN_MS_MAX).unref();
     this.#changes.emit();
+  }
+
+  /** Records that the application serves although its own start has not run. Rollouts then judge it, but roles still wait. */
+  serving(): void {
+    if (this.#state === 'starting') this.#become('running');
+    this.#completeStart();
   }
 
   /** Keeps roles and scheduled jobs from beginning until the check has passed, and for good if it rejects. */

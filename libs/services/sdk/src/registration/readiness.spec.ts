@@ -10,7 +10,7 @@ it.each([
   const facts = {
     connection: { state: 'suspended' },
     activity: { isAnsweringCheck: false },
-    registrar: { state: 'registering', notServingReason: undefined, registration },
+    registrar: { state: 'registering', isOnlyConsumer: false, notServingReason: undefined, registration },
   } as const;
   expect(notReadyReason(facts, requireRegistration) === undefined).toBe(isReady);
 });

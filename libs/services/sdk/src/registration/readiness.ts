@@ -21,7 +21,7 @@ export interface Readiness {
 interface ReadinessFacts {
   readonly connection: ConnectionStatus;
   readonly activity: Pick<ServerActivity, 'isAnsweringCheck'>;
-  readonly registrar: Pick<Registrar, 'notServingReason' | 'registration' | 'state'>;
+  readonly registrar: Pick<Registrar, 'isOnlyConsumer' | 'notServingReason' | 'registration' | 'state'>;
 }
 
 /** Returns why the instance is not ready, or `undefined` if it is. */
@@ -32,6 +32,10 @@ export function notReadyReason(
   if (connection.refusal !== undefined) return connection.refusal;
   // Corral's own check may probe the readiness, and could never pass if it had to have passed before.
   if (activity.isAnsweringCheck) return undefined;
-  const isMissing = requireRegistration && registrar.state !== 'none' && registrar.registration === undefined;
+  const isMissing =
+    requireRegistration &&
+    registrar.state !== 'none' &&
+    !registrar.isOnlyConsumer &&
+    registrar.registration === undefined;
   return registrar.notServingReason ?? (isMissing ? 'it is not registered, because Corral is unreachable' : undefined);
 }

@@ -2,6 +2,7 @@ import { systemTimers } from '@corral/client';
 import { type Logger, messageOf } from '@corral/primitives';
 import { addressTowards, ownHostAddresses, type ProcessIdentity, withConfigScope } from '@corral/recipes/internal';
 import { networkProbes } from '@corral/registry/internal';
+import { isGuest } from '../connection/guest.js';
 import type { ServerActivity } from '../lifecycle/server-activity.js';
 import type { Ports } from '../ports/ports.js';
 import type { RegistrarParts } from './registrar.js';
@@ -44,6 +45,7 @@ export function registrarParts(
     },
     activity,
     probes: networkProbes,
+    isGuest: isGuest(),
     addressTowardsEnsemble: (mayListenOnLoopback) => addressTowards(connection.servers, { mayListenOnLoopback }),
     timers: systemTimers,
     log,

@@ -54,6 +54,11 @@ export class Registrar {
   #startupCheck: StartupCheck | undefined;
   /** Whether the application has set a status. Corral then no longer sets `UP` when the check passes. */
   #hasOwnStatus = false;
+  /** A status that is set through this object does not count as the application's own. */
+  #unwatched: Registration | undefined;
+  /** What the application has last said with `setReady`. */
+  #isReady = true;
+  #expectsNoServer = false;
   /** Why the last attempt to register was rejected. */
   #refusal: string | undefined;
   /** Whether the first registration has waited so long that the ensemble counts as unreachable. */
@@ -65,9 +70,10 @@ export class Registrar {
 
   /** @throws InvalidInstanceError for options that cannot be registered */
   constructor(options: ServiceOptions | undefined, parts: RegistrarParts) {
-    this.#options = options && checkServiceOptions(options);
+    const checked = options && checkServiceOptions(options);
+    this.#options = parts.isGuest === true ? undefined : checked;
     this.#parts = parts;
-    this.#state = options === undefined ? 'none' : 'waiting';
+    this.#state = this.#options === undefined ? 'none' : 'waiting';
   }
 
   /** A registration that was lost with its session is `registering` until it is restored. */
@@ -91,6 +97,8 @@ export class Registrar {
   get notServingReason(): string | undefined {
     if (this.#options === undefined) return undefined;
     if (this.#stop.signal.aborted) return 'the application is shutting down';
+    if (!this.#isReady) return 'the application has reported that it is not ready';
+    if (this.isOnlyConsumer) return undefined;
     const failure = this.#startupCheck?.failure;
     if (failure !== undefined) return `its health check has not passed yet: ${failure}`;
     if (this.#registration !== undefined) {
@@ -101,6 +109,22 @@ export class Registrar {
     return this.#isOverdue ? undefined : 'it is not registered yet';
   }
 
+  /** @internal Whether the application has started without a server of its own, so that there is nothing to register. */
+  get isOnlyConsumer(): boolean {
+    return this.#expectsNoServer && this.isUnannounced;
+  }
+
+  /**
+   * Reports whether the application can work, which needs no health endpoint. While it cannot, the instance is `DOWN`, and leaves its roles
+   * to ready replicas. Call it with `false` in a constructor or a hook to get no call before the first `true`.
+   */
+  setReady(isReady: boolean): void {
+    if (isReady === this.#isReady) return;
+    this.#isReady = isReady;
+    this.#changes.emit();
+    if (this.#unwatched !== undefined) this.#reportReadiness(this.#unwatched);
+  }
+
   /** @internal Whether the service declares a health check. */
   get hasChecks(): boolean {
     return this.#options !== undefined && hasChecks(this.#options);
@@ -108,7 +132,9 @@ export class Registrar {
 
   /** @internal Whether the health check fails, or has not passed yet. */
   get failsCheck(): boolean {
-    return this.#startupCheck?.failure !== undefined || this.#registration?.instance.health === 'failing';
+    return (
+      !this.#isReady || this.#startupCheck?.failure !== undefined || this.#registration?.instance.health === 'failing'
+    );
   }
 
   /** @internal Whether a health check has really passed, and none fails. A check without a result yet does not count. */
@@ -130,6 +156,12 @@ export class Registrar {
   /** Whether no registration has been attempted yet. */
   protected get isUnannounced(): boolean {
     return this.#state === 'waiting' && this.#refusal === undefined;
+  }
+
+  protected expectNoServer(): void {
+    this.#expectsNoServer = true;
+    this.#parts.timers.clearTimeout(this.#warningTimer);
+    this.#changes.emit();
   }
 
   /** @internal Adds the port of an HTTP server that listens. */
@@ -210,11 +242,17 @@ export class Registrar {
     const check = (this.#startupCheck ??= this.#startCheck(instance, listening));
     if (check !== undefined) await check.firstResult;
     const isStarting = check?.failure !== undefined;
-    const made = await this.#parts.registry.register(isStarting ? { ...instance, status: 'DOWN' } : instance, {
-      signal,
-    });
+    const wasReady = this.#isReady;
+    const made = await this.#parts.registry.register(
+      isStarting || !wasReady ? { ...instance, status: 'DOWN' } : instance,
+      {
+        signal,
+      },
+    );
     const registration = isStarting ? withStatusListener(made, () => (this.#hasOwnStatus = true)) : made;
-    if (isStarting) void check.passed.then(() => this.#markReady(made));
+    if (isStarting) void check.passed.then(() => this.#reportReadiness(made));
+    this.#unwatched = made;
+    if (this.#isReady !== wasReady) this.#reportReadiness(made);
     if (activity !== undefined) {
       const follow = (): void =>
         // The server keeps ending connections after the deregistration, because calls on them would meet the shutdown hooks.
@@ -245,22 +283,23 @@ export class Registrar {
     );
   }
 
-  /** Sets the status to `UP` after the checks have passed, unless the application has set a status of its own meanwhile. */
-  #markReady(registration: Registration): void {
+  /** Sets the status to `UP` while the checks have passed and the application is ready, unless it has set a status of its own. */
+  #reportReadiness(registration: Registration): void {
     const { signal } = this.#stop;
     const { service } = registration.instance;
     if (signal.aborted) return this.#changes.emit();
     this.#keepTrying('failed to report readiness', service, async () => {
       if (this.#hasOwnStatus || registration.instance.ownStatus === 'DRAINING') return this.#changes.emit();
-      await registration.update({ status: 'UP' }, { signal });
-      this.#parts.log('info', 'own health check has passed; this instance is ready', { service });
+      const isUp = this.#isReady && this.#startupCheck?.failure === undefined;
+      await registration.update({ status: isUp ? 'UP' : 'DOWN' }, { signal });
+      if (isUp) this.#parts.log('info', 'own health check has passed; this instance is ready', { service });
     });
   }
 
   /** @internal */
   warnUnlessAnnounced(remedy: string): void {
     const { log, timers } = this.#parts;
-    if (this.#state !== 'waiting' || this.#warningTimer !== undefined) return;
+    if (this.#state !== 'waiting' || this.#expectsNoServer || this.#warningTimer !== undefined) return;
     const warn = (): void =>
       log('warn', 'service is not registered, because no server is known to listen', {
         service: this.#options?.name,
@@ -313,6 +352,8 @@ export interface RegistrarParts {
   readonly activity?: Pick<ServerActivity, 'read' | 'setDraining'>;
   /** Without probes, the instance is registered as `UP` as soon as it listens. */
   readonly probes?: Probes;
+  /** A guest registers nothing. */
+  readonly isGuest?: boolean;
   readonly timers: Timers;
   readonly log: Logger;
 }

@@ -1,0 +1,113 @@
+/**
+ * A broker does not know of a drain, and NestJS closes its connection while handlers still run. These functions stop only the deliveries, so
+ * that the handlers can still acknowledge and reply. Corral depends on no broker's client, so the types below name what is used of each.
+ */
+import type { DiscoveryService } from '@nestjs/core';
+import { byClassName } from './transport-servers.js';
+import type { Server } from './types.js';
+
+/** Resolves when the broker delivers nothing more, and the client has passed on what it had received. */
+export type StopConsuming = () => Promise<unknown>;
+
+interface AmqpChannel {
+  consume(...args: unknown[]): Promise<{ readonly consumerTag: string }>;
+  cancel(consumerTag: string): Promise<unknown>;
+}
+
+interface RedisClient {
+  unsubscribe(): Promise<unknown>;
+  punsubscribe(): Promise<unknown>;
+}
+
+interface MqttPacket {
+  readonly qos: number;
+}
+
+type MqttListener = (topic: string, payload: unknown, packet: MqttPacket) => void;
+
+interface MqttClient {
+  readonly options: { readonly clean?: boolean };
+  handleMessage(packet: MqttPacket, done: (error?: Error) => void): void;
+  unsubscribe(topics: string[], done: () => void): void;
+  listeners(event: 'message'): MqttListener[];
+  removeAllListeners(event: 'message'): void;
+  on(event: 'message', listener: MqttListener): void;
+}
+
+/** The fields of Nest's servers. A client is absent until its server listens. */
+interface Internals {
+  setupChannel(channel: AmqpChannel, ...rest: unknown[]): Promise<void>;
+  readonly consumer?: { stop(): Promise<void> } | null;
+  readonly subscriptions?: readonly { drain(): Promise<void> }[];
+  readonly subClient?: RedisClient;
+  readonly mqttClient?: MqttClient | null;
+  getHandlers(): ReadonlyMap<string, { readonly isEventHandler?: boolean }>;
+  getRequestPattern(pattern: string): string;
+}
+
+/** NestJS 11 forgets the tag of its consumer, and every version consumes again after a reconnect. */
+function rabbitMq(server: Internals): StopConsuming {
+  const setupChannel = server.setupChannel.bind(server);
+  const watched = new WeakSet<AmqpChannel>();
+  let cancel: StopConsuming | undefined;
+  let isStopped = false;
+  server.setupChannel = async (channel, ...rest) => {
+    if (isStopped) return;
+    if (!watched.has(channel)) {
+      watched.add(channel);
+      const consume = channel.consume.bind(channel);
+      // The first consumer is the transport's. A handler may add its own on the same channel.
+      channel.consume = (...args) => {
+        channel.consume = consume;
+        watched.delete(channel);
+        const consuming = consume(...args);
+        cancel = async () => channel.cancel((await consuming).consumerTag);
+        return consuming;
+      };
+    }
+    await setupChannel(channel, ...rest);
+  };
+  return async () => {
+    isStopped = true;
+    await cancel?.();
+  };
+}
+
+async function stopMqtt(server: Internals): Promise<void> {
+  const client = server.mqttClient;
+  if (client == null) return;
+  if (client.options.clean !== false) {
+    const topics = [...server.getHandlers()].map(([pattern, { isEventHandler }]) =>
+      isEventHandler === true ? pattern : server.getRequestPattern(pattern),
+    );
+    if (topics.length > 0) await new Promise<void>((resolve) => client.unsubscribe(topics, resolve));
+    return;
+  }
+  // A persistent session must keep its subscriptions for the next process. The broker gives that one what was not acknowledged.
+  const listeners = client.listeners('message');
+  client.removeAllListeners('message');
+  for (const listener of listeners) client.on('message', (...args) => void (args[2].qos === 1 || listener(...args)));
+  client.handleMessage = ({ qos }, done) => done(qos === 1 ? new Error('the application shuts down') : undefined);
+}
+
+const BROKERS: Readonly<Record<string, (server: Internals) => StopConsuming>> = {
+  ServerRMQ: rabbitMq,
+  ServerKafka: (server) => async () => server.consumer?.stop(),
+  ServerNats: (server) => () => Promise.all((server.subscriptions ?? []).map((each) => each.drain())),
+  ServerRedis: (server) => () => Promise.all([server.subClient?.unsubscribe(), server.subClient?.punsubscribe()]),
+  ServerMqtt: (server) => () => stopMqtt(server),
+};
+
+/** Returns `undefined` unless the server is one of Nest's for a broker. This function must be called before the server listens. */
+export function prepareStop(server: Server): StopConsuming | undefined {
+  return byClassName(server, BROKERS)?.(server as unknown as Internals);
+}
+
+/** Returns a function for each `@Processor` of `@nestjs/bullmq`. It also waits for the active jobs of that worker. */
+export function queueWorkerStops(discovery: DiscoveryService): StopConsuming[] {
+  return discovery
+    .getProviders()
+    .map(({ instance }) => Object(instance) as { readonly _worker?: { close(): Promise<void> } })
+    .filter((instance) => byClassName(instance, { WorkerHost: true }))
+    .map((host) => async () => host._worker?.close());
+}
