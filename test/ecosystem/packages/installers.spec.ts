@@ -50,7 +50,12 @@ describe.each([
     install: async (project: Project) => {
       await project.run('npm', ['install', '--no-audit', '--no-fund', `git+file://${snapshotRepository()}`]);
       // A later install must not replace or prune the libraries.
-      await project.run('npm', ['install', '--no-audit', '--no-fund', 'rxjs']);
+      await project.run('npm', ['install', '--no-audit', '--no-fund', 'rxjs', '@openfeature/server-sdk']);
+      await project.run(process.execPath, [
+        '--input-type=module',
+        '--eval',
+        "import { CorralProvider } from '@corral/openfeature'",
+      ]);
     },
   },
   {
