@@ -283,6 +283,14 @@ const suites = [
     ci: NONE,
   },
   {
+    name: 'microservices',
+    tier: 'ecosystem',
+    timeoutS: 300,
+    place: 'online',
+    variables: { CORRAL_KAFKA_JARS: '/tmp/corral-kafka' },
+    ci: NONE,
+  },
+  {
     name: 'packages',
     tier: 'ecosystem',
     timeoutS: 300,

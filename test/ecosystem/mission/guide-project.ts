@@ -6,7 +6,7 @@ import { packRepository, Project } from '../packages/project.js';
 
 /** What the project has before it adopts Corral. */
 const DEPENDENCIES = [
-  ...['common', 'core', 'platform-express'].map((name) => `@nestjs/${name}`),
+  ...['common', 'core', 'microservices', 'platform-express'].map((name) => `@nestjs/${name}`),
   ...['reflect-metadata', 'rxjs', 'pg', '@types/node', '@types/pg'],
 ];
 
@@ -24,7 +24,7 @@ export function guideBlock(page: string, text: string): string {
   return block;
 }
 
-/** Installs Corral as the page "Install" says, and compiles `dist/pricing.js`, `dist/orders.js` and `dist/storefront.js`. */
+/** Installs Corral as the page "Install" says, and compiles `dist/pricing.js`, `dist/orders.js`, `dist/stock.js` and `dist/storefront.js`. */
 export async function buildGuideProject(folder: string): Promise<Project> {
   const npm = Object.fromEntries(DEPENDENCIES.map((name) => [name, versionOf(name)]));
   const project = new Project(folder, { type: 'module', tarballs: [], npm });
@@ -35,6 +35,7 @@ export async function buildGuideProject(folder: string): Promise<Project> {
   await project.compile({
     pricing: guideBlock('nestjs.md', 'class PricingModule'),
     orders: guideBlock('failover.md', 'class OrdersModule'),
+    stock: read('test/ecosystem/mission/stock.ts.template'),
     storefront: read('test/ecosystem/mission/storefront.ts.template'),
   });
   return project;

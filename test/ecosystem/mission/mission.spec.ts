@@ -49,7 +49,7 @@ async function startReplicas(service: string, count: number, variables: object =
     ends.push(() => started.kill());
     return { process: started, port, url: `http://127.0.0.1:${port}` };
   });
-  await Promise.all(replicas.map((replica) => replica.process.untilOutput(/Nest application successfully started/)));
+  await Promise.all(replicas.map((replica) => replica.process.untilOutput(/Nest \w+ successfully started/)));
   await until(
     `${service} is registered`,
     () => listed(service),
@@ -172,6 +172,22 @@ function ordersSuite(): void {
   });
 }
 
+function stockSuite(): void {
+  it('is called by name, and fails no message while a replica shuts down', async () => {
+    const [leaving, staying] = (await startReplicas('stock', 2)) as [Replica, Replica];
+    const answers = new Set<string>();
+    const reserve = async (): Promise<unknown> => answers.add(await (await fetch(`${storefront.url}/reserve`)).text());
+    await Promise.all([reserve(), reserve()]);
+    leaving.process.signal('SIGTERM');
+    await until(
+      'the replica has ended',
+      () => Promise.all([reserve(), reserve()]),
+      () => leaving.process.end !== undefined,
+    );
+    expect([[...answers], await listed('stock')]).toEqual([['reserved tea'], [staying.port]]);
+  });
+}
+
 describeWith('with @corral/nest from its tarball', [postgres.whyMissing], () => {
   beforeAll(async () => {
     home = mkdtempSync(join(tmpdir(), 'corral-mission-'));
@@ -192,4 +208,5 @@ describeWith('with @corral/nest from its tarball', [postgres.whyMissing], () => 
 
   describe('the service of the page "NestJS"', pricingSuite);
   describe('the service of the page "Failover"', ordersSuite);
+  describe('a service with the TCP transport', stockSuite);
 });
