@@ -53,7 +53,7 @@ async function install(major: string): Promise<void> {
     readFileSync(join(repositoryRoot(), `test/ecosystem/microservices/${name}.ts.template`), 'utf8');
   await project.compile({
     ...Object.fromEntries(
-      ['consumer', 'load', 'orders', 'producer', 'transports'].map((name) => [name, templateOf(name)]),
+      ['consumer', 'load', 'orders', 'producer', 'topic', 'transports'].map((name) => [name, templateOf(name)]),
     ),
     stock: guideBlock('microservices.md', 'class StockModule'),
     mailer: guideBlock('microservices.md', 'class MailerModule'),
@@ -166,6 +166,7 @@ function consumerTests(): void {
     const variables = { KIND, BROKER_PORT: String(await brokerPort(broker)) };
     const startConsumer = (HYBRID = ''): Promise<TestProcess> =>
       start('consumer', { ...variables, HYBRID }, /^running$/m);
+    if (broker === 'kafka') await start('topic', variables, /^created$/m);
     await corral('config set shop/consumer mail.sender=shop');
     const consumers = [await startConsumer()];
     const producer = await start('producer', variables, /^sent 1$/m);
