@@ -97,18 +97,8 @@ export async function compareScope(
   const outsideEdits = editsOf(differing, state.supplies.later);
   const after = { scope, release: record.release + 1, documents: planned.documents, schemas: freshSchemas };
   const { failedRelease, news } = planned;
-  return {
-    before,
-    after,
-    documents,
-    schemas,
-    unmanaged,
-    outsideEdits,
-    drift,
-    news,
-    failedRelease,
-    warnings: [...new Set([...warnings, ...moves])],
-  };
+  const notes = { outsideEdits, drift, warnings: [...new Set([...warnings, ...moves])] };
+  return { before, after, documents, schemas, unmanaged, news, failedRelease, ...notes };
 }
 
 function editsOf(differing: ReadonlySet<string>, releases: readonly ReleaseRecord[]): ScopePlan['outsideEdits'] {
