@@ -146,7 +146,7 @@ describe('the lock file', () => {
 
 describe('the root package, which an install from git delivers', () => {
   const reachedFrom = (name: string): string[] => [name, ...layers[name]!.mayImport.flatMap(reachedFrom)];
-  const libraries = [...new Set(['nest', 'agent'].flatMap(reachedFrom))].sort();
+  const libraries = [...new Set(['nest', 'agent', 'openfeature'].flatMap(reachedFrom))].sort();
   const manifestOf = (name: string): Manifest => readJson<Manifest>(`${layers[name]!.home}/package.json`);
 
   // npm links the libraries into the project without reading their manifests.
