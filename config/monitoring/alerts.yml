@@ -235,7 +235,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'replicas have crashed, or jobs or routes have got worse, after {{ $value }} releases of configuration'
-          action: 'The timeline names the release and the figures under release.suspected. If it is the cause, run "corral config rollback SCOPE".'
+          action: 'The timeline names the release and the figures under release.suspected, and says whether going back has helped. If it is the cause nevertheless, run "corral config rollback SCOPE".'
   - name: corral-failover
     rules:
       # The other alerts of a group need the metrics of at least one agent.

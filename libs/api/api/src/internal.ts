@@ -48,7 +48,7 @@ export { CALLER_HEADER } from './contract/registry/caller-progress.js';
 export { Evacuations } from './direct/fleet/evacuation/evacuations.js';
 export { hostOperations } from './direct/hosts.js';
 export { guardedMayStop, mayStop, type MayStopOptions, type StopGuard } from './direct/fleet/stops/may-stop.js';
-export { processFinder, setAsideFinder } from './direct/subscriber-processes.js';
+export { canaryFinder, processFinder, setAsideFinder } from './direct/subscriber-processes.js';
 export { stuckInWords } from './release-wait/stuck-canaries.js';
 export * from './contract/coordination/jobs.js';
 export * from './contract/names/names.js';

@@ -1074,6 +1074,7 @@ export interface components {
       readonly refused?: number;
       readonly key: string;
       readonly round: number;
+      readonly ageMs?: number;
       readonly before?: components['schemas']['RequestCountsDto'];
       readonly failedInRow?: number;
       readonly routes?: readonly components['schemas']['RouteCountsDto'][];
@@ -2322,6 +2323,7 @@ export interface components {
       readonly lapsedInStage?: number;
       readonly awaitsStart?: readonly string[];
       readonly rollCall?: number;
+      readonly isUnwatched?: boolean;
       readonly requests?: {
         readonly stage: number;
         readonly groups: readonly {
@@ -2332,12 +2334,9 @@ export interface components {
           readonly result: 'fail' | 'idle' | 'pass' | 'unknown';
           readonly isUncounted?: boolean;
           readonly countProblem?: string;
-          readonly failedInRow?: number;
-          readonly hadRequests?: boolean;
           readonly observedMs?: number;
-          readonly refusing?: number;
           readonly objection?: string;
-          readonly symptom?: 'failed' | 'refused' | 'hung' | 'slow';
+          readonly symptom?: 'failed' | 'refused' | 'hung' | 'slow' | 'silent' | 'logged';
           readonly isWaiting?: boolean;
           readonly routes?: readonly {
             readonly route: string;
@@ -2355,15 +2354,12 @@ export interface components {
             };
             readonly isWorse?: boolean;
           }[];
-          readonly evidence: {
-            readonly logRatios: readonly number[];
-            readonly expected: number;
-            readonly succeeded: number;
-            readonly variance: number;
-          };
+          readonly evidence: { readonly [key: string]: number | readonly number[] };
+          readonly unseen?: readonly string[];
         }[];
         readonly round: number;
         readonly asked: readonly string[];
+        readonly isCumulative?: boolean;
         readonly namedCount: number;
       };
       readonly stageStartedAtMs: number;
@@ -2436,10 +2432,26 @@ export interface components {
         readonly watchMs?: number;
         readonly release: number;
         readonly base: number;
+        readonly earlierBases?: readonly number[];
         readonly status: 'watching' | 'passed' | 'suspected';
         readonly reason?: string;
+        readonly suspectedAtMs?: number;
+        readonly goingBack?: {
+          readonly release: number;
+          readonly record: {
+            readonly hash: string;
+            readonly sizeBytes: number;
+            readonly encoding: 'plain' | 'brotli';
+            readonly parts: number;
+          };
+          readonly replicas: readonly string[];
+          readonly staying?: readonly string[];
+        };
+        readonly result?: string;
+        readonly restores?: number;
         readonly rollbackError?: string;
         readonly endsAtMs?: number;
+        readonly endsAfterMs?: number;
       };
       readonly removal?: {
         readonly release: number;
@@ -2693,7 +2705,13 @@ export interface components {
         readonly release: number;
         readonly soakMs: number;
       }[];
-      readonly counts?: readonly { readonly key: string; readonly round: number; readonly byRoute?: boolean }[];
+      readonly counts?: readonly {
+        readonly key: string;
+        readonly round: number;
+        readonly byRoute?: boolean;
+        readonly isCumulative?: boolean;
+        readonly yieldsJobs?: boolean;
+      }[];
     };
     readonly PreflightQuestion: {
       readonly id: string;

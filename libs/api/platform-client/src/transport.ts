@@ -1,4 +1,4 @@
-import { LastKnown } from '@corral/primitives';
+import { LastKnown, markOwnSocket } from '@corral/primitives';
 import dns, { type LookupAddress } from 'node:dns';
 import http, { type ClientRequest, type IncomingMessage } from 'node:http';
 import https from 'node:https';
@@ -199,6 +199,8 @@ export class Transport {
     if (createConnection !== undefined) {
       agent.createConnection = ({ host, port }) => asSocket(createConnection({ host: host!, port: Number(port) }));
     }
+    const connect = agent.createConnection.bind(agent);
+    agent.createConnection = (...args) => markOwnSocket(connect(...args));
     return agent;
   }
 }

@@ -22,7 +22,7 @@ const POLICY = {
 };
 const EXPECTED = {
   watched: { release: 2, watch: { release: 2, base: 1, status: 'watching', watchMs: DAY_MS } },
-  suspect: { release: 2, watch: { release: 2, base: 1, status: 'suspected', reason: expect.any(String) } },
+  suspect: { release: 2, watch: { release: 2, base: 1, reason: expect.any(String) } },
   staged: { release: 1, rollout: { release: 2, stages: [STAGE], status: 'awaiting-promotion', canaries: ['staged'] } },
 };
 

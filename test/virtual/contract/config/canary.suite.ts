@@ -43,9 +43,14 @@ describe('the strategy canary', () => {
       'stayed healthy; the canaries of cart failed 0.0 % and refused 20.0 % of',
       {},
     ],
-    ['is idle', () => ({ served: 0 }), 'is unproven: it passed on its health alone; cart has no traffic', {}],
-    ['has a standby as its canary', (isOn) => ({ served: isOn ? 0 : 10 }), 'reported no requests', {}],
+    ['is idle', () => ({ served: 0 }), 'stayed healthy; cart has no traffic', {}],
     ['cannot count', () => ({}), 'cart does not count its requests', {}],
+    [
+      'fails only during its warm-up',
+      (isOn, second) => (isOn && second < 6 ? { failed: 5 } : { served: 1 }),
+      'failed 0.0 % of',
+      {},
+    ],
     ['has few requests', (_isOn, second) => ({ served: Number(second % 20 === 0) }), 'failed 0.0 % of', {}],
     ['is meant to refuse', refusing, 'refused 100.0 %', { allowRefusals: true }],
   ])('completes within 80 s for a service that %s, and names the evidence', async (_what, traffic, words, more) => {
@@ -73,14 +78,14 @@ describe('the strategy canary', () => {
     expect(await release(traffic)).toMatchObject({ reached: 1, reason: expect.stringContaining('gate auto failed') });
   });
 
-  it.each<[string, Traffic]>([
-    ['callers keep their connections to the others', (isOn) => ({ served: isOn ? 0 : 10 })],
-    ['it fails only during its warm-up', (isOn, second) => (isOn && second < 6 ? { failed: 5 } : { served: 1 })],
-  ])('completes for a canary that had traffic if %s, and calls that unproven', async (_what, traffic) => {
-    for (const { handle } of replicas) handle.countRequest('served', 40);
+  it('waits five minutes for a canary that its callers do not reach, and then says so', async () => {
     const startMs = two.stage.clock.nowMs();
-    expect(await release(traffic)).toMatchObject({ outcome: 'completed', unproven: ['cart'] });
-    expect(two.stage.clock.nowMs() - startMs).toBeLessThan(80_000);
+    expect(await release((isOn) => ({ served: isOn ? 0 : 10 }))).toMatchObject({
+      outcome: 'completed',
+      evidence: [expect.stringContaining('reported no requests')],
+      unproven: ['cart'],
+    });
+    expect(Math.round((two.stage.clock.nowMs() - startMs) / 60_000)).toBe(5);
   });
 
   it('stops a single replica that fails every request within a minute', async () => {

@@ -133,7 +133,7 @@ describe.each(['direct', 'remote'] as const)('among processes that subscribe (%s
     it('stops a release that makes requests fail, and shows both sides', async () => {
       const replicas = await startTwo();
       expect(await serve(replicas, (limit) => (limit === 2 ? 10 : 1))).toMatch(
-        /gate requests failed \(the canaries of cart failed 10.0 % of \d+ requests, the others 1.0 % of \d+ requests\)/,
+        /gate requests failed \(.*; the canaries of cart failed 10.0 % of \d+ requests, the others 1.0 % of \d+ requests\)/,
       );
       expect(replicas[1]!.seen).toEqual([1]);
     });

@@ -89,38 +89,87 @@ describe.each(['direct', 'remote'] as const)('the gate auto (%s)', (way) => {
   });
 });
 
+describe.each(['direct', 'remote'] as const)('the watch (%s)', (way) => {
+  const { fleet, replicas, serve, two } = useFleet(way);
+  const histories = () => replicas.map(({ seen }) => seen.join()).sort();
+
+  it('takes a release back that has no stages and no option, without an approval', async () => {
+    await serve(failing('job invoices'), 20);
+    await fleet.publish(2);
+    await two.as('root').send('PUT', `${fleet.namespacePath}/policy`, { requireApproval: true });
+    const { watch } = await serve(failing('job invoices'), 100, (now) => now.watch?.goingBack !== undefined);
+    expect(watch.reason).toMatch(/^in cart, job invoices failed (\d+) of \1 runs, before the release 0 of/);
+    expect(histories()).toEqual(['1,2', '1,2,1']);
+    expect((await serve(failing('job invoices'), 100, (now) => now.release === 3)).watch).toBeUndefined();
+    expect(histories()).toEqual(['1,2,1', '1,2,1']);
+  });
+
+  it('returns its replica to the release if going back does not help, and says so', async () => {
+    await serve(served, 20);
+    await fleet.publish(2);
+    const outage: Checkout = () => ['failed', 1, 'POST /checkout'];
+    await serve(outage, 200, (now) => now.watch?.result !== undefined);
+    await two.stage.sleep(5000);
+    const { events } = (await two.apis[0].get('/v1/events?kinds=release.suspected')).body;
+    expect(JSON.stringify(events)).toContain('Release 2 was tested: going back to release 1 did not help');
+    expect(histories()).toEqual(['1,2', '1,2,1,2']);
+    const pages = await Promise.all(two.apis.map(async (api) => String((await api.get('/metrics')).body)));
+    expect(pages.join()).toMatch(/corral_platform_releases_suspected [1-9]/);
+  });
+});
+
 describe('after its rollout, a release', () => {
   const { fleet, replicas, serve, two } = useFleet('remote');
   const inForce = () => replicas.map(({ seen }) => seen.at(-1));
+  const failingFrom2: Checkout = () => [
+    inForce().every((each) => each === 1) ? 'served' : 'failed',
+    1,
+    'POST /checkout',
+  ];
 
-  it('is named as a suspect if a job begins to fail, and stays in force', async () => {
-    await serve(failing('job invoices'), 10);
-    await fleet.publish(2, { stage: QUICK });
-    const { watch } = await serve(failing('job invoices'), 200, (now) => now.watch?.status === 'suspected');
-    expect(watch.reason).toMatch(/^in cart, job invoices failed (\d+) of \1 runs, before the release 0 of/);
-    await two.stage.sleep(5000);
-    const { events } = (await two.apis[0].get('/v1/events?kinds=release.suspected')).body;
-    expect([events, inForce()]).toMatchObject([[{ release: 2, reason: watch.reason }], [2, 2]]);
-    const pages = await Promise.all(two.apis.map(async (api) => String((await api.get('/metrics')).body)));
-    expect(pages.join()).toContain('corral_platform_releases_suspected 1');
+  it('passes its watch on to a later release, and the wait says why both were rolled back', async () => {
+    await serve(served, 20);
+    await fleet.publish(2, { stage: QUICK, watchMs: 300_000 } as object);
+    const release = { namespace: two.namespace, application: 'cart', release: 2 };
+    const waiting = awaitRelease(replicas[0]!.api.config, release, { clock: two.stage.clock });
+    await serve(served, 10);
+    await fleet.publish(3, { stage: QUICK });
+    const each = () => {
+      for (const { handle, seen } of replicas)
+        handle.countRequest(seen.at(-1) === 1 ? 'served' : 'failed', 5, 'GET /cart');
+    };
+    await serve(served, 300, (now) => now.release === 4, each);
+    expect([(await two.stage.wait(waiting)).error, inForce()]).toEqual([
+      expect.stringMatching(
+        /rolled back by release 4: after release 3, in cart, GET \/cart failed .* release 1 helped/,
+      ),
+      [1, 1],
+    ]);
   });
 
-  it('is rolled back under the policy if a replica crashes, without an approval, and the wait says why', async () => {
-    await two.as('root').send('PUT', `${fleet.namespacePath}/policy`, { requireApproval: false, watchMs: 120_000 });
+  it.each([
+    ['an emergency', { emergency: 'the queue overflows' }],
+    ['a rollback', undefined],
+    ['a staged rollback', { rollout: { stages: [QUICK] } }],
+  ])('is not undone if it is %s', async (what, more) => {
+    await serve(served, 20);
     await fleet.publish(2);
-    await two.as('root').send('PUT', `${fleet.namespacePath}/policy`, { requireApproval: true });
-    const options = { clock: two.stage.clock };
-    const waiting = awaitRelease(
-      replicas[0]!.api.config,
-      { namespace: two.namespace, application: 'cart', release: 2 },
-      options,
-    );
+    await fleet.publish(3);
+    if (what === 'an emergency') await fleet.publish(4, more as object);
+    else await two.apis[1].send('POST', `${fleet.cartPath}/releases/2/rollback`, { ...more });
+    const { release, watch } = await serve(failingFrom2, 70);
+    expect([release, watch]).toEqual([4, undefined]);
+  });
+
+  it('stays in force as a suspect if one replica is killed', async () => {
+    await fleet.publish(2, { watchMs: 60_000 } as object);
     await two.stage.sleep(10_000);
     two.stage.cluster.crash(replicas.pop()!.host);
-    await serve(served, 100, (now) => now.release === 3);
-    expect([(await two.stage.wait(waiting)).error, inForce()]).toEqual([
-      expect.stringContaining('rolled back by release 3: after release 2, b of cart ended abruptly'),
-      [1],
+    const { watch } = await serve(served, 140, (now) => now.watch.status !== 'watching');
+    expect([watch.status, watch.reason, replicas[0]!.seen]).toEqual([
+      'suspected',
+      expect.stringContaining('b of cart ended abruptly'),
+      [1, 2],
     ]);
   });
 

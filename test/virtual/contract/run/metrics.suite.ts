@@ -57,7 +57,7 @@ export function metricsSuite(stage: CliStage): void {
       scrapes.set(replica, (scrapes.get(replica) ?? 0) + 1);
       return `http_requests_total{code="200"} ${scrapes.get(replica)! + replica.checkCount}\n`;
     }, '--check-interval 100ms');
-    expect(ended).toMatchObject({ outcome: 'completed', evidence: [expect.stringMatching(/unproven.*no traffic/)] });
+    expect(ended).toMatchObject({ outcome: 'completed', evidence: [expect.stringMatching(/no traffic/)] });
   });
 
   it('includes the requests that pile up in a canary', async () => {

@@ -102,7 +102,7 @@ export function releasing<Args extends unknown[], Own extends OptionValues>(
     .option('--allow-slower', 'the release is meant to make requests slower')
     .option(
       '--watch <duration>',
-      'roll back if replicas crash, or jobs or routes get worse, within this time',
+      'watch the release for this long instead of 10m, and let --wait include that',
       durationMs,
     )
     .option('--rollout <strategy>', 'release in stages: a strategy of the namespace, or a YAML file')

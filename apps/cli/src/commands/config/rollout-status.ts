@@ -1,7 +1,7 @@
 import type { Command } from '@commander-js/extra-typings';
 import { stuckInWords } from '@corral/api/internal';
 import type { ScopeStatus } from '@corral/live-config';
-import { checkScope, durationInWords, HANG_MS, JOB_PREFIX, surveyOf, withWarmUp } from '@corral/live-config/internal';
+import { checkScope, durationInWords, HANG_MS, JOB_PREFIX, surveyOf, watchInWords } from '@corral/live-config/internal';
 import { notes } from '../../command-line/help-text.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
@@ -9,7 +9,7 @@ import { printable } from './as-code/plan-lines.js';
 import { ofScope } from './document-options.js';
 import { requireReleases, withStore } from './with-store.js';
 
-const VERDICTS = { fail: 'worse', idle: 'unproven: no traffic', pass: 'no worse', unknown: 'unproven' };
+const VERDICTS = { fail: 'worse', idle: 'no traffic', pass: 'no worse', unknown: 'undecided' };
 
 export function defineRolloutStatus(parent: Command): void {
   ofScope(parent, 'rollout', 'show the running rollout, or how the last one ended')
@@ -26,7 +26,7 @@ export function defineRolloutStatus(parent: Command): void {
       });
       await show(options, status, () =>
         statusLines(status)
-          .concat(watchLines(status))
+          .concat(status.watch ? watchInWords(status.watch) : [])
           .concat(stuck ?? [])
           .map(printable),
       );
@@ -49,11 +49,11 @@ function statusLines({ lastRollout, rollout }: ScopeStatus): string[] {
     );
   else if (canaries.length > 0) lines.push(`named canaries: ${canaries.join(', ')}`);
   const rows = (surveyOf(rollout)?.groups ?? []).map(
-    ({ before, canaries: own, failedInRow, group, isUncounted, others, result }) => [
+    ({ before, canaries: own, group, isUncounted, others, result }) => [
       group,
-      failures(withWarmUp({ canaries: own, failedInRow })),
+      failures(own),
       before === undefined ? failures(others) : `${failures(before)}, before the release`,
-      isUncounted === true ? 'unproven: not counted' : VERDICTS[result],
+      isUncounted === true ? 'not counted' : VERDICTS[result],
     ],
   );
   if (rows.length === 0) return lines;
@@ -67,7 +67,7 @@ function statusLines({ lastRollout, rollout }: ScopeStatus): string[] {
 
 type Comparison = NonNullable<ReturnType<typeof surveyOf>>['groups'][number];
 
-function routeLines({ group, objection, others, routes = [] }: Comparison): string[] {
+function routeLines({ group, objection, others, routes = [], unseen = [] }: Comparison): string[] {
   const peers = others.total > 0 ? 'others' : 'before';
   const rows = routes.map(({ canaries, others: theirs, route }) => {
     const times = [canaries, theirs].map(({ p90Ms }) =>
@@ -79,16 +79,7 @@ function routeLines({ group, objection, others, routes = [] }: Comparison): stri
   return [
     ...(rows.length === 0 ? [] : tableOf([head, ...rows])),
     ...(objection === undefined ? [] : [`against ${group}: ${objection}`]),
-  ];
-}
-
-function watchLines({ watch }: ScopeStatus): string[] {
-  if (watch === undefined) return [];
-  const { base, reason, release, status, watchMs } = watch;
-  if (status === 'passed') return [`nothing got worse while release ${release} was watched`];
-  if (status === 'suspected') return [`release ${release} may be bad: ${reason!}; release ${base} was in force before`];
-  return [
-    `release ${release} is being watched, and is ${watchMs === undefined ? 'named' : 'rolled back'} if it does harm`,
+    ...(unseen.length === 0 ? [] : [`on the canaries of ${group}, ${unseen.join(', ')}`]),
   ];
 }
 

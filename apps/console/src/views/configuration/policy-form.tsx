@@ -134,8 +134,8 @@ function Rules({ policy, strategies, onChange }: RulesProps): React.JSX.Element 
         onChange={(event) => onChange({ emergencyRequiresAdmin: event.currentTarget.checked })}
       />
       <Switch
-        label="Roll a release back if replicas crash, or jobs or routes get worse after it"
-        description={`Each release is watched for ${describeDuration(watchMs ?? WATCH_MS)}. An unrelated incident in that time also rolls it back.`}
+        label="Let a command that waits for a release also wait for its watch"
+        description={`Each release is watched for ${describeDuration(watchMs ?? WATCH_MS)}. It is rolled back if it does harm in that time.`}
         checked={watchMs !== undefined}
         onChange={(event) => onChange({ watchMs: event.currentTarget.checked ? WATCH_MS : undefined })}
       />

@@ -1,4 +1,4 @@
-import { CONFIG, processFinder } from '@corral/api/internal';
+import { CONFIG, canaryFinder } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
 import { gateNames, trafficTargetValidators } from '@corral/live-config/internal';
 import { SessionlessSubscribers } from '@corral/live-config/server';
@@ -51,7 +51,7 @@ function optionsOf({ configRoot: root }: PlatformConfig, log: Logger, { keys }: 
       useFactory: (registry: Registry, { client }: Ensemble, ...from: Parameters<typeof optionsOf>) =>
         new ConfigStore(client, {
           ...optionsOf(...from),
-          findProcesses: processFinder(client, registry),
+          findProcesses: canaryFinder(client, registry),
           gates: gateNames(from[0].gates),
           applicationValidators: trafficTargetValidators(registry),
         }),

@@ -88,10 +88,8 @@ export class EventSources {
         data: { namespace, application, release, author, comment, changes, restoredRelease, reason },
       };
     });
-    // A suspect that is rolled back at once has the event of its rollback.
-    if (watch?.status !== 'suspected' || (watch.watchMs !== undefined && watch.rollbackError === undefined))
-      return events;
-    const { endsAtMs: atMs = 0, reason, release } = watch;
+    if (watch?.reason === undefined) return events;
+    const { endsAtMs = 0, reason, release, suspectedAtMs: atMs = endsAtMs } = watch;
     return [
       ...events,
       {

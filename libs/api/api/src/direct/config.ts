@@ -28,7 +28,7 @@ import type { RolloutOperations } from '../contract/config/rollouts.js';
 import { applicationOf, DEFAULTS } from '../contract/config/scope.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
 import { type Actor, DirectCalls, type DirectCall, type DirectParts, type Implementation } from './calls.js';
-import { processFinder } from './subscriber-processes.js';
+import { canaryFinder } from './subscriber-processes.js';
 
 type ScopeFilter = (scope: Scope) => boolean;
 
@@ -63,7 +63,7 @@ export function directConfig(
   const store = new ConfigStore(parts.client, {
     ...options,
     applicationValidators: trafficTargetValidators(registry),
-    findProcesses: processFinder(parts.client, registry),
+    findProcesses: canaryFinder(parts.client, registry),
   });
   const calls = new DirectCalls(parts.client, actor, configProblem);
   return {

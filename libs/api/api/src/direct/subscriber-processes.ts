@@ -1,5 +1,10 @@
 import type { Client } from '@corral/client';
-import type { ProcessFinder, RegisteredProcess, SetAsideFinder } from '@corral/live-config/internal';
+import {
+  type ProcessFinder,
+  type RegisteredProcess,
+  type SetAsideFinder,
+  withSetAside,
+} from '@corral/live-config/internal';
 import { type Registry, type ServiceInstance, servingOf } from '@corral/registry';
 
 /** The maximum number of services whose instances one request lists. */
@@ -28,6 +33,15 @@ export function setAsideFinder(client: Client, registry: Registry): SetAsideFind
     return lists
       .flatMap(({ callers }) => callers)
       .flatMap(({ name, setAside = [] }) => setAside.map((each) => ({ ...each, caller: name })));
+  };
+}
+
+/** Finds the instances among which a plan chooses its canaries. Without the callers' reports, it chooses among all. */
+export function canaryFinder(client: Client, registry: Registry): ProcessFinder {
+  const [findProcesses, findSetAside] = [processFinder(client, registry), setAsideFinder(client, registry)];
+  return async (ids, signal) => {
+    const processes = await findProcesses(ids, signal);
+    return withSetAside(processes, processes.length < 2 ? [] : await findSetAside(ids, signal).catch(() => []));
   };
 }
 

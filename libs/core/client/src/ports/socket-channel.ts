@@ -1,3 +1,4 @@
+import { markOwnSocket } from '@corral/primitives';
 import type { Socket } from 'node:net';
 import type { Channel, ChannelListener } from './transport.js';
 
@@ -8,7 +9,7 @@ export class SocketChannel implements Channel {
   readonly #socket: Socket;
 
   constructor(socket: Socket, opened: 'connect' | 'secureConnect', listener: ChannelListener) {
-    this.#socket = socket;
+    this.#socket = markOwnSocket(socket);
     let failure: Error | undefined;
     socket.once(opened, () => {
       listener.onOpened();

@@ -3,7 +3,7 @@ import { limits } from '../limits.js';
 import { seesCandidate } from '../rollout/select.js';
 import type { InstanceIdentity } from '../rollout/spec.js';
 import type { RolloutOutcome, RolloutState } from '../rollout/state.js';
-import type { ReleaseWatch } from '../rollout/watch/release-watch.js';
+import { earlierReleaseFor, type ReleaseWatch } from '../rollout/watch/release-watch.js';
 import type { Scope } from '../names.js';
 import type { Removal, ScopeStatus } from '../store/types.js';
 import type { EncodedContent } from './content.js';
@@ -19,7 +19,7 @@ export interface CurrentRelease {
   /** The release that is being rolled out, and how far it got. */
   readonly rollout: { readonly candidate: ReleaseRef; readonly state: RolloutState } | undefined;
   readonly lastRollout: RolloutOutcome | undefined;
-  /** The watch of the stable release, which is never set beside a rollout. */
+  /** The watch of the stable release, which waits while there is a rollout. */
   readonly watch?: ReleaseWatch | undefined;
   /** Set after the configuration was removed on purpose, until the next release. */
   readonly removal?: (Removal & { readonly id: string }) | undefined;
@@ -97,10 +97,10 @@ export function inlineContents(contents: readonly EncodedContent[]): Readonly<Re
 
 /** Which release an instance sees: a function of the current release and of who asks, and of nothing else. */
 export function releaseFor(current: CurrentRelease, instance: InstanceIdentity | undefined): ReleaseRef | undefined {
-  const { rollout, stable } = current;
-  if (rollout !== undefined && instance !== undefined && seesCandidate(rollout.state, instance))
-    return rollout.candidate;
-  return stable;
+  const { rollout, stable, watch } = current;
+  if (instance === undefined) return stable;
+  if (rollout !== undefined && seesCandidate(rollout.state, instance)) return rollout.candidate;
+  return earlierReleaseFor(watch, instance.instanceId) ?? stable;
 }
 
 /** Where a scope stands by its current release. */

@@ -20,7 +20,7 @@ export interface NamespacePolicy {
   readonly emergencyRequiresAdmin?: boolean | undefined;
   /** The keys that belong to this environment, such as `db` or `*.url`. A promotion copies them only if it names them. */
   readonly environmentKeys?: readonly string[] | undefined;
-  /** Every change of documents is rolled back if replicas crash, or jobs or routes get worse, within this time after its rollout. */
+  /** Every change of documents is watched for at least this time after its rollout, and a wait includes that. */
   readonly watchMs?: number | undefined;
 }
 

@@ -18,9 +18,17 @@ export interface SetAsideReport {
   readonly id: string;
   readonly caller: string;
   readonly reason: string;
-  /** When the caller began to do so, by its own wall clock. */
-  readonly sinceMs: number;
 }
+
+/** Lets the instances that a caller has set aside count as ailing, so that they are not chosen as canaries, and do not soak. */
+export const withSetAside = (
+  processes: readonly RegisteredProcess[],
+  reports: readonly SetAsideReport[],
+): RegisteredProcess[] =>
+  processes.map((process) => {
+    const report = process.duty === 'serving' ? reports.find(({ id }) => id === process.id) : undefined;
+    return report ? { ...process, duty: 'ailing', reason: `the caller ${report.caller} has set it aside` } : process;
+  });
 
 /** Asks the callers of the services that have an instance with one of these ids which instances they have set aside. */
 export type SetAsideFinder = (ids: ReadonlySet<string>, signal?: AbortSignal) => Promise<readonly SetAsideReport[]>;

@@ -49,6 +49,8 @@ export interface RolloutState extends JudgingOptions {
   readonly awaitsStart?: readonly string[] | undefined;
   /** The controller raises this number to ask the platforms which of the selected subscribers are still connected. */
   readonly rollCall?: number | undefined;
+  /** Set for a rollback, which no watch follows. */
+  readonly isUnwatched?: boolean | undefined;
   /** What the gate `requests` has counted. */
   readonly requests?: RequestSurvey | undefined;
   /** When the stage began, by the wall clock. */
@@ -70,7 +72,7 @@ export interface RolloutOutcome {
   readonly reason: string;
   /** What the canaries of a completed rollout have shown, in one sentence for each group. */
   readonly evidence?: readonly string[] | undefined;
-  /** The groups of a completed rollout whose canaries have passed without proof that the release works. */
+  /** The groups of a completed rollout whose canaries have shown no request, have missed a route or a job, or have left a doubt. */
   readonly unproven?: readonly string[] | undefined;
   readonly atMs: number;
 }

@@ -5,6 +5,7 @@ import type { CountQuestion } from './requests/records.js';
 import { seesCandidate } from './select.js';
 import type { InstanceIdentity } from './spec.js';
 import { type RolloutState, stageOf } from './state.js';
+import { earlierReleaseFor } from './watch/release-watch.js';
 
 /** A release belongs to one of two levels: the application itself, or the defaults of its namespace. */
 export type Level = 'defaults' | 'own';
@@ -37,14 +38,19 @@ export function trialsOf(current: Partial<Record<Level, CurrentRelease>>, instan
 /** Returns the request counts that a gate or a watch asks of an instance, which need not be a canary. */
 export function countQuestionsOf(
   current: Partial<Record<Level, CurrentRelease>>,
-  { instanceId }: InstanceIdentity,
+  instance: InstanceIdentity,
 ): CountQuestion[] {
   return (['defaults', 'own'] as const).flatMap((level) => {
     const { rollout, watch } = current[level] ?? {};
-    const survey = rollout?.state.requests ?? watch?.survey;
-    if (survey?.asked.includes(instanceId) !== true) return [];
+    const survey = rollout ? rollout.state.requests : watch?.survey;
+    if (survey?.asked.includes(instance.instanceId) !== true) return [];
     const key = rollout ? trialKey({ level, state: rollout.state }) : watchKey(level, watch!.release);
-    return [{ key, round: survey.round, byRoute: true }];
+    const yieldsJobs = rollout
+      ? !seesCandidate(rollout.state, instance)
+      : watch!.goingBack !== undefined && earlierReleaseFor(watch, instance.instanceId) === undefined;
+    return [
+      { key, round: survey.round, byRoute: true, isCumulative: survey.isCumulative, ...(yieldsJobs && { yieldsJobs }) },
+    ];
   });
 }
 

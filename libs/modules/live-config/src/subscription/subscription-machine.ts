@@ -16,7 +16,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Declaration } from '../declarations/declaration.js';
 import { cutError } from '../layout/ack.js';
 import { RequestCounter } from '../rollout/requests/request-counter.js';
-import { JOB_PREFIX } from '../rollout/routes/histogram.js';
+import { isSignal, JOB_PREFIX } from '../rollout/routes/histogram.js';
 import { Applier } from './applying/applier.js';
 import type { Reservations } from './applying/needs-restart.js';
 import { SubscriberCallbacks } from './applying/subscriber-callbacks.js';
@@ -223,7 +223,11 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   }
 
   get isAskedForCounts(): boolean {
-    return this.requests.isAsked;
+    return this.requests.questions.length > 0;
+  }
+
+  get yieldsJobs(): boolean {
+    return this.requests.questions.some(({ yieldsJobs }) => yieldsJobs);
   }
 
   countRequest(outcome: RequestOutcome | boolean, count = 1, route?: string, durationMs?: number): void {
@@ -233,7 +237,8 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       route,
       durationMs,
     );
-    if (this.#program.countsRequests || route?.startsWith(JOB_PREFIX) === true) return;
+    if (this.#program.countsRequests || (route !== undefined && (route.startsWith(JOB_PREFIX) || isSignal(route))))
+      return;
     this.#program = { ...this.#program, countsRequests: true };
     this.#reportAbilities();
   }

@@ -68,6 +68,9 @@ export class PendingRestart {
       get isStale() {
         return source.isStale;
       },
+      get yieldsJobs() {
+        return source.yieldsJobs;
+      },
       get lastFailure() {
         return source.lastFailure;
       },

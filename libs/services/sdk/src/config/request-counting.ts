@@ -12,6 +12,7 @@ import {
 } from '@corral/live-config/internal';
 import { CHECK_USER_AGENT } from '@corral/registry/internal';
 import { headerOf, headOf, type OpenRequest, OpenRequests } from '../lifecycle/open-requests.js';
+import { countCrossOriginAnswer, countGraphqlAnswer } from './answer-counting.js';
 import { isOfExpress, routeOf } from './route-names.js';
 
 /** These health checkers are recognized on any path. Others, such as HAProxy, do not name themselves. */
@@ -85,6 +86,7 @@ export function countRequests(
       open.isCounted = true;
       open.beganAtMs = timers.nowMs() | 0;
       open.sentBefore = socketOf(open.request).bytesWritten ?? 0;
+      countGraphqlAnswer(open.response, subscription);
       if (!isTiming) timers.setTimeout(sweep, SWEEP_MS);
       isTiming = true;
     },
@@ -97,6 +99,7 @@ export function countRequests(
         !headersSent || isCutShort(response, sentBefore) ? 'failed' : outcomeOfStatus(status, isFailedStatus);
       // A request that has hung counts again if it fails, because a route that is slow by design hangs on every replica.
       if (hung.size > 0 && hung.delete(open) && outcome !== 'failed') return;
+      if (outcome === 'served') countCrossOriginAnswer(response, subscription);
       const route = routeOf(request);
       hasRoutes ||= route !== undefined;
       const isUnknown = statusCode === 404 && (route?.isWildcard ?? (hasRoutes || isOfExpress(request)));

@@ -31,6 +31,7 @@ const LATE_REPORT_MS = 2500;
 const LAST_WRITE_MS = 1000;
 /** A replica that is not ready lets the ready ones go first for this long, or for half the time since its previous firing. */
 const HEAD_START_MS = 2000;
+const YIELDED_INTERVAL_MS_MAX = 120_000;
 
 export interface JobParts extends Omit<DutyContext, 'registrar' | 'role'> {
   readonly discovery: Discovery;
@@ -154,6 +155,8 @@ export class ExclusiveJobs {
       const firing = { ...options, firedAtMs };
       if (state.mayRunRoles && state.reasonToGiveWay !== undefined && hasSchedule !== false)
         firing.firedAtMs -= await this.#letOthersGoFirst(headStartMs, options.intervalMs);
+      else if (state.yieldsJobs && hasSchedule !== false)
+        firing.firedAtMs -= await this.#letCanariesGoFirst(headStartMs, options.intervalMs);
       signal.throwIfAborted();
       const runIfDue = async (turn: JobTurn): Promise<unknown> => {
         this.refusals.delete(name);
@@ -192,6 +195,12 @@ export class ExclusiveJobs {
       .map(({ health }) => ({ notReady: health === 'failing' ? health : undefined }));
     pool.close();
     return whyUnfit(state.reasonToGiveWay, rivals) === undefined ? 0 : intervalMs;
+  }
+
+  /** A job shows whether a release breaks it only if a canary runs it. A gate waits for minutes, so a long interval is not put off. */
+  async #letCanariesGoFirst(headStartMs: number, intervalMs = Infinity): Promise<number> {
+    await pauseUnlessAborted(this.#parts.clock, headStartMs, this.#stopping.signal);
+    return intervalMs <= YIELDED_INTERVAL_MS_MAX ? intervalMs : 0;
   }
 
   /**

@@ -92,7 +92,10 @@ export class OpenRequests {
 export const headOf = (response: ServerResponse): string => (response as { _header?: string | null })._header ?? '';
 
 /** `getHeader` does not show what was passed to `writeHead`, which is how NestJS starts an event stream. */
-export function headerOf(response: ServerResponse, name: 'content-length' | 'content-type'): string | undefined {
+export function headerOf(
+  response: ServerResponse,
+  name: 'access-control-allow-origin' | 'content-length' | 'content-type',
+): string | undefined {
   const sent = headOf(response);
   return sent ? new RegExp(`^${name}: *(.*)`, 'imu').exec(sent)?.[1] : response.getHeader(name)?.toString();
 }

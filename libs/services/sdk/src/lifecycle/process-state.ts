@@ -14,6 +14,7 @@ import { Listeners } from '@corral/primitives';
 import type { ProcessCondition } from '@corral/recipes/internal';
 import { errorMonitor, type EventEmitter } from 'node:events';
 import type { Server } from 'node:http';
+import { countCalls } from '../config/call-counting.js';
 import { type CountingOptions, countRequests } from '../config/request-counting.js';
 import type { Subscription } from '../ports/configuration.js';
 import type { Registrar } from '../registration/registrar.js';
@@ -28,6 +29,8 @@ const LISTEN_MS_MAX = 30_000;
 let lastUncaughtAtMs = -Infinity;
 const noteUncaught = (): void => void (lastUncaughtAtMs = performance.now());
 
+type Reported = Pick<Subscription, 'countRequest' | 'setHealthy' | 'yieldsJobs'>;
+
 type Registered = Pick<
   Registrar,
   'failsCheck' | 'hasChecks' | 'notServingReason' | 'onChange' | 'passesCheck' | 'registration' | 'state'
@@ -40,7 +43,8 @@ export class ProcessState implements ProcessCondition {
   readonly #changes = new Listeners();
   readonly #createdAtMs = performance.now();
   readonly #onStartComplete: (() => void)[] = [];
-  readonly #subscriptions = new Map<Pick<Subscription, 'countRequest' | 'setHealthy'>, CountingOptions>();
+  readonly #subscriptions = new Map<Reported, CountingOptions>();
+  #stopCountingCalls: (() => void) | undefined;
   readonly #httpServers: Server[] = [];
   /** The servers that do not listen yet. */
   readonly #waiting = new Set<object>();
@@ -91,6 +95,11 @@ export class ProcessState implements ProcessCondition {
     return this.#isStopping ? this.#wasFailing : this.#registrar?.failsCheck === true;
   }
 
+  /** Whether other replicas try a release, and should therefore get the jobs. */
+  get yieldsJobs(): boolean {
+    return [...this.#subscriptions.keys()].some(({ yieldsJobs }) => yieldsJobs);
+  }
+
   get isPassing(): boolean {
     return this.#registrar?.passesCheck === true;
   }
@@ -127,7 +136,8 @@ export class ProcessState implements ProcessCondition {
     return this.#state !== 'stopping';
   }
 
-  reportTo(subscription: Pick<Subscription, 'countRequest' | 'setHealthy'>, counting: CountingOptions): void {
+  reportTo(subscription: Reported, counting: CountingOptions): void {
+    this.#stopCountingCalls ??= countCalls(this);
     this.#subscriptions.set(subscription, counting);
     for (const server of this.#httpServers) countRequests(server, subscription, counting);
     subscription.setHealthy(this.#state === 'running');
@@ -192,6 +202,7 @@ export class ProcessState implements ProcessCondition {
 
   /** Records that a shutdown begins. Handlers of uncaught exceptions often close the application, which must not hide the crash. */
   stopping(): void {
+    this.#stopCountingCalls?.();
     this.#wasFailing = this.isFailing;
     this.#isStopping = true;
     const hasCrashed = lastUncaughtAtMs > Math.max(this.#createdAtMs, performance.now() - CRASH_MS);

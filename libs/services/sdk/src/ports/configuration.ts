@@ -25,6 +25,8 @@ export interface ConfigSource {
   declare?(declaration: Declaration): void;
   /** @internal A platform's snapshots do not say whether they are in a rollout, so this method asks. */
   isCandidate?(release: ConfigSnapshot): Promise<boolean>;
+  /** @internal Whether other replicas try a release, and should therefore get the jobs. */
+  readonly yieldsJobs?: boolean | undefined;
   /** Ends the subscription. */
   close?(options?: CloseOptions): Promise<void>;
 }

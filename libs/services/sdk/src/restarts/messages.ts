@@ -51,7 +51,7 @@ export interface ApplicationStatus {
 export interface Questions {
   check(snapshot: SentSnapshot): Promise<Verdict>;
   apply(snapshot: SentSnapshot): Promise<Verdict>;
-  status(source: Pick<Subscription, 'isStale' | 'lastFailure'>): Promise<ApplicationStatus>;
+  status(source: Pick<Subscription, 'isStale' | 'lastFailure' | 'yieldsJobs'>): Promise<ApplicationStatus>;
   drain(nothing: undefined): Promise<void>;
 }
 

@@ -61,6 +61,7 @@ const snapshotOf = (sent: SentSnapshot): ConfigSnapshot => ({
 export class SupervisorLink implements Subscription {
   current!: ConfigSnapshot;
   isStale = false;
+  yieldsJobs = false;
   lastFailure: SubscriptionFailure | undefined;
   #callbacks: SubscriberCallbacks | undefined;
   #onFirst: ((error: string | undefined) => void) | undefined;

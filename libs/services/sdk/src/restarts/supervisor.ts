@@ -269,8 +269,8 @@ export class Supervisor {
   /** Passes the application's health and requests on. A crash on a canary's release takes that back, and any other exit is final. */
   async #watch(application: ApplicationProcess): Promise<void> {
     while (application.exitCode === undefined) {
-      const { isStale = false, lastFailure } = this.#subscription ?? {};
-      const status = await application.ask('status', { isStale, lastFailure });
+      const { isStale = false, lastFailure, yieldsJobs = false } = this.#subscription ?? {};
+      const status = await application.ask('status', { isStale, lastFailure, yieldsJobs });
       if (status !== undefined) this.#status = status;
       this.#reportsStart ||= status?.hasStarted === true;
       // A job may block the event loop for a while, so a block only keeps a soak time from ending.

@@ -11,7 +11,10 @@ export function LastRollout({ status }: { readonly status: ScopeStatus }): React
     const { evidence = [], unproven } = lastRollout;
     if (unproven !== undefined) {
       return (
-        <Alert color="yellow" title={`Release ${lastRollout.release} went to all replicas without proof`}>
+        <Alert
+          color="yellow"
+          title={`Release ${lastRollout.release} went to all replicas, although its canaries could not show everything`}
+        >
           {evidence.join('. ')}.
         </Alert>
       );

@@ -4,9 +4,9 @@ import { type Comparison, RouteTable } from './route-table.js';
 
 const VERDICTS: Record<Comparison['result'], { readonly color: string; readonly text: string }> = {
   fail: { color: 'red', text: 'worse' },
-  idle: { color: 'gray', text: 'unproven: no traffic' },
+  idle: { color: 'gray', text: 'no traffic' },
   pass: { color: 'teal', text: 'no worse' },
-  unknown: { color: 'gray', text: 'unproven' },
+  unknown: { color: 'gray', text: 'undecided' },
 };
 
 /** Shows the failed requests of the canaries beside those of their peers, while a gate counts them. */
@@ -37,7 +37,7 @@ export function RequestComparison({ rollout }: { readonly rollout: RolloutState 
                 </Table.Td>
                 <Table.Td>
                   <Badge color={VERDICTS[result].color} variant="light" tt="none">
-                    {isUncounted === true ? 'unproven: not counted' : VERDICTS[result].text}
+                    {isUncounted === true ? 'not counted' : VERDICTS[result].text}
                   </Badge>
                 </Table.Td>
               </Table.Tr>

@@ -14,13 +14,13 @@ interface WatchNoticeProps {
 /** Says that the release in force is being watched, or what has got worse since. */
 export function WatchNotice({ scope, watch }: WatchNoticeProps): React.JSX.Element | null {
   const [may, nowMs] = [useMay(), useNowMs()];
-  const { base, endsAtMs, reason, release, rollbackError, status, watchMs } = watch;
+  const { base, endsAtMs, goingBack, reason, release, restores, result, rollbackError, status, suspectedAtMs } = watch;
   if (status === 'passed' || endsAtMs === undefined) return null;
-  if (status === 'watching') {
+  if (reason === undefined) {
     return (
       <Text size="sm" c="dimmed">
         Release {release} is watched for another {describeDuration(Math.max(0, endsAtMs - nowMs))}. If replicas crash,
-        or jobs or routes get worse, it is {watchMs === undefined ? 'named as a suspect' : 'rolled back'}.
+        or routes, jobs or calls get worse, one replica goes back, and the others follow if that helps.
       </Text>
     );
   }
@@ -28,13 +28,15 @@ export function WatchNotice({ scope, watch }: WatchNoticeProps): React.JSX.Eleme
     <Alert color="red" title={`Release ${release} may be bad`}>
       <Stack gap="xs" align="flex-start">
         <Text size="sm" style={{ overflowWrap: 'anywhere' }}>
-          After the release, {reason} (<Ago atMs={endsAtMs} />
-          ). An unrelated incident would look the same.
+          After the release, {reason} (<Ago atMs={suspectedAtMs ?? endsAtMs} />
+          ).{result !== undefined && ` As a test, ${result}.`}
+          {goingBack !== undefined &&
+            ` Release ${goingBack.release} is being tried on ${goingBack.replicas.join(', ') || 'new processes'}.`}
           {rollbackError !== undefined && ` The automatic rollback failed with ${rollbackError}.`}
         </Text>
         {may('writer', subjectOf(scope)) && (
-          <Button size="xs" color="red" onClick={() => askToRollBack(scope, base, release)}>
-            Roll back to release {base} …
+          <Button size="xs" color="red" onClick={() => askToRollBack(scope, restores ?? base, release)}>
+            Roll back to release {restores ?? base} …
           </Button>
         )}
       </Stack>

@@ -201,8 +201,7 @@ export class RouteCountsDto {
   readonly counts!: number[];
 
   @IntegerField({
-    description:
-      'In a past, how many requests came in a recent time that is the same for all routes. Default: the sum of counts',
+    description: 'Ignored. Subscribers of 0.6.0 send it in a past',
     optional: true,
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
@@ -210,7 +209,7 @@ export class RouteCountsDto {
   readonly recent?: number;
 }
 
-/** The requests that a subscriber has served between two rounds of the gate `requests`. */
+/** The requests that a subscriber has served since it took its release, or between two rounds of a gate. */
 @FastPath()
 export class CountAnswerDto extends RequestCountsDto {
   @TextField({ description: 'The key in the soak event', min: 1, max: 64, example: 'own:12' })
@@ -218,6 +217,15 @@ export class CountAnswerDto extends RequestCountsDto {
 
   @IntegerField({ description: 'The round that has ended the period', min: 0, max: Number.MAX_SAFE_INTEGER })
   readonly round!: number;
+
+  @IntegerField({
+    description:
+      'If the question has isCumulative: for how long it has run its release. The counts are then those of that whole time',
+    optional: true,
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+  })
+  readonly ageMs?: number;
 
   @PartField(() => RequestCountsDto, { description: 'Its requests on the previous release', optional: true })
   readonly before?: RequestCountsDto;

@@ -45,7 +45,8 @@ export class SubscribedFeed extends ConfigFeed implements ConfigListener {
   onCurrent(current: CurrentReleases): void {
     const before = this.#current;
     this.#current = current;
-    const isRolling = (each?: CurrentReleases): boolean => (each?.own.rollout ?? each?.defaults.rollout) !== undefined;
+    const isRolling = (each?: CurrentReleases): boolean =>
+      [each?.own, each?.defaults].some((level) => (level?.rollout ?? level?.watch?.goingBack) !== undefined);
     if (before !== undefined && !isRolling(before) && !isRolling(current)) return;
     this.#rolloutListeners.emit();
   }

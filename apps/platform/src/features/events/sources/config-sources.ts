@@ -21,7 +21,8 @@ interface CurrentFact {
   readonly lastRelease: number;
   readonly rollout?: { readonly release: number; readonly stage: number; readonly stageCount: number } | undefined;
   readonly ended?: RolloutOutcome | undefined;
-  readonly suspect?: { readonly release: number; readonly reason: string } | undefined;
+  readonly suspect?:
+    { readonly release: number; readonly reason: string; readonly result?: string | undefined } | undefined;
 }
 
 interface RejectionFact {
@@ -52,7 +53,9 @@ export function releaseSource(client: Client, root: string): Source<CurrentFact>
         lastRelease,
         rollout: state && { release: state.release, stage: state.stage, stageCount: state.stages.length },
         ended: lastRollout && { ...lastRollout, reason: withoutError(lastRollout.reason) },
-        ...(watch?.status === 'suspected' && { suspect: { release: watch.release, reason: watch.reason! } }),
+        ...(watch?.reason !== undefined && {
+          suspect: { release: watch.release, reason: watch.reason, result: watch.result },
+        }),
       };
     },
     // The fact is kept because a platform rebuilds a deleted `current`, whose releases must not be reported again.
@@ -73,9 +76,13 @@ export function releaseSource(client: Client, root: string): Source<CurrentFact>
         const text = `Release ${release} entered stage ${stage + 1} of ${stageCount}`;
         events.push({ kind: 'release.staged', subject, release, text });
       }
-      if (suspect !== undefined && suspect.release !== before?.suspect?.release) {
-        const text = `Release ${suspect.release} may be bad: ${suspect.reason}`;
-        events.push({ kind: 'release.suspected', subject, text, ...suspect });
+      if (suspect !== undefined) {
+        const { reason, release, result } = suspect;
+        const about = { kind: 'release.suspected', subject, release, reason } as const;
+        if (reason !== before?.suspect?.reason)
+          events.push({ ...about, text: `Release ${release} may be bad: ${reason}` });
+        if (result !== undefined && result !== before?.suspect?.result)
+          events.push({ ...about, text: `Release ${release} was tested: ${result}` });
       }
       return events;
     },

@@ -38,7 +38,7 @@ const ALLOW_SLOWER = {
 };
 export const WATCH = {
   description:
-    'Rolls a release back if replicas crash, or jobs or routes get worse, within this time after its rollout',
+    'For how long a release is watched after its rollout, and rolled back if it does harm. Default: 10 minutes',
   optional: true,
   min: WATCH_MS_MIN,
   max: WATCH_MS_MAX,

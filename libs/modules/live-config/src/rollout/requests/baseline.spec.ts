@@ -3,8 +3,8 @@ import { expect, it } from '@jest/globals';
 import { RequestCounter } from './request-counter.js';
 
 it.each([
-  [0, undefined],
-  [3, { total: 3, failed: 0, refused: 0 }],
+  [0, []],
+  [3, [{ route: 'other requests', counts: [0, 0, 3] }]],
 ])('never compares a second attempt with the first, after %d requests between them', (servedCount, before) => {
   let nowMs = 0;
   const counter = new RequestCounter({ nowMs: () => (nowMs += 60_000) } as HostClock);
@@ -12,8 +12,8 @@ it.each([
   counter.releaseChanged();
   counter.count('served', servedCount);
   counter.releaseChanged();
-  for (const round of [1, 2]) counter.ask([{ key: 'second', round }]);
-  expect(counter.answers!.map((answer) => answer.before)).toEqual([before]);
+  counter.ask([{ key: 'own:0', round: 1, isCumulative: true }]);
+  expect(counter.answers!.map((answer) => answer.past)).toEqual([before]);
 });
 
 it.each([true, false])(
@@ -34,7 +34,7 @@ it.each([true, false])(
     }
     choose(4);
     counter.releaseChanged();
-    for (const round of [1, 2]) counter.ask([{ key: 'third', round }]);
-    expect(counter.answers).toMatchObject([{ total: 0, before: { total: 100, failed: 0 } }]);
+    counter.ask([{ key: 'own:4', round: 1, isCumulative: true }]);
+    expect(counter.answers).toMatchObject([{ total: 0, past: [{ counts: [0, 0, 100] }] }]);
   },
 );

@@ -1,13 +1,23 @@
 /** What the gate `requests` stores in acknowledgements and in the state of a rollout. */
-import type { Evidence, RequestCounts } from './comparison.js';
 
-/** Asks a subscriber for the requests that it has served since the round before. */
+export interface RequestCounts {
+  readonly total: number;
+  readonly failed: number;
+  /** The requests that were answered with a status of 4xx or its like. The field is absent if there are none. */
+  readonly refused?: number | undefined;
+}
+
+/** Asks a subscriber for the requests that it has served. */
 export interface CountQuestion {
   /** Identifies the rollout. */
   readonly key: string;
   readonly round: number;
   /** Set if the answer may have `routes` and `past`. */
   readonly byRoute?: boolean | undefined;
+  /** Set if the answer may have `ageMs`. */
+  readonly isCumulative?: boolean | undefined;
+  /** Set if other replicas try a release, so that this one should let them start the jobs. */
+  readonly yieldsJobs?: boolean | undefined;
 }
 
 /** The requests of one route. */
@@ -16,17 +26,17 @@ export interface RouteCounts {
   readonly route: string;
   /** The counts of a `Histogram`, without its trailing zeros. */
   readonly counts: readonly number[];
-  /** In a past, how many requests came in a recent time that is the same for all routes. The `counts` of a rare route go further back. */
-  readonly recent?: number | undefined;
 }
 
-/** The requests that a subscriber has served in the period that ended with this round. */
-export interface CountAnswer extends Omit<CountQuestion, 'byRoute'>, RequestCounts {
+/** The requests that a subscriber has served since it took its release, or without `ageMs` since the round before. */
+export interface CountAnswer extends Pick<CountQuestion, 'key' | 'round'>, RequestCounts {
+  /** For how long the process has run its release. */
+  readonly ageMs?: number | undefined;
   /** The requests that the process has served on its previous release. */
   readonly before?: RequestCounts | undefined;
   /** The failures on this release, including those of the warm-up. The field is set only while the process has served no request. */
   readonly failedInRow?: number | undefined;
-  /** The requests of the period by route. Without this field, only the sums are judged. */
+  /** The same requests by route. Without this field, they form one route. */
   readonly routes?: readonly RouteCounts[] | undefined;
   /** The recent requests of each route before the release. They are not repeated in every answer. */
   readonly past?: readonly RouteCounts[] | undefined;
@@ -47,13 +57,6 @@ export interface RouteComparison {
   readonly isWorse?: boolean | undefined;
 }
 
-/** Says that a caller has set a canary aside. */
-export interface CallerObjection {
-  readonly text: string;
-  /** This is false if the caller had done so before the rollout, or has set a peer aside too. */
-  readonly isAboutRelease: boolean;
-}
-
 /** The requests of one group's canaries in the current stage, beside those of its other members in the same periods. */
 export interface RequestComparison {
   readonly group: string;
@@ -67,24 +70,20 @@ export interface RequestComparison {
   readonly isUncounted?: boolean | undefined;
   /** Why a canary that should count its requests cannot do so. */
   readonly countProblem?: string | undefined;
-  /** The failures of the canaries that have served no request on the release, including those of their warm-up. */
-  readonly failedInRow?: number | undefined;
-  /** Whether the canaries had a share of the traffic before the release. No gate depends on it. */
-  readonly hadRequests?: boolean | undefined;
   /** For how long the canaries have been asked while they ran the release. */
   readonly observedMs?: number | undefined;
-  /** The likelihood ratio for canaries that refuse more requests than their peers. @fractional */
-  readonly refusing?: number | undefined;
   /** What speaks against the canaries, such as a route with its figures, or a caller that has set one aside. */
   readonly objection?: string | undefined;
   /** The kind of fault that a route has shown, if that has failed the group. */
-  readonly symptom?: 'failed' | 'refused' | 'hung' | 'slow' | undefined;
-  /** Whether the gate `auto` waits for more requests. The field is absent until the canaries have reported their routes. */
+  readonly symptom?: 'failed' | 'refused' | 'hung' | 'slow' | 'silent' | 'logged' | undefined;
+  /** Whether the gate `auto` waits for more requests. The field is absent until a canary runs the release. */
   readonly isWaiting?: boolean | undefined;
   /** The routes that matter most for the decision. */
   readonly routes?: readonly RouteComparison[] | undefined;
-  /** The sums from which the gate decides. */
-  readonly evidence: Evidence;
+  /** The gates no longer use this field. A controller of 0.6.0 that takes over fails without it. */
+  readonly evidence: Readonly<Record<string, number | readonly number[]>>;
+  /** The jobs and routes that the canaries have not run, in words. */
+  readonly unseen?: readonly string[] | undefined;
 }
 
 export interface RequestSurvey {
@@ -95,6 +94,8 @@ export interface RequestSurvey {
   readonly round: number;
   /** The names of the subscribers that are to answer. */
   readonly asked: readonly string[];
+  /** A controller of 0.6.0 does not set this, because it cannot subtract counters. */
+  readonly isCumulative?: boolean | undefined;
   /**
    * How many canaries the rollout had named when this round began. A canary that was named later is not in `asked`, so its group has no
    * counts in this round.

@@ -3,7 +3,8 @@ import type { Ack } from '../../layout/ack.js';
 import type { Group } from '../groups.js';
 import { type RolloutState, startRollout } from '../state.js';
 import { countQuestionsOf } from '../trials.js';
-import type { RequestComparison } from './records.js';
+import { sumsOf } from '../routes/histogram.js';
+import type { CountAnswer, RequestComparison } from './records.js';
 import { RequestCounter } from './request-counter.js';
 import { autoResultOf } from './requests-gate.js';
 import { StageSurvey } from './survey.js';
@@ -21,10 +22,10 @@ export class SimulatedStage {
     canaries: ['web-0'],
   };
 
-  /** Without `byRoute`, the replicas answer as those of 0.5.0 do. */
+  /** The replicas answer with their `totals`, by `periods` as those of 0.6.0 do, or only with the `sums` of a period, as over gRPC. */
   constructor(
     replicaCount: number,
-    private readonly byRoute = true,
+    private readonly way: 'periods' | 'sums' | 'totals' = 'totals',
   ) {
     this.counters = Array.from({ length: replicaCount }, () => this.start(1));
   }
@@ -57,7 +58,8 @@ export class SimulatedStage {
   }
 
   #takeRound(): void {
-    const acks = this.counters.map(({ answers: counts }, i): Ack => {
+    const acks = this.counters.map(({ answers = [] }, i): Ack => {
+      const counts = answers.map((each) => (this.way === 'sums' ? inSums(each) : each));
       const release = i === 0 ? 2 : 1;
       return { instanceId: `web-${i}`, profiles: [], labels: {}, release, defaultsRelease: 0, details: { counts } };
     });
@@ -67,10 +69,17 @@ export class SimulatedStage {
     this.state = { ...this.state, requests };
     const own = { rollout: { state: this.state } } as never;
     acks.forEach((one, i) =>
-      this.counters[i]!.ask(countQuestionsOf({ own }, one).map((each) => ({ ...each, byRoute: this.byRoute }))),
+      this.counters[i]!.ask(
+        countQuestionsOf({ own }, one).map((each) => ({ ...each, isCumulative: this.way === 'totals' })),
+      ),
     );
   }
 }
+
+const inSums = ({ past = [], routes: _routes, ...sums }: CountAnswer): CountAnswer => ({
+  ...sums,
+  before: sumsOf(new Map(past.map(({ counts, route }) => [route, counts]))),
+});
 
 export function poisson(mean: number, random: () => number): number {
   let count = 0;

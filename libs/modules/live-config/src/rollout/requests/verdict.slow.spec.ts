@@ -30,8 +30,8 @@ function drawService(random: () => number, rateMin = 1 / 60, rateMax = 100): Ser
   return { rates, canaryRate, errorShare, canaryErrorShare: errorShare, refusedShare, hasOutages: false };
 }
 
-function release(service: Service, random: () => number, byRoute: boolean) {
-  const stage = new SimulatedStage(service.rates.length, byRoute);
+function release(service: Service, random: () => number, way: 'periods' | 'sums' | 'totals') {
+  const stage = new SimulatedStage(service.rates.length, way);
   const { counters } = stage;
   let [canaryRequests, outageShare] = [0, 0];
   function serve(second: number): void {
@@ -59,13 +59,14 @@ function release(service: Service, random: () => number, byRoute: boolean) {
 }
 
 describe.each([
-  ['report their routes', true],
-  ['report only sums', false],
-])('with replicas that %s', (kind, byRoute) => {
+  ['report their totals', 'totals'],
+  ['report each period', 'periods'],
+  ['report only sums', 'sums'],
+] as const)('with replicas that %s', (kind, way) => {
   function simulate(name: string, count: number, draw: (random: () => number) => Service, requestsMin = 0) {
     const random = seeded(Number(SEED ?? 1));
     const ends = Array.from({ length: SEED === undefined ? count : 4 * count }, () =>
-      release(draw(random), random, byRoute),
+      release(draw(random), random, way),
     ).filter(({ canaryRequests }) => canaryRequests >= requestsMin);
     const stopped = ends.filter(({ isStopped }) => isStopped).length;
     const seconds = ends.map(({ second }) => second).sort((a, b) => a - b);

@@ -4,6 +4,11 @@ export interface Sample {
   readonly all: number;
 }
 
+export const shareOf = ({ all, bad }: Sample): number => bad / (all || 1);
+
+export const pooled = (samples: readonly Sample[]): Sample =>
+  samples.reduce((sum, { all, bad }) => ({ all: sum.all + all, bad: sum.bad + bad }), { all: 0, bad: 0 });
+
 /** Larger samples are scaled down, because the work grows with them, and they are significant anyway. */
 const SAMPLE_MAX = 5000;
 

@@ -4,6 +4,7 @@
  * A long download or event does not hang, so it falls into the class before that one.
  */
 import type { RequestOutcome } from '../../subscription/reporting/request-outcome.js';
+import type { RequestCounts } from '../requests/records.js';
 
 export type Histogram = readonly number[];
 /** The histograms of several routes, by their names. */
@@ -18,10 +19,12 @@ export interface Span {
 
 export interface Window extends Span {
   readonly thirds: readonly Span[];
+  /** This is false for a window that has only the end of the time. */
+  readonly isWhole: boolean;
+  /** The number of canaries for each peer. */
+  readonly replicaRatio: number;
   /** The share of the canaries' requests with a route that were unknown paths before. Refusing those is no change for their callers. */
-  readonly formerlyUnknown?: number;
-  /** The routes whose refusals include answers of 404 without a route. */
-  readonly estimated?: readonly string[];
+  readonly formerlyUnknown: number;
 }
 
 export const [FAILED, REFUSED, FASTEST, SLOWEST] = [0, 1, 2, 14];
@@ -46,8 +49,23 @@ export const ALL_REQUESTS = 'all requests';
 /** The runs of a job are counted like the requests of a route, under its name with this prefix. */
 export const JOB_PREFIX = 'job ';
 
+/** So are the HTTP calls and the connections that a process makes, under the host and port of the callee. */
+export const [CALL_PREFIX, CONNECTION_PREFIX] = ['call to ', 'connection to '];
+export const OTHER_CALLS = `${CALL_PREFIX}other hosts`;
+/** These rows count answers that a client takes for an error whatever their status, and the errors that a process logs. */
+export const [GRAPHQL_ANSWERS, CROSS_ORIGIN_ANSWERS, ERROR_LOGS] = ['GraphQL', 'CORS', 'error logs'];
+/** The controller counts under this name whether the subscribers answer it. */
+export const REPORTS = 'reports';
+
+export const isCall = (route: string): boolean => route.startsWith(CALL_PREFIX) || route.startsWith(CONNECTION_PREFIX);
+
+/** Whether a row counts something else than the work that a process is given. */
+export const isSignal = (route: string): boolean =>
+  isCall(route) || [GRAPHQL_ANSWERS, CROSS_ORIGIN_ANSWERS, ERROR_LOGS, REPORTS].includes(route);
+
 /** Whether a route belongs to the sums of all requests. */
-export const isSummed = (route: string): boolean => route !== UNKNOWN_PATHS && !route.startsWith(JOB_PREFIX);
+export const isSummed = (route: string): boolean =>
+  route !== UNKNOWN_PATHS && !route.startsWith(JOB_PREFIX) && !isSignal(route);
 
 export function classOf(outcome: RequestOutcome, durationMs: number): number {
   if (outcome !== 'served') return outcome === 'failed' ? FAILED : REFUSED;
@@ -64,6 +82,8 @@ export function countFrom(histogram: Histogram | undefined, first = 0): number {
   return sum;
 }
 
+export const countOf = (routes: RouteHistograms, route: string): number => countFrom(routes.get(route));
+
 export function addTo(sums: Map<string, number[]>, route: string, histogram: Histogram): void {
   const sum = sums.get(route) ?? sums.set(route, new Array<number>(CLASS_COUNT).fill(0)).get(route)!;
   for (let index = 0; index < histogram.length; index += 1) sum[index]! += histogram[index]!;
@@ -74,6 +94,26 @@ export function mergeRoutes(parts: Iterable<RouteHistograms>): Map<string, numbe
   for (const part of parts) for (const [route, histogram] of part) addTo(sums, route, histogram);
   return sums;
 }
+
+/** Returns the routes that have grown since `earlier`, with their growth. */
+export function subtractRoutes(later: RouteHistograms, earlier: RouteHistograms): RouteHistograms {
+  const grown = [...later].map(([route, counts]) => {
+    return [route, counts.map((count, index) => Math.max(0, count - (earlier.get(route)?.[index] ?? 0)))] as const;
+  });
+  return new Map(grown.filter(([, counts]) => countFrom(counts) > 0));
+}
+
+export const sumsOf = (routes: RouteHistograms): RequestCounts => {
+  const sums = new Map<string, number[]>();
+  for (const [route, counts] of routes) if (isSummed(route)) addTo(sums, ALL_REQUESTS, counts);
+  return countsOf(sums.get(ALL_REQUESTS));
+};
+
+export const countsOf = (histogram: Histogram | undefined): RequestCounts => ({
+  total: countFrom(histogram),
+  failed: histogram?.[FAILED] ?? 0,
+  refused: histogram?.[REFUSED] || undefined,
+});
 
 /** Estimates the duration within which this share of the served requests has ended. It is the end of a class. */
 export function percentileMs(histogram: Histogram | undefined, share: number): number | undefined {

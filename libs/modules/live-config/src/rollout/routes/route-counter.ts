@@ -1,89 +1,70 @@
 import type { HostClock } from '@corral/client/internal';
-import type { RouteCounts } from '../requests/records.js';
 import {
-  CLASS_COUNT,
-  countFrom,
-  type Histogram,
+  addTo,
+  isCall,
+  OTHER_CALLS,
   OTHER_REQUESTS,
   ROUTE_LENGTH_MAX,
   type RouteHistograms,
   ROUTES_MAX,
+  subtractRoutes,
 } from './histogram.js';
 
-/** A route forgets old requests in steps of this many, and this long, so that a rare route has a past and a busy one has a recent past. */
+/** The recent counts move on in steps of this many requests, and this long. */
 const STEP_REQUESTS = 256;
 const STEP_MS = 300_000;
+/** A program that calls any host, as a crawler does, must leave room for its routes. */
+const CALLEES_MAX = 40;
 /** A platform refuses the whole acknowledgement if a name in it has a control character. */
 const PLAIN_TEXT = /^[^\p{C}\u2028\u2029]+$/u;
-const NONE: Histogram = [];
 
-interface Route {
-  readonly totals: number[];
-  /** The past of the route is what has been added to `totals` since `older`. */
-  older: Histogram;
-  newer: Histogram;
-  newerAtMs: number;
-  uncheckedCount: number;
-}
-
-/** Counts the requests of each route while a process runs one release. Counting allocates only for the first request of a route. */
+/** Counts what a process has done since its start, by route, job and callee. Counting allocates only for a new name. */
 export class RouteCounter {
   readonly #clock: HostClock;
-  readonly #routes = new Map<string, Route>();
-  /** Marks of all routes at once, because only counts of the same time show the mix of routes. */
-  #mix: { readonly older?: RouteHistograms | undefined; readonly newer?: RouteHistograms; readonly atMs: number };
+  readonly #totals = new Map<string, number[]>();
+  #calleeCount = 0;
+  #uncheckedCount = 0;
+  #older: RouteHistograms = new Map();
+  #newer = this.#older;
+  #newerAtMs: number;
 
-  /** The routes of `earlier` keep their places, so that the same ones are counted together if there are too many. */
-  constructor(clock: HostClock, earlier?: RouteCounter) {
+  constructor(clock: HostClock) {
     this.#clock = clock;
-    this.#mix = { atMs: clock.nowMs() };
-    if (earlier === undefined) return;
-    for (const [name, { totals }] of earlier.#routes) if (countFrom(totals) > 0) this.#add(name);
+    this.#newerAtMs = clock.nowMs();
   }
 
   count(name: string, index: number, count: number): void {
-    const route = this.#routes.get(name) ?? this.#add(name);
-    route.totals[index]! += count;
-    if ((route.uncheckedCount += count) < STEP_REQUESTS) return;
-    route.uncheckedCount = 0;
-    const nowMs = this.#clock.nowMs();
-    if (nowMs - route.newerAtMs >= STEP_MS)
-      [route.older, route.newer, route.newerAtMs] = [route.newer, [...route.totals], nowMs];
-    if (nowMs - this.#mix.atMs >= STEP_MS) this.#mix = { older: this.#mix.newer, newer: this.mark(), atMs: nowMs };
+    (this.#totals.get(name) ?? this.#add(name))[index]! += count;
+    if ((this.#uncheckedCount += count) < STEP_REQUESTS) return;
+    this.#uncheckedCount = 0;
+    if (this.#clock.nowMs() - this.#newerAtMs >= STEP_MS) this.#step(this.#newer);
   }
 
-  /** Returns a copy of the totals, for `since`. */
-  mark(): Map<string, Histogram> {
-    return new Map([...this.#routes].map(([name, { totals }]) => [name, [...totals]]));
+  /** Returns what has been counted since `earlier`, which is a result of this method. By default, that is everything. */
+  totals(earlier: RouteHistograms = new Map()): RouteHistograms {
+    return subtractRoutes(this.#totals, earlier);
   }
 
-  since(mark: ReadonlyMap<string, Histogram>): RouteCounts[] {
-    return this.#differences((name) => mark.get(name) ?? NONE);
+  /** Returns the counts of the last five to ten minutes, or of a longer time if there were few. */
+  recent(): RouteHistograms {
+    return this.totals(this.#older);
   }
 
-  recent(): RouteCounts[] {
-    return this.#differences((name) => this.#routes.get(name)!.older).map((each) => ({
-      ...each,
-      recent: countFrom(this.#routes.get(each.route)!.totals) - countFrom(this.#mix.older?.get(each.route)),
-    }));
+  /** Lets the recent counts begin now. */
+  forgetRecent(): void {
+    this.#step(this.totals());
   }
 
-  #differences(startOf: (name: string) => Histogram): RouteCounts[] {
-    return [...this.#routes].flatMap(([route, { totals }]) => {
-      const start = startOf(route);
-      const counts = totals.map((total, index) => total - (start[index] ?? 0));
-      counts.length = counts.findLastIndex((count) => count > 0) + 1;
-      return counts.length === 0 ? [] : { route, counts };
-    });
+  #step(older: RouteHistograms): void {
+    [this.#older, this.#newer, this.#newerAtMs] = [older, this.totals(), this.#clock.nowMs()];
   }
 
-  #add(wanted: string): Route {
-    const fits = this.#routes.size < ROUTES_MAX - 1 && wanted.length <= ROUTE_LENGTH_MAX && PLAIN_TEXT.test(wanted);
-    const name = fits ? wanted : OTHER_REQUESTS;
-    if (!this.#routes.has(name)) {
-      const totals = new Array<number>(CLASS_COUNT).fill(0);
-      this.#routes.set(name, { totals, older: NONE, newer: NONE, newerAtMs: this.#clock.nowMs(), uncheckedCount: 0 });
-    }
-    return this.#routes.get(name)!;
+  #add(wanted: string): number[] {
+    const hasRoom = this.#totals.size < ROUTES_MAX - 2 && (!isCall(wanted) || this.#calleeCount < CALLEES_MAX);
+    const fits = hasRoom && wanted.length <= ROUTE_LENGTH_MAX && PLAIN_TEXT.test(wanted);
+    const name = fits ? wanted : isCall(wanted) ? OTHER_CALLS : OTHER_REQUESTS;
+    if (fits && isCall(name)) this.#calleeCount += 1;
+    if (!this.#totals.has(name)) addTo(this.#totals, name, []);
+    return this.#totals.get(name)!;
   }
 }

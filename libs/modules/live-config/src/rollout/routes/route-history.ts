@@ -1,35 +1,24 @@
-import type { CountAnswer, RouteCounts } from '../requests/records.js';
+import { type Reading, Readings } from '../requests/readings.js';
+import { pooled, shareOf } from './chance.js';
 import {
-  addTo,
   ALL_REQUESTS,
-  CLASS_COUNT,
-  isSummed,
+  countOf,
   mergeRoutes,
-  ROUTE_LENGTH_MAX,
+  REPORTS,
   type RouteHistograms,
-  ROUTES_MAX,
   type Span,
+  UNKNOWN_PATHS,
   type Window,
 } from './histogram.js';
-import { attributeLostRequests, formerlyUnknownShare } from './lost-requests.js';
+import { FAILURES, MARGIN, sampleIn, unknownIn } from './lines.js';
 
 const PERIODS_MAX = 120;
 const PASTS_MAX = 100;
-/** Subscribers can report any count, and the work of a comparison grows with it. */
-const COUNT_MAX = 1e9;
-
-export type { Span, Window };
 
 /** The requests from before the release. `own` is the past of the canaries, or that of their peers where the canaries have none. */
 export interface Past {
   readonly own: RouteHistograms;
   readonly others: RouteHistograms;
-  /** How many requests each route of `own` has had in one and the same time. */
-  readonly mix: RouteHistograms;
-}
-
-export interface NamedAnswer extends CountAnswer {
-  readonly name: string;
 }
 
 /**
@@ -37,92 +26,90 @@ export interface NamedAnswer extends CountAnswer {
  * reads, so a controller that takes over begins again.
  */
 export class RouteHistory {
+  readonly readings = new Readings();
   #periods: Span[] = [];
-  /** The pasts are kept by the names of the subscribers, because a process that restarts for the release loses its own. */
-  readonly #pasts = new Map<string, Readonly<Record<'routes' | 'mix', RouteHistograms>>>();
+  /** The first past under each name is kept, because a process that restarts loses its own, and a later release replaces it. */
+  readonly #pasts = new Map<string, RouteHistograms>();
   readonly #canaries = new Set<string>();
-  readonly #answerCounts = { canaries: 0, others: 0 };
-
-  get periods(): readonly Span[] {
-    return this.#periods;
-  }
 
   get ms(): number {
     return this.#periods.reduce((sum, { ms }) => sum + ms, 0);
   }
 
-  /** Adds the answers for one period. One in which no canary has answered has nothing to compare, and only its pasts are kept. */
-  add(ms: number, canaries: readonly NamedAnswer[], others: readonly NamedAnswer[]): void {
-    for (const { name, past } of [...canaries, ...others]) {
-      const read = {
-        routes: readRoutes(past),
-        mix: readRoutes(past, ({ counts, recent }) => (recent == null ? counts : [recent])),
-      };
-      if (read.routes.size > 0 && (this.#pasts.size < PASTS_MAX || this.#pasts.has(name))) this.#pasts.set(name, read);
-    }
-    if (canaries.length === 0) return;
-    this.#answerCounts.canaries += canaries.length;
-    this.#answerCounts.others += others.length;
+  get whole(): Span {
+    return mergeSpans(this.#periods);
+  }
+
+  /** Adds the readings of one period, and returns it. While the canaries warm up, there is nothing to compare. */
+  add(ms: number, canaries: readonly Reading[], others: readonly Reading[]): Span | undefined {
+    for (const { name, past } of [...canaries, ...others])
+      if (past?.size && this.#pasts.size < PASTS_MAX && !this.#pasts.has(name)) this.#pasts.set(name, past);
+    if (canaries.every(({ state }) => state === 'waiting')) return undefined;
     for (const { name } of canaries) if (this.#pasts.has(name)) this.#canaries.add(name);
-    const merge = (answers: readonly NamedAnswer[]): RouteHistograms =>
-      mergeRoutes(answers.map(({ routes }) => readRoutes(routes)));
-    this.#periods = [...this.#periods.slice(1 - PERIODS_MAX), { ms, canaries: merge(canaries), others: merge(others) }];
+    const isWarm = canaries.some(({ state }) => state === 'counted' || state === 'silent');
+    const period = { ms, canaries: mergeReadings(canaries), others: mergeReadings(isWarm ? others : []) };
+    this.#periods = [...this.#periods.slice(1 - PERIODS_MAX), period];
+    return period;
+  }
+
+  /** Forgets the periods, but not the past. */
+  restart(): void {
+    this.#periods = [];
   }
 
   past(): Past {
-    const [own, others] = [this.#merge('routes', true), this.#merge('routes', false)];
-    for (const [route, counts] of others) if (!own.has(route)) own.set(route, counts);
-    return { own, others, mix: this.#merge('mix', this.#canaries.size > 0) };
+    const pastOf = (isCanary: boolean): RouteHistograms =>
+      mergeRoutes([...this.#pasts].flatMap(([name, past]) => (this.#canaries.has(name) === isCanary ? [past] : [])));
+    const [own, others] = [pastOf(true), pastOf(false)];
+    return { own: new Map([...others, ...own]), others };
   }
 
-  /** Returns the whole history, followed by its ends of these lengths, so that a fault which begins late is not diluted. */
+  /**
+   * Returns the whole history first. Its ends of these lengths follow, so that a fault which begins late is not diluted, and so do its
+   * calmest parts if the peers have an outage, which would hide a fault.
+   */
   windows(lengthsMs: readonly number[]): Window[] {
-    const [periods, past] = [this.#periods, this.#merge('mix', this.#canaries.size > 0)];
-    const replicaRatio = this.#answerCounts.canaries / (this.#answerCounts.others || 1);
+    const [all, past] = [this.#periods, this.past().own];
     const startOf = (lengthMs: number): number => {
-      let start = periods.length;
-      for (let ms = 0; start > 0 && (ms < lengthMs || periods.length - start < 3); ms += periods[start]!.ms) start -= 1;
+      let start = all.length;
+      for (let ms = 0; start > 0 && (ms < lengthMs || all.length - start < 3); ms += all[start]!.ms) start -= 1;
       return start;
     };
-    return [...new Set([0, ...lengthsMs.map(startOf)])].map((start) => {
-      const cut = (third: number): number => start + Math.round((third * (periods.length - start)) / 3);
+    // The periods are ranked by both sides together, which favours neither.
+    const ranked = all.toSorted((a, b) => failedShareOf(a.canaries, a.others) - failedShareOf(b.canaries, b.others));
+    const calm = [3, 7].map((part) => all.filter((period) => ranked.indexOf(period) < all.length / part));
+    const hasOutage = failedShareOf(...all.map(({ others }) => others)) >= MARGIN;
+    const ends = [...new Set([0, ...lengthsMs.map(startOf)])].map((start) => all.slice(start));
+    return [...ends, ...(hasOutage ? calm : [])].map((periods) => {
+      const cut = (third: number): number => Math.round((third * periods.length) / 3);
       const thirds = [0, 1, 2].map((third) => mergeSpans(periods.slice(cut(third), cut(third + 1))));
-      const whole = mergeSpans(thirds);
-      const formerlyUnknown = formerlyUnknownShare(whole, past);
-      return attributeLostRequests({ ...whole, formerlyUnknown, thirds }, past, replicaRatio);
+      const [whole, isWhole] = [mergeSpans(thirds), periods !== ends[1] && periods !== ends[2]];
+      // Peers and past must agree, because a scanner may keep to one replica, or come in a burst.
+      const references = [past, whole.others].map(unknownIn).filter(({ all }) => all > 0);
+      const isSteady = thirds.every(({ others }) => !others.has(ALL_REQUESTS) || others.has(UNKNOWN_PATHS));
+      const own = shareOf(unknownIn(whole.canaries));
+      const moved = isSteady && references.length > 0 ? Math.min(...references.map(shareOf)) - own : 0;
+      const replicaRatio = countOf(whole.canaries, REPORTS) / (countOf(whole.others, REPORTS) || 1);
+      return { ...whole, thirds, isWhole, replicaRatio, formerlyUnknown: Math.max(0, moved) / (1 - own || 1) };
     });
   }
-
-  #merge(part: 'routes' | 'mix', isCanary: boolean): Map<string, number[]> {
-    return mergeRoutes(
-      [...this.#pasts].flatMap(([name, past]) => (this.#canaries.has(name) === isCanary ? [past[part]] : [])),
-    );
-  }
 }
+
+/** Whether a subscriber has answered is counted like a request, so that one rule judges silence too. */
+const mergeReadings = (readings: readonly Reading[]): RouteHistograms =>
+  mergeRoutes(
+    readings.flatMap(({ routes = new Map(), state }) =>
+      state === 'counted' || state === 'silent'
+        ? [routes, new Map([[REPORTS, state === 'silent' ? [1] : [0, 0, 1]]])]
+        : [routes],
+    ),
+  );
+
+const failedShareOf = (...parts: readonly RouteHistograms[]): number =>
+  shareOf(pooled(parts.map((routes) => sampleIn(routes, ALL_REQUESTS, FAILURES))));
 
 const mergeSpans = (spans: readonly Span[]): Span => ({
   ms: spans.reduce((sum, { ms }) => sum + ms, 0),
   canaries: mergeRoutes(spans.map(({ canaries }) => canaries)),
   others: mergeRoutes(spans.map(({ others }) => others)),
 });
-
-/** Reads the routes of an answer, and adds their sum. A subscriber with a session writes its answer itself, so it may hold anything. */
-function readRoutes(
-  routes: readonly RouteCounts[] | undefined,
-  countsOf = ({ counts }: RouteCounts): readonly number[] => counts,
-): RouteHistograms {
-  const read = new Map<string, number[]>();
-  for (const each of Array.isArray(routes) ? (routes as unknown[]).slice(0, ROUTES_MAX) : []) {
-    const entry = Object(each) as RouteCounts;
-    const [{ route }, counts] = [entry, countsOf(entry)];
-    if (typeof route !== 'string' || route.length > ROUTE_LENGTH_MAX || !isHistogram(counts)) continue;
-    if (route !== ALL_REQUESTS) addTo(read, route, counts);
-    if (isSummed(route)) addTo(read, ALL_REQUESTS, counts);
-  }
-  return read;
-}
-
-const isHistogram = (counts: unknown): boolean =>
-  Array.isArray(counts) &&
-  counts.length <= CLASS_COUNT &&
-  counts.every((count: number) => Number.isInteger(count) && count >= 0 && count <= COUNT_MAX);

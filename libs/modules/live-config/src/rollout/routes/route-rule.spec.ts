@@ -8,8 +8,8 @@ import {
   OTHER_REQUESTS,
   REFUSED,
   type RouteHistograms,
+  type Window,
 } from './histogram.js';
-import type { Window } from './route-history.js';
 import { findWorseRoutes } from './route-rule.js';
 
 /** Requests of which a middleware has refused some. */
@@ -31,9 +31,11 @@ it.each([
 ])("a middleware's refusals %s", (_name, own, usual, levels) => {
   const third = { canaries: counted(300, own), others: counted(300, usual) };
   const whole = { ms: 60_000, canaries: counted(900, 3 * own), others: counted(900, 3 * usual) };
-  const window = { ...whole, thirds: [third, third, third] } as unknown as Window;
+  const window = { ...whole, formerlyUnknown: 0, thirds: [third, third, third] } as unknown as Window;
   const rule = { symptoms: ['refused'], failureMs: 60_000, slowMs: 180_000, isLast: false } as const;
-  expect(findWorseRoutes([window], counted(900, 3 * usual), rule).map(({ level }) => level)).toEqual(levels);
+  expect(
+    findWorseRoutes([window], { own: counted(900, 3 * usual), others: new Map() }, rule).map(({ level }) => level),
+  ).toEqual(levels);
 });
 
 /** The number of requests of each route, and the class into which they fall. */
@@ -70,8 +72,14 @@ it.each<[string, Traffic, Traffic, boolean]>([
     canaries: histogramsOf(own, times),
     others: histogramsOf(usual, times),
   });
-  const window = { ...spanOf(3), thirds: [spanOf(1), spanOf(1), spanOf(1)] };
+  const window = {
+    ...spanOf(3),
+    isWhole: true,
+    replicaRatio: 1,
+    formerlyUnknown: 0,
+    thirds: [spanOf(1), spanOf(1), spanOf(1)],
+  };
   const rule = { symptoms: ['slow'], failureMs: 60_000, slowMs: 180_000, isLast: false } as const;
-  const levels = findWorseRoutes([window], window.others, rule).map(({ level }) => level);
+  const levels = findWorseRoutes([window], { own: window.others, others: new Map() }, rule).map(({ level }) => level);
   expect(levels[0]).toBe(isWorse ? 'proven' : undefined);
 });

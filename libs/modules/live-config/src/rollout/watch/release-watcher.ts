@@ -5,12 +5,13 @@ import { LiveConfigError } from '../../errors.js';
 import type { ReleaseRecord } from '../../layout/record.js';
 import { describeScope, type Scope } from '../../names.js';
 import type { ConfigStore } from '../../store/config-store.js';
+import { changesBetween } from '../../store/publishing/draft.js';
 import type { Rollouts } from '../../store/publishing/rollouts.js';
 import type { Subscribers } from '../../store/subscribers/subscribers.js';
 import { groupsOf } from '../groups.js';
 import { type AudienceSources, readAudience } from '../read-audience.js';
 import { levelOf } from '../trials.js';
-import { isAlerting, type ReleaseWatch } from './release-watch.js';
+import { basesOf, isAlerting, type ReleaseWatch } from './release-watch.js';
 import { WatchJudge } from './watch-judge.js';
 import { CONTROLLER } from '../../plan/supplies.js';
 import { RejectionTrial } from './rejection-trial.js';
@@ -23,47 +24,56 @@ export interface WatcherParts extends AudienceSources {
   readonly logger: Logger;
 }
 
-/** The part of the controller that watches completed releases, and rolls back those that all replicas reject, and the suspects that have asked for it. */
+/** The part of the controller that watches releases, and rolls back those that all replicas reject, or that an experiment has shown to be bad. */
 export class ReleaseWatcher {
   /** The scopes whose release in force has recently become a suspect, as of the last round. */
   suspects: readonly Scope[] = [];
   readonly #parts: WatcherParts;
   #judges = new Map<string, WatchJudge>();
-  /** A trial lives as long as the judge of its release. It is `undefined` once it is over. */
+  /** The trial of each judge's release. It is `undefined` once it is over. */
   readonly #trials = new WeakMap<WatchJudge, RejectionTrial | undefined>();
 
   constructor(parts: WatcherParts) {
     this.#parts = parts;
   }
 
-  /** `marked` are the scopes in the index of rollouts that have no rollout. */
+  /** `marked` are the scopes in the index of rollouts. The watch of one that has a rollout waits for its end. */
   async round(marked: readonly (readonly [Scope, CurrentZnode])[], signal: AbortSignal): Promise<void> {
     const { clock, rollouts } = this.#parts;
     const [known, suspects] = [this.#judges, [] as Scope[]];
-    const keyOf = (scope: Scope, { current }: CurrentZnode): string => `${describeScope(scope)}:${current.lastRelease}`;
+    // A release that inherits a watch keeps its judge, which knows the past.
+    const keyOf = (scope: Scope, { current: { watch } }: CurrentZnode): string =>
+      `${describeScope(scope)}:${watch && basesOf(watch).at(-1)}`;
     this.#judges = new Map(
       marked.map(([scope, from]) => [
         keyOf(scope, from),
         known.get(keyOf(scope, from)) ?? new WatchJudge(levelOf(scope)),
       ]),
     );
-    for (const [scope, from] of marked) {
+    for (const [scope, from] of marked.filter(([, { current }]) => current.rollout === undefined)) {
       const { lastRelease, watch } = from.current;
       const judge = this.#judges.get(keyOf(scope, from))!;
+      if (judge.noteRelease(lastRelease)) this.#trials.set(judge, new RejectionTrial());
       const isOnTrial = await this.#try(scope, from, judge, signal);
-      if (watch?.status === 'watching') await this.#observe(scope, from, judge, signal);
-      else if (watch?.status === 'suspected' && watch.watchMs !== undefined && watch.rollbackError === undefined)
+      const isSuspect = watch !== undefined && isAlerting(watch, clock.wallClockMs());
+      if (watch?.restores !== undefined && watch.rollbackError === undefined)
         await this.#rollBack(scope, from, watch, signal);
-      else if (watch !== undefined && isAlerting(watch, clock.wallClockMs())) suspects.push(scope);
-      else if (lastRelease > 0 && !isOnTrial) await rollouts.unmark(scope, from, signal);
+      else if (isSuspect) suspects.push(scope);
+      if (watch?.status === 'watching') await this.#observe(scope, from, judge, signal);
+      else if (lastRelease > 0 && !isOnTrial && !isSuspect) await rollouts.unmark(scope, from, signal);
     }
     this.suspects = suspects;
+  }
+
+  /** A controller that is elected again has missed some time. */
+  forget(): void {
+    this.#judges.clear();
   }
 
   /** Withdraws the release in force if all replicas of an application reject it. Returns whether that may still happen. */
   async #try(scope: Scope, { current }: CurrentZnode, judge: WatchJudge, signal: AbortSignal): Promise<boolean> {
     const { clock, logger, reader, store, subscribers } = this.#parts;
-    const trial = this.#trials.has(judge) ? this.#trials.get(judge) : new RejectionTrial();
+    const trial = this.#trials.get(judge);
     if (trial === undefined || current.stable === undefined) return false;
     const expectedRelease = current.stable.release;
     let offer = await reader.intactRecord(scope, expectedRelease, signal);
@@ -106,34 +116,43 @@ export class ReleaseWatcher {
 
   async #observe(scope: Scope, from: CurrentZnode, judge: WatchJudge, signal: AbortSignal): Promise<void> {
     const { clock, logger, reader, rollouts, subscribers } = this.#parts;
-    const { inline, stable, watch } = from.current;
+    const watch = from.current.watch!;
     const times = { nowMs: clock.nowMs(), wallClockMs: clock.wallClockMs() };
-    if (!judge.isDue(watch!, times)) return;
+    if (!judge.isDue(times.nowMs)) return;
     const { endings, fleet } = await subscribers.census(scope, signal);
-    const { changes } = await reader.record(scope, stable, inline, signal);
+    const refs = await Promise.all(basesOf(watch).map((base) => reader.refOf(scope, base, signal)));
+    const bases = refs.filter((ref) => ref !== undefined);
+    const [present, oldest] = await Promise.all(
+      [watch.release, basesOf(watch).at(-1)!].map((each) => reader.intactRecord(scope, each, signal)),
+    );
+    const changes = changesBetween(oldest?.documents ?? [], present?.documents ?? []);
     const groups = groupsOf(fleet, await readAudience(this.#parts, { scope, fleet, changes }, signal));
-    const next = judge.step(watch!, { groups, endings, ...times });
+    const judged = judge.step(watch, { groups, endings, bases, ...times });
+    const next = judged.reason === undefined ? judged : { suspectedAtMs: times.wallClockMs, ...judged };
     if (JSON.stringify(next) === JSON.stringify(watch)) return;
-    const isStored = await rollouts.storeWatch(scope, from, next, { endsMark: next.status === 'passed', signal });
-    if (isStored && next.status === 'suspected')
-      logger('warn', 'suspected a release', {
-        scope: describeScope(scope),
-        release: next.release,
-        reason: next.reason,
-      });
+    const isStored = await rollouts.storeWatch(scope, from, next, { endsMark: false, signal });
+    const { reason, release, result } = next;
+    if (isStored && (reason !== watch.reason || result !== watch.result))
+      logger('warn', 'suspected a release', { scope: describeScope(scope), release, reason, result });
   }
 
-  /** The rollback skips approvals and strategies, as one in an emergency does, because its release has consented to it. */
+  /** The rollback skips approvals and strategies, as one in an emergency does. */
   async #rollBack(scope: Scope, from: CurrentZnode, watch: ReleaseWatch, signal: AbortSignal): Promise<void> {
     const { rollouts, store } = this.#parts;
-    const { base, reason, release } = watch;
+    const { reason, release, restores, result } = watch;
     try {
       const options = { author: CONTROLLER, expectedRelease: release, force: true, signal };
-      await store.emergencyRollback(scope, base, `after release ${release}, ${reason!}`, options);
+      const comment = `after release ${release}, ${reason!}${result === undefined ? '' : `; ${result}`}`;
+      await store.emergencyRollback(scope, restores!, comment, options);
     } catch (error) {
       if (!(error instanceof LiveConfigError)) throw error;
       // The error's text may quote a value, and every subscriber can read the watch.
-      await rollouts.storeWatch(scope, from, { ...watch, rollbackError: error.name }, { endsMark: false, signal });
+      await rollouts.storeWatch(
+        scope,
+        from,
+        { ...watch, goingBack: undefined, rollbackError: error.name },
+        { endsMark: false, signal },
+      );
     }
   }
 }

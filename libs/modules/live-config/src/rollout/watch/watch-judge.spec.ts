@@ -1,85 +1,197 @@
-import { expect, it } from '@jest/globals';
-import type { Ack } from '../../layout/ack.js';
-import type { Ending } from '../../layout/ending.js';
-import { startWatch } from './release-watch.js';
+import { seeded } from '@corral/client/testing';
+import { describe, expect, it } from '@jest/globals';
+import { poisson } from '../requests/stage.fake.js';
+import { ERROR_LOGS, UNKNOWN_PATHS } from '../routes/histogram.js';
+import { SimulatedFleet, type SimulatedReplica } from './fleet.fake.js';
 import { WatchJudge } from './watch-judge.js';
 
-const NOW_MS = 10_000_000;
-const ended = (ending: Ending['ending'], release: number, agoMs = 0, defaultsRelease = 1) =>
-  ({
-    application: 'web',
-    instanceId: 'x',
-    ending,
-    given: { release, defaultsRelease },
-    endedAtMs: NOW_MS - agoMs,
-  }) as Ending;
+/** Returns the share of failures of each route. Each has two requests a second on each replica. */
+type Faults = (replica: SimulatedReplica, fleet: SimulatedFleet) => Record<string, number | boolean>;
 
-it.each<[string, string, number, Ending[]]>([
-  ['a crash', 'suspected', 3, [ended('lost', 2)]],
-  ['a graceful stop', 'watching', 3, [ended('left', 2)]],
-  ['a crash in a service that had just crashed before', 'watching', 3, [ended('lost', 2), ended('lost', 1, 60_000)]],
-  [
-    'a crash in a service that had crashed an hour before',
-    'suspected',
-    3,
-    [ended('lost', 2), ended('lost', 1, 3_600_000)],
-  ],
-  ['one crash among a hundred replicas', 'watching', 100, [ended('lost', 2)]],
-  ['a crash on newer defaults', 'watching', 3, [ended('lost', 2, 0, 2)]],
-])('after %s, is %s', (_what, status, size, endings) => {
-  const acks = Array.from(
-    { length: size },
-    (_, i) => ({ instanceId: `web-${i}`, release: 2, defaultsRelease: 1 }) as Ack,
-  );
-  const members = new Map(acks.map((one) => [one, { duty: 'serving' } as const]));
-  const groups = [{ key: 'web', application: 'web', profiles: [], isAffected: true, members }];
-  const facts = { groups, endings, nowMs: 0, wallClockMs: NOW_MS };
-  expect(new WatchJudge('own').step(startWatch(2, 1, {})!, facts).status).toBe(status);
+function watch(replicaCount: number, faults: Faults, during = (_fleet: SimulatedFleet): unknown => undefined) {
+  const [fleet, random] = [new SimulatedFleet(replicaCount), seeded(replicaCount)];
+  const serve = (replica: SimulatedReplica): void => {
+    for (const [route, share] of Object.entries({ 'GET /items': 0.003, ...faults(replica, fleet) })) {
+      replica.counter.count('failed', poisson(2 * Number(share), random), route);
+      replica.counter.count('served', poisson(2 * (1 - Number(share)), random), route);
+    }
+  };
+  return { ...fleet.run(serve, () => void during(fleet)), second: fleet.second, secondsBack: fleet.secondsBack };
+}
+
+const between = (fleet: SimulatedFleet, fromS: number, untilS: number): boolean =>
+  fleet.second >= fromS && fleet.second < untilS;
+
+describe.each([1, 2, 5])('with %d replicas, the watch', (count) => {
+  it.each<[string, Faults]>([
+    ['breaks a route', ({ release }) => ({ 'POST /pay': release === 2 })],
+    [
+      'breaks a route after five minutes',
+      ({ release }, { second }) => ({ 'POST /pay': release === 2 && second > 300 }),
+    ],
+    ['breaks a call that the program can do without', ({ release }) => ({ 'call to mail:25': release === 2 })],
+    ['fails a seventh of a route', ({ release }) => ({ 'POST /pay': release === 2 ? 0.15 : 0 })],
+    [
+      'needs all replicas to do harm',
+      (_, { alive }) => ({ 'POST /pay': alive.every(({ release }) => release === 2) ? 0.3 : 0 }),
+    ],
+    [
+      'refuses in the second half of each minute',
+      ({ release }, { second }) => ({ 'POST /pay': release === 2 && second % 60 > 35 }),
+    ],
+  ])('rolls back a release that %s', (_what, faults) => {
+    expect(watch(count, faults)).toMatchObject({ restores: 1, result: expect.stringContaining('helped') });
+  });
+
+  it.each([60, 75, 90, 110, 150, 400, 2000])('keeps a release after which a dependency fails for %d s', (lengthS) => {
+    const ended = watch(count, (_, fleet) => ({ 'GET /reviews': between(fleet, 30, 30 + lengthS) ? 0.8 : 0 }));
+    expect(ended).toMatchObject({ status: 'suspected', result: expect.stringContaining('did not help') });
+    expect([ended.restores, ended.goingBack]).toEqual([undefined, undefined]);
+  });
+
+  it('returns at once from a key that has been revoked', () => {
+    const ended = watch(count, ({ release }, fleet) => ({
+      'GET /reviews': between(fleet, 30, 300) ? 0.8 : 0,
+      'POST /labels': release === 1 && fleet.second > 20,
+    }));
+    expect(ended.result).toMatch(/^going back to release 1 made it worse \(POST \/labels failed/u);
+    expect([ended.restores, ended.secondsBack <= 25]).toEqual([undefined, true]);
+  });
+
+  it('passes an uneventful release after ten minutes, and sends no replica back', () => {
+    const ended = watch(count, () => ({}));
+    expect([ended.status, ended.secondsBack, Math.round(ended.second / 60)]).toEqual(['passed', 0, 10]);
+  });
 });
 
-it('takes no script that starts later for a replica, and passes only when the replicas have answered after its time', () => {
-  const judge = new WatchJudge('own');
-  let watch = startWatch(2, 1, { watchMs: 30_000 })!;
-  function step(second: number, answering: string[], endings: Ending[] = []) {
-    const counts = [{ key: 'own:2:watch', round: watch.survey?.round, total: 0, failed: 0 }];
-    const acks = ['a', 'b'].map(
-      (name) =>
-        ({
-          instanceId: name,
-          release: 2,
-          defaultsRelease: 1,
-          details: answering.includes(name) ? { counts } : {},
-        }) as Ack,
-    );
-    const members = new Map(acks.map((one) => [one, { duty: 'serving', isAssumed: true } as const]));
-    const groups = [{ key: 'web', application: 'web', profiles: [], isAffected: true, members }];
-    watch = judge.step(watch, { groups, endings, nowMs: second * 1000, wallClockMs: NOW_MS + second * 1000 });
-    return watch.status;
-  }
-  const statuses = [
-    step(0, []),
-    step(20, ['a', 'b'], [ended('lost', 2)]),
-    step(30, ['a', 'b']),
-    step(32, ['a']),
-    step(34, ['b']),
-  ];
-  expect(statuses).toEqual(['watching', 'watching', 'watching', 'watching', 'passed']);
+it('keeps a release although the host of one replica begins to fail', () => {
+  const ended = watch(3, ({ name }, { second }) => ({ 'POST /pay': name === 'web-1' && second > 30 }));
+  expect([ended.restores, ended.result]).toEqual([undefined, 'going back to release 1 did not help']);
+});
+
+it('lets half of the replicas go back if one is not enough, as with pools that exhaust a database', () => {
+  const ended = watch(5, ({ name }, { alive }) => ({
+    'GET /orders': name === 'web-4' && alive.filter(({ release }) => release === 2).length > 3,
+  }));
+  expect(ended.restores).toBe(1);
+});
+
+it('rolls back a release that loses a route', () => {
+  const fleet = new SimulatedFleet(2);
+  const ended = fleet.run(({ counter, release }) => {
+    counter.count('served', 5, 'GET /items');
+    counter.count(release === 2 ? 'refused' : 'served', 2, release === 2 ? UNKNOWN_PATHS : 'GET /files/*path');
+  });
+  expect(ended.restores).toBe(1);
+});
+
+it('only names a release as a suspect that logs errors', () => {
+  const ended = watch(2, ({ release }) => ({ [ERROR_LOGS]: release === 2 }));
+  expect(ended).toMatchObject({
+    status: 'suspected',
+    reason: expect.stringContaining('errors were logged'),
+    secondsBack: 0,
+  });
 });
 
 it.each([
-  ['a deployment that does not close the old replica', 'watching', ['x'], ['new']],
-  ['a crash of the successor too', 'suspected', ['x', 'new'], ['newer']],
-  ['a crash and a restart under the same name', 'suspected', ['x'], ['x', 'new']],
-  ['a crash without a successor', 'suspected', ['x'], []],
-])('after %s, is %s', (_what, status, lost, arrived) => {
-  const judge = new WatchJudge('own');
-  let watch = startWatch(2, 1, {})!;
-  for (const [i, names] of [['x'], lost, arrived].entries()) {
-    const acks = ['y', ...names].map((instanceId) => ({ instanceId, release: 2, defaultsRelease: 1 }) as Ack);
-    const members = new Map(acks.map((one) => [one, { duty: 'serving' } as const]));
-    const groups = [{ key: 'web', application: 'web', profiles: [], isAffected: true, members }];
-    const endings = i < 2 ? [] : lost.map((instanceId) => ({ ...ended('lost', 2), instanceId }));
-    watch = judge.step(watch, { groups, endings, nowMs: 0, wallClockMs: NOW_MS });
+  [2, 1],
+  [3, 2],
+])('inherits the watch, and for a fault of release %d restores release %d', (bad, restores) => {
+  const faults: Faults = ({ release }, { second }) => ({ 'POST /pay': release >= bad && second > 15 });
+  expect(watch(3, faults, (fleet) => fleet.second === 30 && fleet.release()).restores).toBe(restores);
+});
+
+it('begins its experiment again when another controller takes over', () => {
+  let hasTakenOver = false;
+  const takeOver = (fleet: SimulatedFleet): void => {
+    if (fleet.watch?.goingBack !== undefined && !hasTakenOver)
+      [fleet.judge, hasTakenOver] = [new WatchJudge('own'), true];
+  };
+  expect([watch(3, ({ release }) => ({ 'POST /pay': release === 2 }), takeOver).restores, hasTakenOver]).toEqual([
+    1,
+    true,
+  ]);
+});
+
+describe.each(['the same name', 'a new name'])('if a process restarts under %s, the watch', (naming) => {
+  function crash(count: number, dies: (replica: SimulatedReplica, second: number) => boolean) {
+    return watch(
+      count,
+      () => ({}),
+      (fleet) => {
+        for (const replica of fleet.alive.filter((each) => dies(each, fleet.second))) {
+          replica.diedAtS = fleet.second;
+          fleet.start(naming === 'a new name' ? `${replica.name}+` : replica.name);
+        }
+      },
+    );
   }
-  expect(watch.status).toBe(status);
+
+  it.each([
+    [1, 4],
+    [3, 4],
+    [3, 25],
+    [3, 120],
+  ])('rolls back a release that ends each of %d replicas after %d s', (count, lifeS) => {
+    expect(crash(count, ({ release, sinceS }, second) => release === 2 && second - sinceS >= lifeS).restores).toBe(1);
+  });
+
+  it.each<[string, (replica: SimulatedReplica, second: number) => boolean]>([
+    ['one replica is killed', ({ name }, second) => name === 'web-0' && second === 50],
+    ['one replica is killed twice', ({ name }, second) => name.startsWith('web-0') && [50, 200].includes(second)],
+    ['all replicas are killed at once', (_, second) => second === 50],
+    ['a deployment kills one after the other', ({ name }, second) => name === `web-${(second - 60) / 30}`],
+  ])('sends no replica back if %s', (_what, dies) => {
+    expect(crash(3, dies).secondsBack).toBe(0);
+  });
+
+  it.each([4, 25])('keeps a release if a lost database ends every process after %d s', (lifeS) => {
+    const ended = crash(3, ({ sinceS }, second) => second > 30 && second < 400 && second - sinceS >= lifeS);
+    expect([ended.restores, ended.result]).toEqual([undefined, 'going back to release 1 did not help']);
+  });
+});
+
+it('rolls back a leak at its first round of crashes, if the canary has lasted as long as the others', () => {
+  const fleet = new SimulatedFleet(3);
+  const ended = fleet.run(
+    (replica) => void (replica.release === 2 && fleet.second - replica.sinceS >= 125 && fleet.start(replica.name)),
+    () => (fleet.second === -60 ? fleet.follow(fleet.replicas[0]!, 2) : undefined),
+  );
+  expect([ended.restores, fleet.second < 180]).toEqual([1, true]);
+});
+
+it.each([
+  ['as it arrives', 1, 1],
+  ['minutes later, as when their host dies', 200, undefined],
+])('if no replica is left, because all have ended %s, decides', (_when, atS, restores) => {
+  const kill = (fleet: SimulatedFleet): unknown =>
+    fleet.second === atS && fleet.alive.map((each) => (each.diedAtS = atS));
+  expect(watch(2, () => ({}), kill).restores).toBe(restores);
+});
+
+it('takes no script for a replica', () => {
+  const runScript = (fleet: SimulatedFleet): unknown =>
+    fleet.second > 0 &&
+    fleet.second % 60 === 1 &&
+    (fleet.start(`script-${fleet.second}`, { duty: 'unregistered' }).diedAtS = fleet.second);
+  expect(watch(2, () => ({}), runScript).status).toBe('passed');
+});
+
+it.each([
+  ['in a service that had just crashed before', 3, true],
+  ['among a hundred replicas', 100, false],
+])('names no suspect for one crash %s', (_where, count, hasCrashedBefore) => {
+  const kill = (fleet: SimulatedFleet): unknown =>
+    (fleet.second === 50 || (fleet.second === -60 && hasCrashedBefore)) && fleet.start('web-0');
+  expect(watch(count, () => ({}), kill).status).toBe('passed');
+});
+
+it('leaves a crash on newer defaults to their watch', () => {
+  const crashOnDefaults = (fleet: SimulatedFleet): void => {
+    if (fleet.second !== 50) return;
+    fleet.start('web-0');
+    fleet.endings[0] = { ...fleet.endings[0]!, given: { release: 2, defaultsRelease: 1 } };
+  };
+  expect(watch(3, () => ({}), crashOnDefaults).status).toBe('passed');
 });

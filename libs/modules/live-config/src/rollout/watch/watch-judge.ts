@@ -1,164 +1,217 @@
 /**
  * Some faults show only when all replicas have a release, or after minutes: a leak, a pool that is too large, a job that no canary has run.
- * So a completed release is watched for crashes, and for routes and jobs that do worse than before it. No peer is left on the old release to
- * show whether the cause is elsewhere, so the release is only a suspect. The judge does no I/O; `release-watcher.ts` does.
+ * So every release is watched for crashes, and for routes, jobs and calls that do worse than before it. That makes it a suspect, and
+ * `experiment.ts` then tests whether it is the cause. The judge does no I/O; `release-watcher.ts` does.
  */
-import type { Ack } from '../../layout/ack.js';
 import { type Ending, isAbrupt } from '../../layout/ending.js';
-import { listed } from '../../store/subscribers/acknowledgement.js';
+import type { ReleaseRef } from '../../layout/record.js';
 import type { ReleaseNumbers } from '../../subscription/types.js';
 import type { Group } from '../groups.js';
-import { answersOf, periodMsOf, sampleOf } from '../requests/survey.js';
-import { FAILURE_MS, SLOW_MS, symptomsOf } from '../requests/verdict.js';
+import type { Reading } from '../requests/readings.js';
+import { periodMsOf, sampleOf } from '../requests/survey.js';
+import { FAILURE_MS, findAllWorse, SLOW_MS, symptomsOf } from '../requests/verdict.js';
+import { mergeRoutes, type RouteHistograms } from '../routes/histogram.js';
 import { RouteHistory } from '../routes/route-history.js';
-import { findWorseRoutes } from '../routes/route-rule.js';
 import { type Level, releaseAt, watchKey } from '../trials.js';
-import { type ReleaseWatch, WATCH_MS_DEFAULT } from './release-watch.js';
-import { ReplicaRoll } from './replica-roll.js';
+import { ReplicaRoll } from './crashes.js';
+import { Experiment, HELPED, NO_HELP, type Suspicion } from './experiment.js';
+import { basesOf, type ReleaseWatch, WATCH_MS_DEFAULT } from './release-watch.js';
 
-/** Failures must last longer than in a stage, because no peer shows a short outage of a dependency. */
-const WATCHED_FAILURE_MS = 90_000;
-/** In a large fleet some process always ends, so at least this share of an application must crash. */
-const CRASHED_SHARE_MIN = 0.05;
-/** By this time after the end, a dead replica is known to be lost. One that still has not answered is of an earlier release. */
+/** By this time after the end, a dead replica is known to be lost. */
 const ROLL_CALL_MS_MAX = 60_000;
+/** Most faults show early, so this many rounds are as frequent as in a stage. So are those while there is a doubt. */
+const EARLY_ROUNDS = 18;
+/** Every subscriber reads the names of those that stay on the release. */
+const STAYING_MAX = 500;
+/** A replica that goes back may fail its users, so a watch tests only this many suspicions. */
+const SUSPICIONS_MAX = 3;
 
 export interface WatchFacts {
   readonly groups: readonly Group[];
   readonly endings: readonly Ending[];
+  /** The retained releases among the bases of the watch, newest first. */
+  readonly bases: readonly ReleaseRef[];
   readonly nowMs: number;
   readonly wallClockMs: number;
 }
 
-interface Round {
-  /** The subscribers that the next round asks. */
-  readonly asked: readonly string[];
-  /** The route that has got worse, with its figures. */
-  readonly worse?: string | undefined;
+interface Round extends WatchFacts {
+  readonly watch: ReleaseWatch;
+  readonly ms: number;
+  /** The readings of each group, on the release and on the one of the experiment. */
+  readonly looks: ReadonlyMap<Group, readonly Reading[][]>;
 }
 
 export class WatchJudge {
-  readonly #level: Level;
   readonly #histories = new Map<string, RouteHistory>();
+  /** What each replica has counted in the time of the histories. */
+  readonly #counts = new Map<string, RouteHistograms>();
   readonly #replicas = new ReplicaRoll();
   /** The release of the other level that each application ran when the watch first saw it. */
   readonly #otherReleases = new Map<string, number>();
-  readonly #everAsked = new Set<string>();
-  /** Once the time is over, these replicas have yet to show that they are alive. */
-  #silent: Set<string> | undefined;
-  #dueAtMs = -Infinity;
+  /** The faults that each experiment was about, so that one incident causes only one. */
+  #tested: string[][] = [];
+  #experiment: Experiment | undefined;
+  #lastRelease = 0;
+  #askedAtMs = -Infinity;
   #periodMs = 0;
-  #addedRound: number | undefined;
 
-  constructor(level: Level) {
-    this.#level = level;
+  constructor(private readonly level: Level) {}
+
+  /** A later release ends an experiment, and its requests are judged apart. The past stays that of the first. Returns whether it is new. */
+  noteRelease(lastRelease: number): boolean {
+    if (lastRelease === this.#lastRelease) return false;
+    [this.#lastRelease, this.#askedAtMs, this.#tested] = [lastRelease, -Infinity, []];
+    this.#restart(undefined);
+    return true;
   }
 
-  isDue({ endsAtMs = 0 }: ReleaseWatch, { nowMs, wallClockMs }: Pick<WatchFacts, 'nowMs' | 'wallClockMs'>): boolean {
-    return nowMs >= this.#dueAtMs || (wallClockMs >= endsAtMs && this.#silent === undefined);
+  isDue(nowMs: number): boolean {
+    return nowMs >= this.#askedAtMs + this.#periodMs;
   }
 
   /** Takes one round, and returns the next state of the watch. */
-  step(known: ReleaseWatch, { endings, groups, nowMs, wallClockMs }: WatchFacts): ReleaseWatch {
-    const { survey, watchMs = WATCH_MS_DEFAULT, endsAtMs = wallClockMs + watchMs } = known;
-    const watch = { ...known, endsAtMs };
-    const affected = groups.filter(({ isAffected }) => isAffected);
-    const isOver = wallClockMs >= endsAtMs || groups.length === 0;
-    this.#noteOtherReleases(groups);
-    this.#replicas.note(affected, known.endsAtMs === undefined ? endings : []);
-    const witnessed = endings.filter(({ application, given }) => given && this.#isWitness(application, given));
-    const crashes = findCrashes(this.#level, watch, affected, witnessed, this.#replicas);
-    const { asked, worse } = this.#silent ? this.#callRoll(watch, affected) : this.#compare(watch, affected, isOver);
-    this.#addedRound = survey?.round;
-    this.#periodMs = periodMsOf(isOver ? 0 : watchMs / 3, groups);
-    this.#dueAtMs = nowMs + this.#periodMs;
-    const reason = crashes ?? worse;
-    if (reason !== undefined || (isOver && asked.length === 0) || wallClockMs >= endsAtMs + ROLL_CALL_MS_MAX)
-      return { ...watch, status: reason ? 'suspected' : 'passed', reason, endsAtMs: wallClockMs, survey: undefined };
-    return { ...watch, survey: asked.length === 0 ? undefined : { round: (survey?.round ?? 0) + 1, asked } };
+  step(known: ReleaseWatch, facts: WatchFacts): ReleaseWatch {
+    const [{ nowMs, wallClockMs }, { endsAfterMs = 0, survey, watchMs = WATCH_MS_DEFAULT }] = [facts, known];
+    const endsAtMs = known.endsAtMs ?? Math.max(wallClockMs + watchMs, endsAfterMs);
+    const groups = facts.groups.filter(({ isAffected }) => isAffected);
+    this.#noteOtherReleases(facts.groups);
+    const endings = facts.endings.filter((one) => isAbrupt(one) && this.#isWitness(one.application, one.given));
+    this.#replicas.note(groups, known.endsAtMs === undefined ? endings : []);
+    const ms = Math.min(nowMs - this.#askedAtMs, 2 * this.#periodMs);
+    const looks = new Map(groups.map((group) => [group, this.#read(group, groups.length, known.release, ms, facts)]));
+    const round = { ...facts, groups, endings, looks, ms, watch: { ...known, endsAtMs } };
+    const doubts = this.#experiment ? [] : this.#doubtsOf(round);
+    const judged = { ...round.watch, ...(this.#experiment ? this.#continue(round) : this.#suspect(doubts, round)) };
+    const watch = { ...judged, goingBack: this.#goingBack(round) };
+    const isEager = doubts.length > 0 || this.#experiment !== undefined || (survey?.round ?? 0) < EARLY_ROUNDS;
+    [this.#askedAtMs, this.#periodMs] = [nowMs, periodMsOf(Math.min(watchMs / 3, isEager ? 60_000 : Infinity), groups)];
+
+    const readings = [...looks.values()].flat(2);
+    // A dead replica stays listed for over half a minute, so the watch does not end while one is silent, or a fault lacks only time.
+    const isOpen =
+      readings.some(({ state }) => state === 'silent') || doubts.some(({ finding }) => finding?.level === 'lasting');
+    const isOver = wallClockMs >= endsAtMs + (isOpen ? ROLL_CALL_MS_MAX : 0) || (groups.length === 0 && !watch.reason);
+    if (watch.restores !== undefined || (isOver && this.#experiment === undefined))
+      return { ...watch, status: watch.reason ? 'suspected' : 'passed', endsAtMs: wallClockMs, survey: undefined };
+    const next = { round: (survey?.round ?? 0) + 1, asked: readings.map(({ name }) => name), isCumulative: true };
+    return { ...watch, survey: readings.length === 0 ? undefined : next };
   }
 
-  /** Adds the answers to the last round, and applies the rule for routes. */
-  #compare(watch: ReleaseWatch, groups: readonly Group[], isLast: boolean): Round {
-    const { base, release, survey, watchMs = WATCH_MS_DEFAULT } = watch;
-    const slowMs = Math.min(SLOW_MS, 0.6 * watchMs);
-    const failureMs = Math.min(isLast ? FAILURE_MS : WATCHED_FAILURE_MS, 0.4 * watchMs);
-    const asked: string[] = [];
-    const [worse] = groups.flatMap((group) => {
-      const runs = (wanted: number) => (one: Ack) =>
-        releaseAt(this.#level, one) === wanted && this.#isWitness(group.application, one);
-      const sides = [release, base].map((wanted) => sampleOf(group, groups.length, release, runs(wanted)));
-      asked.push(...sides.flat().map(({ instanceId }) => instanceId));
-      const [running = [], others = []] = sides.map((side) =>
-        answersOf(side, watchKey(this.#level, release), survey?.round),
-      );
-      const history = this.#histories.get(group.key) ?? new RouteHistory();
-      this.#histories.set(group.key, history);
-      if (survey?.round !== this.#addedRound) history.add(this.#periodMs, running, others);
-      const rule = { symptoms: symptomsOf(watch), failureMs, slowMs, isLast };
-      const [first] = findWorseRoutes(history.windows([failureMs, slowMs]), history.past().own, rule);
-      return first?.level === 'proven' ? `in ${group.key}, ${first.text}` : [];
+  #read(group: Group, groupCount: number, release: number, ms: number, facts: WatchFacts): Reading[][] {
+    const history = this.#histories.get(group.key) ?? new RouteHistory();
+    this.#histories.set(group.key, history);
+    const sides = [release, this.#experiment?.setup.release].map((wanted) => {
+      const runs = (one: ReleaseNumbers): boolean => releaseAt(this.level, one) === wanted;
+      return sampleOf(group, groupCount, release, (one) => runs(one) && this.#isWitness(group.application, one));
     });
-    for (const name of asked) this.#everAsked.add(name);
-    if (!isLast) return { asked, worse };
-    this.#silent = new Set(this.#presentAmong(this.#everAsked, groups).map(({ instanceId }) => instanceId));
-    return { asked: [...this.#silent], worse };
+    const [own = [], back = []] = history.readings.take(sides, watchKey(this.level, release), facts.nowMs);
+    history.add(ms, own, []);
+    own.forEach((reading, i) => this.#replicas.noteReading(sides[0]![i]!, reading, facts.wallClockMs));
+    for (const { name, routes = new Map() } of own)
+      this.#counts.set(name, mergeRoutes([routes, this.#counts.get(name) ?? new Map()]));
+    return [own, back];
   }
 
-  /** A dead replica stays listed for over half a minute, so the watch passes only when each has answered once more, or has ended. */
-  #callRoll({ release, survey }: ReleaseWatch, groups: readonly Group[]): Round {
-    const present = this.#presentAmong(this.#silent!, groups);
-    const heard = answersOf(present, watchKey(this.#level, release), survey?.round).map(({ name }) => name);
-    this.#silent = new Set(present.map(({ instanceId }) => instanceId).filter((name) => !heard.includes(name)));
-    return { asked: [...this.#silent] };
+  /** Returns the crashes and the worse routes that no experiment has been about. */
+  #doubtsOf({ endings, groups, watch }: Round): Suspicion[] {
+    const { endsAtMs = 0, watchMs = WATCH_MS_DEFAULT } = watch;
+    const [failureMs, slowMs] = [Math.min(FAILURE_MS, 0.4 * watchMs), Math.min(SLOW_MS, 0.6 * watchMs)];
+    const rule = { symptoms: symptomsOf(watch).concat('logged'), failureMs, slowMs, isLast: false };
+    const worse = groups.flatMap(({ key: group }) => {
+      const history = this.#histories.get(group)!;
+      const findings = findAllWorse(history.windows([failureMs, slowMs]), history.past(), rule);
+      return findings.map((finding) => ({ group, finding, text: `in ${group}, ${finding.text}` }));
+    });
+    const [watched, first] = [[watch.release, ...basesOf(watch).slice(0, -1)], basesOf(watch).slice(-1)];
+    const usual = this.#endedOn(first, endings, endsAtMs - watchMs - Math.max(watchMs, WATCH_MS_DEFAULT));
+    const crashes = this.#replicas.judge(this.#endedOn(watched, endings), usual, groups);
+    return [...crashes, ...worse].filter((each) => !this.#tested.flat().includes(faultOf(each)));
   }
 
-  #presentAmong(names: ReadonlySet<string>, groups: readonly Group[]): Ack[] {
-    const all = groups.flatMap(({ members }) => [...members.keys()]);
-    return all.filter((one) => names.has(one.instanceId) && this.#replicas.has(one));
+  /** Names a new suspicion, and begins its experiment if it deserves one. */
+  #suspect(doubts: readonly Suspicion[], round: Round): Partial<ReleaseWatch> {
+    const { bases, wallClockMs: beganAtMs, watch } = round;
+    const all = doubts.filter(({ finding }) => (finding?.level ?? 'proven') === 'proven');
+    if (all[0]?.isTotal === true) return { reason: all[0].text, restores: watch.base };
+    // Harmless releases log errors too, as when they turn on debugging.
+    const suspicion = all.find(({ finding, survivalMs }) => (finding ? finding.symptom !== 'logged' : survivalMs));
+    if (suspicion === undefined || bases.length === 0 || this.#tested.length >= SUSPICIONS_MAX)
+      return { reason: watch.reason ?? all[0]?.text };
+    this.#tested.push(doubts.filter((each) => each.finding ?? each === suspicion).map(faultOf));
+    // The worst replica goes back, so that a fault of its host goes with it.
+    const badOf = (name: string): number => suspicion.finding?.sampleOf(this.#counts.get(name)!).bad ?? 0;
+    const [own = []] = readingsOf(suspicion, round);
+    const ranked = own
+      .flatMap(({ name, state }) => (state === 'silent' ? [] : name))
+      .sort((a, b) => badOf(b) - badOf(a));
+    const seen = this.#counts.get(ranked[0] ?? '') ?? new Map();
+    this.#restart(new Experiment({ suspicion, release: bases[0]!.release, ranked, count: 1, seen, beganAtMs }));
+    return { reason: suspicion.text, result: undefined };
   }
 
-  get #otherLevel(): Level {
-    return this.#level === 'own' ? 'defaults' : 'own';
+  #continue(round: Round): Partial<ReleaseWatch> {
+    const setup = { ...this.#experiment!.setup, beganAtMs: round.wallClockMs };
+    const { beganAtMs, count, ranked, release, suspicion } = this.#experiment!.setup;
+    const [rest = [], back = []] = readingsOf(suspicion, round);
+    const hasCrashed = this.#endedOn([release], round.endings, beganAtMs).some(
+      (one) => one.application === suspicion.group,
+    );
+    const outcome = suspicion.crashed && hasCrashed ? NO_HELP : this.#experiment!.step(round.ms, back, rest);
+    if (outcome === undefined) return {};
+    const result = `going back to release ${release} ${outcome}`;
+    if (outcome === HELPED) return { result, restores: release };
+    // A fault of the whole fleet may need half of it to go back. Or the cause is an earlier release, whose watch this one has inherited.
+    const half = outcome === NO_HELP && suspicion.finding ? Math.ceil(ranked.length / 2) : 0;
+    const earlier = round.bases.find((each) => each.release < release);
+    const next = half > count ? { count: half } : earlier && { count: 1, release: earlier.release };
+    this.#restart(next && new Experiment({ ...setup, ...next }));
+    return half > count ? {} : { result };
+  }
+
+  #goingBack({ bases, groups, watch }: Round): ReleaseWatch['goingBack'] {
+    const base = bases.find(({ release }) => release === this.#experiment?.setup.release);
+    if (base === undefined || !this.#experiment!.isBack) return undefined;
+    const { count, ranked, suspicion } = this.#experiment!.setup;
+    const present = groups.flatMap(({ members }) => [...members.keys()].map(({ instanceId }) => instanceId));
+    const staying =
+      suspicion.crashed && present.length <= STAYING_MAX
+        ? present.filter((name) => !suspicion.crashed!.includes(name))
+        : undefined;
+    return { ...base, replicas: ranked.slice(0, count), staying: watch.goingBack?.staying ?? staying };
+  }
+
+  #endedOn(releases: readonly number[], endings: readonly Ending[], sinceMs = -Infinity): Ending[] {
+    return endings.filter(
+      ({ endedAtMs = 0, given }) => endedAtMs > sinceMs && releases.includes(releaseAt(this.level, given!)),
+    );
+  }
+
+  #restart(experiment: Experiment | undefined): void {
+    this.#experiment = experiment;
+    for (const history of this.#histories.values()) history.restart();
+    this.#counts.clear();
+  }
+
+  #otherOf(numbers: ReleaseNumbers): number {
+    return releaseAt(this.level === 'own' ? 'defaults' : 'own', numbers);
   }
 
   #noteOtherReleases(groups: readonly Group[]): void {
     for (const { application, members } of groups.filter((each) => !this.#otherReleases.has(each.application))) {
-      const started = [...members.keys()].filter((one) => releaseAt(this.#level, one) > 0);
+      const started = [...members.keys()].filter((one) => releaseAt(this.level, one) > 0);
       if (started.length > 0)
-        this.#otherReleases.set(application, Math.min(...started.map((one) => releaseAt(this.#otherLevel, one))));
+        this.#otherReleases.set(application, Math.min(...started.map((one) => this.#otherOf(one))));
     }
   }
 
   /** What happens after a newer release of the other level is for that one's rollout or watch to judge. */
-  #isWitness(application: string, numbers: ReleaseNumbers): boolean {
-    return releaseAt(this.#otherLevel, numbers) <= (this.#otherReleases.get(application) ?? Infinity);
+  #isWitness(application: string, numbers: ReleaseNumbers | undefined): boolean {
+    return numbers !== undefined && this.#otherOf(numbers) <= (this.#otherReleases.get(application) ?? Infinity);
   }
 }
 
-/** Crashes count if they are more than twice as many as in the same time before the release. A graceful stop is none. */
-function findCrashes(
-  level: Level,
-  { base, endsAtMs = 0, release, watchMs = WATCH_MS_DEFAULT }: ReleaseWatch,
-  groups: readonly Group[],
-  endings: readonly Ending[],
-  replicas: ReplicaRoll,
-): string | undefined {
-  const crashedOn = (wanted: number): Ending[] =>
-    endings.filter((one) => isAbrupt(one) && one.given !== undefined && releaseAt(level, one.given) === wanted);
-  const earlier = crashedOn(base).filter(
-    ({ endedAtMs = 0 }) => endedAtMs >= endsAtMs - watchMs - Math.max(watchMs, WATCH_MS_DEFAULT),
-  );
-  for (const application of new Set(crashedOn(release).map((one) => one.application))) {
-    const own = groups.filter((each) => each.application === application);
-    const crashed = replicas.crashesAmong(
-      crashedOn(release).filter((one) => one.application === application),
-      own,
-    );
-    const size = own.reduce((sum, { members }) => sum + members.size, 0);
-    const usual = earlier.filter((one) => one.application === application).length;
-    if (crashed.length > 2 * usual && crashed.length >= CRASHED_SHARE_MIN * size)
-      return `${listed([...new Set(crashed.map(({ instanceId }) => instanceId))])} of ${application} ended abruptly, as in a crash or a stop that does not close Corral`;
-  }
-  return undefined;
-}
+const faultOf = ({ finding, group }: Suspicion): string => [group, finding?.route, finding?.symptom].join();
+
+const readingsOf = ({ crashed, group }: Suspicion, { looks }: Round): readonly Reading[][] =>
+  [...looks].find(([{ application, key }]) => (crashed ? application : key) === group)?.[1] ?? [];

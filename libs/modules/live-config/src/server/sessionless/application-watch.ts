@@ -28,7 +28,7 @@ export class ApplicationWatch {
       watches.followCurrent(of, {
         onValue: ({ current }) => {
           const before = this.current[level];
-          this.current[level] = (current.rollout ?? current.watch?.survey) && current;
+          this.current[level] = (current.rollout ?? current.watch?.survey ?? current.watch?.goingBack) && current;
           this.#stable[level] = current.stable?.release ?? 0;
           if ((before ?? this.current[level]) !== undefined) changed();
         },

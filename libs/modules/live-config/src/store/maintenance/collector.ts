@@ -125,7 +125,7 @@ export class Collector {
 
 /** Returns the oldest releases beyond the number to retain, except for those that subscribers see. */
 export function expiredReleases(names: readonly string[], current: CurrentRelease, retained: number): string[] {
-  const seen = [current.stable?.release, current.rollout?.candidate.release];
+  const seen = [current.stable?.release, current.rollout?.candidate.release, current.watch?.goingBack?.release];
   const sorted = [...names].sort();
   return sorted.slice(0, Math.max(0, sorted.length - retained)).filter((name) => !seen.includes(Number(name)));
 }

@@ -21,7 +21,12 @@ import { lastReleaseIn } from '../../layout/release-counter.js';
 import { limits } from '../../limits.js';
 import { describeScope, documentId, type Scope } from '../../names.js';
 import { abortRollout, type RolloutState } from '../../rollout/state.js';
-import { type JudgingOptions, startWatch } from '../../rollout/watch/release-watch.js';
+import {
+  continueWatch,
+  type JudgingOptions,
+  type ReleaseWatch,
+  startWatch,
+} from '../../rollout/watch/release-watch.js';
 import { changesBetween, type Draft, type DraftBuilder } from './draft.js';
 import { operationOf, type Precondition, withinJointSize } from './precondition.js';
 import { rememberSecrets } from './remember-secrets.js';
@@ -329,8 +334,7 @@ export class ReleaseWriter {
     const encoded = encodeRecord(record);
     if (encoded.ref.parts > 1)
       throw new TooLargeError('record of the release', encoded.bytes.length, limits.znodeBytesMax);
-    const isWatched = rollout === undefined && commit.judging?.watchMs !== undefined && record.changes.length > 0;
-    const watch = isWatched ? startWatch(record.release, record.parent, commit.judging) : undefined;
+    const watch = watchAfter(from.current, record, rollout !== undefined, commit.judging);
     const next = { ...nextCurrentRelease(rollout, from.current, record, draft, encoded), watch };
     const writes = currentReleaseWrites(paths, isJoint ? { ...next, inline: {} } : next, from.version);
     const sizeBytes = checkedSize(writes, encoded);
@@ -439,6 +443,23 @@ function lastRolloutAfter(
   return rollout ? abortRollout(rollout.state, reason, createdAtMs).outcome : lastRollout;
 }
 
+/** An emergency or a rollback ends a watch, and has none unless it asks for one, because undoing it would bring the incident back. */
+const isUnwatched = ({ emergency, rollbackOf }: ReleaseRecord, { watchMs }: JudgingOptions): boolean =>
+  (emergency ?? rollbackOf) !== undefined && watchMs === undefined;
+
+function watchAfter(
+  { watch }: CurrentRelease,
+  record: ReleaseRecord,
+  isStaged: boolean,
+  judging: JudgingOptions = {},
+): ReleaseWatch | undefined {
+  const { changes, emergency, parent, release, rollbackOf } = record;
+  if (isStaged) return continueWatch(watch && { ...watch, endsAtMs: undefined, endsAfterMs: watch.endsAtMs });
+  if (isUnwatched(record, judging)) return undefined;
+  if (changes.length === 0) return continueWatch(watch, release);
+  return startWatch(release, parent, judging, (emergency ?? rollbackOf) === undefined ? watch : undefined);
+}
+
 function nextCurrentRelease(
   rollout: RolloutState | undefined,
   current: CurrentRelease,
@@ -451,6 +472,7 @@ function nextCurrentRelease(
   const { stable } = current;
   const shared = { lastRelease: record.release, lastRollout: lastRolloutAfter(current, record), inline };
   if (rollout === undefined) return { ...shared, stable: ref, rollout: undefined };
-  const state = { ...rollout, startedAtMs: record.createdAtMs, stageStartedAtMs: record.createdAtMs };
+  const times = { startedAtMs: record.createdAtMs, stageStartedAtMs: record.createdAtMs };
+  const state = { ...rollout, ...times, ...(isUnwatched(record, rollout) && { isUnwatched: true }) };
   return { ...shared, stable, rollout: { candidate: ref, state } };
 }

@@ -170,6 +170,8 @@ function currentReleaseAfter(
   if (step.kind === 'change') return { ...current, rollout: { ...rollout, state: step.state } };
   const stable = step.release === rollout.candidate.release ? rollout.candidate : current.stable;
   const { base, outcome, release } = step.outcome;
-  const watch = outcome === 'completed' ? startWatch(release, base, rollout.state) : undefined;
+  const { isUnwatched, ...options } = rollout.state;
+  const started = isUnwatched === true ? undefined : startWatch(release, base, options, current.watch);
+  const watch = outcome === 'completed' ? started : current.watch;
   return { ...current, stable, rollout: undefined, lastRollout: step.outcome, watch };
 }

@@ -24,16 +24,15 @@ export function withEvidence(outcome: RolloutOutcome, trial: Trial, groups: read
   const sentences = tried.slice(0, GROUPS_MAX).map((group) => {
     const { key } = group;
     if (evidenceKindOf(canariesOf(group)) === 'presence')
-      return { key, unproven: 'its canaries stayed connected, but cannot confirm their health' };
+      return { key, text: 'stayed connected, but cannot confirm its health', hasGap: true };
     const comparison = surveyOf(trial.state)?.groups.find((each) => each.group === key);
-    if (comparison === undefined) return { key, shown: 'stayed healthy' };
-    const counts = comparisonInWords(comparison);
-    return comparison.result === 'pass'
-      ? { key, shown: `stayed healthy; ${counts}` }
-      : { key, unproven: `it passed on its health alone; ${counts}` };
+    if (comparison === undefined) return { key, text: 'stayed healthy' };
+    const { canaries, objection, unseen } = comparison;
+    const hasGap = canaries.total === 0 || (objection ?? unseen) !== undefined;
+    return { key, text: `stayed healthy; ${comparisonInWords(comparison)}`, hasGap };
   });
-  const evidence = sentences.map(({ key, shown, unproven }) => `${key} ${shown ?? `is unproven: ${unproven}`}`);
-  const unproven = sentences.flatMap(({ key, shown }) => (shown === undefined ? key : []));
+  const evidence = sentences.map(({ key, text }) => `${key} ${text}`);
+  const unproven = sentences.flatMap(({ hasGap, key }) => (hasGap === true ? key : []));
   const delivered = tried.flatMap(canariesOf).flatMap((one) => (one.unconfirmed === true ? one.instanceId : []));
   return {
     ...outcome,

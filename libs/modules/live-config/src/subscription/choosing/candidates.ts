@@ -1,7 +1,6 @@
 /** Lets a platform choose each subscriber's releases in memory, and load them once for all who get the same. */
-import type { CurrentRelease } from '../../layout/current-release.js';
+import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
 import type { ReleaseRef } from '../../layout/record.js';
-import { seesCandidate } from '../../rollout/select.js';
 import type { InstanceIdentity } from '../../rollout/spec.js';
 
 /** The current release of an application and that of its namespace's defaults, both as last seen. */
@@ -20,17 +19,21 @@ export interface InstanceChoice {
   readonly revision: string;
 }
 
-/** The candidate with this number while it is being rolled out, and the stable release otherwise. */
+/** The release with this number while it is being rolled out, or a watch tries it, and the stable release otherwise. */
 export function candidateOrStable(
-  { rollout, stable }: CurrentRelease,
+  { rollout, stable, watch }: CurrentRelease,
   candidate: number | undefined,
 ): ReleaseRef | undefined {
-  return rollout !== undefined && rollout.candidate.release === candidate ? rollout.candidate : stable;
+  return (
+    [rollout?.candidate, watch?.goingBack].find((each) => each !== undefined && each.release === candidate) ?? stable
+  );
 }
 
 export function choiceFor({ defaults, own }: CurrentReleases, instance: InstanceIdentity): InstanceChoice {
-  const candidateIn = ({ rollout }: CurrentRelease): number | undefined =>
-    rollout !== undefined && seesCandidate(rollout.state, instance) ? rollout.candidate.release : undefined;
+  const candidateIn = (current: CurrentRelease): number | undefined => {
+    const ref = releaseFor(current, instance);
+    return ref === current.stable ? undefined : ref?.release;
+  };
   const candidates = { defaults: candidateIn(defaults), own: candidateIn(own) };
   const ownRelease = candidates.own ?? own.stable?.release ?? 0;
   return { candidates, revision: `${ownRelease}.${candidates.defaults ?? defaults.stable?.release ?? 0}` };

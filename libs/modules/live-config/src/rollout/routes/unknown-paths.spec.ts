@@ -25,19 +25,19 @@ it.each<[string, number, Rates, Rates, string]>([
   ['a wildcard route of a single replica', 1, { [FILES]: 2 }, { [UNKNOWN_PATHS]: 2 }, FILES],
   ['a mounted proxy', 2, { [OTHER_REQUESTS]: 2 }, { [UNKNOWN_PATHS]: 2 }, OTHER_REQUESTS],
   ['a route beside a scanner', 2, { [FILES]: 2, [UNKNOWN_PATHS]: 5 }, { [UNKNOWN_PATHS]: 7 }, FILES],
-  ['a part of the only route', 3, {}, { 'GET /items': 16, [UNKNOWN_PATHS]: 4 }, 'GET /items'],
+  ['a part of the only route', 3, {}, { 'GET /items': 16, [UNKNOWN_PATHS]: 4 }, 'unknown paths'],
   ['a route that is busier than on its peers', 2, { [FILES]: 1 }, { [UNKNOWN_PATHS]: 3 }, FILES],
   ['several routes', 2, { 'GET /a': 3, 'GET /b': 1, 'GET /c': 1 }, { [UNKNOWN_PATHS]: 5 }, 'GET /a'],
 ])('stops a release that brings 404 for %s', (_name, replicaCount, usual, rates, route) => {
   expect(release(replicaCount, usual, () => rates)).toEqual({
     isStopped: true,
-    objection: expect.stringContaining(`${route} refused`),
+    objection: expect.stringContaining(route),
   });
 });
 
-it('says that the refusals of a lost route are an estimate', () => {
-  expect(release(1, { [FILES]: 1 }, () => ({ [UNKNOWN_PATHS]: 1 })).objection).toMatch(
-    /^GET .*, which is an estimate /,
+it('names a lost route that had less than a twentieth of the requests', () => {
+  expect(release(1, { [FILES]: 1 }, () => ({ [UNKNOWN_PATHS]: 1 })).objection).toContain(
+    `${FILES} has lost its requests`,
   );
 });
 

@@ -1,0 +1,91 @@
+/**
+ * Decides whether the crashes after a release point to it. A host that dies, or a deployment that does not close Corral, ends each replica
+ * once, and so proves nothing. A release is a likely cause if several successors crash too, or if replicas that got it at different times have
+ * lasted equally long, as with a leak.
+ */
+import type { Ack } from '../../layout/ack.js';
+import type { Ending } from '../../layout/ending.js';
+import { listed } from '../../store/subscribers/acknowledgement.js';
+import { type Group, isRegistered } from '../groups.js';
+import type { Reading } from '../requests/readings.js';
+import type { Suspicion } from './experiment.js';
+
+/** In a large fleet some process always ends, so at least this share of an application must crash. */
+const CRASHED_SHARE_MIN = 0.05;
+/** The earlier release must keep a replica alive for three times as long as the release did, within these bounds. */
+const [SURVIVAL_MS_MIN, SURVIVAL_MS_MAX] = [30_000, 180_000];
+
+type Process = Pick<Ack, 'incarnation' | 'instanceId'>;
+
+const keyOf = ({ incarnation, instanceId }: Process): string => `${instanceId}@${incarnation}`;
+
+/**
+ * A script or a migration also reads the configuration, and often ends without closing its subscription, which is no crash of the service.
+ * So a replica is a registered instance, or a worker that was there when the watch began. One that an operator has drained is none any more.
+ */
+export class ReplicaRoll {
+  readonly #replicas = new Set<string>();
+  /** The processes that were there when the watch began, and their names. */
+  readonly #founders = new Set<string>();
+  /** When each process took its release, by the wall clock. */
+  readonly #sinceMs = new Map<string, number>();
+  /** The processes that have outlived their warm-up. */
+  readonly #settled = new Set<string>();
+  #hasBegun = false;
+
+  /** `ended` are processes that the release may have killed before the watch could see them. */
+  note(groups: readonly Group[], ended: readonly Ending[]): void {
+    const members = groups.flatMap((group) => [...group.members]);
+    for (const one of this.#hasBegun ? [] : [...ended, ...members.map(([each]) => each)])
+      this.#founders.add(one.instanceId).add(keyOf(one));
+    for (const one of this.#hasBegun ? [] : ended) this.#replicas.add(keyOf(one));
+    for (const [one, duty] of members) {
+      if (duty.duty === 'withheld') this.#replicas.delete(keyOf(one));
+      else if (isRegistered(duty) || (!this.#hasBegun && duty.isAssumed === true)) this.#replicas.add(keyOf(one));
+    }
+    this.#hasBegun = true;
+  }
+
+  noteReading(one: Process, { ageMs, state }: Reading, wallClockMs: number): void {
+    if (ageMs !== undefined) this.#sinceMs.set(keyOf(one), wallClockMs - ageMs);
+    if (state === 'counted') this.#settled.add(keyOf(one));
+  }
+
+  /** `all` are the abrupt endings on the release, and `usual` those in the same time before it. */
+  judge(all: readonly Ending[], usual: readonly Ending[], groups: readonly Group[]): Suspicion[] {
+    return [...new Set(all.map(({ application }) => application))].flatMap((name) => {
+      const isOwn = ({ application }: Group | Ending): boolean => application === name;
+      return this.#judge(name, all.filter(isOwn), usual.filter(isOwn).length, groups.filter(isOwn)) ?? [];
+    });
+  }
+
+  #judge(group: string, endings: Ending[], usualCount: number, groups: Group[]): Suspicion | undefined {
+    const members = groups.flatMap((each) => [...each.members]);
+    const serving = new Set(members.flatMap(([one, { duty }]) => (duty === 'serving' ? one.instanceId : [])));
+    // A deployment may stop a replica that does not close its subscription, so each new name excuses one of the first replicas.
+    const succeeded = endings
+      .filter((one) => one.ending === 'lost' && this.#founders.has(keyOf(one)) && !serving.has(one.instanceId))
+      .slice(0, [...serving].filter((name) => !this.#founders.has(name)).length);
+    // Once a replica has ended, its successors may crash before they can register.
+    const isShort = endings.some((one) => this.#replicas.has(keyOf(one)) && !succeeded.includes(one));
+    const crashed = endings.filter((one) => !succeeded.includes(one) && (isShort || this.#replicas.has(keyOf(one))));
+    if (crashed.length <= 2 * usualCount || crashed.length < CRASHED_SHARE_MIN * members.length) return undefined;
+
+    const lifeMsOf = (one: Ending): number => (one.endedAtMs ?? NaN) - (this.#sinceMs.get(keyOf(one)) ?? NaN);
+    const spreadOf = (values: readonly number[]): number => Math.max(...values) - Math.min(...values);
+    const [livesMs, apartMs] = [crashed.map(lifeMsOf), spreadOf(crashed.map(({ endedAtMs = NaN }) => endedAtMs))];
+    const successors = crashed.filter((one) => !this.#founders.has(keyOf(one)));
+    const isLeak =
+      crashed.length > members.length / 2 && apartMs >= SURVIVAL_MS_MIN && spreadOf(livesMs) <= apartMs / 3;
+    const isLikely = successors.length > 1 || (successors.length === 0 && isLeak);
+    const lifeMs = successors.length === 0 ? 0 : Math.min(...successors.map((one) => lifeMsOf(one) || 0));
+    const names = [...new Set(crashed.map(({ instanceId }) => instanceId))];
+    return {
+      group,
+      crashed: names,
+      text: `${listed(names)} of ${group} ended abruptly, as in a crash or a stop that does not close Corral`,
+      survivalMs: isLikely ? Math.min(SURVIVAL_MS_MAX, Math.max(SURVIVAL_MS_MIN, 3 * lifeMs)) : undefined,
+      isTotal: members.length === 0 && crashed.length > 1 && !crashed.some((one) => this.#settled.has(keyOf(one))),
+    };
+  }
+}
