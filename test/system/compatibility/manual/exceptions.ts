@@ -11,6 +11,18 @@ export interface Exception {
 
 export const EXCEPTIONS: readonly Exception[] = [
   {
+    row: 'waits up to five minutes for a route or a job',
+    names: [
+      'http: Rollout > requests.groups[].evidence.expected',
+      'http: Rollout > requests.groups[].evidence.logRatios',
+      'http: Rollout > requests.groups[].evidence.succeeded',
+      'http: Rollout > requests.groups[].evidence.variance',
+      'http: Rollout > requests.groups[].failedInRow',
+      'http: Rollout > requests.groups[].hadRequests',
+      'http: Rollout > requests.groups[].refusing',
+    ],
+  },
+  {
     row: 'release only what has changed in their file',
     names: [
       'http: ClaimDto',
