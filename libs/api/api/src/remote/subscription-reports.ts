@@ -66,6 +66,16 @@ export class SubscriptionReports {
     if (hadSoaked && !this.#subscriber.status.isHealthy) this.report();
   }
 
+  /**
+   * A platform of 0.6.0 refuses a report that names a declaration, and a load balancer may lead to one during an upgrade. Returns whether
+   * the error is that refusal. The next report names the declaration again, because it may reach another platform.
+   */
+  repeatForOlderPlatform({ message }: Error): boolean {
+    if (!message.includes('abilities.declaration does not exist')) return false;
+    this.#send({ omitsDeclaration: true });
+    return true;
+  }
+
   answerPreflight(id: string, error: string | undefined): void {
     this.#preflight = { id, error: error && cutError(error) };
     this.report();
@@ -112,7 +122,7 @@ export class SubscriptionReports {
     cancel();
   }
 
-  #send(): void {
+  #send({ omitsDeclaration = false } = {}): void {
     const { failure, isStarting, remarks, replaced, retracted, running: taken } = this.#subscriber.status;
     // A process reports no release until it has finished its start, because a wait would count that release as acknowledged.
     const running = isStarting ? taken && NO_RELEASE : taken;
@@ -125,6 +135,7 @@ export class SubscriptionReports {
     const said = rejection ? { ...rejection, running: accepted?.revision } : accepted;
     if (said === undefined) return;
     const { isHarmed: harmful, ...others } = remarks;
+    if (omitsDeclaration) others.abilities &&= { ...others.abilities, declaration: undefined };
     this.#part.report({ ...said, harmful, ...others, soaked: this.#timers.soaked, preflight: this.#preflight });
   }
 

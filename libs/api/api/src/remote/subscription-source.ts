@@ -80,6 +80,7 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
       onAnswer: (events, isStale) => this.#receive(events, isStale),
       onError: (error) => this.#fail(error),
       onReportError: (error) => {
+        if (this.#reports?.repeatForOlderPlatform(error) === true) return;
         if (error.message !== lastWarning) settings.logger('warn', 'failed to report the release', { error });
         lastWarning = error.message;
       },
