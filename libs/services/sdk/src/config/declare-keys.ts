@@ -12,6 +12,9 @@ import type { Schema } from './schema-values.js';
 /** A shorter value of a variable, such as `true` or `3000`, equals a default by chance. */
 const VARIABLE_LENGTH_MIN = 6;
 const DEPTH_MAX = 16;
+/** Hiding a default costs nothing, so these go beyond the names and values that Corral encrypts. */
+const SECRET_NAME = /(?:keys?|salt|pepper|seed)$/iu;
+const TOKEN_IN_TEXT = /(?=[a-z]{0,11}\d)(?=\d{0,11}[a-z])[a-z\d]{12}|[a-z\d]{20}|:\/\/[^/]*@/iu;
 
 /** The part of JSON Schema that a declaration uses. */
 export interface KeySchema {
@@ -54,14 +57,15 @@ export function keysOfSchema(given: KeySchema, name: string, inherited?: unknown
   const isSecret = schema.writeOnly === true || schema.format === 'password';
   const textOf = (each: unknown): string | undefined => (isSecret ? undefined : publicTextOf(name, each));
   const choices = schema.enum?.map(textOf);
+  const hasOneType = new Set(schema.enum?.flatMap((each) => (each === null ? [] : typeof each))).size <= 1;
   // zod bounds every integer by the safe range, which says nothing to a person.
   const limitOf = (limit: number | undefined): number | undefined =>
     Math.abs(limit ?? 0) < Number.MAX_SAFE_INTEGER ? limit : undefined;
   return [
     {
       name,
-      type: [schema.type].flat().find((type) => type !== 'null') as DeclaredKey['type'],
-      defaultText: textOf(value),
+      type: [hasOneType ? schema.type : []].flat().find((type) => type !== 'null') as DeclaredKey['type'],
+      defaultText: isOfEnvironment(value) ? undefined : textOf(value),
       minimum: limitOf(schema.minimum),
       maximum: limitOf(schema.maximum),
       choices: choices?.every((each) => each !== undefined) === true ? choices : undefined,
@@ -75,17 +79,18 @@ export function declarationOfKeys(keys: readonly DeclaredKey[], readsOthers = fa
   return { keys: named, isPartial: readsOthers || named.length < keys.length };
 }
 
-/**
- * Every viewer reads a declaration, so it leaves out a value that may be a secret. That includes one from the environment, as in
- * `stripe = process.env.STRIPE ?? ''`, and any object, whose inner names would have to be judged too.
- */
+/** A default may come from a variable, as in `stripe = process.env.STRIPE ?? ''`. */
+function isOfEnvironment(value: unknown): boolean {
+  const variables = Object.values(process.env).filter((each = '') => each.length >= VARIABLE_LENGTH_MIN) as string[];
+  return [value].flat().some((each) => typeof each === 'string' && variables.some((one) => each.includes(one)));
+}
+
+/** Every viewer reads a declaration, so it leaves out a value that may be a secret, and any object, whose inner names it does not judge. */
 function publicTextOf(name: string, value: unknown): string | undefined {
   const isPublic = (each: unknown): boolean => {
     if (typeof each !== 'string') return typeof each === 'boolean' || (Number.isFinite(each) && !namesSecret(name));
-    const isOfEnvironment = Object.values(process.env).some(
-      (variable = '') => variable.length >= VARIABLE_LENGTH_MIN && each.includes(variable),
-    );
-    return !isOfEnvironment && !looksSecret(name, each) && !/keys?$/iu.test(name);
+    const hasSecretName = name.split('.').some((step) => namesSecret(step) || SECRET_NAME.test(step));
+    return !hasSecretName && !looksSecret(name, each) && !TOKEN_IN_TEXT.test(each);
   };
   return [value].flat().every(isPublic) ? textOfValue(value as string, 'json') : undefined;
 }
