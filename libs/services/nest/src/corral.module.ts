@@ -22,6 +22,7 @@ import {
 import { DiscoveryModule } from '@nestjs/core';
 import { type ServiceClientOptions, serviceClientProvider } from './clients/service-client.provider.js';
 import { ConfigExplorer } from './config/config-explorer.js';
+import { KeyDeclarer } from './config/declare-application.js';
 import { LiveConfigService } from './config/live-config.service.js';
 import { typedConfigView } from './config/typed-config-view.js';
 import { declarationOf, type TypedConfig, typedConfigToken } from './config/typed-config.js';
@@ -65,6 +66,7 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     GracefulShutdown,
     NameCollisions,
     JobMethods,
+    KeyDeclarer,
     ServiceHttp,
     SettledStart,
     ShardWorkers,

@@ -2,9 +2,9 @@
 import 'reflect-metadata';
 import * as corral from '@corral/nest';
 import { describe, expect, it } from '@jest/globals';
-import { Injectable, type Provider } from '@nestjs/common';
+import { Injectable, type Provider, UseGuards } from '@nestjs/common';
 import { Expose, Transform, Type } from 'class-transformer';
-import { IsBoolean, IsEnum, IsInt, IsString, Max, Min, ValidateNested } from 'class-validator';
+import { Allow, IsBoolean, IsEnum, IsIn, IsInt, IsString, Max, Min, ValidateNested } from 'class-validator';
 import { z } from 'zod';
 import { start, two, type Way } from './replicas.js';
 
@@ -45,6 +45,22 @@ class ZodLimits extends corral.fromSchema(
     rates: z.record(z.string(), z.number()).default({}),
   }),
 ) {}
+
+class Cluster extends Pool {
+  @IsInt() nodes: number = 3;
+}
+
+@corral.ConfigClass('limits')
+class LooseLimits {
+  @IsIn(['auto', 4]) workers: number | string = 'auto';
+  @Allow() timeout: number | string = 5000;
+  @Allow() retries: number | string = 'forever';
+  @ValidateNested()
+  @Type(() => Pool, { discriminator: { property: 'kind', subTypes: [{ name: 'cluster', value: Cluster }] } })
+  pool: Pool = new Pool();
+  isLarge = (amount: number): boolean => amount > 10;
+  weiMax = 10n ** 18n;
+}
 
 describe.each<Way>(['platform', 'session'])('declared keys, with a %s', (way) => {
   let count = 0;
@@ -129,6 +145,33 @@ describe.each<Way>(['platform', 'session'])('declared keys, with a %s', (way) =>
     const stored = two.stage.connectClient().children('/corral/config/shop/cart/declarations');
     expect(await two.stage.wait(stored)).toHaveLength(2);
     for (const { close } of replicas) await close();
+  });
+
+  it('let a field take several types, a function or a subclass', async () => {
+    const { app, close } = await replica(LooseLimits);
+    const edits = { workers: '4', timeout: '5s', retries: '3', pool: '{"kind": "cluster"}', 'pool.nodes': '5' };
+    for (const [name, text] of Object.entries(edits))
+      expect(await set(`limits.${name}`, text)).toContain('is applied by 1 of 1');
+    const { pool, retries, timeout, workers } = app.get(LooseLimits);
+    expect([workers, timeout, retries, (pool as Cluster).nodes]).toEqual([4, '5s', 3, 5]);
+    await close();
+  });
+
+  it('include those of guards, which are no providers', async () => {
+    @Injectable()
+    class Gate {
+      @corral.ConfigValue('maintenance', { default: false }) isClosed!: boolean;
+      canActivate(): boolean {
+        return !this.isClosed;
+      }
+    }
+    @Injectable()
+    @UseGuards(Gate)
+    class Guarded {}
+    const { close } = await replica(Limits, [Guarded]);
+    expect(await set('maintenance', 'true')).toContain('is applied by 1 of 1');
+    expect(await set('maintenanse', 'true')).toContain('write maintenance');
+    await close();
   });
 
   it.each(['injects', 'gets'])('call nothing unread beside a replica that %s the service', async (how) => {

@@ -2,6 +2,7 @@ import type { KeySchema } from '@corral/sdk/internal';
 import type { Type } from '@nestjs/common';
 import { plainToInstance } from 'class-transformer';
 import { getMetadataStorage } from 'class-validator';
+import { takesSeveralTypes } from './convert-fields.js';
 import { scalarTypeOf, typeOfValue } from './declared-type.js';
 
 /** What the validators of class-validator say about a key, by their names. */
@@ -35,10 +36,15 @@ export function keySchemaOfClass(type: Type<object>, above: readonly Type[] = []
     const known = { default: value, description: swagger?.description };
     if (own.some(({ each }) => each) || Array.isArray(value)) return { ...known, type: 'array' };
     const nested = [annotated, value?.constructor as Type | undefined].find((each) => each && rulesOf(each).length > 0);
-    if (nested !== undefined && nested !== type && !above.includes(nested))
-      return { ...known, ...keySchemaOfClass(nested as Type<object>, [...above, type]) };
+    if (nested !== undefined && nested !== type && !above.includes(nested)) {
+      // With a discriminator, `@Type` asks the section for a name that chooses a subclass, whose keys are unknown.
+      const mayBeSubclass = namesReadBy(type, name)?.length !== namesReadBy(nested as Type<object>)?.length;
+      const section = keySchemaOfClass(nested as Type<object>, [...above, type]);
+      return { ...known, ...section, ...(mayBeSubclass && { additionalProperties: true }) };
+    }
+    const byDefault = takesSeveralTypes(defaults, name) ? undefined : typeOfValue(value);
     const said = own.map((rule) => RULES[rule.name ?? '']?.(rule.constraints?.[0] as never));
-    return Object.assign({ ...known, type: scalarTypeOf(annotated) ?? typeOfValue(value) }, ...said) as KeySchema;
+    return Object.assign({ ...known, type: scalarTypeOf(annotated) ?? byDefault }, ...said) as KeySchema;
   };
   const names = new Set([...Object.keys(defaults), ...rules.map(({ propertyName }) => propertyName)]);
   const properties = Object.fromEntries([...names].map((name) => [name, fieldOf(name)]));
@@ -49,16 +55,28 @@ export function keySchemaOfClass(type: Type<object>, above: readonly Type[] = []
 
 /**
  * `@Expose({ name })` lets a field read a key of another name. class-transformer does not publish its metadata, so this function records
- * which names it asks for. The result is `undefined` if a `@Transform` cannot do without values.
+ * which names it asks for, at the top or in a section. The result is `undefined` if a `@Transform` cannot do without values.
  */
-function namesReadBy(type: Type<object>): string[] | undefined {
+function namesReadBy(type: Type<object>, section?: string): string[] | undefined {
   const names = new Set<string>();
-  const note = (target: object, name: string | symbol): unknown => {
+  const note = (target: object, name: string | symbol): void => {
     if (typeof name === 'string' && !(name in target) && name !== 'then') names.add(name);
-    return Reflect.get(target, name);
   };
+  const probe = new Proxy(
+    {},
+    {
+      get(target, name): unknown {
+        note(target, name);
+        return Reflect.get(target, name);
+      },
+      has(target, name): boolean {
+        note(target, name);
+        return name in target;
+      },
+    },
+  );
   try {
-    plainToInstance(type, new Proxy({}, { get: note }));
+    plainToInstance(type, section === undefined ? probe : { [section]: probe });
     return [...names];
   } catch {
     return undefined;

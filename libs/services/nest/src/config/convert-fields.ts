@@ -1,4 +1,4 @@
-import { getMetadataStorage } from 'class-validator';
+import { getMetadataStorage, ValidationTypes } from 'class-validator';
 import type { ConfigIssue } from '@corral/sdk/internal';
 import { convert, type ScalarType, scalarTypeOf, typeFault, typeOfValue } from './declared-type.js';
 
@@ -30,13 +30,18 @@ export function convertFields(instance: object, plain: unknown, above: string): 
     // `@Type(() => Boolean)` makes true of every string but the empty one.
     if (value === true && typeof published === 'string' && convert(published, type) === false) fields[name] = false;
     if (typeof value !== 'string') return [];
-    const message = typeFault(value, type);
+    const message = takesSeveralTypes(instance, name) ? undefined : typeFault(value, type);
     fields[name] = convert(value, type) ?? value;
     return message === undefined ? [] : [{ path, message }];
   });
 }
 
-const rulesOf = ({ constructor }: object): { propertyName: string; name?: string }[] =>
+/** Whether `@Allow()` is on a field whose annotation names no single type. */
+export const takesSeveralTypes = (instance: object, name: string): boolean =>
+  scalarTypeOf(Reflect.getMetadata('design:type', instance, name)) === undefined &&
+  rulesOf(instance).some(({ propertyName, type }) => propertyName === name && type === ValidationTypes.WHITELIST);
+
+const rulesOf = ({ constructor }: object): { propertyName: string; type: string; name?: string }[] =>
   typeof constructor === 'function'
     ? getMetadataStorage().getTargetValidationMetadatas(constructor, '', false, false)
     : [];
@@ -52,7 +57,9 @@ function faultByDefault(instance: object, name: string): string | undefined {
   const [value, type] = [fields[name], typeOfValue(byDefault)];
   if (byDefault == null || value == null) return undefined;
   if (Array.isArray(byDefault)) return Array.isArray(value) ? undefined : 'must be a list';
-  if (type === undefined) return typeof value === 'object' ? undefined : 'must be a section';
+  if (typeof byDefault === 'object') return typeof value === 'object' ? undefined : 'must be a section';
+  // No document can hold a function or a bigint, so such a default says nothing about the published value.
+  if (type === undefined) return undefined;
   fields[name] = convert(value, type) ?? value;
   return typeFault(value, type);
 }

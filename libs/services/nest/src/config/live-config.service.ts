@@ -44,6 +44,8 @@ export class LiveConfigService {
   readonly #changes = new Subject<ConfigSnapshot>();
   /** The declared keys by their names, for as long as the application has read no others. */
   #declared: ReadonlyMap<string, DeclaredKey> | undefined;
+  /** The paths that were read before the declaration. */
+  #earlyReads: Set<string> | undefined = new Set();
   readonly #stopWatchingSource: (() => void) | undefined;
 
   /** Without a source, every read throws a `ConfigUsageError`. */
@@ -139,14 +141,17 @@ export class LiveConfigService {
   }
 
   /** @internal */
-  declare(declaration: Declaration): void {
-    const { isPartial, keys } = declaration;
-    this.#declared = isPartial === true ? undefined : new Map(keys.map((key) => [key.name, key]));
-    if (keys.length > 0) this.#given?.declare?.(declaration);
+  declare({ isPartial, keys }: Declaration): void {
+    const declared = new Map(keys.map((key) => [key.name, key]));
+    const readsOthers = isPartial === true || [...(this.#earlyReads ?? [])].some((path) => !declared.has(path));
+    this.#earlyReads = undefined;
+    this.#declared = readsOthers ? undefined : declared;
+    if (keys.length > 0) this.#given?.declare?.({ keys, isPartial: readsOthers });
   }
 
   /** Code that has this service from `app.get()` shows only by its reads. */
   #noteRead(path: string): void {
+    this.#earlyReads?.add(path);
     if (this.#declared?.has(path) === false) this.declare({ keys: [...this.#declared.values()], isPartial: true });
   }
 
