@@ -15,19 +15,20 @@ interface OfGroup {
   readonly group: string;
 }
 
-interface OfTransport extends Omit<ServiceClientSettings, 'attemptsMax' | 'keyOf' | 'portName' | 'portOf'> {
-  readonly connect?: undefined;
-  /** The service under which the candidates are registered. It tells the ports of a hybrid application. Default: the name of the group. */
-  readonly service?: string;
-  /** The options of Nest's gRPC transport. With them the client is a `ClientGrpc`. */
-  readonly grpc?: GrpcOptions;
-}
-
 /**
  * The options of a client that follows the active candidate of a failover group, for `forActive`. With `connect`, the client is an
  * `ActiveConnection`. Otherwise it calls the active over the TCP or gRPC transport of NestJS.
  */
-export type ActiveClientOptions = OfGroup & (ConnectionOptions<unknown> | OfTransport);
+export type ActiveClientOptions =
+  | (OfGroup & ConnectionOptions<unknown>)
+  | (OfGroup &
+      Omit<ServiceClientSettings, 'attemptsMax' | 'keyOf' | 'portName' | 'portOf'> & {
+        readonly connect?: undefined;
+        /** The service under which the candidates are registered. It tells the ports of a hybrid application. Default: the name of the group. */
+        readonly service?: string;
+        /** The options of Nest's gRPC transport. With them the client is a `ClientGrpc`. */
+        readonly grpc?: GrpcOptions;
+      });
 
 type Dependencies = [Coordination, Discovery, RoleHolders, Connection];
 
