@@ -61,7 +61,7 @@ describe.each(['direct', 'remote'] as const)('the gate auto (%s)', (way) => {
     expect(replicas.filter(({ seen }) => seen.includes(2))).toHaveLength(1);
   });
 
-  it('stops a release whose canary a caller keeps setting aside, although its own counts are clean', async () => {
+  async function openPool() {
     const { cluster } = two.stage;
     const platformClient = two.stage.platformClient({ urls: [two.platforms[0].url], token: 'team' });
     const roles = { processName: 'orders', registry: { caller: { name: 'orders' } }, logger: silentLogger };
@@ -71,6 +71,22 @@ describe.each(['direct', 'remote'] as const)('the gate auto (%s)', (way) => {
         : await two.stage.wait(remoteApi(platformClient, { clock: two.stage.clock }).openRoles(roles));
     const pool = pools.pool('shop-cart', {});
     await two.stage.wait(pool.ready());
+    return pool;
+  }
+
+  it.each(['a', 'b'])('does not choose %s as the canary while a caller has set it aside', async (ejected) => {
+    const pool = await openPool();
+    for (let i = 0; i < 12; i += 1) {
+      const { done, instance } = pool.pick();
+      done(instance.id === ejected ? 'failure' : 'success');
+    }
+    await fleet.publish(2, { strategy: 'canary' } as object);
+    expect((await serve(served, 5)).rollout.canaries).toEqual([ejected === 'a' ? 'b' : 'a']);
+    pool.close();
+  });
+
+  it('stops a release whose canary a caller keeps setting aside, although its own counts are clean', async () => {
+    const pool = await openPool();
     await fleet.publish(2, { strategy: 'canary' } as object);
     const call = () => {
       for (let i = 0; i < 12; i += 1) {

@@ -115,6 +115,6 @@ function findUnseen({ canaries, others, replicaRatio }: Window, past: RouteHisto
   const unseen = named
     .slice(0, UNSEEN_MAX)
     .map((name) => (isJob(name) ? `the ${name} did not run` : `${name} got no request`));
-  if (named.length > UNSEEN_MAX) unseen.push(`nor did ${named.length - UNSEEN_MAX} more`);
+  if (named.length > UNSEEN_MAX) unseen.push(`and ${named.length - UNSEEN_MAX} more were not seen`);
   return [unseen, names.some(isAwaited)];
 }
