@@ -70,7 +70,8 @@ export class RequestCounter {
   /** Answers the open questions, all of which must be passed. Returns whether there is something new to report. */
   ask(questions: readonly CountQuestion[]): boolean {
     const [before, marks] = [this.#answers, this.#marks];
-    [this.#questions, this.#marks] = [questions, new Map()];
+    this.#questions = questions;
+    this.#marks = new Map();
     this.#answers = questions.flatMap(({ isCumulative, key, round }): CountAnswer[] => {
       const [last, known] = [marks.get(key), before.filter((each) => each.key === key)];
       const ageMs = Math.round(this.#clock.nowMs() - this.#releaseSinceMs);

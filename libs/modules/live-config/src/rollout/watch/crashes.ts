@@ -76,7 +76,7 @@ export class ReplicaRoll {
     const [livesMs, apartMs] = [crashed.map(lifeMsOf), spreadOf(crashed.map(({ endedAtMs = NaN }) => endedAtMs))];
     const successors = crashed.filter((one) => !this.#founders.has(keyOf(one)));
     const isLeak =
-      crashed.length > members.length / 2 && apartMs >= SURVIVAL_MS_MIN && spreadOf(livesMs) <= apartMs / 2;
+      crashed.length > members.length / 2 && apartMs >= SURVIVAL_MS_MIN && spreadOf(livesMs) <= apartMs / 3;
     const isLikely = successors.length > 1 || (successors.length === 0 && isLeak);
     const lifeMs = successors.length === 0 ? 0 : Math.min(...successors.map((one) => lifeMsOf(one) || 0));
     const names = [...new Set(crashed.map(({ instanceId }) => instanceId))];
