@@ -84,7 +84,9 @@ export function levelOf(excess: Excess, window: Window, { isLast }: RouteRule): 
   const { doubt, dueMs, limit, proof, sampleOf } = excess;
   const share = shareOf(sampleOf(window.canaries));
   const thirds = window.thirds.map(({ canaries }) => sampleOf(canaries));
-  const isRaised = ({ all, bad }: Sample): boolean => bad >= Math.max(limit, share / 4) * all;
+  // One bad request among many is ordinary, and must not make a burst look lasting.
+  const isRaised = ({ all, bad }: Sample): boolean =>
+    bad >= Math.max(limit, share / 3) * all && (bad > 1 || all < BUSY_REQUESTS);
   const isCalm = window.thirds[2]!.ms >= CALM_MS && share * thirds[2]!.all >= CALM_BAD_MIN && !isRaised(thirds[2]!);
   if (isCalm || doubt > SUSPECT_CHANCE) return undefined;
   if (proof > (isLast && window.isWhole ? LAST_CHANCE : PROVEN_CHANCE) || !thirds.every(isRaised)) return 'suspected';
@@ -153,7 +155,9 @@ function compare(route: string, line: Line, window: Window, past: Past, rule: Ro
   // Canaries that have not served a single request are in no burst, so they need half the time.
   const isDead = route === ALL_REQUESTS && symptom === 'failed' && own.bad === own.all;
   const dueMs = isDead ? rule.failureMs / 2 : isFailure ? rule.failureMs : rule.slowMs;
-  const level = levelOf({ sampleOf, limit, doubt, proof, dueMs }, window, rule);
+  // Among many routes, one has a few failures by chance, so the last look is lenient only with the sum, or a route that is broken.
+  const isLast = rule.isLast && (route === ALL_REQUESTS || symptom !== 'failed' || shareOf(own) >= 0.25);
+  const level = levelOf({ sampleOf, limit, doubt, proof, dueMs }, window, { ...rule, isLast });
   if (level === undefined) return undefined;
 
   const [name, shown] = peers.all > 0 ? ['the others', window.others] : ['before the release', past.own];
