@@ -77,7 +77,7 @@ export function judgeGroup(counted: RequestComparison, witnesses: Witnesses, sta
   if (rule.isLast && caller !== undefined) return { ...judged, result: 'fail', objection: caller };
 
   // A controller that has taken over must first see for itself what its predecessor has doubted.
-  const inherited = history.ms < failureMs && counted.isWaiting === true ? counted.objection : undefined;
+  const inherited = windows[0]!.ms < failureMs && counted.isWaiting === true ? counted.objection : undefined;
   const doubt = first?.text ?? caller ?? inherited;
   // The gate `requests` rolls back a release that does not pass, which a doubt does not justify.
   const objection = gate !== AUTO && isOver ? undefined : (doubt ?? slowAlone?.text);

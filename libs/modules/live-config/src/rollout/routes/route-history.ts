@@ -32,10 +32,6 @@ export class RouteHistory {
   readonly #pasts = new Map<string, RouteHistograms>();
   readonly #canaries = new Set<string>();
 
-  get ms(): number {
-    return this.#periods.reduce((sum, { ms }) => sum + ms, 0);
-  }
-
   get whole(): Span {
     return mergeSpans(this.#periods);
   }

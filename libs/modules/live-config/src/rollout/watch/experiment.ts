@@ -70,7 +70,7 @@ export class Experiment {
     const result = finding ? this.#compare(finding) : this.#outlive(ms, back, survivalMs);
     // A doubt about the earlier release is decided first, because it may have a key that is no longer valid.
     if (this.#stepMs < STEP_MS_MAX) return harm === undefined ? result : undefined;
-    return result ?? (this.#history.ms === 0 ? 'could not be tried' : 'has shown no clear difference');
+    return result ?? (this.#history.whole.ms === 0 ? 'could not be tried' : 'has shown no clear difference');
   }
 
   /** Whether the suspected fault makes up a harm, while the rest has recovered from it. */
