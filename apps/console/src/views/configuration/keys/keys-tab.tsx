@@ -18,6 +18,8 @@ import { type KeyRow, openKeyForm } from './key-form.js';
 import { useKeys } from './use-keys.js';
 
 const textOf = ({ name, released }: KeyRow): string => `${name} ${released?.text ?? ''}`;
+const limitsOf = ({ declared }: KeyRow): string | undefined =>
+  (declared?.choices ?? declared?.minimum ?? declared?.maximum) === undefined ? undefined : declared?.allowed;
 const keyOf = ({ draft, name }: KeyRow): string => (draft === undefined ? `key ${name}` : `draft ${idOf(draft.edit)}`);
 
 /** Shows the effective keys together with the draft. */
@@ -152,7 +154,16 @@ function columnsOf({ flip: onFlip, open }: RowActions, drafts: KeyDrafts | undef
         </>
       ),
     },
-    { name: 'value', title: 'Value', cell: (row) => <ValueCell {...row} onFlip={drafts && onFlip} /> },
+    {
+      name: 'value',
+      title: 'Value',
+      cell: (row) => (
+        <>
+          <ValueCell {...row} onFlip={drafts && onFlip} />
+          <Description text={limitsOf(row)} />
+        </>
+      ),
+    },
     {
       name: 'from',
       title: 'From',
@@ -197,9 +208,6 @@ function ValueCell({
         {flag && onFlip && <Toggle aria-label={flag.name} checked={isOn(flag.value)} onChange={() => onFlip(flag)} />}
         <KeyValue text={released?.text ?? declared?.defaultText} />
         {released ? <KeyTags of={released} /> : declared?.defaultText !== undefined && <Tag color="gray">default</Tag>}
-        {(declared?.choices ?? declared?.minimum ?? declared?.maximum) !== undefined && (
-          <Quiet>{declared?.allowed}</Quiet>
-        )}
       </Line>
     );
   const { text, type, unset } = draft.edit;
