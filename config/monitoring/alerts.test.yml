@@ -389,6 +389,18 @@ tests:
         eval_time: 13m
         exp_samples: []
 
+  - name: an instance fails its check, briefly and then for long
+    interval: 1m
+    input_series:
+      - { series: 'corral_platform_service_troubled{instance="p1", service="web"}', values: '1x5 stale _x5 1x15' }
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="CorralServiceTroubled", alertstate="firing"})'
+        eval_time: 15m
+        exp_samples: []
+      - expr: 'count by (service) (ALERTS{alertname="CorralServiceTroubled", alertstate="firing"})'
+        eval_time: 25m
+        exp_samples: [{ labels: '{service="web"}', value: 1 }]
+
   - name: shards lack an owner during a scale-in, and then for long
     interval: 30s
     input_series:

@@ -169,6 +169,13 @@ groups:
         annotations:
           summary: '{{ or $labels.service "a service" }} has callers and no serving instance'
           action: 'Its calls fail, and "corral service status NAME" shows why. The log of the platforms names it too.'
+      - alert: CorralServiceTroubled
+        expr: 'max by (service) (corral_platform_service_troubled) or (max(corral_platform_services_troubled) > 0 unless on () corral_platform_service_troubled)'
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ or $labels.service "a service" }} has failing or lost instances, or none that serves'
+          action: 'The overview of the console and "corral doctor" give the reason.'
       - alert: CorralShardsUnserved
         expr: 'max(corral_platform_shards_unserved) > 0'
         for: 2m

@@ -71,6 +71,7 @@ declare module './transport/http/openapi/response.decorators.js' {
     InstanceLease: registry.InstanceLease;
     InstanceList: api.InstanceList;
     IssuedCertificate: identity.IssuedCertificate;
+    ConditionList: admin.ConditionList;
     DeclaredKey: config.ListedDeclaredKey;
     StoredDeclaration: api.StoredDeclaration;
     EffectiveKey: config.EffectiveKey;

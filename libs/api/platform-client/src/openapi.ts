@@ -852,6 +852,7 @@ export interface paths {
     readonly get: { readonly query: { readonly text?: string }; readonly 200: components['schemas']['SearchMatches'] };
   };
   readonly '/v1/overview/departures': { readonly get: { readonly 200: components['schemas']['DepartureList'] } };
+  readonly '/v1/overview/conditions': { readonly get: { readonly 200: components['schemas']['ConditionList'] } };
   readonly '/v1/overview/hosts': { readonly get: { readonly 200: components['schemas']['HostList'] } };
   readonly '/v1/znodes': {
     readonly get: { readonly query: { readonly path: string }; readonly 200: components['schemas']['Znode'] };
@@ -1697,6 +1698,7 @@ export interface components {
         readonly state:
           'leader' | 'follower' | 'observer' | 'standalone' | 'read-only' | 'looking' | 'unreachable' | 'unknown';
         readonly problem?: string;
+        readonly trouble?: string;
         readonly lag?: number;
         readonly zxid?: string;
         readonly connections?: number;
@@ -1853,6 +1855,7 @@ export interface components {
         readonly host: string;
         readonly instances: number;
         readonly healthy: number;
+        readonly hasLosses?: boolean;
         readonly services: readonly string[];
       }[];
     };
@@ -1995,6 +1998,13 @@ export interface components {
       readonly certificate: string;
       readonly issuedAtMs: number;
       readonly expiresAtMs: number;
+    };
+    readonly ConditionList: {
+      readonly services: readonly {
+        readonly service: string;
+        readonly state: 'unserved' | 'degraded' | 'idle';
+        readonly text: string;
+      }[];
     };
     readonly DeclaredKey: {
       readonly name: string;
@@ -2243,7 +2253,7 @@ export interface components {
     };
     readonly ProblemList: {
       readonly problems: readonly {
-        readonly kind: 'application' | 'failover-group' | 'service' | 'shard-group';
+        readonly kind: 'application' | 'failover-group' | 'job' | 'service' | 'shard-group';
         readonly name: string;
         readonly text: string;
         readonly isCritical: boolean;

@@ -9,6 +9,7 @@ export interface ServingFacts {
   readonly health: 'passing' | 'warning' | 'failing' | 'unknown';
   readonly healthReason?: string | undefined;
   readonly weight: number;
+  readonly metadata?: Readonly<Record<string, string>> | undefined;
 }
 
 /** `not-ready` and `stopping` come from the process, `disabled` and `drained` from an operator or an evacuation, `failing` from the probes. */
@@ -44,6 +45,7 @@ export function isServing(instance: ServingFacts): boolean {
 export function servingOf(instance: ServingFacts): Serving {
   const cause = causeOf(instance);
   if (cause === undefined) return { isServing: true };
-  const detail = cause === 'failing' && instance.healthReason !== undefined ? `: ${instance.healthReason}` : '';
-  return { isServing: false, cause, reason: REASONS[cause] + detail };
+  const detail =
+    cause === 'failing' ? instance.healthReason : cause === 'not-ready' && instance.metadata?.['corral-reason'];
+  return { isServing: false, cause, reason: REASONS[cause] + (detail ? `: ${detail}` : '') };
 }

@@ -235,6 +235,7 @@ export function callersSuite(stage: CliStage): void {
     expect(await unserved()).toBe(before + 1);
     const named = await stage.result((await scene.request(1, 'GET', '/metrics')).text());
     expect(named).toContain(`corral_platform_service_unserved{service="${a.instance.service}"} 1`);
+    expect(named).toContain(`corral_platform_service_troubled{service="${a.instance.service}"} 1`);
     await stage.result(a.update({ status: 'UP' }));
     expect(await unserved()).toBe(before);
     pool.close();

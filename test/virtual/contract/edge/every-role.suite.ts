@@ -46,6 +46,7 @@ const LISTS = [
   'GET /v1/overview/problems',
   'GET /v1/overview/applications',
   'GET /v1/overview/departures',
+  'GET /v1/overview/conditions',
   'GET /v1/overview/hosts',
   'GET /v1/overview/search',
   'GET /v1/ensemble',

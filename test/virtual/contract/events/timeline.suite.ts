@@ -63,8 +63,14 @@ describe('the timeline', () => {
     await register('a', { ttlMs: 5000 });
     expect(await departures()).toMatchObject({ services: [{ lost: 1, hosts: ['127.0.2.1'], isStopped: false }] });
     expect((await two.apis[1].get('/v1/overview/hosts')).body).toEqual({
-      hosts: [{ host: '127.0.2.1', instances: 0, healthy: 0, services: ['shop-cart'] }],
+      hosts: [{ host: '127.0.2.1', instances: 0, healthy: 0, services: ['shop-cart'], hasLosses: true }],
     });
+    // A platform that starts now has never seen the service.
+    const environment = { CORRAL_PLATFORM_AUTH_TOKEN_FILE: two.tokens.path };
+    const late = two.stage.http((await two.stage.cluster.startPlatform({ environment })).url, 'team');
+    expect((await late.get('/v1/overview/problems')).body.problems).toEqual([
+      { kind: 'service', name: 'shop-cart', text: 'no instances, 1 lost on 127.0.2.1', isCritical: true },
+    ]);
     await register('b');
     expect(await departures()).toEqual({ services: [] });
     await two.apis[0].send('DELETE', `${INSTANCES}/b`);

@@ -5,6 +5,7 @@ import { notes } from '../../command-line/help-text.js';
 import type { Facts } from '../../doctor/facts.js';
 import { type Finding, summaryOf } from '../../doctor/finding.js';
 import { judge } from '../../doctor/rules/judge.js';
+import { fleetProblems } from '../../doctor/survey/fleet-problems.js';
 import { surveyDefaults, surveyFile, surveyServers } from '../../doctor/survey/survey.js';
 import { connectOptionsOf, namesServer } from '../../ensemble/connect-options.js';
 import { connected, type ConnectionOptions } from '../../ensemble/connection-options.js';
@@ -14,7 +15,8 @@ import { outputOption, show } from '../../output/output-option.js';
 const DESCRIPTION = `Check for security and reliability problems. With a file, checks that local
 server or platform. Otherwise checks the ensemble of --server, which may be Apache ZooKeeper. Tests
 what an unauthenticated client can do on each port, and writes nothing. With credentials, it also
-reads protected ACLs, the member list, and the names that services share by accident.`;
+reads protected ACLs, the member list, and the names that services share by accident.
+The problems that the console lists, such as a failing service, are warnings here.`;
 
 /** `corral doctor [FILE]` */
 export const doctor: DefineCommand = (command) =>
@@ -30,7 +32,11 @@ export const doctor: DefineCommand = (command) =>
       }),
     )
     .action(async (file, options) => {
-      const findings = judge(await survey(file, options), Date.now());
+      const facts = await survey(file, options);
+      const findings = [
+        ...judge(facts, Date.now()),
+        ...(file === undefined ? await fleetProblems(options, facts) : []),
+      ];
       await show(options, { findings }, () => textOf(findings));
       if (findings.some(({ severity }) => severity === 'problem')) throw new Exit();
     });

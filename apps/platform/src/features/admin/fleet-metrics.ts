@@ -8,6 +8,7 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { PlatformCallers } from '../registry/callers/platform-callers.js';
+import { FleetService } from './overview/fleet.service.js';
 import { UnservedServices } from './unserved-services.js';
 
 /**
@@ -19,6 +20,7 @@ export class FleetMetrics implements OnApplicationBootstrap, OnApplicationShutdo
   readonly #stop = new AbortController();
   #services: AllServices | undefined;
   #unserved: UnservedServices | undefined;
+  #troubled: readonly string[] = [];
   #removedCount = 0;
   #deregisteredCount = 0;
 
@@ -28,6 +30,7 @@ export class FleetMetrics implements OnApplicationBootstrap, OnApplicationShutdo
     @Inject(LOG) private readonly log: Logger,
     metrics: PlatformMetrics,
     private readonly callers: PlatformCallers,
+    fleet: FleetService,
   ) {
     metrics.gauge('instances', 'Listed instances of all services.', () => this.#count(() => true));
     metrics.gauge('instances_preserved', 'Instances that have vanished, and that self-preservation keeps listed.', () =>
@@ -43,6 +46,12 @@ export class FleetMetrics implements OnApplicationBootstrap, OnApplicationShutdo
       '1 for each such service that the token may see.',
       () => this.#unserved?.names ?? [],
     );
+    metrics.gauge('services_troubled', 'Services that the console lists as a problem.', async () => {
+      const found = ensemble.client.state === 'connected' ? await fleet.conditions().catch(() => undefined) : undefined;
+      if (found) this.#troubled = found.filter(({ state }) => state !== 'idle').map(({ service }) => service);
+      return this.#troubled.length;
+    });
+    metrics.serviceGauge('service_troubled', '1 for each such service that the token may see.', () => this.#troubled);
     metrics.counter(
       'instances_removed_total',
       'Instances that are no longer listed, for any reason.',

@@ -34,6 +34,8 @@ export interface MemberView {
   readonly state: MemberState;
   /** Why the member reports no statistics, and the remedy. */
   readonly problem?: string;
+  /** Why the member does not do its work. It is absent if the member does, or if that is unknown. */
+  readonly trouble?: string;
   /** How many transactions the member is behind the leader. */
   readonly lag?: number;
   readonly zxid?: string;
@@ -84,11 +86,11 @@ export interface ChangeList {
 }
 
 export interface ProblemView {
-  readonly kind: 'application' | 'failover-group' | 'service' | 'shard-group';
+  readonly kind: 'application' | 'failover-group' | 'job' | 'service' | 'shard-group';
   /** `namespace/application` for an application. */
   readonly name: string;
   readonly text: string;
-  /** False if the problem affects only some subscribers, or only a future failover. */
+  /** False if the problem affects only some subscribers or instances, a job, or a future failover. */
   readonly isCritical: boolean;
 }
 
@@ -252,6 +254,18 @@ export interface ServiceDepartures {
   readonly isStopped: boolean;
 }
 
+/** A service that does not simply serve. */
+export interface ServiceCondition {
+  readonly service: string;
+  /** An `idle` service was stopped or drained on purpose, and is no problem. */
+  readonly state: 'unserved' | 'degraded' | 'idle';
+  readonly text: string;
+}
+
+export interface ConditionList {
+  readonly services: readonly ServiceCondition[];
+}
+
 export interface DepartureList {
   readonly services: readonly ServiceDepartures[];
 }
@@ -261,6 +275,8 @@ export interface HostView {
   readonly host: string;
   readonly instances: number;
   readonly healthy: number;
+  /** Whether an instance was lost here in the last 15 minutes, and has no successor. */
+  readonly hasLosses?: boolean;
   /** The services on this host, including those whose instances were lost here in the last 15 minutes. */
   readonly services: readonly string[];
 }

@@ -1,9 +1,8 @@
 import { type HoldRef, type JobLeaseRef, type JobOperations, JOBS, readable, theLock } from '@corral/api/internal';
 import {
-  hasFailed,
-  isUnfinished,
   jobLockPathOf,
   jobPathOf,
+  lastFailureOf,
   listJobs,
   prepareJob,
   readJob,
@@ -16,7 +15,6 @@ import { ApiService, type Served } from '../../core/operations/api.service.js';
 import { HoldingsService } from './holdings.service.js';
 
 const SCRAPE_MS_MAX = 1000;
-const DAY_MS = 86_400_000;
 
 const holdOf = ({ leaseId, name }: JobLeaseRef): HoldRef => ({ kind: 'lock', name: jobLockPathOf(name), leaseId });
 
@@ -59,12 +57,11 @@ export class JobsService extends ApiService<JobOperations> {
     );
   }
 
-  /** The age is limited, so that a job which no longer exists does not alert for ever. A scrape must not wait for the ensemble. */
+  /** A scrape must not wait for the ensemble. */
   async #countFailed(): Promise<number> {
     const { client, clock, isConnected } = this.ensemble;
     const jobs = isConnected ? await listJobs(client, { timeoutMs: SCRAPE_MS_MAX }).catch(() => undefined) : undefined;
-    const lastRuns = jobs?.flatMap(({ runs }) => runs.find((run) => !isUnfinished(run)) ?? []);
-    const failed = lastRuns?.filter((run) => hasFailed(run) && clock.wallClockMs() - (run.endedAtMs ?? 0) < DAY_MS);
+    const failed = jobs?.filter((job) => lastFailureOf(job, clock.wallClockMs()) !== undefined);
     return (this.#failedCount = failed?.length ?? this.#failedCount);
   }
 }

@@ -43,8 +43,10 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
     },
     update: async ({ id, leaseId, service, ...patch }, { actor, call }) => {
       const lease = await this.#update({ service, id, leaseId }, patch, call);
-      // A patch of only `drain` is a process's report of its activity, so it is not journaled as a change that an operator would look for.
-      if (Object.keys(patch).join() !== 'drain')
+      // A process's report of its activity or its readiness is not journaled, because it would pass for an operator's change.
+      const isOwnStatus =
+        leaseId !== undefined && patch.status !== undefined && lease.instance.incarnation !== undefined;
+      if (Object.keys(patch).join() !== 'drain' && !isOwnStatus)
         this.journal.record({ kind: 'service', name: service, text: `changed instance ${id}` }, actor.name);
       return viewOf(lease);
     },

@@ -12,6 +12,8 @@ import { SlicedSink } from './sliced-sink.js';
 
 /** A comment now and then tells proxies and the watcher that the stream lives. */
 const HEARTBEAT_MS = 25_000;
+/** A person acts on what a page shows, so an observer such as the console must notice a dead stream within seconds. */
+const OBSERVER_HEARTBEAT_MS = 3000;
 /**
  * After so long without traffic the system probes the watcher's host, and gives it up ten seconds later. That must fit between two
  * heartbeats: while bytes wait for an acknowledgement there are no probes, and a vanished host is kept for a quarter of an hour.
@@ -54,7 +56,8 @@ export async function sendEvents(feed: Feed, events: EventStream): Promise<void>
     begin(reply);
     // HEAD is answered by now.
     if (reply.request.method === 'HEAD') return;
-    stopHeartbeat = ensemble.clock.every(HEARTBEAT_MS, () => {
+    const isObserver = reply.call.callerHeader === 'kind=observer';
+    stopHeartbeat = ensemble.clock.every(isObserver ? OBSERVER_HEARTBEAT_MS : HEARTBEAT_MS, () => {
       // Events that wait for a slow watcher show that the stream lives.
       if (!sink.writableNeedDrain) sink.write(': alive\n\n');
     });

@@ -6,6 +6,7 @@ import { updateZnode } from '../update-znode.js';
 import { jobLockPathOf, jobPathOf, JOBS_PATH, prepareJob } from './job-turn.js';
 
 const RUNS_MAX = 20;
+const DAY_MS = 86_400_000;
 export const RUN_ERROR_LENGTH_MAX = 500;
 export const RUN_STATES = ['running', 'interrupted', 'finished', 'failed', 'abandoned'] as const;
 
@@ -38,6 +39,12 @@ export interface JobHistory {
 export const jobRunsPathOf = (job: string): string => `${jobPathOf(job)}/runs`;
 export const isUnfinished = ({ state }: JobRun): boolean => state === 'running' || state === 'interrupted';
 export const hasFailed = ({ state }: JobRun): boolean => state === 'failed' || state === 'abandoned';
+
+/** Returns the last run that has ended, if it has failed within a day. The limit lets a job that no longer exists stop being a problem. */
+export function lastFailureOf({ runs }: JobHistory, nowMs: number): JobRun | undefined {
+  const last = runs.find((run) => !isUnfinished(run));
+  return last !== undefined && hasFailed(last) && nowMs - (last.endedAtMs ?? 0) < DAY_MS ? last : undefined;
+}
 
 /** Damaged entries are left out, because the history must never keep a job from running. */
 export function decodeRuns(data: Buffer | undefined): JobRun[] {

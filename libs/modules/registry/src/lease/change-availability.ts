@@ -33,6 +33,8 @@ interface OverrideChange {
   readonly signal?: AbortSignal | undefined;
 }
 
+const VERBS = { UP: 'enabled', DOWN: 'disabled', DRAINING: 'drained' };
+
 /**
  * Overrides the status or weight of an instance that another process has registered, with a session or with a lease. The status UP ends the
  * override, after which the instance has the status that its process gives it, or is UP if it has a single status.
@@ -55,8 +57,8 @@ export async function changeAvailability(
   const derivesStatus = status !== undefined;
   const override = { recordOf, weight, signal, derivesStatus, isEnable, endsUnattributed: isEnable };
   if (!(await write(client, registry, key, override))) return false;
-  const verb = status === 'DRAINING' ? 'drained' : 'changed status or weight of';
-  record({ kind: 'service', name: key.service, text: `${verb} instance ${key.id}` });
+  const verbs = [status && VERBS[status], weight !== undefined && `set the weight ${weight} for`].filter(Boolean);
+  record({ kind: 'service', name: key.service, text: `${verbs.join(' and ')} instance ${key.id}` });
   return true;
 }
 

@@ -114,7 +114,7 @@ export class ProgramMonitor {
       else if (error === undefined) state = { health: 'passing', against: 0 };
       this.#listener.onHealth(error === undefined && state?.health === 'passing');
       if (state?.health === before || this.#registrar === undefined) onChecked();
-      else void this.#registrar.set(error === undefined ? 'UP' : 'DOWN').then(onChecked);
+      else void this.#registrar.set(error === undefined ? 'UP' : 'DOWN', error).then(onChecked);
       if (state?.health !== before && error !== undefined) this.#logger('warn', 'the health check fails', { error });
       if (state?.health === 'failing' && error !== undefined) this.#listener.onUnhealthy(error);
       if (this.#check === undefined) return pauseUnlessAborted(this.#clock, Infinity, signal);

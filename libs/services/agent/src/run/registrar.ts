@@ -4,6 +4,7 @@ import type { Logger } from '@corral/primitives';
 import type { DrainReport, InstanceActivity, InstanceSpec, InstanceStatus } from '@corral/registry';
 
 const RETRY_MS = 1000;
+const REASON_LENGTH_MAX = 200;
 /** Warnings are limited to one in this interval, because a renewal fails every second during an outage. */
 const WARNING_INTERVAL_MS = 60_000;
 /** A change of status is awaited for at most this long. During an outage, the end of the session or lease removes the instance. */
@@ -34,6 +35,8 @@ export class Registrar {
   /** Aborts when the present registration ends. */
   #reporting = new AbortController();
   #wanted: InstanceStatus | undefined;
+  /** Why the wanted status is DOWN. It travels as metadata, which every release stores and passes on. */
+  #reason: string | undefined;
   #written: InstanceStatus | undefined;
   #registration: Registration | undefined;
   /** The incarnation of the program's current start. It is absent from a deregistration until the next start is registered. */
@@ -55,7 +58,8 @@ export class Registrar {
   }
 
   /** Sets the wanted status, or deregisters with `undefined`. Resolves when the registry has the change, or seems unreachable. */
-  set(status: InstanceStatus | undefined): Promise<void> {
+  set(status: InstanceStatus | undefined, reason?: string): Promise<void> {
+    this.#reason = reason?.replaceAll('\0', ' ').slice(0, REASON_LENGTH_MAX);
     this.#incarnation = status && (this.#incarnation ?? this.#nextIncarnation());
     if (status !== this.#wanted) {
       this.#wanted = status;
@@ -117,7 +121,10 @@ export class Registrar {
     const { instance, registry } = this.#parts;
     const incarnation = this.#incarnation;
     if (status !== undefined && incarnation === this.#registered) {
-      return this.#registration?.update({ status }, { signal });
+      const hasReason = this.#reason !== undefined || this.#written === 'DOWN';
+      const { 'corral-reason': _old, ...others } = this.#registration?.instance.metadata ?? {};
+      const metadata = { ...others, ...(this.#reason && { 'corral-reason': this.#reason }) };
+      return this.#registration?.update({ status, ...(hasReason && { metadata }) }, { signal });
     }
     this.#reporting.abort();
     // The next registration replaces one that has failed to leave.

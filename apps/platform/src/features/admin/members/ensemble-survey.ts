@@ -7,6 +7,8 @@ import { type MemberAddress, memberAddresses } from './member-addresses.js';
 import { lagBehind, readServerReport, type ServerReport } from './server-report.js';
 
 const CONFIGURATION_MS_MAX = 1_000;
+/** A learner that is no further behind than this is usually only reading. */
+const LAG_NORMAL_MAX = 1_000;
 
 /** What one member answered. */
 export interface MemberAnswer extends MemberAddress {
@@ -81,7 +83,7 @@ export function viewsOf(answers: readonly MemberAnswer[]): readonly MemberView[]
   const reports = answers.flatMap(({ report }) => (report === undefined ? [] : [report]));
   const leader = reports.find(({ state }) => state === 'leader');
   const newest = leader?.zxid ?? reports.reduce((max, { zxid }) => (zxid > max ? zxid : max), 0n);
-  return answers.map((answer) => {
+  const views = answers.map((answer): MemberView => {
     const { id, problem, report } = answer;
     const member = { ...(id === undefined ? {} : { id }), address: addressOf(answer) };
     if (report === undefined) return { ...member, state: stateWithoutReport(answer), problem: problem! };
@@ -98,6 +100,17 @@ export function viewsOf(answers: readonly MemberAnswer[]): readonly MemberView[]
       version,
     };
   });
+  return views.map((view) => {
+    const trouble = troubleOf(view);
+    return trouble === undefined ? view : { ...view, trouble };
+  });
+}
+
+function troubleOf({ lag = 0, problem, state }: MemberView): string | undefined {
+  if (state === 'unreachable') return problem ?? 'is unreachable';
+  if (state === 'looking') return 'has no leader, and serves no clients';
+  if (state === 'read-only') return 'is read-only';
+  return lag > LAG_NORMAL_MAX ? `is ${lag} transactions behind the leader` : undefined;
 }
 
 function stateWithoutReport({ isReached, isUnaskable }: MemberAnswer): MemberView['state'] {

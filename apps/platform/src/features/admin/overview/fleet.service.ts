@@ -15,14 +15,16 @@ import { ApiService, type Served } from '../../../core/operations/api.service.js
 import type { Call } from '../../../core/operations/call.js';
 import { stateOf } from '../../registry/history/instance-state.js';
 import { ServiceHistories } from '../../registry/history/service-histories.js';
-import type { DepartureList, HostList, ServiceDepartures } from '../responses.js';
+import type { ConditionList, DepartureList, HostList, ServiceCondition, ServiceDepartures } from '../responses.js';
 import { DepartureTally, TALLIED_KINDS } from './departure-tally.js';
+import { conditionOf, type ServiceFacts } from './service-condition.js';
 
 const SHARED_MS = 1_000;
 const PAGE_SIZE = 10_000;
 
 export interface FleetOperations {
   readonly departures: Operation<Nothing, DepartureList>;
+  readonly conditions: Operation<Nothing, ConditionList>;
   readonly hosts: Operation<Nothing, HostList>;
 }
 
@@ -34,6 +36,13 @@ export const FLEET: Feature<FleetOperations> = {
       id: 'listDepartures',
       summary: 'List services that have lost instances, or were stopped',
       http: 'GET /v1/overview/departures',
+      role: 'reader',
+      on: anyGrant,
+    },
+    conditions: {
+      id: 'listServiceConditions',
+      summary: 'List the services that are unserved, degraded or idle, each with the reason',
+      http: 'GET /v1/overview/conditions',
       role: 'reader',
       on: anyGrant,
     },
@@ -54,6 +63,9 @@ export class FleetService extends ApiService<FleetOperations> {
     departures: async (_request, { call }) => ({
       services: readable(call.caller, await this.#departures(), theService),
     }),
+    conditions: async (_request, { call }) => ({
+      services: readable(call.caller, await this.conditions(), theService),
+    }),
     hosts: (_request, { call }) => this.#hosts(call),
   };
 
@@ -72,6 +84,18 @@ export class FleetService extends ApiService<FleetOperations> {
   ) {
     super(FLEET, ensemble);
   }
+
+  /** A service that has lost its last instance is known only from the timeline once this platform has restarted. */
+  async conditions(): Promise<ServiceCondition[]> {
+    const [departures] = await Promise.all([this.#departures(), this.ensemble.within(this.services.loaded())]);
+    const all = new Map<string, ServiceFacts>(this.services.listed().map((each) => [each.service, each]));
+    for (const each of departures)
+      if (each.lost > 0 || all.has(each.service))
+        all.set(each.service, { instances: [], changedAtMs: 0, ...all.get(each.service), ...each });
+    const nowMs = this.ensemble.clock.wallClockMs();
+    return [...all.values()].flatMap((facts) => conditionOf(facts, nowMs) ?? []);
+  }
+
   async #hosts(call: Call): Promise<HostList> {
     const hosts = new Map<string, { instances: number; healthy: number; readonly services: Set<string> }>();
     const add = (host: string, service: string, instances: number, healthy: number): void => {
@@ -81,14 +105,20 @@ export class FleetService extends ApiService<FleetOperations> {
       sum.services.add(service);
       hosts.set(host, sum);
     };
-    for (const lost of readable(call.caller, await this.#departures(), theService))
-      for (const host of lost.hosts) add(host, lost.service, 0, 0);
+    const losses = readable(call.caller, await this.#departures(), theService);
+    for (const lost of losses) for (const host of lost.hosts) add(host, lost.service, 0, 0);
+    const withLosses = new Set(losses.flatMap((lost) => lost.hosts));
     for (const instance of this.services.instances()) {
       const { address, host = address, service } = instance;
       if (mayDo(call.caller, 'reader', { kind: 'service', service }))
         add(host, service, 1, Number(stateOf(instance) === 'up'));
     }
-    const views = [...hosts].map(([host, sum]) => ({ host, ...sum, services: [...sum.services].sort() }));
+    const views = [...hosts].map(([host, sum]) => ({
+      host,
+      ...sum,
+      services: [...sum.services].sort(),
+      ...(withLosses.has(host) && { hasLosses: true }),
+    }));
     return { hosts: views.sort((a, b) => (a.host < b.host ? -1 : 1)) };
   }
 

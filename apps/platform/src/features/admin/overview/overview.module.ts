@@ -20,5 +20,6 @@ import { Problems } from './problems.js';
     ...apiControllers(FLEET, FleetService),
   ],
   providers: [Registrations, ChangesService, Problems, FleetService, OverviewService],
+  exports: [FleetService],
 })
 export class OverviewModule {}

@@ -34,7 +34,8 @@ export const OVERVIEW: Feature<OverviewOperations> = {
   operations: {
     problems: {
       id: 'listProblems',
-      summary: 'List rejected releases, unserved shards, names that collide, and failover groups that need attention',
+      summary:
+        'List failing services and jobs, rejected releases, unserved shards, names that collide, and failover groups that need attention',
       http: 'GET /v1/overview/problems',
       role: 'reader',
       on: anyGrant,

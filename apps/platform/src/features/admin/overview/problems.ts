@@ -1,7 +1,13 @@
 import { inBatches, namesBelow } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
-import { COLLISION_REMEDIES, type NameCollision, readNameCollisions } from '@corral/recipes/internal';
+import {
+  COLLISION_REMEDIES,
+  lastFailureOf,
+  listJobs,
+  type NameCollision,
+  readNameCollisions,
+} from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { problemOf } from '../../../core/errors/problem-of.js';
@@ -9,6 +15,7 @@ import { sharedRead } from '../../../core/feeds/shared-read.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
 import { ShardingService } from '../../sharding/sharding.service.js';
 import type { ProblemView } from '../responses.js';
+import { FleetService } from './fleet.service.js';
 
 const SHARED_MS = 2_000;
 
@@ -16,7 +23,7 @@ type Finding = Pick<ProblemView, 'text' | 'isCritical'> | undefined;
 
 const critical = (text: string): Finding => ({ text, isCritical: true });
 
-/** Finds rejected releases, unserved shards, names that collide, and failover groups that do not serve or could not fail over. */
+/** Finds failing services and jobs, rejected releases, unserved shards, names that collide, and failover groups that do not serve or could not fail over. */
 @Injectable()
 export class Problems {
   constructor(
@@ -25,24 +32,43 @@ export class Problems {
     private readonly scopes: ScopeSummaries,
     private readonly failover: Failover,
     private readonly shardGroups: ShardingService,
+    private readonly fleet: FleetService,
   ) {}
 
   readonly all = sharedRead(
     SHARED_MS,
     () => this.ensemble.clock.nowMs(),
     async (): Promise<readonly ProblemView[]> => {
-      const [scopes, failoverGroups, shardGroups, collisions] = await Promise.all([
+      const [scopes, failoverGroups, shardGroups, collisions, conditions, jobs] = await Promise.all([
         this.scopes.all(),
         this.failover.groups({ signal: this.ensemble.deadline() }),
         namesBelow(this.ensemble.client, '/sharding', this.ensemble.deadline()),
         readNameCollisions(this.ensemble.client, this.ensemble.deadline()),
+        this.fleet.conditions(),
+        listJobs(this.ensemble.client, { signal: this.ensemble.deadline() }),
       ]);
+      const ofServices = conditions.flatMap(({ service: name, state, text }): ProblemView[] =>
+        state === 'idle' ? [] : [{ kind: 'service', name, text, isCritical: state === 'unserved' }],
+      );
+      const ofJobs = jobs.flatMap((job): ProblemView[] => {
+        const run = lastFailureOf(job, this.ensemble.clock.wallClockMs());
+        return run
+          ? [
+              {
+                kind: 'job',
+                name: job.name,
+                text: `the last run, on ${run.process}, ended as ${run.state}: ${run.error}`,
+                isCritical: false,
+              },
+            ]
+          : [];
+      });
       const found = await Promise.all([
         inBatches(scopes, (scope) => examine('application', scope.name, this.#rejections(scope))),
         inBatches(failoverGroups, (group) => examine('failover-group', group, this.#failoverTrouble(group))),
         inBatches(shardGroups, (group) => examine('shard-group', group, this.#unservedShards(group))),
       ]);
-      return [...found.flat(2), ...collisions.flatMap(problemsOfServices)].sort(
+      return [...found.flat(2), ...ofServices, ...ofJobs, ...collisions.flatMap(problemsOfServices)].sort(
         (a, b) => Number(b.isCritical) - Number(a.isCritical),
       );
     },

@@ -18,6 +18,7 @@ import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../../core/core.tokens.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
 import { servesDns } from '../../../core/settings/serves-dns.js';
+import { ServiceHistories } from '../history/service-histories.js';
 import { CallerReports, type StoredReport, weightOf } from './caller-reports.js';
 import type { StreamCaller } from './stream-caller.js';
 
@@ -61,6 +62,7 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     { localCallers, membership }: Registry,
     private readonly clock: HostClock,
     @Inject(PLATFORM_CONFIG) config: PlatformConfig,
+    private readonly histories: ServiceHistories,
   ) {
     this.#dnsTtlMs = servesDns(config) ? config.dnsTtlSeconds * 1000 : 0;
     localCallers.relayFor(this, {
@@ -145,11 +147,14 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     const { readers = [], streams = [] } = this.#services.get(service) ?? {};
     const nowMs = this.clock.nowMs();
     const rows = [...this.#proxies].flatMap((proxy) => proxy.describe(service, question) ?? []);
+    const serviceOf = this.#serviceFinder();
     for (const { kind, selector: _selector, ...caller } of streams) {
       const confirms = caller.key !== undefined;
       if (kind !== 'observer')
         rows.push({
           ...caller,
+          // A drain asks many times a second, and needs no names.
+          service: question.ids.length === 0 ? serviceOf(caller) : caller.service,
           kind,
           confirms,
           hasReleased: false,
@@ -195,8 +200,9 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
   edges(): CallEdge[] {
     const nowMs = this.clock.nowMs();
     const edges = [...this.#proxies].flatMap((proxy) => proxy.edges());
+    const serviceOf = this.#serviceFinder();
     for (const [to, { readers, streams }] of this.#services) {
-      for (const { service: from } of streams) edges.push({ from, to, callers: 1 });
+      for (const caller of streams) edges.push({ from: serviceOf(caller), to, callers: 1 });
       for (const { untilMs } of readers.values()) if (untilMs > nowMs) edges.push({ to, callers: 1 });
     }
     return sumEdges(edges);
@@ -204,6 +210,16 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
 
   onApplicationShutdown(): void {
     this.#stopSweeping();
+  }
+
+  /** A process may begin to call before it registers, so one that has named no service belongs to that of its instance. */
+  #serviceFinder(): (caller: Pick<StreamCaller, 'incarnation' | 'service'>) => string | undefined {
+    let services: Map<string | undefined, string> | undefined;
+    return ({ incarnation, service }) => {
+      if (service !== undefined || incarnation === undefined) return service;
+      services ??= new Map([...this.histories.instances()].map((each) => [each.incarnation, each.service]));
+      return services.get(incarnation);
+    };
   }
 
   #of(service: string): TrackedCallers {

@@ -21,6 +21,12 @@ const LOST_MS_MAX = 3_600_000;
 /** The read of the timeline at the start is bounded by this many events, of all services together. */
 const PAST_EVENTS_MAX = 5_000;
 
+interface ListedService {
+  readonly service: string;
+  readonly instances: readonly ServiceInstance[];
+  readonly changedAtMs: number;
+}
+
 /**
  * Keeps the instance history of all services. The time before the platform's start comes from the timeline. After that, the history follows
  * the watches that leases and checks need anyway, because the timeline is a second behind them, and thins out the changes of an instance
@@ -81,22 +87,30 @@ export class ServiceHistories implements OnApplicationBootstrap, OnApplicationSh
     for (const view of this.#services?.views ?? []) yield* view.instances;
   }
 
-  /** Returns the current counts of all services, sorted by name, including services that recently lost their last instance. */
-  summaries(): readonly ServiceSummary[] {
+  /** Returns all services, including those that recently lost their last instance. */
+  listed(): ListedService[] {
     const present = new Map((this.#services?.views ?? []).map(({ service, instances }) => [service, instances]));
     const sinceMs = this.clock.wallClockMs() - LOST_MS_MAX;
     for (const [service, { changedAtMs }] of this.#histories) {
       if (!present.has(service) && changedAtMs > sinceMs) present.set(service, []);
     }
-    return [...present]
-      .map(([service, instances]) => this.#summaryOf(service, instances))
+    return [...present].map(([service, instances]) => ({
+      service,
+      instances,
+      changedAtMs: this.#histories.get(service)?.changedAtMs ?? 0,
+    }));
+  }
+
+  /** Returns the counts of the listed services, sorted by name. */
+  summaries(): readonly ServiceSummary[] {
+    return this.listed()
+      .map((each) => this.#summaryOf(each))
       .sort((a, b) => (a.service < b.service ? -1 : 1));
   }
 
-  #summaryOf(service: string, instances: readonly ServiceInstance[]): ServiceSummary {
+  #summaryOf({ changedAtMs, instances, service }: ListedService): ServiceSummary {
     const counts = { up: 0, failing: 0, draining: 0, down: 0, guarded: 0 };
     for (const instance of instances) counts[stateOf(instance)] += 1;
-    const changedAtMs = this.#histories.get(service)?.changedAtMs ?? 0;
     const zones = distinct(instances.map(({ zone }) => zone));
     const versions = distinct(instances.map(({ version }) => version));
     return { service, changedAtMs, instances: instances.length, ...counts, zones, versions };
