@@ -220,7 +220,7 @@ const suites = [
     name: 'manual',
     tier: 'ecosystem',
     place: 'offline',
-    ci: NONE,
+    ci: ['console/outages/one-server'],
   },
   {
     name: 'databases',

@@ -2,6 +2,7 @@ import '@mantine/core/styles.css';
 import '@mantine/notifications/styles.css';
 import '@mantine/spotlight/styles.css';
 import { createRoot } from 'react-dom/client';
+import { watchFreshness } from './common/api/freshness.js';
 import { resumeSignIn } from './common/api/openid.js';
 import { App } from './shell/app.js';
 
@@ -9,6 +10,7 @@ import { App } from './shell/app.js';
 const base = new URL(document.baseURI);
 document.querySelector('base')?.setAttribute('href', base.href);
 
+watchFreshness();
 const element = document.getElementById('root');
 void resumeSignIn().then(() => {
   if (element !== null) createRoot(element).render(<App root={base.pathname.replace(/\/$/, '')} />);

@@ -12,7 +12,10 @@ const RETRIES_MAX = 2;
 
 const queries = new QueryClient({
   defaultOptions: {
+    // By default, a write that is made offline would be sent when the network returns.
+    mutations: { networkMode: 'always' },
     queries: {
+      networkMode: 'always',
       staleTime: 2_000,
       retry: (failures, error) => failures < RETRIES_MAX && asProblem(error).isTemporary,
     },

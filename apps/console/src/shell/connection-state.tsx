@@ -1,24 +1,40 @@
-import { Badge, Tooltip } from '@mantine/core';
-import { useAnswer } from '../common/api/use-answer.js';
+import { Alert, Badge } from '@mantine/core';
+import { useQueryClient } from '@tanstack/react-query';
+import { useEffect } from 'react';
+import { type Doubt, useDoubt } from '../common/api/freshness.js';
+import { describeDuration } from '../common/ui/time.js';
 
-const REFRESH_MS = 5_000;
+const causeOf = ({ problem }: Doubt): string =>
+  problem === undefined
+    ? 'reconnecting'
+    : problem.kind === 'ensemble-away'
+      ? 'ensemble unreachable'
+      : 'platform unreachable';
 
 /** Says whether what the page shows is the present state. */
 export function ConnectionState(): React.JSX.Element {
-  const { data, problem } = useAnswer<unknown>('health/ready', { refreshMs: REFRESH_MS });
-  if (problem === undefined) {
-    return (
-      <Badge variant="dot" color={data === undefined ? 'gray' : 'teal'}>
-        live
-      </Badge>
-    );
-  }
-  const isUnreachable = problem.kind === 'unreachable';
+  const doubt = useDoubt();
+  const queries = useQueryClient();
+  const hasOutage = doubt?.problem !== undefined;
+  // What was read before an outage is read again after it.
+  useEffect(
+    () =>
+      hasOutage ? () => void queries.invalidateQueries({ predicate: ({ meta }) => !meta?.['isPosted'] }) : undefined,
+    [hasOutage, queries],
+  );
   return (
-    <Tooltip label={`${problem.message}. Showing the last known state while reconnecting.`} multiline maw={320}>
-      <Badge variant="filled" color={isUnreachable ? 'red' : 'orange'} role="status" tabIndex={0}>
-        {isUnreachable ? 'platform unreachable' : 'ensemble unreachable'}
-      </Badge>
-    </Tooltip>
+    <Badge variant={doubt ? 'filled' : 'dot'} color={doubt ? 'red' : 'teal'}>
+      {doubt ? 'not live' : 'live'}
+    </Badge>
+  );
+}
+
+export function DoubtNotice({ doubt }: { readonly doubt: Doubt }): React.JSX.Element {
+  const age = describeDuration(Math.max(1000, Date.now() - doubt.sinceMs));
+  return (
+    <Alert color="red" mb="md" role="alert" title={`Not confirmed for ${age}: ${causeOf(doubt)}`}>
+      This is the last known state. Do not act on it
+      {doubt.problem && '; changes are refused until the connection returns'}.
+    </Alert>
   );
 }

@@ -1,14 +1,16 @@
 import { AppShell, Burger, Center, Group, Loader } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
-import { Suspense, useEffect } from 'react';
+import { type ReactNode, Suspense, useEffect } from 'react';
 import { Route, Switch, useLocation } from 'wouter';
+import { useDoubt } from '../common/api/freshness.js';
 import { environment } from '../common/environment.js';
 import { Empty } from '../common/ui/empty.js';
 import { VIEWS } from '../views/views.js';
-import { ConnectionState } from './connection-state.js';
+import { ConnectionState, DoubtNotice } from './connection-state.js';
 import { EnvironmentMenu } from './environment-menu.js';
 import { Logo } from './logo.js';
 import { Navigation } from './navigation.js';
+import { PageBoundary } from './page-boundary.js';
 import { Palette, PaletteButton } from './palette.js';
 import { UserMenu } from './user-menu.js';
 
@@ -19,6 +21,7 @@ export function Frame(): React.JSX.Element {
   const [isOpen, { toggle, close }] = useDisclosure();
   const [location] = useLocation();
   useEffect(close, [location, close]);
+  useEffect(() => scrollTo(0, 0), [location]);
   const Overview = VIEWS['']?.pages;
   return (
     <AppShell
@@ -46,25 +49,40 @@ export function Frame(): React.JSX.Element {
           </Group>
         </Group>
       </AppShell.Header>
-      <AppShell.Navbar p="xs">
+      <AppShell.Navbar p="xs" style={{ overflowY: 'auto' }}>
         <Navigation />
       </AppShell.Navbar>
       <AppShell.Main>
-        <Suspense fallback={<Center p="xl" children={<Loader aria-label="Loading" />} />}>
-          <Switch>
-            {Object.entries(VIEWS).map(([name, { pages: Pages }]) =>
-              name === '' ? null : (
-                <Route key={name} path={`/${name}`} nest>
-                  <Pages />
-                </Route>
-              ),
-            )}
-            <Route path="/">{Overview && <Overview />}</Route>
-            <Route>{NOWHERE}</Route>
-          </Switch>
-        </Suspense>
+        <UnlessInDoubt>
+          <PageBoundary key={location.split('/')[1]}>
+            <Suspense fallback={<Center p="xl" children={<Loader aria-label="Loading" />} />}>
+              <Switch>
+                {Object.entries(VIEWS).map(([name, { pages: Pages }]) =>
+                  name === '' ? null : (
+                    <Route key={name} path={`/${name}`} nest>
+                      <Pages />
+                    </Route>
+                  ),
+                )}
+                <Route path="/">{Overview && <Overview />}</Route>
+                <Route>{NOWHERE}</Route>
+              </Switch>
+            </Suspense>
+          </PageBoundary>
+        </UnlessInDoubt>
       </AppShell.Main>
       <Palette />
     </AppShell>
+  );
+}
+
+/** Green means confirmed, so a page in doubt loses its colours. */
+function UnlessInDoubt({ children }: { readonly children: ReactNode }): React.JSX.Element {
+  const doubt = useDoubt();
+  return (
+    <>
+      {doubt && <DoubtNotice doubt={doubt} />}
+      <div style={doubt && { filter: 'grayscale(1)' }}>{children}</div>
+    </>
   );
 }

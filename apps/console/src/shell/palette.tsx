@@ -1,8 +1,8 @@
-import type { SearchMatches } from '@corral/platform/internal';
+import type { HostList, JobList, SearchMatches } from '@corral/platform/internal';
 import { ActionIcon, Tooltip } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
-import { Spotlight, spotlight } from '@mantine/spotlight';
-import { mdiMagnify, mdiServer, mdiServerNetwork, mdiTune } from '@mdi/js';
+import { Spotlight, spotlight, type SpotlightActionData } from '@mantine/spotlight';
+import { mdiCalendarClock, mdiMagnify, mdiServer, mdiServerNetwork, mdiTune } from '@mdi/js';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import { path } from '../common/api/request.js';
@@ -27,20 +27,46 @@ export function PaletteButton(): React.JSX.Element {
 /** Goes to a view, service, application or instance: Ctrl K, or a slash. */
 export function Palette(): React.JSX.Element {
   const [, navigate] = useLocation();
-  const { data } = useAnswer<{ services: readonly string[] }>('v1/registry/services');
+  // The lists are read anew whenever the palette opens.
+  const [openCount, setOpenCount] = useState(0);
+  const [isOpened, after] = [openCount > 0, { after: openCount }];
+  const { data } = useAnswer<{ services: readonly string[] }>('v1/registry/services', after);
+  const hosts = useAnswer<HostList>(isOpened ? 'v1/overview/hosts' : undefined, after).data?.hosts ?? [];
+  const jobs = useAnswer<JobList>(isOpened ? 'v1/jobs' : undefined, after).data?.jobs ?? [];
   const views = useViews().map(([name, { icon, title }]) => ({
     id: `view-${name}`,
     label: title,
     leftSection: <Icon path={icon} />,
     onClick: () => navigate(`/${name}`),
   }));
-  const services = (data?.services ?? []).map((service) => ({
-    id: `service-${service}`,
-    label: service,
-    description: 'Service',
-    leftSection: <Icon path={mdiServerNetwork} />,
-    onClick: () => navigate(path`/services/${service}`),
-  }));
+  const entriesOf = (
+    description: string,
+    icon: string,
+    view: string,
+    names: readonly string[],
+  ): SpotlightActionData[] =>
+    names.map((name) => ({
+      id: `${view}-${name}`,
+      label: name,
+      description,
+      leftSection: <Icon path={icon} />,
+      onClick: () => navigate(path`/${view}/${name}`),
+    }));
+  const places = [
+    ...entriesOf('Service', mdiServerNetwork, 'services', data?.services ?? []),
+    ...entriesOf(
+      'Host',
+      mdiServer,
+      'hosts',
+      hosts.map(({ host }) => host),
+    ),
+    ...entriesOf(
+      'Job',
+      mdiCalendarClock,
+      'jobs',
+      jobs.map(({ name }) => name),
+    ),
+  ];
   const [query, setQuery] = useState('');
   const [text] = useDebouncedValue(query.trim(), TYPING_MS);
   const found = useAnswer<SearchMatches>(text === '' ? undefined : path`v1/overview/search?text=${text}`);
@@ -61,13 +87,14 @@ export function Palette(): React.JSX.Element {
     <Spotlight
       query={query}
       onQueryChange={setQuery}
-      actions={[...views, ...services, ...matches, ...(found.data === undefined ? [] : [keySearch])]}
+      onSpotlightOpen={() => setOpenCount((count) => count + 1)}
+      actions={[...views, ...places, ...matches, ...(found.data === undefined ? [] : [keySearch])]}
       shortcut={['mod + K', '/']}
       limit={views.length + FOUND_MAX}
       highlightQuery
       nothingFound="No matches"
       searchProps={{
-        placeholder: 'Service, application, key, instance id or address',
+        placeholder: 'Service, host, job, application, key, instance or address',
         'aria-label': 'Go to',
         leftSection: <Icon path={mdiMagnify} />,
       }}

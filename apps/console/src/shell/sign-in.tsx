@@ -16,7 +16,8 @@ export function SignIn({ problem }: { readonly problem: Problem }): React.JSX.El
         <form
           onSubmit={(event) => {
             event.preventDefault();
-            setToken(text.trim());
+            // A chat tool may add invisible characters, which no header can hold.
+            setToken(text.replaceAll(/[^!-~]/g, ''));
           }}
         >
           <Stack>
@@ -30,7 +31,7 @@ export function SignIn({ problem }: { readonly problem: Problem }): React.JSX.El
             {provider !== undefined && <SingleSignOn issuer={provider.issuer} />}
             <PasswordInput
               label="Token"
-              description="An operator makes one with: corral token create NAME --role reader --namespace '*' --services '*'"
+              description="An admin issues one on the page Tokens, or with: corral token issue"
               error={wasRefused ? problem.message : undefined}
               value={text}
               onChange={(event) => setText(event.currentTarget.value)}

@@ -3,14 +3,14 @@ import { Center, Loader } from '@mantine/core';
 import { useQueryClient } from '@tanstack/react-query';
 import { type ReactNode, useEffect } from 'react';
 import { IdentityContext } from '../common/access/identity.js';
-import { onTokenChange } from '../common/api/token.js';
+import { onRefused, onTokenChange } from '../common/api/token.js';
 import { useAnswer } from '../common/api/use-answer.js';
 import { forgetLiveStates } from '../common/live/use-live.js';
 import { ProblemNotice } from '../common/ui/problem-notice.js';
 import { SignIn } from './sign-in.js';
 
-/** A token that was revoked is noticed in this time. */
-const REFRESH_MS = 60_000;
+/** Changed grants are noticed in this time. A revocation is noticed at once, because it fails the page's own requests. */
+const REFRESH_MS = 15_000;
 
 /** Asks the platform who is there, and for a token if the platform wants one. */
 export function SignedIn({ children }: { readonly children: ReactNode }): React.JSX.Element {
@@ -22,6 +22,10 @@ export function SignedIn({ children }: { readonly children: ReactNode }): React.
         forgetLiveStates();
         void queries.resetQueries();
       }),
+    [queries],
+  );
+  useEffect(
+    () => onRefused(() => void queries.refetchQueries({ queryKey: ['v1/me'] }, { cancelRefetch: false })),
     [queries],
   );
   if (problem?.status === 401 || problem?.status === 403) return <SignIn problem={problem} />;

@@ -65,6 +65,22 @@ export class ConsoleBrowser {
     }
   }
 
+  /** Opens a page in a window of its own, whose requests are expected to fail. Only an error that no code has caught fails the test. */
+  async inOutage(path: string, use: (page: Page) => Promise<void>): Promise<void> {
+    const window = await this.#browser.newContext({ ...LOOKS.light, reducedMotion: 'reduce' });
+    window.setDefaultTimeout(APPEARS_MS_MAX);
+    try {
+      const page = await window.newPage();
+      const errors: string[] = [];
+      page.on('pageerror', (error) => errors.push(error.message));
+      await page.goto(`${this.#url}${path}`);
+      await use(page);
+      expect(errors).toEqual([]);
+    } finally {
+      await window.close();
+    }
+  }
+
   /**
    * Looks at a page in both themes, on a desktop and on a phone, and takes pictures: it has no serious fault for people with disabilities, and
    * does not scroll sideways.

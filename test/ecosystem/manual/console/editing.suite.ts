@@ -26,6 +26,70 @@ export function editingSuite(stage: () => ConsoleStage): void {
     });
   });
 
+  it('makes no draft of a document that nobody has typed in, whatever its line ends are', async () => {
+    await publish('untouched/web', 'a: 1\r\nb: 2\r\n');
+    await stage().browser.on('/configuration/untouched/web?tab=documents', async (page) => {
+      await page.getByRole('textbox', { name: 'Document main' }).click();
+      await page.keyboard.press('Control+z');
+      await click(page, 'New document');
+      await page.getByLabel('Name').first().fill('main');
+      await page.getByText('A document of this name exists').waitFor();
+      await page.keyboard.press('Escape');
+      expect(await page.getByRole('textbox', { name: 'Document main' }).innerText()).toContain('b: 2');
+      expect(await page.getByRole('button', { name: /^Publish the change/ }).count()).toBe(0);
+    });
+  });
+
+  it('makes one release of a change whose answer was lost', async () => {
+    const { api, browser } = stage();
+    await publish('lost/web', 'a: 1\n');
+    await browser.inOutage('/configuration/lost/web?tab=documents', async (page) => {
+      await page.route('**/releases', async (route) => {
+        if (route.request().method() !== 'POST') return route.continue();
+        await route.fetch();
+        await route.abort();
+      });
+      await writeInto(page, 'Document main', 'a: 2\n');
+      await click(page, /^Publish the change/);
+      await page.getByRole('button', { name: 'Publish', exact: true }).dblclick();
+      await page.getByText('Release 2 already has these values').waitFor();
+    });
+    expect((await api.get(`${apiOf('lost/web')}/releases`)).body.releases).toHaveLength(2);
+  });
+
+  it('changes only what was typed in a znode, and not one that was created again', async () => {
+    const { api, browser } = stage();
+    const data = '{"id":9007199254740993,\r\n"ratio":1.0}';
+    await api.send('POST', '/v1/znodes', { path: '/exact', data });
+    await api.send('POST', '/v1/znodes', { path: '/binary', data: '\b\r\u0012abc' });
+    await browser.on('/data?path=/exact', async (page) => {
+      await page.getByText('9007199254740993').waitFor();
+      await click(page, 'Edit');
+      await page.getByRole('textbox', { name: 'Data of /exact' }).click();
+      await page.keyboard.press('Control+End');
+      await page.keyboard.type(' ');
+      await click(page, 'Save');
+      await page.getByText('Changed /exact').waitFor();
+      expect((await api.get('/v1/znodes?path=/exact')).body.data).toBe(`${data} `);
+    });
+    await api.send('POST', '/v1/znodes', { path: '/again', data: 'old' });
+    await browser.on('/data?path=/again', async (page) => {
+      await click(page, 'Edit');
+      await writeInto(page, 'Data of /again', 'mine');
+      await api.send('DELETE', '/v1/znodes?path=/again');
+      await api.send('POST', '/v1/znodes', { path: '/again', data: 'theirs' });
+      await page
+        .getByText(/Another client has changed the data|theirs/)
+        .first()
+        .waitFor();
+      expect((await api.get('/v1/znodes?path=/again')).body.data).toBe('theirs');
+    });
+    await browser.on('/data?path=/binary', async (page) => {
+      await page.getByText(/08 0d 12/).waitFor();
+      expect(await page.getByRole('button', { name: 'Edit' }).count()).toBe(0);
+    });
+  });
+
   it('masks a secret until it is revealed, also when namespaces are compared', async () => {
     await publish('secret-a/web', 'password: "{encrypt}hunter2"\nport: 80\n');
     await publish('secret-b/web', 'port: 81\n');

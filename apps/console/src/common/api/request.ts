@@ -1,5 +1,11 @@
-import { asProblem, problemOf } from './problem.js';
-import { currentToken } from './token.js';
+import { currentProblem, nextOutage } from './freshness.js';
+import { asProblem, Problem, problemOf } from './problem.js';
+import { currentToken, tellRefused } from './token.js';
+
+/** A search or a plan may take a minute. A platform that is frozen or cut off ends its requests much sooner; see `freshness.ts`. */
+const REQUEST_MS_MAX = 75_000;
+const UNKNOWN_OUTCOME =
+  'no answer came, so it may or may not have taken effect; check that when the connection has returned';
 
 /** What goes with a request. */
 export interface RequestOptions {
@@ -19,6 +25,10 @@ export function path(parts: TemplateStringsArray, ...names: readonly (string | n
 export async function send(to: string, options: RequestOptions = {}): Promise<Response> {
   const { body, headers, method = 'GET', signal } = options;
   const token = currentToken();
+  const outage = method === 'GET' ? undefined : currentProblem();
+  // A write must not wait in a queue, and take effect when nobody expects it any more.
+  if (outage !== undefined)
+    throw new Problem(outage.status, outage.kind, 'nothing was sent, because Corral is unreachable');
   const request: RequestInit = {
     method,
     headers: {
@@ -29,17 +39,19 @@ export async function send(to: string, options: RequestOptions = {}): Promise<Re
       ...headers,
     },
     ...(body !== undefined && { body: JSON.stringify(body) }),
-    ...(signal && { signal }),
+    signal: AbortSignal.any([...(signal ? [signal] : []), ...nextOutage()]),
   };
   const response = await fetch(new URL(to, document.baseURI), request).catch((error: unknown) => {
-    throw signal?.aborted === true ? error : asProblem(error);
+    throw method === 'GET' ? asProblem(error) : new Problem(0, 'unreachable', UNKNOWN_OUTCOME);
   });
+  if (response.status === 401 && to !== 'v1/me') tellRefused();
   if (!response.ok) throw await problemOf(response);
   return response;
 }
 
 /** Asks the platform and reads the JSON of the answer. @throws Problem */
-export async function request<T>(to: string, options?: RequestOptions): Promise<T> {
-  const response = await send(to, options);
+export async function request<T>(to: string, options: RequestOptions = {}): Promise<T> {
+  const signal = AbortSignal.any([AbortSignal.timeout(REQUEST_MS_MAX), ...(options.signal ? [options.signal] : [])]);
+  const response = await send(to, { ...options, signal });
   return (response.status === 204 ? undefined : await response.json()) as T;
 }

@@ -2,6 +2,7 @@
 
 const KEY = 'corral.token';
 const listeners = new Set<() => void>();
+const REFUSED = 'corral.refused';
 
 /** `undefined`: not signed in, which is enough while authentication is off. */
 export function currentToken(): string | undefined {
@@ -18,6 +19,14 @@ export function setToken(token: string | undefined): void {
 /** Replaces the token of the same user, without disturbing the page. */
 export function renewToken(token: string): void {
   sessionStorage.setItem(KEY, token);
+}
+
+/** Reports that the platform has refused the token, as it does after a revocation. */
+export const tellRefused = (): void => void dispatchEvent(new Event(REFUSED));
+
+export function onRefused(listener: () => void): () => void {
+  addEventListener(REFUSED, listener);
+  return () => removeEventListener(REFUSED, listener);
 }
 
 /** Calls the listener after every sign-in and sign-out, until the function that comes back is called. */

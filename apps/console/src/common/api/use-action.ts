@@ -1,6 +1,10 @@
 import { notifications } from '@mantine/notifications';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { useRef } from 'react';
 import { asProblem, type Problem } from './problem.js';
+
+/** The second click of a double click may come after the answer to the first, while the form is closing. */
+const DOUBLE_CLICK_MS = 600;
 
 /** A write that a person can start. */
 export interface Action<Input> {
@@ -25,15 +29,18 @@ export function useAction<Input, Output>(
   { done, onDone, showsProblem = false }: ActionOptions<Input, Output>,
 ): Action<Input> {
   const queries = useQueryClient();
+  const blockedUntilMs = useRef(0);
   const { error, isPending, mutate } = useMutation({
     mutationFn: write,
     onSuccess: (output, input) => {
+      blockedUntilMs.current = Date.now() + DOUBLE_CLICK_MS;
       notifications.show({ message: done(output, input), color: 'teal' });
       // A plan is not asked for again, because its change has just been made.
       void queries.invalidateQueries({ predicate: ({ meta }) => meta?.['isPosted'] !== true });
       onDone?.(output, input);
     },
     onError: (cause) => {
+      blockedUntilMs.current = 0;
       if (showsProblem) return;
       notifications.show({
         title: 'Request failed',
@@ -43,5 +50,10 @@ export function useAction<Input, Output>(
       });
     },
   });
-  return { run: mutate, isRunning: isPending, problem: error === null ? undefined : asProblem(error) };
+  const run = (input: Input): void => {
+    if (Date.now() < blockedUntilMs.current) return;
+    blockedUntilMs.current = Infinity;
+    mutate(input);
+  };
+  return { run, isRunning: isPending, problem: error === null ? undefined : asProblem(error) };
 }

@@ -1,9 +1,10 @@
 import { linter, lintGutter } from '@codemirror/lint';
-import { Compartment, EditorState } from '@codemirror/state';
+import { Compartment, EditorState, Transaction } from '@codemirror/state';
 import { EditorView } from '@codemirror/view';
 import { basicSetup } from 'codemirror';
 import { useEffect, useRef } from 'react';
 import { lookOf } from './editor-look.js';
+import { lineEndOf } from './line-ends.js';
 import { placeOf, syntaxProblems, type TextFormat } from './locate.js';
 
 /** What is wrong with a value. */
@@ -32,8 +33,10 @@ export default function CodeEditor({ label, value, format, onChange, check }: Co
   const target = useRef<HTMLDivElement>(null);
   const view = useRef<EditorView>(undefined);
   const look = useRef(new Compartment());
-  const latest = useRef({ check, format, onChange });
-  latest.current = { check, format, onChange };
+  const lineEnd = lineEndOf(value);
+  const isMixed = lineEnd === 'mixed';
+  const latest = useRef({ check, format, lineEnd, onChange });
+  latest.current = { check, format, lineEnd, onChange };
   const isEditable = onChange !== undefined;
   useEffect(() => {
     if (target.current === null) return undefined;
@@ -42,12 +45,14 @@ export default function CodeEditor({ label, value, format, onChange, check }: Co
       state: EditorState.create({
         extensions: [
           basicSetup,
+          isMixed ? EditorState.lineSeparator.of('\n') : [],
           look.current.of([]),
           EditorState.readOnly.of(!isEditable),
           EditorView.editorAttributes.of({ 'data-editable': `${isEditable}` }),
           EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
           EditorView.updateListener.of((update) => {
-            if (update.docChanged) latest.current.onChange?.(update.state.doc.toString());
+            const isTyped = update.transactions.some((each) => each.docChanged && !each.annotation(Transaction.remote));
+            if (isTyped) latest.current.onChange?.(textOf(update.state, latest.current.lineEnd));
           }),
           isEditable
             ? [
@@ -60,17 +65,22 @@ export default function CodeEditor({ label, value, format, onChange, check }: Co
     });
     view.current = made;
     return () => made.destroy();
-  }, [isEditable, label]);
+  }, [isEditable, isMixed, label]);
   useEffect(() => {
     view.current?.dispatch({ effects: look.current.reconfigure(lookOf(format)) });
-  }, [format, isEditable, label]);
+  }, [format, isEditable, isMixed, label]);
   useEffect(() => {
-    const length = view.current?.state.doc.length ?? 0;
-    if (view.current?.state.doc.toString() === value) return;
-    view.current?.dispatch({ changes: { from: 0, to: length, insert: value } });
-  }, [value, isEditable, label]);
+    const editor = view.current;
+    if (editor === undefined || textOf(editor.state, lineEnd) === value) return;
+    // Nobody has typed this text, so it is no change of the draft, and Ctrl+Z does not take it back.
+    const annotations = [Transaction.remote.of(true), Transaction.addToHistory.of(false)];
+    editor.dispatch({ changes: { from: 0, to: editor.state.doc.length, insert: value }, annotations });
+  }, [value, isEditable, label, lineEnd]);
   return <div ref={target} />;
 }
+
+const textOf = ({ doc }: EditorState, lineEnd: string): string =>
+  doc.sliceString(0, doc.length, lineEnd === '\r\n' ? lineEnd : '\n');
 
 async function problemsOf(
   text: string,

@@ -1,3 +1,4 @@
+import { setStreamBroken } from '../api/freshness.js';
 import { asProblem, type Problem } from '../api/problem.js';
 import { type LiveEvent, readEvents } from './read-events.js';
 import { isStreamingWindow, onStreamingChange } from './streaming-window.js';
@@ -14,7 +15,7 @@ export interface Live<T> {
 }
 
 const RETRY_MS_MIN = 500;
-const RETRY_MS_MAX = 10_000;
+const RETRY_MS_MAX = 2000;
 /** Events that come close together are shown together: a deployment of thousands of instances must not freeze the page. */
 const TOGETHER_MS = 50;
 /** A browser has six connections for all its tabs, so a tab that is not seen gives its own back. */
@@ -80,6 +81,7 @@ export class LiveSource<T> {
     clearTimeout(this.#hide);
     this.#run?.abort();
     this.#run = undefined;
+    setStreamBroken(this, false);
   }
 
   async #watch(signal: AbortSignal): Promise<void> {
@@ -93,7 +95,10 @@ export class LiveSource<T> {
         continue;
       }
       this.#put({ status: 'lost', problem });
-      if (problem !== undefined && !problem.isTemporary) return;
+      const isFinal = problem !== undefined && !problem.isTemporary;
+      // A stream that ends in order, as when its platform shuts down, is opened again at once.
+      setStreamBroken(this, problem !== undefined && this.#next.data !== undefined && problem.status !== 404);
+      if (isFinal) return;
       await new Promise((resolve) => setTimeout(resolve, retryMs));
       retryMs = Math.min(retryMs * 2, RETRY_MS_MAX);
     }
@@ -111,9 +116,11 @@ export class LiveSource<T> {
         lastEventId: poll === undefined ? this.#lastEventId : undefined,
         onOpen: () => {
           onOpen();
+          setStreamBroken(this, false);
           // Without an event behind the last one, the state is the present one.
           if (this.#next.data !== undefined) this.#put({ status: 'live', problem: undefined });
         },
+        onStale: (isStale) => setStreamBroken(this, isStale),
         onEvent: (event, id) => {
           if (signal.aborted) return;
           this.#lastEventId = id;

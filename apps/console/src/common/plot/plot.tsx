@@ -68,7 +68,7 @@ function optionsOf({
   return {
     width,
     height,
-    padding: [8, 4, 0, 0],
+    padding: [8, 16, 0, 0],
     legend: { show: false },
     cursor: { y: false, points: { size: 7 } },
     scales: { y: { range: (_plot, _min, max) => [0, max > 0 ? max * 1.15 : 1] } },
@@ -88,7 +88,7 @@ function optionsOf({
 }
 
 const timeOf = (seconds: number): string =>
-  new Date(seconds * 1000).toLocaleTimeString(undefined, { hour: '2-digit', minute: '2-digit' });
+  new Date(seconds * 1000).toLocaleTimeString(undefined, { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
 
 /** Shows time and value where the pointer is. */
 function valueUnderPointer(format: (value: number) => string): UPlot.Plugin {

@@ -9,13 +9,22 @@ export const INSTANCE_STATES: Readonly<Record<InstanceState, { readonly color: s
     meaning: 'Kept by self-preservation until probes confirm that it is down',
   },
   draining: { color: 'blue', meaning: 'Finishing current requests; receives no new ones' },
-  down: { color: 'gray', meaning: 'Registered but disabled' },
+  down: { color: 'gray', meaning: 'Not ready, disabled, or without weight, so it receives no requests' },
   up: { color: 'teal', meaning: 'Healthy' },
 };
 
-export function stateOf({ health, preserved, status }: ServiceInstance): InstanceState {
+export function stateOf({ health, preserved, status, weight }: ServiceInstance): InstanceState {
   if (preserved === true) return 'guarded';
   if (status === 'DRAINING') return 'draining';
   if (status === 'DOWN') return 'down';
-  return health === 'failing' ? 'failing' : 'up';
+  return health === 'failing' ? 'failing' : weight > 0 ? 'up' : 'down';
+}
+
+/** Returns the failure of the check that `corral run` makes itself. */
+export function ownFailureOf({
+  metadata,
+  ownStatus,
+}: ServiceInstance): { health: 'failing'; reason: string } | undefined {
+  const reason = metadata['corral-reason'];
+  return ownStatus === 'DOWN' && reason !== undefined ? { health: 'failing', reason } : undefined;
 }

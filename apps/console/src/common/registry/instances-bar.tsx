@@ -1,16 +1,16 @@
-import type { InstanceState, ServiceSummary } from '@corral/platform/internal';
+import type { InstanceState } from '@corral/platform/internal';
 import { INSTANCE_STATES } from './instance-state.js';
 import classes from './instances-bar.module.css';
-import { troubleOf } from './summary.js';
+import { CONDITION_COLORS, type ServiceStatus } from './summary.js';
 
 const STATES = Object.keys(INSTANCE_STATES).toReversed() as InstanceState[];
 
 /** How many of a service's instances take work, as figures and as a bar. */
-export function InstancesBar({ summary }: { readonly summary: ServiceSummary }): React.JSX.Element {
-  const { instances, up } = summary;
+export function InstancesBar({ summary }: { readonly summary: ServiceStatus }): React.JSX.Element {
+  const { condition, instances, up } = summary;
   return (
     <span className={classes['bar']}>
-      <b data-trouble={troubleOf(summary)?.color}>
+      <b data-trouble={condition && CONDITION_COLORS[condition.state]}>
         {up}/{instances}
       </b>
       <span className={classes['parts']} aria-hidden>

@@ -1,48 +1,44 @@
-import type { DepartureList, ServiceDepartures, ServiceSummaries, ServiceSummary } from '@corral/platform/internal';
+import type { ConditionList, ServiceCondition, ServiceSummaries, ServiceSummary } from '@corral/platform/internal';
 import { useMemo } from 'react';
 import { useAnswer } from '../api/use-answer.js';
 import { type Live } from '../live/live-source.js';
 import { useLive } from '../live/use-live.js';
-import { countOf } from '../ui/count-of.js';
 
-const REFRESH_MS = 3_000;
-const HOSTS_NAMED_MAX = 3;
+const REFRESH_MS = 2_000;
+const NO_INSTANCES = {
+  changedAtMs: 0,
+  instances: 0,
+  up: 0,
+  failing: 0,
+  draining: 0,
+  down: 0,
+  guarded: 0,
+  zones: [],
+  versions: [],
+};
 
-/** A service, with how its instances have ended lately. */
-export type ServiceStatus = Partial<ServiceDepartures> & ServiceSummary;
+export const CONDITION_COLORS = { unserved: 'red', degraded: 'yellow', idle: 'gray' } as const;
 
-export function useDepartures(): readonly ServiceDepartures[] | undefined {
-  return useAnswer<DepartureList>('v1/overview/departures', { refreshMs: REFRESH_MS }).data?.services;
+/** A service with the platform's verdict on it. It has no condition while all is well. */
+export type ServiceStatus = ServiceSummary & { readonly condition?: ServiceCondition | undefined };
+
+export const needsAttention = ({ condition }: ServiceStatus): boolean =>
+  condition !== undefined && condition.state !== 'idle';
+
+export function useConditions(): readonly ServiceCondition[] | undefined {
+  return useAnswer<ConditionList>('v1/overview/conditions', { refreshMs: REFRESH_MS }).data?.services;
 }
 
 /** All services, live. */
 export function useSummary(): Live<{ readonly services: readonly ServiceStatus[] }> {
   const live = useLive<ServiceSummaries>('v1/registry/summary/watch');
-  const departures = useDepartures();
+  const conditions = useConditions();
   return useMemo(() => {
-    const byService = new Map(departures?.map((each) => [each.service, each]));
-    const services = live.data?.services.map((summary) => ({ ...byService.get(summary.service), ...summary }));
-    return { ...live, data: services && { services } };
-  }, [live, departures]);
-}
-
-/** Whether all instances have deregistered or are draining. An instance may set itself `DOWN` because it is broken. */
-export function isStoppedOnPurpose(
-  status: Pick<ServiceStatus, 'draining' | 'instances' | 'isStopped' | 'lost'>,
-): boolean {
-  const { draining, instances, isStopped = false, lost = 0 } = status;
-  return instances === 0 ? isStopped : draining === instances && lost === 0;
-}
-
-/** What is wrong with a service; `undefined`: nothing. */
-export function troubleOf(status: ServiceStatus): { readonly text: string; readonly color: string } | undefined {
-  if (isStoppedOnPurpose(status)) return undefined;
-  const { hosts = [], instances, lost = 0, up } = status;
-  const where = hosts.length > HOSTS_NAMED_MAX ? countOf(hosts.length, 'host') : hosts.join(', ');
-  const losses = lost === 0 ? [] : [`${lost} lost${where && ` on ${where}`}`];
-  if (up === 0)
-    return { text: [instances === 0 ? 'no instances' : 'no healthy instance', ...losses].join(', '), color: 'red' };
-  const states = (['failing', 'guarded'] as const).filter((state) => status[state] > 0);
-  const parts = [...states.map((state) => `${status[state]} ${state}`), ...losses];
-  return parts.length === 0 ? undefined : { text: parts.join(', '), color: 'yellow' };
+    const byService = new Map<string, ServiceStatus>(live.data?.services.map((each) => [each.service, each]));
+    for (const condition of conditions ?? []) {
+      const { service } = condition;
+      byService.set(service, { service, ...NO_INSTANCES, ...byService.get(service), condition });
+    }
+    return { ...live, data: live.data && { services: [...byService.values()] } };
+  }, [live, conditions]);
 }

@@ -57,6 +57,8 @@ export function openForm(title: string, form: (close: () => void) => ReactNode, 
   const id = modals.open({
     title: inEnvironment(title),
     size,
+    // A stray click must not lose what was typed, or a secret that is shown only once.
+    closeOnClickOutside: false,
     closeButtonProps: { 'aria-label': 'Close' },
     // Without a key of its own, a form would get the state of the one that is still closing.
     children: <Fragment key={(openedCount += 1)}>{form(() => modals.close(id))}</Fragment>,

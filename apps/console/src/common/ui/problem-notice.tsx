@@ -10,13 +10,14 @@ export function ProblemNotice({
   readonly retry?: () => void;
 }): React.JSX.Element | null {
   if (problem === undefined) return null;
+  const further = problem.errors.filter(({ message }) => !problem.message.includes(message));
   return (
     <Alert color="red" variant="light" title={titleOf(problem)} role="alert">
       <Stack gap="xs" align="flex-start">
         <Text size="sm">{problem.message}</Text>
-        {problem.errors.length > 0 && (
+        {further.length > 0 && (
           <List size="sm">
-            {problem.errors.map(({ field, message }) => (
+            {further.map(({ field, message }) => (
               <List.Item key={field}>
                 <b>{field}</b> {message}
               </List.Item>

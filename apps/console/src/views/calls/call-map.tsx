@@ -1,7 +1,7 @@
 import { useElementSize } from '@mantine/hooks';
 import { Link } from 'wouter';
 import { path } from '../../common/api/request.js';
-import { isStoppedOnPurpose, type ServiceStatus, troubleOf } from '../../common/registry/summary.js';
+import { CONDITION_COLORS, type ServiceStatus } from '../../common/registry/summary.js';
 import { toView } from '../../common/ui/to-view.js';
 import { type Call, layersOf } from './call-layers.js';
 import classes from './call-map.module.css';
@@ -65,8 +65,10 @@ export function CallMap({ calls, focus, services, statuses }: CallMapProps): Rea
 
 function lookOf(status: ServiceStatus | undefined): { readonly color: string; readonly text: string } {
   if (status === undefined) return { color: 'gray', text: 'unknown' };
-  if (isStoppedOnPurpose(status)) return { color: 'gray', text: 'stopped' };
-  return troubleOf(status) ?? { color: 'teal', text: `${status.up} healthy` };
+  const { condition, up } = status;
+  return condition
+    ? { color: CONDITION_COLORS[condition.state], text: condition.text }
+    : { color: 'teal', text: `${up} healthy` };
 }
 
 /** The middle of the upper edge of each box. */

@@ -2,7 +2,7 @@ import type { CallEdge } from '@corral/registry';
 import { Select, Skeleton, Text } from '@mantine/core';
 import { path } from '../../common/api/request.js';
 import { CallerGaps } from '../../common/registry/caller-gaps.js';
-import { troubleOf, useSummary } from '../../common/registry/summary.js';
+import { needsAttention, useSummary } from '../../common/registry/summary.js';
 import { useCalls } from '../../common/registry/use-calls.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Card } from '../../common/ui/card.js';
@@ -58,7 +58,7 @@ function Calls({ edges }: { readonly edges: readonly CallEdge[] }): React.JSX.El
   const statuses = useSummary().data?.services ?? [];
   const calls = edges.flatMap(({ from, to }) => (from === undefined ? [] : [{ from, to }]));
   const all = [...new Set(edges.flatMap(({ from, to }) => [from ?? to, to]))].sort();
-  const troubled = statuses.find((status) => troubleOf(status) !== undefined && all.includes(status.service));
+  const troubled = statuses.find((status) => needsAttention(status) && all.includes(status.service));
   const focus = chosen || (all.length > BOXES_MAX ? (troubled?.service ?? all[0]!) : '');
   const services = focus === '' ? all : around(focus, calls);
   const choice = (

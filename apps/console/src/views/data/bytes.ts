@@ -7,11 +7,19 @@ export function bytesOf({ data = '', encoding }: ZnodeState): Uint8Array {
   return Uint8Array.from(atob(data), (character) => character.charCodeAt(0));
 }
 
-/** JSON with indentation; `undefined` for what is none, or just a number or a word. */
+/** Returns the data as text, unless it has control characters, which only binary formats use. */
+export function textOf({ data = '', encoding }: ZnodeState): string | undefined {
+  return encoding === 'utf8' && !/[^\P{Cc}\t\n\r]/u.test(data) ? data : undefined;
+}
+
+/** Indents JSON, and keeps the digits of its numbers. The result is `undefined` for what is no JSON, or just a number or a word. */
 export function prettyJson(text: string): string | undefined {
   if (!/^\s*[[{]/.test(text)) return undefined;
   try {
-    return JSON.stringify(JSON.parse(text), undefined, 2);
+    JSON.parse(text);
+    // A double holds only 53 bits, so numbers pass through the parser as marked strings.
+    const marked = text.replaceAll(/"(?:[^"\\]|\\.)*"|(-?\d[\d.eE+-]*)/g, (token, number?: string) => (number ? `"\\u0000#${number}"` : token));
+    return JSON.stringify(JSON.parse(marked), undefined, 2).replaceAll(/"\\u0000#([^"]*)"/g, '$1');
   } catch {
     return undefined;
   }

@@ -3,7 +3,7 @@ import { Button, Group, SegmentedControl, Stack, Text } from '@mantine/core';
 import { useState } from 'react';
 import { CodeEditor } from '../../common/editor/lazy.js';
 import { Ago } from '../../common/ui/ago.js';
-import { bytesOf, describeSize, hexDump, prettyJson } from './bytes.js';
+import { bytesOf, describeSize, hexDump, prettyJson, textOf } from './bytes.js';
 import { DecodedView } from './decoded-view.js';
 import { decode } from './decode.js';
 import { EditForm } from './edit-form.js';
@@ -14,7 +14,7 @@ type Form = 'decoded' | 'hex' | 'json' | 'text';
 export function DataCard({ znode, stat }: { readonly znode: ZnodeState; readonly stat: ZnodeStat }): React.JSX.Element {
   const [chosen, setChosen] = useState<Form>();
   const [isEditing, setIsEditing] = useState(false);
-  const text = znode.encoding === 'utf8' ? (znode.data ?? '') : undefined;
+  const text = textOf(znode);
   const json = text === undefined ? undefined : prettyJson(text);
   const decoded = text === undefined ? undefined : decode(znode.path, text);
   const forms: readonly { readonly value: Form; readonly label: string; readonly has: boolean }[] = [
@@ -26,7 +26,7 @@ export function DataCard({ znode, stat }: { readonly znode: ZnodeState; readonly
   const possible = forms.filter(({ has }) => has);
   const form = possible.find(({ value }) => value === chosen)?.value ?? possible[0]!.value;
   if (isEditing && text !== undefined) {
-    return <EditForm znode={znode} stat={stat} initial={json ?? text} onEnd={() => setIsEditing(false)} />;
+    return <EditForm znode={znode} stat={stat} initial={text} onEnd={() => setIsEditing(false)} />;
   }
   return (
     <Stack gap="sm">

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { bytesOf, hexDump, prettyJson } from './bytes.js';
+import { bytesOf, hexDump, prettyJson, textOf } from './bytes.js';
 import { decode } from './decode.js';
 import { childPath, lineage, nameOf, parentOf } from './paths.js';
 
@@ -17,6 +17,11 @@ describe('data', () => {
   it('is shown as JSON only where that is more than the text', () => {
     expect(prettyJson('{"a":1}')).toBe('{\n  "a": 1\n}');
     expect([prettyJson('10'), prettyJson('{a}')]).toEqual([undefined, undefined]);
+  });
+
+  it('keeps the digits of its numbers, and is no text if it is binary', () => {
+    expect(prettyJson('{"id":9007199254740993,"a 1":[1.0,"2\\"3"]}')?.replaceAll(/\n */g, '')).toBe('{"id": 9007199254740993,"a 1": [1.0,"2\\"3"]}');
+    expect(['\b\r\x12\x03abc', 'a=1\r\n'].map((data) => textOf({ path: '/', data, encoding: 'utf8' }))).toEqual([undefined, 'a=1\r\n']);
   });
 
   it('is shown byte by byte', () => {

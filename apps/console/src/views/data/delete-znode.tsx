@@ -32,10 +32,14 @@ export function DeleteButton({ path, onDone }: DeleteProps): React.JSX.Element {
 }
 
 function Question({ path, onDone }: DeleteProps): React.JSX.Element {
-  const { data, problem } = useAnswer<DescendantCount>(apiPath`v1/znodes/count?path=${path}`);
+  const { data, problem, reload } = useAnswer<DescendantCount>(apiPath`v1/znodes/count?path=${path}`);
   const below = data?.descendants ?? 0;
   const deletion = useAction(
-    () => request(apiPath`v1/znodes?path=${path}&descendants=${below}`, { method: 'DELETE' }),
+    () => request(apiPath`v1/znodes?path=${path}&descendants=${below}`, { method: 'DELETE' }).catch((error: unknown) => {
+      // A child may have been added since the count.
+      reload();
+      throw error;
+    }),
     { done: () => `Deleted ${path}`, onDone: () => onDone(parentOf(path)), showsProblem: true },
   );
   if (data === undefined && problem === undefined) return <Loader aria-label="Counting" />;

@@ -17,8 +17,9 @@ interface EditFormProps {
 /** Changes the data, on the condition that no other client has changed it since the form was opened. */
 export function EditForm({ znode: { path }, stat, initial, onEnd }: EditFormProps): React.JSX.Element {
   const [text, setText] = useState(initial);
-  const [version, setVersion] = useState(stat.version);
-  const isOutdated = version !== stat.version;
+  // A znode that was created again has the same version, but never the same zxid.
+  const [{ changedZxid, version }, setSeen] = useState(stat);
+  const isOutdated = changedZxid !== stat.changedZxid;
   const { isRunning, problem, run } = useAction(
     () => request('v1/znodes/data', { method: 'PUT', body: { path, data: text, version } }),
     { done: () => `Changed ${path}`, onDone: onEnd, showsProblem: true },
@@ -36,7 +37,7 @@ export function EditForm({ znode: { path }, stat, initial, onEnd }: EditFormProp
         <Alert color="yellow" title="Another client has changed the data since">
           <Group justify="space-between">
             Your text is still here. Saving it would undo the other change.
-            <Button size="xs" variant="default" onClick={() => setVersion(stat.version)}>
+            <Button size="xs" variant="default" onClick={() => setSeen(stat)}>
               Overwrite
             </Button>
           </Group>

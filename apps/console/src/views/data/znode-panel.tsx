@@ -1,5 +1,5 @@
 import type { ZnodeState } from '@corral/platform/internal';
-import { Alert, Loader, Tabs } from '@mantine/core';
+import { Loader, Tabs } from '@mantine/core';
 import { path as apiPath } from '../../common/api/request.js';
 import { useLive } from '../../common/live/use-live.js';
 import { Empty } from '../../common/ui/empty.js';
@@ -19,7 +19,7 @@ export function ZnodePanel({
   readonly path: string;
   readonly onSelect: (path: string) => void;
 }): React.JSX.Element {
-  const { data, problem, status } = useLive<ZnodeState>(apiPath`v1/znodes/watch?path=${path}`);
+  const { data, problem } = useLive<ZnodeState>(apiPath`v1/znodes/watch?path=${path}`);
   const isFolder = data?.stat !== undefined && data.stat.sizeBytes === 0 && data.stat.childCount > 0;
   const [tab, setTab] = useUrlState('tab', '', TABS);
   if (data === undefined) return problem === undefined ? <Loader aria-label="Loading" /> : <ProblemNotice problem={problem} />;
@@ -27,17 +27,12 @@ export function ZnodePanel({
   if (stat === undefined) return <Empty title="There is no znode at this path">It was deleted, or never there.</Empty>;
   return (
     <Tabs value={tab || (isFolder ? 'children' : 'data')} onChange={(next) => setTab(next ?? '')} keepMounted={false}>
-      {status === 'lost' && (
-        <Alert color="yellow" mb="sm">
-          This is the last known state.
-        </Alert>
-      )}
       <Tabs.List mb="md">
         <Tabs.Tab value="data">Data</Tabs.Tab>
         <Tabs.Tab value="children">Children ({stat.childCount.toLocaleString('en')})</Tabs.Tab>
         <Tabs.Tab value="stat">Stat, ACL, watchers</Tabs.Tab>
       </Tabs.List>
-      <Tabs.Panel value="data">
+      <Tabs.Panel value="data" keepMounted>
         <DataCard znode={data} stat={stat} />
       </Tabs.Panel>
       <Tabs.Panel value="children">

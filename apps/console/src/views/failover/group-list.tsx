@@ -2,6 +2,7 @@ import { Anchor, Group, SimpleGrid, Stack, Text } from '@mantine/core';
 import { Link } from 'wouter';
 import type { GroupStatus } from '@corral/failover';
 import { path } from '../../common/api/request.js';
+import { useIsConfirmed } from '../../common/api/freshness.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { Ago } from '../../common/ui/ago.js';
 import { Card } from '../../common/ui/card.js';
@@ -43,6 +44,7 @@ export function GroupList(): React.JSX.Element {
 function GroupCard({ group }: { readonly group: string }): React.JSX.Element {
   const { data, problem } = useAnswer<GroupStatus>(path`v1/failover/${group}`, { refreshMs: REFRESH_MS });
   const last = data?.transitions.at(-1);
+  const isConfirmed = useIsConfirmed();
   const obstacle = data && obstacleIn(data);
   const details = (
     <Anchor component={Link} href={path`/${group}`} size="sm" aria-label={`Details of ${group}`}>
@@ -58,7 +60,7 @@ function GroupCard({ group }: { readonly group: string }): React.JSX.Element {
             <CandidateBadge
               key={candidate.id}
               candidate={candidate}
-              isActive={candidate.id === data.active?.id && data.active.problem === undefined}
+              isActive={isConfirmed && candidate.id === data.active?.id && data.active.problem === undefined}
             />
           ))}
         </Group>

@@ -1,5 +1,6 @@
 import type { Candidate } from '@corral/failover';
 import { Alert, Group, Loader, Table, Text } from '@mantine/core';
+import { useIsConfirmed } from '../../common/api/freshness.js';
 import { Ago } from '../../common/ui/ago.js';
 import { Card } from '../../common/ui/card.js';
 import { Empty } from '../../common/ui/empty.js';
@@ -21,6 +22,7 @@ import { useGroup } from './use-group.js';
 /** Shows one failover group, and updates the page whenever the group changes. */
 export function GroupPage({ group }: { readonly group: string }): React.JSX.Element {
   const { data, problem } = useGroup(group);
+  const isConfirmed = useIsConfirmed();
   if (data === undefined) {
     return (
       <Page title={group} up="All groups">
@@ -29,7 +31,7 @@ export function GroupPage({ group }: { readonly group: string }): React.JSX.Elem
     );
   }
   const { active, candidates, transitions } = data;
-  const servingId = active?.problem === undefined ? active?.id : undefined;
+  const servingId = isConfirmed && active?.problem === undefined ? active?.id : undefined;
   if (candidates.length === 0 && transitions.length === 0) {
     return (
       <Page title={group} up="All groups">
@@ -46,7 +48,7 @@ export function GroupPage({ group }: { readonly group: string }): React.JSX.Elem
     <Page
       title={group}
       up="All groups"
-      info={active === undefined ? undefined : `active is ${shortenIds(active.id)}`}
+      info={active === undefined ? undefined : `${isConfirmed ? 'active is' : 'active was'} ${shortenIds(active.id)}`}
       actions={
         <>
           <PauseButton status={data} />
@@ -57,6 +59,11 @@ export function GroupPage({ group }: { readonly group: string }): React.JSX.Elem
       {active === undefined && (
         <Alert color="red" title="No candidate is active">
           {obstacleIn(data) ?? 'One becomes active as soon as it is healthy, and the old active is fenced.'}
+        </Alert>
+      )}
+      {active !== undefined && !candidates.some(({ id }) => id === active.id) && (
+        <Alert color="red" title={`The active, ${shortenIds(active.id)}, has fallen silent`}>
+          A standby takes over when it is certain that the active has stopped.
         </Alert>
       )}
       <MaintenanceNotice status={data} />

@@ -72,6 +72,18 @@ function People({ from, isHolding = false, name, pick }: PeopleProps): React.JSX
   const { data } = useAnswer<HoldersState>(from, { refreshMs: REFRESH_MS });
   if (data === undefined) return null;
   const all = pick(data);
+  const [revoked] = (isHolding && data.revoked) || [];
+  if (all.length === 0 && revoked !== undefined)
+    return (
+      <Badge
+        tt="none"
+        variant="light"
+        color="orange"
+        title="Its token was revoked. It keeps its place until its lease has expired"
+      >
+        revoked {shortenIds(revoked.id)}
+      </Badge>
+    );
   if (all.length === 0) {
     return (
       <Text size="sm" c="dimmed" component="span">

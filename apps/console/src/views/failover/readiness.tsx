@@ -1,5 +1,6 @@
 import type { GroupStatus, Readiness } from '@corral/failover';
 import { Alert, List, Text } from '@mantine/core';
+import { useIsConfirmed } from '../../common/api/freshness.js';
 import { countOf } from '../../common/ui/count-of.js';
 
 const VERDICTS: Readonly<Record<Readiness['state'], { readonly text: string; readonly color: string }>> = {
@@ -26,7 +27,7 @@ export function ReadinessNotices({
 }: {
   readonly status: GroupStatus;
 }): React.JSX.Element {
-  const { reasons, state, warnings } = readiness;
+  const { reasons, state, warnings } = useIsConfirmed() ? readiness : UNREPORTED;
   return (
     <>
       {emergenciesOf(readiness).map(({ reason, title }) => (
@@ -64,7 +65,7 @@ export function ReadinessSummary({
 }: {
   readonly status: GroupStatus;
 }): React.JSX.Element {
-  const { reasons, state, warnings } = readiness;
+  const { reasons, state, warnings } = useIsConfirmed() ? readiness : UNREPORTED;
   return (
     <>
       {emergenciesOf(readiness).map(({ title }) => (

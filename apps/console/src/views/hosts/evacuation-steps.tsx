@@ -1,5 +1,6 @@
 import type { Evacuation } from '@corral/platform/internal';
 import { Alert, Text } from '@mantine/core';
+import { useIsConfirmed } from '../../common/api/freshness.js';
 import { Dot } from '../../common/ui/dot.js';
 import { Lines } from '../../common/ui/lines.js';
 
@@ -13,6 +14,8 @@ const STEP_COLORS = { pending: 'gray', waiting: 'yellow', blocked: 'red', done: 
 
 /** The plan or the progress of an evacuation. */
 export function EvacuationSteps({ state, steps, warnings }: Evacuation): React.JSX.Element {
+  if (!useIsConfirmed())
+    return <Alert color="gray" title="Unknown: do not switch the host off" role="status" my="xs" />;
   return (
     <div>
       <Alert {...STATES[state]} role="status" my="xs">

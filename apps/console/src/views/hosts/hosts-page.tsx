@@ -12,10 +12,14 @@ import { useEvacuations } from './use-evacuations.js';
 
 type Row = HostView & { readonly hasEvacuation?: boolean };
 
-function stateOf({ hasEvacuation, healthy, instances }: Row): React.JSX.Element {
+function stateOf({ hasEvacuation, hasLosses, healthy, instances }: Row): React.JSX.Element {
   if (hasEvacuation === true) return <Dot color="blue">in evacuation</Dot>;
   if (instances === 0) return <Dot color="red">all instances lost</Dot>;
-  return <Dot color={healthy < instances ? 'yellow' : 'teal'}>{`${healthy} of ${instances} healthy`}</Dot>;
+  return (
+    <Dot
+      color={healthy < instances || hasLosses ? 'yellow' : 'teal'}
+    >{`${healthy} of ${instances} healthy${hasLosses ? ', others lost' : ''}`}</Dot>
+  );
 }
 
 const COLUMNS: readonly Column<Row>[] = [

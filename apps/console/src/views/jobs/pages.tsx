@@ -31,7 +31,7 @@ const RUN_COLUMNS: readonly Column<Row>[] = [
   {
     name: 'state',
     title: 'State',
-    width: 120,
+    width: 110,
     sortBy: ({ state = '' }) => state,
     cell: ({ state }) => (state === undefined ? 'not recorded' : <Dot color={COLORS[state]}>{state}</Dot>),
   },
@@ -42,7 +42,7 @@ const RUN_COLUMNS: readonly Column<Row>[] = [
     sortBy: ({ dueAtMs }) => dueAtMs,
     cell: ({ dueAtMs }) => new Date(dueAtMs).getTime() > 0 && <Ago atMs={dueAtMs} />,
   },
-  { name: 'process', title: 'Process', isExtra: true, cell: ({ process }) => process },
+  { name: 'process', title: 'Process', cell: ({ process }) => <span title={process}>{process}</span> },
   { name: 'attempt', title: 'Attempt', width: 90, isExtra: true, cell: ({ attempt }) => attempt },
   {
     name: 'took',
@@ -61,7 +61,8 @@ const RUN_COLUMNS: readonly Column<Row>[] = [
     cell: ({ error }) => <span title={error}>{error}</span>,
   },
 ];
-const JOB_COLUMNS = [NAME, ...RUN_COLUMNS];
+/** On a phone, the list of jobs has room for the name instead of the process. */
+const JOB_COLUMNS = [NAME, ...RUN_COLUMNS.map((each) => (each.name === 'process' ? { ...each, isExtra: true } : each))];
 
 /** All jobs with their last run, or all stored runs of one job. */
 function JobsPage({ job }: { readonly job: string | undefined }): React.JSX.Element {

@@ -18,7 +18,7 @@ const TABS = ['proxies', 'rules', 'authority'];
 /** `/mesh`: the proxies and rules of one namespace, and the certificate authority. */
 export default function MeshPage(): React.JSX.Element {
   const [tab, setTab] = useUrlState('tab', 'proxies', TABS);
-  const granted = useIdentity().grants.flatMap(({ namespace }) => namespace ?? []);
+  const granted = useIdentity().grants.flatMap(({ namespace }) => namespace?.split('/')[0] ?? []);
   const first = granted.includes('*') ? 'default' : (granted[0] ?? 'default');
   const [namespace, setNamespace] = useUrlState('namespace', first);
   const known = useAnswer<{ namespaces: readonly string[] }>('v1/config/namespaces').data?.namespaces ?? [];

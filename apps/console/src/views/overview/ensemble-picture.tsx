@@ -3,7 +3,7 @@ import { Badge, Group, Text } from '@mantine/core';
 import { mdiAlert, mdiCrown, mdiDatabase, mdiEye } from '@mdi/js';
 import { countOf } from '../../common/ui/count-of.js';
 import { Icon } from '../../common/ui/icon.js';
-import { inOrder, leads, memberTrouble } from './ensemble.js';
+import { inOrder, leads } from './ensemble.js';
 import classes from './ensemble-picture.module.css';
 
 /** The members: the leader, and what follows it, each with how far it is behind. */
@@ -28,8 +28,7 @@ export function EnsemblePicture({ members }: { readonly members: readonly Member
 }
 
 function MemberCard({ member }: { readonly member: MemberView }): React.JSX.Element {
-  const { address, connections, id, lag, state, version } = member;
-  const trouble = memberTrouble(member);
+  const { address, connections, id, lag, state, trouble, version } = member;
   const icon =
     trouble !== undefined ? mdiAlert : leads(member) ? mdiCrown : state === 'observer' ? mdiEye : mdiDatabase;
   return (

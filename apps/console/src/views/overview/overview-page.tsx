@@ -16,6 +16,7 @@ import { Traffic } from './traffic.js';
 import { Verdict } from './verdict.js';
 
 const REFRESH_MS = 5_000;
+const PROBLEMS_MS = 2_500;
 
 /** Is everything all right? */
 export function OverviewPage(): React.JSX.Element {
@@ -23,7 +24,7 @@ export function OverviewPage(): React.JSX.Element {
   const ensemble = useLive<EnsembleView>('v1/ensemble/watch');
   const summary = useSummary();
   const { data: rollouts } = useAnswer<RolloutList>('v1/config/rollouts', { refreshMs: REFRESH_MS });
-  const found = useAnswer<ProblemList>('v1/overview/problems', { refreshMs: REFRESH_MS });
+  const found = useAnswer<ProblemList>('v1/overview/problems', { refreshMs: PROBLEMS_MS });
   const isChecked = found.data !== undefined || found.problem !== undefined;
   const members = ensemble.data?.members ?? [];
   const services = summary.data?.services ?? [];

@@ -2,14 +2,13 @@ import type { MemberView, ProblemView, ServiceSummary } from '@corral/platform/i
 import { Alert, Anchor, Group, List, Text } from '@mantine/core';
 import { mdiAlertCircle, mdiCheckCircle } from '@mdi/js';
 import { Link } from 'wouter';
-import { path } from '../../common/api/request.js';
-import { troubleOf } from '../../common/registry/summary.js';
+import { useIsConfirmed } from '../../common/api/freshness.js';
 import { countOf } from '../../common/ui/count-of.js';
 import { Icon } from '../../common/ui/icon.js';
 import { placeOf } from '../../common/ui/place-of.js';
-import { leads, memberTrouble } from './ensemble.js';
+import { leads } from './ensemble.js';
 
-const SHOWN_MAX = 6;
+const SHOWN_MAX = 12;
 
 /** Shows one sentence when everything is healthy, and otherwise a list of the problems, the worst first. */
 export function Verdict({
@@ -17,20 +16,15 @@ export function Verdict({
   services,
   problems,
 }: {
-  /** The problems of configuration, shards and failover, or `undefined` if they could not be read. */
+  /** What the platform has found, or `undefined` if they could not be read. */
   readonly problems: readonly ProblemView[] | undefined;
   readonly members: readonly MemberView[];
   readonly services: readonly ServiceSummary[];
 }): React.JSX.Element {
-  const unknown = { name: 'configuration, shards and failover', trouble: 'could not be checked' };
-  const badMembers = [...troublesOf(members), ...(problems === undefined ? [unknown] : [])];
-  const badServices = services
-    .flatMap((summary) => {
-      const trouble = troubleOf(summary);
-      return trouble === undefined ? [] : [{ service: summary.service, ...trouble }];
-    })
-    .sort((a, b) => Number(b.color === 'red') - Number(a.color === 'red'));
-  const count = badMembers.length + badServices.length + (problems?.length ?? 0);
+  const isConfirmed = useIsConfirmed();
+  const unknown = { name: 'services, jobs, configuration, shards and failover', trouble: 'could not be checked' };
+  const badMembers = [...troublesOf(members), ...(problems === undefined || !isConfirmed ? [unknown] : [])];
+  const count = badMembers.length + (problems?.length ?? 0);
   if (count === 0) {
     const instances = services.reduce((sum, { up }) => sum + up, 0);
     return (
@@ -46,10 +40,7 @@ export function Verdict({
       </Group>
     );
   }
-  const isBroken =
-    badMembers.length > 0 ||
-    badServices.some(({ color }) => color === 'red') ||
-    problems?.some(({ isCritical }) => isCritical) === true;
+  const isBroken = badMembers.length > 0 || problems?.some(({ isCritical }) => isCritical) === true;
   return (
     <Alert
       color={isBroken ? 'red' : 'yellow'}
@@ -64,21 +55,6 @@ export function Verdict({
           </List.Item>
         ))}
         <ProblemItems problems={problems ?? []} />
-        {badServices.slice(0, SHOWN_MAX).map(({ service, text }) => (
-          <List.Item key={service}>
-            <Anchor component={Link} href={path`/services/${service}`} inherit fw={600} c="inherit" td="underline">
-              {service}
-            </Anchor>
-            : {text}
-          </List.Item>
-        ))}
-        {badServices.length > SHOWN_MAX && (
-          <List.Item>
-            <Anchor component={Link} href="/services?show=trouble" inherit>
-              and {badServices.length - SHOWN_MAX} more services
-            </Anchor>
-          </List.Item>
-        )}
       </List>
     </Alert>
   );
@@ -103,7 +79,7 @@ function ProblemItems({ problems }: { readonly problems: readonly ProblemView[] 
 /** Lists what is wrong with the ensemble and with each member. */
 function troublesOf(members: readonly MemberView[]): { readonly name: string; readonly trouble: string }[] {
   const troubles = members.flatMap((member) => {
-    const trouble = memberTrouble(member);
+    const { trouble } = member;
     return trouble === undefined ? [] : [{ name: `member ${member.id ?? member.address}`, trouble }];
   });
   if (members.length === 0 || members.some(leads)) return troubles;

@@ -12,7 +12,7 @@ export async function confirmIfLast({ id, service }: ServiceInstance, verb: stri
   if (healthy !== undefined && (healthy.instances.length !== 1 || healthy.instances[0]?.id !== id)) return run();
   openForm(`${verb} the last instance of ${service}?`, (close) => (
     <Form
-      submit={`${verb} it`}
+      submit={verb.replace(/^\w+/, '$& it')}
       color="red"
       onCancel={close}
       onSubmit={() => {

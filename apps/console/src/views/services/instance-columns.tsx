@@ -2,7 +2,7 @@ import type { CheckResult, InstanceState, Subscriber } from '@corral/platform/in
 import type { ServiceInstance } from '@corral/registry';
 import { Text } from '@mantine/core';
 import { path } from '../../common/api/request.js';
-import { INSTANCE_STATES, stateOf } from '../../common/registry/instance-state.js';
+import { INSTANCE_STATES, ownFailureOf, stateOf } from '../../common/registry/instance-state.js';
 import { StateBadge } from '../../common/registry/state-badge.js';
 import type { Column } from '../../common/table/table.js';
 import { Ago } from '../../common/ui/ago.js';
@@ -107,7 +107,8 @@ export function instanceColumns(
     {
       name: 'check',
       title: 'Last check',
-      cell: (instance) => hasChecks(instance) && <LastCheck result={checks.get(instance.id)} />,
+      cell: (instance) =>
+        hasChecks(instance) && <LastCheck result={ownFailureOf(instance) ?? checks.get(instance.id)} />,
       isIn: hasChecks,
       isExtra: true,
     },
@@ -122,9 +123,14 @@ function releaseOf(subscriber: Subscriber | undefined): string {
   return unconfirmed === true ? `${release}, unconfirmed` : String(release);
 }
 
-const hasChecks = ({ check, checks }: ServiceInstance): boolean => check !== undefined || checks !== undefined;
+const hasChecks = (instance: ServiceInstance): boolean =>
+  (instance.check ?? instance.checks ?? ownFailureOf(instance)) !== undefined;
 
-function LastCheck({ result }: { readonly result: CheckResult | undefined }): React.JSX.Element {
+function LastCheck({
+  result,
+}: {
+  readonly result: Pick<CheckResult, 'health' | 'reason'> | undefined;
+}): React.JSX.Element {
   if (result?.reason === undefined) return <>{result?.health ?? 'none yet'}</>;
   return (
     <Text span inherit c={result.health === 'warning' ? 'yellow' : 'red'} title={result.reason}>

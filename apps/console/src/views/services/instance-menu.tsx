@@ -54,7 +54,11 @@ function Actions({ instance }: { readonly instance: ServiceInstance }): React.JS
       )}
       <Menu.Item
         leftSection={<Icon path={mdiWeight} />}
-        onClick={() => askForWeight(shortenIds(id), weight, (next) => run({ weight: next }))}
+        onClick={() =>
+          askForWeight(shortenIds(id), weight, (next) =>
+            next > 0 ? run({ weight: next }) : void confirmIfLast(instance, 'Take out', () => run({ weight: 0 })),
+          )
+        }
       >
         Change weight …
       </Menu.Item>

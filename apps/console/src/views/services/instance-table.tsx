@@ -51,6 +51,7 @@ function Zones({
   readonly onChange: (zone: string) => void;
 }): React.JSX.Element | null {
   const zones = groupBy(instances, (instance) => instance.zone ?? 'none');
+  if (zone !== '' && !zones.has(zone)) zones.set(zone, []);
   if (zones.size < 2) return null;
   return (
     <Group gap={6} role="group" aria-label="Zones">

@@ -1,11 +1,12 @@
 import type { ServiceInstance } from '@corral/registry';
 import { Alert, Badge, SimpleGrid, Skeleton, Stack } from '@mantine/core';
 import { useMemo } from 'react';
+import { useIsConfirmed } from '../../common/api/freshness.js';
 import { path } from '../../common/api/request.js';
 import { EventsCard } from '../../common/events/events-card.js';
 import { useLive } from '../../common/live/use-live.js';
 import { stateOf } from '../../common/registry/instance-state.js';
-import { isStoppedOnPurpose, useDepartures } from '../../common/registry/summary.js';
+import { CONDITION_COLORS, useConditions } from '../../common/registry/summary.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
@@ -29,14 +30,18 @@ export function ServicePage({ service }: { readonly service: string }): React.JS
   const [selected, select] = useUrlState('instance');
   const instance = data?.byId.get(selected);
   const configuration = useConfiguration(service);
-  const departures = useDepartures()?.find((each) => each.service === service);
-  const countIn = (state: string): number => instances.filter((each) => stateOf(each) === state).length;
-  const isStopped = isStoppedOnPurpose({ ...departures, instances: instances.length, draining: countIn('draining') });
-  const counts = { isStopped, up: countIn('up'), total: instances.length, lost: departures?.lost ?? 0 };
+  const condition = useConditions()?.find((each) => each.service === service);
+  const isStopped = condition?.state === 'idle';
+  const counts = { isStopped, up: instances.filter((each) => stateOf(each) === 'up').length, total: instances.length };
   return (
-    <Page title={service} up="All services" info={data && <UpCount {...counts} />}>
+    <Page title={service} up="All services" info={data && <UpCount {...counts} hasProblem={condition !== undefined} />}>
       <ProblemNotice problem={data === undefined ? problem : undefined} />
       {data === undefined && problem === undefined && <Skeleton h={200} />}
+      {condition !== undefined && !isStopped && (
+        <Alert color={CONDITION_COLORS[condition.state]} role="status" style={{ overflowWrap: 'anywhere' }}>
+          {condition.text}
+        </Alert>
+      )}
       {data?.preserved === true && (
         <Alert color="yellow" title="Many instances vanished at once">
           Self-preservation keeps them listed, because a network failure is the likelier cause. Probes remove those that
@@ -84,15 +89,16 @@ function LoopbackNotice({ instances }: { readonly instances: readonly ServiceIns
 }
 
 function UpCount({
+  hasProblem,
   isStopped,
-  lost,
   total,
   up,
-}: Record<'lost' | 'total' | 'up', number> & { isStopped: boolean }): React.JSX.Element {
-  const color = up === 0 ? 'red' : up < total + lost ? 'yellow' : 'teal';
+}: Record<'total' | 'up', number> & Record<'hasProblem' | 'isStopped', boolean>): React.JSX.Element {
+  const isConfirmed = useIsConfirmed();
+  const color = up === 0 ? 'red' : up < total || hasProblem ? 'yellow' : 'teal';
   return (
     <Badge variant="light" color={isStopped ? 'gray' : color} size="lg" tt="none">
-      {isStopped && total === 0 ? 'stopped' : `${up} of ${total} healthy${lost > 0 ? `, ${lost} lost` : ''}`}
+      {isStopped && total === 0 ? 'stopped' : `${up} of ${total} ${isConfirmed ? '' : 'were '}healthy`}
     </Badge>
   );
 }

@@ -1,8 +1,7 @@
-import type { ServiceSummary } from '@corral/platform/internal';
 import { SegmentedControl, Skeleton, Text } from '@mantine/core';
 import { path } from '../../common/api/request.js';
 import { InstancesBar } from '../../common/registry/instances-bar.js';
-import { isStoppedOnPurpose, troubleOf, useSummary } from '../../common/registry/summary.js';
+import { needsAttention, type ServiceStatus, useSummary } from '../../common/registry/summary.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Ago } from '../../common/ui/ago.js';
 import { Empty } from '../../common/ui/empty.js';
@@ -11,7 +10,7 @@ import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
 
-const COLUMNS: readonly Column<ServiceSummary>[] = [
+const COLUMNS: readonly Column<ServiceStatus>[] = [
   {
     name: 'name',
     title: 'Service',
@@ -32,18 +31,12 @@ const COLUMNS: readonly Column<ServiceSummary>[] = [
   {
     name: 'state',
     title: 'State',
-    cell: (summary) => {
-      if (isStoppedOnPurpose(summary)) return summary.instances === 0 ? 'stopped' : 'drained';
-      const trouble = troubleOf(summary);
-      return (
-        trouble && (
-          <Text span inherit c={trouble.color === 'red' ? 'red' : undefined}>
-            {trouble.text}
-          </Text>
-        )
-      );
-    },
-    isIn: (summary) => isStoppedOnPurpose(summary) || troubleOf(summary) !== undefined,
+    cell: ({ condition }) => (
+      <Text span inherit c={condition?.state === 'unserved' ? 'red' : undefined} title={condition?.text}>
+        {condition?.text}
+      </Text>
+    ),
+    isIn: ({ condition }) => condition !== undefined,
     isExtra: true,
   },
   {
@@ -64,7 +57,7 @@ const COLUMNS: readonly Column<ServiceSummary>[] = [
     name: 'changed',
     title: 'Last change',
     sortBy: ({ changedAtMs }) => -changedAtMs,
-    cell: ({ changedAtMs }) => <Ago atMs={changedAtMs} />,
+    cell: ({ changedAtMs }) => changedAtMs > 0 && <Ago atMs={changedAtMs} />,
     width: 120,
     isExtra: true,
   },
@@ -75,7 +68,7 @@ export function ServicesPage(): React.JSX.Element {
   const { data, problem } = useSummary();
   const [shown, show] = useUrlState('show', 'all', ['all', 'trouble']);
   const all = data?.services ?? [];
-  const troubled = all.filter((summary) => troubleOf(summary) !== undefined);
+  const troubled = all.filter(needsAttention);
   return (
     <Page title="Services">
       <ProblemNotice problem={data === undefined ? problem : undefined} />

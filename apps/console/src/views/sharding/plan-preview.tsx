@@ -1,9 +1,10 @@
-import type { LoadChange, Move, Plan } from '@corral/sharding';
+import type { GroupStatus, LoadChange, Move, Plan } from '@corral/sharding';
 import { Alert, Loader, ScrollArea, Table, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { asProblem } from '../../common/api/problem.js';
 import { path, request } from '../../common/api/request.js';
 import { useAction } from '../../common/api/use-action.js';
+import { useAnswer } from '../../common/api/use-answer.js';
 import { Form, openForm } from '../../common/ui/form.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { shortenIds } from '../../common/ui/short-ids.js';
@@ -32,16 +33,32 @@ function PlanPreview({ change, group, onDone, title }: PlanPreviewProps): React.
     gcTime: 0,
     staleTime: 0,
   });
+  const status = useAnswer<GroupStatus>(path`v1/sharding/${group}`).data;
+  const isPaused = change['isPaused'] ?? status?.isPaused;
   const { isRunning, problem, run } = useAction(
     () => request(path`v1/sharding/${group}/apply`, { method: 'POST', body: { ...change, hash: data?.hash } }),
-    { done: () => `${title}: begun`, onDone, showsProblem: true },
+    {
+      done: () =>
+        `${title}: ${isPaused === true && !('isPaused' in change) ? 'waits until moves are resumed' : 'begun'}`,
+      onDone,
+      showsProblem: true,
+    },
   );
   if (data === undefined) {
     return error === null ? <Loader aria-label="Planning" /> : <ProblemNotice problem={asProblem(error)} />;
   }
   return (
     <Form submit={title} onSubmit={() => run(undefined)} isRunning={isRunning}>
-      <Text>{data.moves.length === 0 ? 'No shard moves.' : `${count(data.moves)} move, a few at a time.`}</Text>
+      <Text>
+        {data.moves.length === 0
+          ? 'No shard moves.'
+          : `${count(data.moves)} move, ${isPaused === true ? 'but only once moves are resumed' : 'a few at a time'}.`}
+      </Text>
+      {data.loads.some(({ after, worker }) => after > 0 && [change['without']].flat().includes(worker)) && (
+        <Alert color="yellow" title="The worker keeps its shards">
+          No other worker can take them.
+        </Alert>
+      )}
       {data.shortages.length > 0 && (
         <Alert color="yellow" title={`${data.shortages.length} shards have too few replicas afterwards`}>
           {data.shortages[0]?.reason === 'capacity'

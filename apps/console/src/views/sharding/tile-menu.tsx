@@ -37,7 +37,9 @@ function Moves({ isPinned, owner, shard, status: { group, workers } }: TileMenuP
   const change = useAction((body: object) => request(path`v1/sharding/${group}/apply`, { method: 'POST', body }), {
     done: () => (isPinned ? `Shard ${shard} may move again` : `Shard ${shard} stays where it is`),
   });
-  const others = workers.filter(({ awaySinceMs, id }) => id !== owner && awaySinceMs === undefined);
+  const others = workers.filter(
+    ({ awaySinceMs, id, isDraining }) => id !== owner && awaySinceMs === undefined && !isDraining,
+  );
   return (
     <>
       <Menu.Label>Move shard {shard} to</Menu.Label>

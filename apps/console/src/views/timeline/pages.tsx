@@ -1,6 +1,6 @@
 import { Autocomplete, Button, Checkbox, Group, NativeSelect, SimpleGrid } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
-import { useEffect } from 'react';
+import { useEffect, useRef } from 'react';
 import { EventList } from '../../common/events/event-list.js';
 import { useEvents } from '../../common/events/use-events.js';
 import { useSummary } from '../../common/registry/summary.js';
@@ -18,12 +18,12 @@ const KINDS = [
   { value: '', label: 'All events' },
   {
     value:
-      'instance.lost,instance.gone,check.failing,release.rejected,release.rolled_back,release.suspected,job,server.lost',
+      'instance.lost,instance.gone,instance.down,check.failing,release.rejected,release.rolled_back,release.suspected,job,server.lost',
     label: 'Failures',
   },
   { value: 'release', label: 'Releases' },
   { value: 'instance,preservation', label: 'Instances' },
-  { value: 'check', label: 'Checks' },
+  { value: 'check,instance.down,instance.up', label: 'Checks' },
   { value: 'failover,shards', label: 'Failovers and shards' },
   { value: 'server,leader', label: 'Servers' },
   { value: 'operator,evacuation', label: 'Operators' },
@@ -44,6 +44,13 @@ export default function TimelinePage(): React.JSX.Element {
   const [minutes, setMinutes] = useUrlState('minutes', '', valuesOf(PERIODS));
   const [expand, setExpand] = useUrlState('expand');
   const [cursor, setCursor] = useUrlState('before');
+  // A cursor belongs to its filters, so other filters begin with the newest event.
+  const filters = [service, host, kinds, minutes, expand].join();
+  const paged = useRef(filters);
+  useEffect(() => {
+    if (paged.current !== filters) setCursor('');
+    paged.current = filters;
+  }, [filters, setCursor]);
   const events = useEvents({
     service: useDebouncedValue(service.trim(), TYPING_MS)[0],
     host: useDebouncedValue(host.trim(), TYPING_MS)[0],

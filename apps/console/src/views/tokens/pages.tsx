@@ -4,6 +4,7 @@ import { useAnswer } from '../../common/api/use-answer.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Dot } from '../../common/ui/dot.js';
 import { openForm } from '../../common/ui/form.js';
+import { RowButton } from '../../common/ui/link.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { IssueForm, RevokeForm, RotateForm } from './token-forms.js';
@@ -55,7 +56,14 @@ function Actions({ name, source }: TokenInfo): React.JSX.Element {
 }
 
 const COLUMNS: readonly Column<TokenInfo>[] = [
-  { name: 'name', title: 'Name', sortBy: ({ name }) => name, cell: ({ name }) => name },
+  {
+    name: 'name',
+    title: 'Name',
+    sortBy: ({ name }) => name,
+    cell: (token) => (
+      <RowButton onClick={() => openForm(token.name, () => <Text>{grantsText(token)}</Text>)}>{token.name}</RowButton>
+    ),
+  },
   {
     name: 'expires',
     title: 'Expires',

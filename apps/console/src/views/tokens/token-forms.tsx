@@ -1,5 +1,5 @@
 import type { IssuedToken } from '@corral/platform/internal';
-import { Button, Group, NativeSelect, NumberInput, Text, TextInput } from '@mantine/core';
+import { Button, Checkbox, Group, NativeSelect, NumberInput, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { path, request } from '../../common/api/request.js';
 import { useAction } from '../../common/api/use-action.js';
@@ -9,6 +9,8 @@ import { Form } from '../../common/ui/form.js';
 const DAY_MS = 86_400_000;
 const ROLES = ['viewer', 'reader', 'writer', 'admin'];
 const SCOPES = ['namespace', 'services', 'locks', 'failover', 'sharding'];
+
+const EVERYTHING = 'everything';
 
 interface TokenFormProps {
   readonly name: string;
@@ -28,7 +30,13 @@ export function IssueForm({ close }: Pick<TokenFormProps, 'close'>): React.JSX.E
   const [days, setDays] = useState<number | string>('');
   const [rows, setRows] = useState([NEW_ROW]);
   const [issued, setIssued] = useState<IssuedToken>();
-  const grants = rows.filter((row) => row.name !== '').map((row) => ({ role: row.role, [row.scope]: row.name }));
+  const grants = rows.flatMap(({ name: on, role, scope }) =>
+    // A prefix needs no star, and would match nothing with one.
+    (scope === EVERYTHING ? SCOPES : [scope]).map((each) => ({
+      role,
+      [each]: scope === EVERYTHING ? '*' : on.replace(/(?<=.)\*$/, ''),
+    })),
+  );
   const body = { grants, expiresInMs: days === '' ? undefined : Number(days) * DAY_MS };
   const issue = useAction(() => request<IssuedToken>(path`v1/tokens/${name}`, { method: 'POST', body }), {
     done: () => `Issued ${name}`,
@@ -41,7 +49,7 @@ export function IssueForm({ close }: Pick<TokenFormProps, 'close'>): React.JSX.E
       submit="Issue"
       onSubmit={() => issue.run(undefined)}
       onCancel={close}
-      isValid={name !== '' && grants.length > 0}
+      isValid={name !== '' && rows.every((row) => row.name !== '' || row.scope === EVERYTHING)}
       isRunning={issue.isRunning}
       problem={issue.problem}
     >
@@ -58,9 +66,14 @@ export function IssueForm({ close }: Pick<TokenFormProps, 'close'>): React.JSX.E
           onChange={(changed) => setRows(rows.map((each, other) => (other === at ? changed : each)))}
         />
       ))}
-      <Button variant="default" onClick={() => setRows([...rows, NEW_ROW])}>
-        Add a grant
-      </Button>
+      <Group grow>
+        <Button variant="default" onClick={() => setRows([...rows, NEW_ROW])}>
+          Add a grant
+        </Button>
+        <Button variant="default" disabled={rows.length === 1} onClick={() => setRows(rows.slice(0, -1))}>
+          Remove the last
+        </Button>
+      </Group>
       <NumberInput
         label="Lifetime in days"
         placeholder="Unlimited"
@@ -92,14 +105,15 @@ function GrantFields({
       />
       <NativeSelect
         label="Scope"
-        data={SCOPES}
+        data={[...SCOPES, EVERYTHING]}
         value={row.scope}
         onChange={({ target }) => onChange({ ...row, scope: target.value })}
       />
       <TextInput
         label={isNamespace ? 'Name' : 'Prefix'}
         placeholder={isNamespace ? 'shop, shop/pricing or *' : 'shop- or *'}
-        value={row.name}
+        value={row.scope === EVERYTHING ? '*' : row.name}
+        disabled={row.scope === EVERYTHING}
         onChange={({ target }) => onChange({ ...row, name: target.value.trim() })}
       />
     </Group>
@@ -108,7 +122,9 @@ function GrantFields({
 
 export function RotateForm({ close, name }: TokenFormProps): React.JSX.Element {
   const [issued, setIssued] = useState<IssuedToken>();
-  const rotate = useAction(() => request<IssuedToken>(path`v1/tokens/${name}/rotate`, { method: 'POST', body: {} }), {
+  const [hasLeaked, setLeaked] = useState(false);
+  const body = hasLeaked ? { graceMs: 0 } : {};
+  const rotate = useAction(() => request<IssuedToken>(path`v1/tokens/${name}/rotate`, { method: 'POST', body }), {
     done: () => `Rotated ${name}`,
     onDone: setIssued,
     showsProblem: true,
@@ -123,6 +139,11 @@ export function RotateForm({ close, name }: TokenFormProps): React.JSX.Element {
       problem={rotate.problem}
     >
       <Text>The token gets a new secret. The present one keeps working for one day, unless it expires sooner.</Text>
+      <Checkbox
+        label="It has leaked: end the present secret now"
+        checked={hasLeaked}
+        onChange={({ target }) => setLeaked(target.checked)}
+      />
     </Form>
   );
 }

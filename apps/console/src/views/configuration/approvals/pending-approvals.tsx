@@ -2,13 +2,15 @@ import type { Approval } from '@corral/live-config';
 import { Alert, Button, Group, Stack, Text } from '@mantine/core';
 import { path } from '../../../common/api/request.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
-import { Ago } from '../../../common/ui/ago.js';
+import { Ago, useNowMs } from '../../../common/ui/ago.js';
 import { DEFAULTS, idOf } from '../scope.js';
 import { openReview } from './review.js';
 
 const REFRESH_MS = 5_000;
+/** The author learns here why a proposal was rejected, and finds what it had changed. */
+const REJECTED_SHOWN_MS = 3 * 86_400_000;
 
-/** The proposals of a namespace or of one application that wait for a decision; nothing when there are none. */
+/** The proposals of a namespace or of one application that wait for a decision, or were rejected lately; nothing when there are none. */
 export function PendingApprovals({
   namespace,
   application,
@@ -19,24 +21,31 @@ export function PendingApprovals({
   const { data } = useAnswer<{ approvals: readonly Approval[] }>(path`v1/config/namespaces/${namespace}/approvals`, {
     refreshMs: REFRESH_MS,
   });
-  const waiting = (data?.approvals ?? []).filter(
-    ({ scope, status }) =>
-      (status === 'pending' || status === 'outdated') &&
+  const nowMs = useNowMs();
+  const shown = (data?.approvals ?? []).filter(
+    ({ decision, scope, status }) =>
+      (status === 'rejected' ? nowMs - decision!.atMs < REJECTED_SHOWN_MS : status !== 'approved') &&
       (application === undefined || application === (scope.application ?? DEFAULTS)),
   );
-  if (waiting.length === 0) return null;
+  if (shown.length === 0) return null;
+  const title = shown.every(({ status }) => status === 'rejected') ? 'Rejected proposals' : 'Awaiting approval';
   return (
-    <Alert color="blue" title="Awaiting approval" mb={application === undefined ? 'sm' : 0}>
+    <Alert color="blue" title={title} mb={application === undefined ? 'sm' : 0}>
       <Stack gap="xs">
-        {waiting.map((approval) => (
+        {shown.map((approval) => (
           <Group key={approval.id} justify="space-between" wrap="nowrap">
             <Text size="sm" style={{ overflowWrap: 'anywhere' }}>
               <b>{approval.scope.application ?? 'Defaults'}</b>: {summaryOf(approval)}, by {approval.author}{' '}
               <Ago atMs={approval.createdAtMs} />
               {approval.status === 'outdated' && ' (outdated)'}
+              {approval.status === 'rejected' && (
+                <b>
+                  . Rejected by {approval.decision?.by.replace(/^token:/, '')}: {approval.decision?.reason}
+                </b>
+              )}
             </Text>
             <Button size="xs" variant="default" flex="none" onClick={() => openReview(approval)}>
-              Review …
+              {approval.status === 'rejected' ? 'Show …' : 'Review …'}
             </Button>
           </Group>
         ))}

@@ -31,7 +31,12 @@ function Review({ approval, onDone }: { readonly approval: Approval; readonly on
     (decision: 'approve' | 'reject') =>
       request(`${url}/${decision}`, { method: 'POST', ...(decision === 'reject' && { body: { reason } }) }),
     {
-      done: (_, decision) => (decision === 'approve' ? 'Approved and released' : 'Rejected the proposal'),
+      done: (_, decision) =>
+        decision === 'reject'
+          ? 'Rejected the proposal'
+          : read.data?.stages
+            ? 'Approved; its rollout has begun'
+            : 'Approved and released',
       onDone,
       showsProblem: true,
     },
@@ -55,7 +60,7 @@ function Review({ approval, onDone }: { readonly approval: Approval; readonly on
       )}
       <ProblemNotice problem={problem ?? read.problem} />
       {read.data?.isOwn && <Alert p="xs">This is your own proposal, so another person must approve it.</Alert>}
-      {mayDecide && (
+      {mayDecide && status !== 'rejected' && (
         <Group align="flex-end">
           <TextInput
             label="Reason for rejecting"

@@ -39,7 +39,7 @@ export function DocumentsTab({
         <Empty title="No documents" command={`corral config set ${nameOf(scope)} currency=EUR`}>
           A document is a text in YAML, JSON or properties. Applications see all of them merged.
         </Empty>
-        {mayWrite && <NewDocumentButton onCreate={create} />}
+        {mayWrite && <NewDocumentButton onCreate={create} taken={documents} />}
       </Stack>
     );
   }
@@ -57,7 +57,7 @@ export function DocumentsTab({
             />
           ))}
         </nav>
-        {mayWrite && <NewDocumentButton onCreate={create} />}
+        {mayWrite && <NewDocumentButton onCreate={create} taken={documents} />}
       </Stack>
       <Stack gap="sm" miw={0}>
         <DocumentEditor

@@ -4,6 +4,7 @@ import { useState } from 'react';
 import type { TextFormat } from '../../../common/editor/locate.js';
 import { Form, openForm } from '../../../common/ui/form.js';
 import { Icon } from '../../../common/ui/icon.js';
+import { type DocumentKey, idOf } from '../scope.js';
 import type { Draft } from './drafts.js';
 
 const FORMATS: readonly TextFormat[] = ['yaml', 'json', 'properties', 'text'];
@@ -15,10 +16,17 @@ const BEGINNINGS: Readonly<Record<TextFormat, string>> = {
 };
 
 /** Opens the form for a new document. */
-export function NewDocumentButton({ onCreate }: { readonly onCreate: (draft: Draft) => void }): React.JSX.Element {
+export function NewDocumentButton({
+  onCreate,
+  taken,
+}: {
+  readonly onCreate: (draft: Draft) => void;
+  readonly taken: readonly DocumentKey[];
+}): React.JSX.Element {
   const open = (): void =>
     openForm('New document', (close) => (
       <NewDocumentForm
+        taken={taken}
         onDone={(draft) => {
           close();
           onCreate(draft);
@@ -33,18 +41,24 @@ export function NewDocumentButton({ onCreate }: { readonly onCreate: (draft: Dra
 }
 
 /** Asks how a new document is called and written. */
-function NewDocumentForm({ onDone }: { readonly onDone: (draft: Draft) => void }): React.JSX.Element {
-  const [name, setName] = useState('main');
+function NewDocumentForm({
+  onDone,
+  taken,
+}: {
+  readonly onDone: (draft: Draft) => void;
+  readonly taken: readonly DocumentKey[];
+}): React.JSX.Element {
+  const [name, setName] = useState(taken.length === 0 ? 'main' : '');
   const [profile, setProfile] = useState('');
   const [format, setFormat] = useState<TextFormat>('yaml');
-  const create = (): void => {
-    const key = { name: name.trim(), profile: profile.trim() || undefined };
-    onDone({ ...key, format, content: BEGINNINGS[format], released: undefined });
-  };
+  const key = { name: name.trim(), profile: profile.trim() || undefined };
+  const exists = taken.some((each) => idOf(each) === idOf(key));
+  const create = (): void => onDone({ ...key, format, content: BEGINNINGS[format], released: undefined });
   return (
-    <Form submit="Continue" isValid={name.trim() !== ''} onSubmit={create}>
+    <Form submit="Continue" isValid={key.name !== '' && !exists} onSubmit={create}>
       <TextInput
         label="Name"
+        error={exists && 'A document of this name exists'}
         value={name}
         onChange={(event) => setName(event.currentTarget.value)}
         required

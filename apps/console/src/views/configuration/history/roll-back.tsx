@@ -8,6 +8,7 @@ import { Form, openForm } from '../../../common/ui/form.js';
 import { usePosted } from '../../../common/api/use-posted.js';
 import { ProblemNotice } from '../../../common/ui/problem-notice.js';
 import { describeOutcome, releaseOrPropose } from '../approvals/release-or-propose.js';
+import { savedAuthor } from '../publish/publish-form.js';
 import { PlanSummary } from '../publish/release-plan.js';
 import { apiOf, type Scope } from '../scope.js';
 import { ReleaseDiff } from './release-diff.js';
@@ -80,7 +81,9 @@ function RollBackForm({
     async () => {
       if (isEmergency) await checkIsShown(scope, current);
       const path = `${apiOf(scope)}/releases/${release}/${isEmergency ? 'emergency-rollback' : 'rollback'}`;
-      const note = isEmergency ? { reason: comment } : { comment, ...(current > 0 && { expectedRelease: current }) };
+      const note = isEmergency
+        ? { reason: comment }
+        : { comment, author: savedAuthor(), ...(current > 0 && { expectedRelease: current }) };
       // The button has said so if it undoes an emergency.
       const force = planned.data?.undoneEmergencies && true;
       return releaseOrPropose(path, { method: 'POST', body: { ...note, force } });

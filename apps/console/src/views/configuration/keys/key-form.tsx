@@ -186,7 +186,7 @@ function ValueInput({
       label="Value"
       description={
         onChange &&
-        `${isString ? 'Text, exactly as you type it' : 'Text, or JSON such as 8080, true or ["a", "b"]'}. Shift+Enter begins a new line.`
+        `${isString ? 'Text, exactly as you type it' : 'Text, or JSON such as 8080, true or ["a", "b"]. Quotes make "123" a text'}. Shift+Enter begins a new line.`
       }
       placeholder={isHidden ? 'The secret is hidden' : ''}
       value={text}

@@ -2,7 +2,7 @@ import type { KeyEdit, ReleaseChoices, ReleasePlan } from '@corral/live-config';
 import { Alert, Checkbox, Skeleton, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useIdentity, useMay } from '../../../common/access/identity.js';
-import { asProblem } from '../../../common/api/problem.js';
+import { asProblem, Problem } from '../../../common/api/problem.js';
 import { request } from '../../../common/api/request.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
@@ -54,6 +54,9 @@ export function openPublishForm(props: PublishFormProps): void {
 const FORCE = 'Force: publish although it seems unable to take effect';
 const AUTHOR_KEY = 'corral.author';
 
+/** The name that a person has given on a server without sign-in. */
+export const savedAuthor = (): string | undefined => localStorage.getItem(AUTHOR_KEY) || undefined;
+
 function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }: PublishFormProps): React.JSX.Element {
   const [comment, setComment] = useState('');
   const [pace, setPace] = useState(FIRST_PACE);
@@ -84,6 +87,13 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
     );
   const { isRunning, problem, run } = useAction(publish, { done: describeOutcome, onDone, showsProblem: true });
   const isValid = plan !== undefined && (isEmergency ? comment.trim() !== '' : plan.rollingOut === undefined);
+  // This is also how a release looks whose answer was lost.
+  if (plan?.documents.length === 0 && plan.rollingOut === undefined && !isRunning)
+    return (
+      <Form submit="Done" onSubmit={onDone}>
+        <Text size="sm">Release {plan.base} already has these values, so there is nothing to publish.</Text>
+      </Form>
+    );
   return (
     <Form
       submit={plan?.requiresApproval ? 'Request approval' : 'Publish'}
@@ -96,6 +106,9 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
       {documents.map((draft) => (
         <DraftDiff key={idOf(draft)} draft={draft} />
       ))}
+      {documents.length > 0 && edits.length > 0 && (
+        <Text size="sm">These are the values that result. An edit of a key wins over the text of its document.</Text>
+      )}
       {edits.length > 0 &&
         (plan ? <ValueChanges documents={plan.documents} /> : planned.isLoading && <Skeleton h={88} />)}
       <NoteInputs comment={comment} isRequired={isEmergency} onChange={setComment} />
@@ -134,15 +147,19 @@ async function publishAsPlanned(
   shown: ReleasePlan | undefined,
 ): ReturnType<typeof releaseOrPropose> {
   try {
-    const author = localStorage.getItem(AUTHOR_KEY) || undefined;
     return await releaseOrPropose(`${apiOf(scope)}/releases`, {
       method: 'POST',
-      body: { ...body, expectedRelease: base, author },
+      body: { ...body, expectedRelease: base, author: savedAuthor() },
     });
   } catch (error) {
     if (shown === undefined || asProblem(error).kind !== 'conflict') throw error;
     const now = await request<ReleasePlan>(`${apiOf(scope)}/release-plan`, { method: 'POST', body: change });
-    if (now.base === base || JSON.stringify(now.documents) !== JSON.stringify(shown.documents)) throw error;
+    if (now.base === base) throw error;
+    if (JSON.stringify(now.documents) !== JSON.stringify(shown.documents)) {
+      const { author } = await request<{ author: string }>(`${apiOf(scope)}/releases/${now.base}`);
+      const detail = `${author} has made release ${now.base} meanwhile, and one of your keys has changed. "Now" shows its value, which publishing replaces`;
+      throw new Problem(409, 'conflict', detail);
+    }
     return publishAsPlanned(scope, { change, body, base: now.base }, shown);
   }
 }
@@ -199,7 +216,7 @@ function DraftDiff({ draft }: { readonly draft: Draft }): React.JSX.Element {
       <DiffView
         label={`Changes of ${idOf(draft)}`}
         before={draft.released ?? ''}
-        after={draft.content ?? ''}
+        after={draft.content?.replaceAll(/\{encrypt\}[^\r\n]*/g, '{encrypt}••••••••') ?? ''}
         format={draft.format}
       />
     </div>

@@ -1,5 +1,6 @@
 import type { DocumentDiff } from '@corral/live-config/internal';
 import { Table, Text } from '@mantine/core';
+import { MASK } from '../leaves.js';
 import { idOf } from '../scope.js';
 
 const SHOWN_MAX = 500;
@@ -16,7 +17,7 @@ export interface ValueChangesProps {
   readonly titles?: readonly [string, string] | undefined;
 }
 
-/** Shows the values that a plan changes in full, and names a type that changes. */
+/** Shows the values that a plan changes in full, and names the type of a value that is new or changes its type. */
 export function ValueChanges({
   documents,
   titles = ['Now', 'After the release'],
@@ -33,7 +34,8 @@ export function ValueChanges({
     ) : (
       <Table.Td ff="monospace" bg={`var(--mantine-color-${color}-light)`} style={{ whiteSpace: 'pre-wrap' }}>
         {typeof value === 'string' ? value : JSON.stringify(value)}
-        {(value === '' || (value !== null && other !== undefined && typeOf(value) !== typeOf(other))) && (
+        {value === MASK && other === MASK && color === 'green' && ' (a new secret)'}
+        {(value === '' || (value !== null && (other === undefined || typeOf(value) !== typeOf(other)))) && (
           <Text size="xs" c="dimmed">
             {value === '' ? 'empty text' : typeOf(value)}
           </Text>
