@@ -30,9 +30,8 @@ describeWith('the console in an incident', [needsCorral, needsChromium], () => {
       .join();
 
   beforeAll(async () => {
-    const [clientPort, adminPort, ...ports] = await takeFreePorts(DEFAULT_PORT_RANGE, 4);
-    webPorts = ports;
-    writeFileSync(join(directory, 'corral.yaml'), `client: { port: ${clientPort} }\nadmin: { port: ${adminPort} }\n`);
+    webPorts = await takeFreePorts(DEFAULT_PORT_RANGE, 2);
+    writeFileSync(join(directory, 'corral.yaml'), 'clients: { port: 0 }\nadmin: { port: 0 }\nplatform: { enabled: true }\n');
     server = await PlatformProcess.start({ commandLine: ['serve', 'corral.yaml'], directory, environment: ANY_PORTS });
     api = new HttpApi(server.url);
     for (const [index, port] of webPorts.map(String).entries()) {

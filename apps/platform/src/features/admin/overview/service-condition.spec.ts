@@ -10,7 +10,7 @@ const condition = (instances: object[], more = {}) => {
 };
 
 describe('the condition of a service', () => {
-  const notReady = { ...up, status: 'DOWN', metadata: { 'corral-reason': 'answered 503' } };
+  const notReady = { ...up, status: 'DOWN', ownStatus: 'DOWN', metadata: { 'corral-reason': 'answered 503' } };
 
   it('is none while its instances serve, drain or start', () => {
     const starting = { ...notReady, registeredAtMs: NOW_MS - 1000 };
