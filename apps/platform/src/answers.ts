@@ -11,14 +11,17 @@ export type {
   HoldersState,
   InstanceChanges,
   InstanceList,
+  NamedTraffic,
   OwnerChanges,
   OwnerView,
   RolloutList,
   ServiceSummaries,
   ServiceSummary,
+  ServiceTraffic,
   Subscriber,
   SubscriberList,
   TimelineEvent,
+  TrafficFigures,
 } from '@corral/api';
 export type * from './features/admin/responses.js';
 export type { InstanceState } from './features/registry/history/instance-state.js';

@@ -119,6 +119,7 @@ declare module './transport/http/openapi/response.decorators.js' {
     SearchMatches: admin.SearchMatches;
     ServiceList: api.ServiceList;
     ServiceSummaries: api.ServiceSummaries;
+    ServiceTraffic: api.ServiceTraffic;
     SessionPage: admin.SessionPage;
     ShardAssignment: api.WorkerAssignment;
     ShardGroup: sharding.GroupStatus;
@@ -139,6 +140,7 @@ declare module './transport/http/openapi/response.decorators.js' {
     SubscriberList: api.SubscriberList;
     TcpCheck: registry.TcpCheckSpec;
     TimelineEvent: api.TimelineEvent;
+    TrafficReceipt: api.TrafficReceipt;
     TrustBundle: identity.TrustBundle;
     UriTemplate: registry.UriSpec;
     ValueChange: configInternal.ValueChange;

@@ -4,6 +4,7 @@ export type * from './contract/coordination/responses.js';
 export type * from './contract/failover/responses.js';
 export type * from './contract/hosts/responses.js';
 export type * from './contract/registry/responses.js';
+export type { NamedTraffic, ServiceTraffic, TrafficFigures, TrafficReceipt } from './contract/registry/traffic.js';
 export type * from './contract/sharding/responses.js';
 export type { Api } from './contract/api.js';
 export type { ConfigApi } from './contract/config/config.js';

@@ -407,6 +407,15 @@ export interface paths {
       readonly 200: components['schemas']['LeasedInstance'];
     };
   };
+  readonly '/v1/registry/services/{service}/traffic': {
+    readonly get: { readonly 200: components['schemas']['ServiceTraffic'] };
+  };
+  readonly '/v1/registry/services/{service}/instances/{id}/traffic': {
+    readonly put: {
+      readonly body: components['schemas']['TrafficReportDto'];
+      readonly 200: components['schemas']['TrafficReceipt'];
+    };
+  };
   readonly '/v1/process-heartbeat': {
     readonly post: {
       readonly body: components['schemas']['ProcessHeartbeatDto'];
@@ -1234,6 +1243,11 @@ export interface components {
       readonly address?: string;
     };
     readonly DrainDto: { readonly graceMs: number };
+    readonly RouteTrafficDto: { readonly name: string; readonly counts: readonly number[] };
+    readonly TrafficReportDto: {
+      readonly periodMs: number;
+      readonly routes: readonly components['schemas']['RouteTrafficDto'][];
+    };
     readonly SubscriberHeartbeatDto: {
       readonly namespace: string;
       readonly application: string;
@@ -2093,7 +2107,12 @@ export interface components {
     readonly RevealedKey: { readonly text: string };
     readonly LeasedInstance: {
       readonly instance: components['schemas']['Instance'];
-      readonly lease: { readonly leaseId: string; readonly ttlMs: number; readonly heartbeatEveryMs: number };
+      readonly lease: {
+        readonly leaseId: string;
+        readonly ttlMs: number;
+        readonly heartbeatEveryMs: number;
+        readonly wantsTraffic?: boolean;
+      };
     };
     readonly LinkAnswer: {
       readonly isCurrent: boolean;
@@ -2494,6 +2513,38 @@ export interface components {
         readonly versions: readonly string[];
       }[];
     };
+    readonly ServiceTraffic: {
+      readonly service: string;
+      readonly total: {
+        readonly perSecond: number;
+        readonly failedShare: number;
+        readonly medianMs?: number;
+        readonly p95Ms?: number;
+      };
+      readonly routes: readonly {
+        readonly perSecond: number;
+        readonly failedShare: number;
+        readonly medianMs?: number;
+        readonly p95Ms?: number;
+        readonly name: string;
+      }[];
+      readonly calls: readonly {
+        readonly perSecond: number;
+        readonly failedShare: number;
+        readonly medianMs?: number;
+        readonly p95Ms?: number;
+        readonly name: string;
+      }[];
+      readonly instances: readonly {
+        readonly perSecond: number;
+        readonly failedShare: number;
+        readonly medianMs?: number;
+        readonly p95Ms?: number;
+        readonly name: string;
+      }[];
+      readonly silent: readonly string[];
+      readonly instanceCount: number;
+    };
     readonly SessionPage: {
       readonly total: number;
       readonly sessions: readonly {
@@ -2833,6 +2884,7 @@ export interface components {
       readonly atMs: number;
       readonly count?: number;
     };
+    readonly TrafficReceipt: { readonly isWanted: boolean };
     readonly TrustBundle: { readonly bundle: string; readonly issuerId: string };
     readonly UriTemplate: { readonly parts: readonly { readonly value: string; readonly variable: boolean }[] };
     readonly ValueChange: {

@@ -7,3 +7,4 @@ import './link.suite.js';
 import './retention.suite.js';
 import './slow-link.suite.js';
 import './streams.suite.js';
+import './traffic.suite.js';

@@ -27,6 +27,35 @@ export function metricsSuite(stage: CliStage): void {
     expect([release, JSON.stringify(lastRollout)]).toEqual([inForce, expect.stringMatching(words)]);
   });
 
+  it.each([
+    ['ensemble', 'route="/orders/:id"', 'GET /orders/:id'],
+    ['platform', 'route="/orders/:id"', 'GET /orders/:id'],
+    ['platform', 'path="/users/ada"', 'other requests'],
+  ] as const)('also feeds "service top" (%s, %s), which shows no raw path', async (via, label, name) => {
+    const app = new Replicas(stage);
+    let readCount = 0;
+    for (const i of [0, 1])
+      stage.pages.set(`http://127.0.0.1:${10_000 + i}/metrics`, () => {
+        readCount += 1;
+        const count = Math.floor((stage.nowMs - app.commands[i]!.process.startedAtMs) / 100);
+        return `http_requests_total{code="${i === 0 ? 200 : 500}",method="get",${label}} ${count}\n`;
+      });
+    await app.start(via, 2, { flags: '--metrics /metrics' });
+    await stage.pass(200_000);
+    const [code, output] = await stage.run('platform', `service top ${app.name} --output json`);
+    const { instances, routes } = JSON.parse(output);
+    expect([code, routes.map((each: { name: string }) => each.name)]).toEqual([0, [name]]);
+    expect(instances).toMatchObject([
+      { name: 'r0', failedShare: 0 },
+      { name: 'r1', failedShare: 1 },
+    ]);
+    for (const { perSecond } of instances) expect(Math.abs(perSecond - 10)).toBeLessThanOrEqual(5);
+    await stage.pass(40_000);
+    readCount = 0;
+    await stage.pass(30_000);
+    expect(readCount).toBeLessThanOrEqual(4);
+  });
+
   /** Starts two replicas whose page is `page`, releases a value with `--canary`, and resolves with how that has ended. */
   async function releaseTo(page: (replica: FakeProcess, path: string) => string | Promise<string>, flags = '') {
     const app = new Replicas(stage);

@@ -6,10 +6,11 @@ import type { RunFlags } from './run-flags.js';
 
 /** A path is read at the same address as the health check. @throws UsageError */
 export function metricsOf(
-  { address, check, metrics, once, port, requestMetric, service }: RunFlags,
+  { address, check, config, metrics, once, port, requestMetric, service }: RunFlags,
   registered: string,
 ): RunSettings['metrics'] {
   if (metrics === undefined) return undefined;
+  if ((config ?? service) === undefined) throw new UsageError('--metrics requires --config or --service');
   if (once === true) throw new UsageError('--once takes no part in rollouts, so --metrics has no effect');
   if (!isUrl(metrics) && (!/^\/[!-~]*$/.test(metrics) || port === undefined))
     throw new UsageError('--metrics must be a URL, or with --port a path such as /metrics');

@@ -73,7 +73,7 @@ const withLifecycleFlags = (command: Command) =>
     )
     .option('--error-pattern <regex>', 'output that means that a reload has failed; that of nginx and HAProxy')
     .optionsGroup('Judge it as a canary:')
-    .option('--metrics <path>', "the program's Prometheus endpoint, for canaries: /PATH or a URL")
+    .option('--metrics <path>', "the program's Prometheus endpoint, for rollouts and traffic: /PATH or a URL")
     .option('--request-metric <name[:label]>', 'its counter of requests and status label, if they are unusual')
     .option('--label <key=value>', 'selects rollout stages; repeatable', repeated)
     .optionsGroup('Stop it:')

@@ -30,7 +30,7 @@ const REQUIRES: readonly (readonly [keyof RunFlags, readonly (keyof RunFlags)[]]
   ['service', ['zone', 'instanceVersion', 'weight', 'tag', 'metadata', 'namedPort']],
   ['mesh', ['envoy', 'meshPlatform', 'meshPort', 'meshProtocol', 'meshListen', 'meshNamespace', 'meshAdmin']],
   ['port', ['service']],
-  ['config', ['env', 'file', 'profile', 'label', 'keyFile', 'metrics']],
+  ['config', ['env', 'file', 'profile', 'label', 'keyFile']],
   ['metrics', ['requestMetric']],
 ];
 

@@ -20,6 +20,7 @@ import { defineDeregister } from './deregister.js';
 import { filterOf, metadataFilterOption, tagFilterOption } from './filter-options.js';
 import { defineRegister } from './register.js';
 import { defineReport } from './report.js';
+import { defineTop } from './top.js';
 import { withRegistry } from './with-registry.js';
 import { defineCallers, setAsideLines } from './callers.js';
 
@@ -28,6 +29,7 @@ export const service: DefineCommand = (group) => {
   defineList(group);
   defineStatus(group);
   defineCallers(group);
+  defineTop(group);
   viaPlatform(group.command('watch'))
     .summary('print instance changes as they happen')
     .argument('<service>', 'its name')

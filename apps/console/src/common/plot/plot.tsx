@@ -16,20 +16,27 @@ export interface PlotProps {
   /** A colour of the theme. */
   readonly color: string;
   readonly height?: number;
+  /** The times at which to draw a dashed line. */
+  readonly marks?: readonly number[];
 }
 
 /** A time series with the value under the pointer. */
-export function Plot({ label, times, values, format, color, height = 120 }: PlotProps): React.JSX.Element {
+export function Plot({ label, times, values, format, color, height = 120, marks = [] }: PlotProps): React.JSX.Element {
   const { ref, width } = useElementSize();
   const target = useRef<HTMLDivElement>(null);
   const plot = useRef<UPlot>(undefined);
   const scheme = useComputedColorScheme();
   const formatLatest = useRef(format);
   formatLatest.current = format;
+  const marksLatest = useRef(marks);
+  marksLatest.current = marks;
   useEffect(() => {
     if (target.current === null || width === 0) return undefined;
     const made = new UPlot(
-      optionsOf({ width, height, color, format: (value) => formatLatest.current(value) }),
+      {
+        ...optionsOf({ width, height, color, format: (value) => formatLatest.current(value) }),
+        hooks: { draw: [(drawn) => drawMarks(drawn, marksLatest.current)] },
+      },
       [[], []],
       target.current,
     );
@@ -48,6 +55,21 @@ export function Plot({ label, times, values, format, color, height = 120 }: Plot
       <div ref={target} />
     </div>
   );
+}
+
+function drawMarks(plot: UPlot, marks: readonly number[]): void {
+  const { bbox, ctx } = plot;
+  ctx.save();
+  ctx.setLineDash([4, 4]);
+  ctx.strokeStyle = 'gray';
+  ctx.beginPath();
+  for (const x of marks.map((atMs) => plot.valToPos(atMs / 1000, 'x', true))) {
+    if (x < bbox.left || x > bbox.left + bbox.width) continue;
+    ctx.moveTo(x, bbox.top);
+    ctx.lineTo(x, bbox.top + bbox.height);
+  }
+  ctx.stroke();
+  ctx.restore();
 }
 
 function optionsOf({

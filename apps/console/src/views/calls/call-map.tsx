@@ -2,12 +2,16 @@ import { useElementSize } from '@mantine/hooks';
 import { Link } from 'wouter';
 import { path } from '../../common/api/request.js';
 import { CONDITION_COLORS, type ServiceStatus } from '../../common/registry/summary.js';
+import { describeRate, describeShare, useTraffic } from '../../common/registry/traffic.js';
 import { toView } from '../../common/ui/to-view.js';
 import { type Call, layersOf } from './call-layers.js';
 import classes from './call-map.module.css';
 
 /** In pixels. */
 const BOX = { width: 136, height: 46, gapX: 16, gapY: 44 };
+
+/** Each of these services is asked for its traffic every two seconds. */
+const CALLERS_MAX = 8;
 
 interface Point {
   readonly x: number;
@@ -27,6 +31,11 @@ export function CallMap({ calls, focus, services, statuses }: CallMapProps): Rea
   const shown = calls.filter(({ from, to }) => from !== to && services.includes(from) && services.includes(to));
   const points = place(layersOf(services, shown), width);
   const height = Math.max(0, ...[...points.values()].map(({ y }) => y)) + BOX.height;
+  const ofFocus = shown.filter(({ from, to }) => from === focus || to === focus);
+  const callers = [...new Set(ofFocus.map(({ from }) => from))].sort(
+    (a, b) => Number(b === focus) - Number(a === focus),
+  );
+  const traffic = useTraffic(callers.slice(0, CALLERS_MAX));
   return (
     <div ref={ref} className={classes['map']} style={{ height }}>
       <svg aria-hidden>
@@ -36,13 +45,25 @@ export function CallMap({ calls, focus, services, statuses }: CallMapProps): Rea
         {shown.map(({ from, to }) => (
           <path
             key={`${from}/${to}`}
-            d={arrow(points.get(from)!, points.get(to)!)}
+            d={arrow(points.get(from)!, points.get(to)!).line}
             fill="none"
             stroke="currentColor"
             markerEnd="url(#call-arrow)"
           />
         ))}
       </svg>
+      {ofFocus.map(({ from, to }) => {
+        const figures = traffic[callers.indexOf(from)]?.calls.find(({ name }) => name === to);
+        if (figures === undefined) return null;
+        const { failedShare, perSecond } = figures;
+        const { x: left, y: top } = arrow(points.get(from)!, points.get(to)!).middle;
+        return (
+          <small key={`${from}/${to}`} style={{ left, top }} data-fails={failedShare > 0} title={`${from} calls ${to}`}>
+            {describeRate(perSecond)}
+            {failedShare > 0 && `, ${describeShare(failedShare)} fail`}
+          </small>
+        );
+      })}
       {[...points].map(([service, { x, y }]) => {
         const { color, text } = lookOf(statuses.get(service));
         const box = { left: x - BOX.width / 2, top: y, width: BOX.width, height: BOX.height };
@@ -86,8 +107,9 @@ function place(layers: readonly (readonly string[])[], width: number): Map<strin
 }
 
 /** An arrow that skips a row bends, so that it does not seem to come from a box in that row. */
-function arrow(from: Point, to: Point): string {
+function arrow(from: Point, to: Point): { readonly line: string; readonly middle: Point } {
   const [startY, endY] = to.y > from.y ? [from.y + BOX.height, to.y] : [from.y, to.y + BOX.height];
   const bend = endY - startY === BOX.gapY || Math.abs(from.x - to.x) > BOX.width ? 0 : BOX.width * 1.2;
-  return `M${from.x} ${startY}Q${(from.x + to.x) / 2 + bend} ${(startY + endY) / 2} ${to.x} ${endY}`;
+  const [x, y] = [(from.x + to.x) / 2, (startY + endY) / 2];
+  return { line: `M${from.x} ${startY}Q${x + bend} ${y} ${to.x} ${endY}`, middle: { x: x + bend / 2, y } };
 }

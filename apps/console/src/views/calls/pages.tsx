@@ -41,7 +41,7 @@ const COLUMNS: readonly Column<CallEdge>[] = [
 export default function CallsPage(): React.JSX.Element {
   const { data, problem } = useCalls();
   return (
-    <Page title="Call map" info="Who watches whose instances. Corral does not see the requests.">
+    <Page title="Call map" info="Who calls whom. Choose a service to see the rates of its HTTP calls.">
       <ProblemNotice problem={problem} />
       {data === undefined && problem === undefined && <Skeleton h={200} />}
       {data?.edges.length === 0 && (

@@ -19,6 +19,7 @@ import { foldInstances } from './instances.js';
 import { InstanceTable } from './instance-table.js';
 import { NoInstances } from './no-instances.js';
 import { TimeLine } from './time-line.js';
+import { TrafficCard } from './traffic-card.js';
 import { useChecks } from './use-checks.js';
 import { useConfiguration } from './use-configuration.js';
 
@@ -51,6 +52,7 @@ export function ServicePage({ service }: { readonly service: string }): React.JS
       <LoopbackNotice instances={instances} />
       {data !== undefined && instances.length === 0 && <NoInstances service={service} isStopped={isStopped} />}
       {data !== undefined && <HealthCard service={service} healthy={counts.up} namespaces={configuration.namespaces} />}
+      {instances.length > 0 && <TrafficCard key={service} service={service} />}
       <SimpleGrid cols={{ base: 1, md: 2 }}>
         <EventsCard service={service} />
         <Stack>

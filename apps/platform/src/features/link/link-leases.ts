@@ -4,6 +4,7 @@ import { isSameJson } from '@corral/primitives';
 import { problemOf } from '../../core/errors/problem-of.js';
 import type { Call } from '../../core/operations/call.js';
 import type { InstanceLeases } from '../registry/instance-leases.js';
+import type { TrafficReports } from '../registry/traffic/traffic-reports.js';
 import type { LinkContext } from './link-context.js';
 
 /** The renewals of one message. They begin when it arrives, before any queue, and nearly all end at once. */
@@ -17,13 +18,15 @@ export class LinkLeases {
   /** The texts of `previous` are reused for the leases that have not changed. */
   constructor(
     link: LinkContext,
-    leases: InstanceLeases,
+    { leases, traffic }: { readonly leases: InstanceLeases; readonly traffic: TrafficReports },
     call: Call,
     instances: readonly HeartbeatDto[],
     previous: LinkLeases | undefined,
   ) {
     const succeed = (result: unknown): void => {
-      const [view, index] = [result as LeaseView, this.#views.length];
+      const [plain, index] = [result as LeaseView, this.#views.length];
+      const isWanted = traffic.isWanted(plain.instance.service, plain.instance.id);
+      const view = isWanted ? { ...plain, lease: { ...plain.lease, wantsTraffic: true } } : plain;
       const isSame = previous !== undefined && isSameJson(previous.#views[index], view);
       this.#views.push(isSame ? previous.#views[index]! : view);
       this.renewed.push(isSame ? previous.renewed[index]! : JSON.stringify(view));

@@ -17,6 +17,7 @@ import { OpenStreams } from '../../core/limits/open-streams.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
 import { InstanceLeases } from '../registry/instance-leases.js';
+import { TrafficReports } from '../registry/traffic/traffic-reports.js';
 import { BytesInFlight } from './bytes-in-flight.js';
 import { FollowKinds } from './follow-kinds.js';
 import { ProcessLink } from './process-link.js';
@@ -28,6 +29,7 @@ const HEAD = /^\{"process": ?"([\w-]+)", ?"sequence": ?([1-9]\d{0,14}),/;
 @Injectable()
 export class LinkService extends ApiService<LinkOperations> {
   @Inject(InstanceLeases) private readonly leases!: InstanceLeases;
+  @Inject(TrafficReports) private readonly traffic!: TrafficReports;
   @Inject(BytesInFlight) private readonly inFlight!: BytesInFlight;
   readonly #links = new Map<string, ProcessLink>();
 
@@ -79,8 +81,8 @@ export class LinkService extends ApiService<LinkOperations> {
     const known = this.#links.get(process);
     if (known?.belongsTo(call.caller) === true) return known;
     known?.close();
-    const { ensemble, inFlight, kinds, leases, queue, streams } = this;
-    const link = new ProcessLink({ ensemble, inFlight, kinds, leases, queue, streams }, call, () =>
+    const { ensemble, inFlight, kinds, leases, queue, streams, traffic } = this;
+    const link = new ProcessLink({ ensemble, inFlight, kinds, leases, queue, streams, traffic }, call, () =>
       this.#links.delete(process),
     );
     this.#links.set(process, link);

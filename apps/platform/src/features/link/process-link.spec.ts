@@ -16,12 +16,13 @@ it('answers the next message at once with a lease that was renewed too late for 
     defer: (run) => void setTimeout(run),
     unref: () => undefined,
   });
-  const view = { lease: { leaseId: 'x' } };
+  const view = { instance: { service: 'web', id: 'a' }, lease: { leaseId: 'x' } };
   const renewals = [clock.sleep(6000).then(() => view), view];
   const dependencies = {
     ensemble: { clock, isConnected: true, onConnection: () => () => undefined },
     inFlight: { leave: () => undefined },
     leases: { start: () => renewals.shift() },
+    traffic: { isWanted: () => false },
     queue: { remove: () => undefined },
     streams: { enter: () => ({ leave: () => undefined }) },
   };

@@ -14,6 +14,7 @@ import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js'
 import { SHARED_BYTES_MIN } from '../../core/limits/unread-bytes.js';
 import { type Call, JsonPieces } from '../../core/operations/call.js';
 import type { InstanceLeases } from '../registry/instance-leases.js';
+import type { TrafficReports } from '../registry/traffic/traffic-reports.js';
 import type { BytesInFlight } from './bytes-in-flight.js';
 import type { FollowKinds } from './follow-kinds.js';
 import { LinkAbsence } from './link-absence.js';
@@ -45,6 +46,7 @@ export interface LinkDependencies {
   readonly leases: InstanceLeases;
   readonly queue: ResumeQueue;
   readonly streams: OpenStreams;
+  readonly traffic: TrafficReports;
 }
 
 type LinkState = { readonly renewed: readonly string[]; readonly stale: string };
@@ -109,7 +111,7 @@ export class ProcessLink implements LinkContext, Resumable {
     if (sequence < this.#sequence) return Promise.resolve(this.#noNews());
     this.#letGo()?.resolve(this.#noNews());
     this.absence.end();
-    const leases = new LinkLeases(this, this.#dependencies.leases, call, instances, this.#lastLeases);
+    const leases = new LinkLeases(this, this.#dependencies, call, instances, this.#lastLeases);
     this.#lastLeases = leases;
     return new Promise((resolve, reject) => {
       const held = (this.#held = { call, leases, isUrgent, dueAtMs: Infinity, timer: undefined, resolve, reject });

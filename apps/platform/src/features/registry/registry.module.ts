@@ -1,4 +1,4 @@
-import { INSTANCES, LEASES, REGISTRY } from '@corral/api/internal';
+import { INSTANCES, LEASES, REGISTRY, TRAFFIC } from '@corral/api/internal';
 import { ownHostName } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import { CheckReports, LeaseKeeper } from '@corral/registry/internal';
@@ -24,6 +24,8 @@ import { InstancesService } from './instances.service.js';
 import { RegistryFeeds } from './registry-feeds.js';
 import { RegistryGrpcController } from './registry.grpc-controller.js';
 import { RegistryService } from './registry.service.js';
+import { TrafficReports } from './traffic/traffic-reports.js';
+import { TrafficService } from './traffic/traffic.service.js';
 
 /** How long the keeper of leases may take to stop. */
 const STOP_MS_MAX = 1_000;
@@ -37,6 +39,7 @@ type KeeperDependencies = [Ensemble, Registry, Logger, RequestQueue, Secrets, Ev
     ...apiControllers(REGISTRY, RegistryService),
     ...apiControllers(INSTANCES, InstancesService),
     ...apiControllers(LEASES, InstanceLeases),
+    ...apiControllers(TRAFFIC, TrafficService),
     RegistryGrpcController,
   ],
   providers: [
@@ -88,6 +91,8 @@ type KeeperDependencies = [Ensemble, Registry, Logger, RequestQueue, Secrets, Ev
     RegistryService,
     ServiceHistories,
     SummaryFeeds,
+    TrafficReports,
+    TrafficService,
   ],
   exports: [
     InstancesService,
@@ -100,6 +105,7 @@ type KeeperDependencies = [Ensemble, Registry, Logger, RequestQueue, Secrets, Ev
     Registry,
     LeaseKeeper,
     RegistryFeeds,
+    TrafficReports,
   ],
 })
 export class RegistryModule implements OnApplicationShutdown {

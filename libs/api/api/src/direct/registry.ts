@@ -21,6 +21,7 @@ import {
   type RegistryApi,
   type RegistryOperations,
 } from '../contract/registry/registry.js';
+import { answerTraffic } from '../traffic/answer-traffic.js';
 import { type Actor, type DirectCall, DirectCalls, type DirectParts, type Implementation } from './calls.js';
 import type { CallerProgress } from '../contract/registry/caller-progress.js';
 
@@ -114,10 +115,11 @@ export function directRegistry(parts: DirectParts, actor: Actor, registry: Regis
           signal,
         });
       }),
-    register: (request, { onError: _onError, ...options } = {}) =>
+    register: (request, { onError: _onError, traffic, ...options } = {}) =>
       calls.run('registerInstance', options, async (signal) => {
         const { ttlMs: _ttlMs, ...fields } = fieldsAbout(RegisterDto, request);
         const registration = await registry.register({ ...fields, service: request.service }, { signal });
+        if (traffic !== undefined) answerTraffic(parts.client, registry.layout, registration.instance, traffic);
         return {
           get instance() {
             return registration.instance;

@@ -46,7 +46,7 @@ async function register(request: Request, fields = instance): Promise<LeasedRegi
     'ada',
   );
   const registration = new LeasedRegistration(connection, 'pricing', fields);
-  await registration.start({}, undefined);
+  await registration.start({});
   return registration;
 }
 

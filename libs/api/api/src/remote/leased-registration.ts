@@ -13,6 +13,7 @@ import type { LeaseView } from '../contract/registry/responses.js';
 import type { Connection } from './connection.js';
 import type { LeaseHolder } from './link/link-parts.js';
 import { Link } from './link/link.js';
+import { reportTraffic } from './report-traffic.js';
 import { type Routes, routesOf } from './routes.js';
 
 /**
@@ -79,14 +80,21 @@ export class LeasedRegistration implements Registration {
     return this.#left.signal;
   }
 
-  async start(options: CallOptions, onError: RegisterOptions['onError']): Promise<void> {
+  async start({ onError, traffic, ...options }: RegisterOptions): Promise<void> {
     await this.#register(options);
     // The listener runs in a microtask, so that an error from it becomes an uncaught exception and does not end the renewals.
     const tell = (error: unknown): void => queueMicrotask(() => void (this.left.aborted || onError?.(error)));
     let recovering: Promise<void> | undefined;
+    let reporting: Promise<void> | undefined;
     const holder: LeaseHolder = {
       view: () => this.#view,
-      onRenewed: (view, sentAtMs) => this.#setView(view, sentAtMs),
+      onRenewed: (view, sentAtMs) => {
+        this.#setView(view, sentAtMs);
+        if (view.lease.wantsTraffic !== true || traffic === undefined) return;
+        reporting ??= reportTraffic(this.#connection, this.#lease, traffic, this.left).finally(
+          () => (reporting = undefined),
+        );
+      },
       onError: (error) => {
         if (this.#connection.reachability.isOutage(error)) return tell(error);
         recovering ??= this.#recover()

@@ -28,9 +28,9 @@ export function remoteRegistry(connection: Connection): RegistryApi {
         : instances.watch(selection, { ...options, keepsRevision: true });
       for await (const event of events) yield updateOf(event);
     },
-    register: async (request, { onError, ...options } = {}) => {
+    register: async (request, options = {}) => {
       const registration = new LeasedRegistration(connection, request.service, fieldsAbout(RegisterDto, request));
-      await registration.start(options, onError);
+      await registration.start(options);
       connection.handles.add(registration.left, () => registration.leave());
       return registration;
     },

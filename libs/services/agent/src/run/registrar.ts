@@ -1,4 +1,5 @@
 import { isTransient, type Registration, type RegistryApi } from '@corral/api';
+import type { TrafficSource } from '@corral/api/internal';
 import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import type { DrainReport, InstanceActivity, InstanceSpec, InstanceStatus } from '@corral/registry';
@@ -14,6 +15,7 @@ export interface RegistrarParts {
   readonly clock: HostClock;
   readonly registry: Pick<RegistryApi, 'confirmations' | 'register'>;
   readonly instance: InstanceSpec;
+  readonly traffic?: TrafficSource | undefined;
   /** Reads the open connections of the program. */
   readonly activity: () => InstanceActivity | undefined;
   readonly firstIncarnation: string;
@@ -118,7 +120,7 @@ export class Registrar {
   }
 
   async #write(status: InstanceStatus | undefined, signal: AbortSignal): Promise<void> {
-    const { instance, registry } = this.#parts;
+    const { instance, registry, traffic } = this.#parts;
     const incarnation = this.#incarnation;
     if (status !== undefined && incarnation === this.#registered) {
       const hasReason = this.#reason !== undefined || this.#written === 'DOWN';
@@ -134,7 +136,7 @@ export class Registrar {
     this.#registration = undefined;
     if (status === undefined) return;
     const onError = (error: unknown): void => this.#renewalFailed(error);
-    this.#registration = await registry.register({ ...instance, incarnation, status }, { onError, signal });
+    this.#registration = await registry.register({ ...instance, incarnation, status }, { onError, signal, traffic });
     this.#registered = incarnation;
     this.#report(this.#registration);
   }

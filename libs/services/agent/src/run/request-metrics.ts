@@ -79,7 +79,7 @@ const METHOD_LABELS = ['method', 'http_request_method', 'http_method'];
 /** The exporters write these, or a wildcard, instead of a template if no route has matched. */
 const NO_ROUTE = /^(?:|none|unknown|unmatched|not_found|__unknown__|<unnamed view>|#fallback|.*\*.*)$/iu;
 /** Some exporters write the path instead of its template. These segments are then values. */
-const VALUE_SEGMENT = /(?<=\/)(?:\d+|(?=[^/]*\d)[\w-]{16,})(?=\/|$)/gu;
+const VALUE_SEGMENT = /(?<=\/)(?:\d+|(?=[^/]*\d)[\w-]{16,}|[^/]+(?:@|%40)[^/]+)(?=\/|$)/gu;
 const STATUS_LABELS = [
   'status',
   'status_code',

@@ -1,4 +1,5 @@
 import type { ConfigSubscriptionHandle } from '@corral/api';
+import type { TrafficMeter } from '@corral/api/internal';
 import { pauseUnlessAborted, withLimit } from '@corral/client/internal';
 import { messageOf } from '@corral/primitives';
 import { HttpStatusError } from './http-requests.js';
@@ -17,19 +18,23 @@ const FAILURES_TOLERATED = 10;
 /** Prometheus follows as many. */
 const REDIRECTS_MAX = 10;
 const NO_COUNTS: PageCounts = { served: 0, refused: 0, failed: 0 };
+/** Under these labels, Flask's exporter and others write the path of a request, which may hold an e-mail address. */
+const RAW_PATHS = /^\w*request\w*\{(?:.*,)? *(?:path|url)="/mu;
 const NO_COUNTER = 'the page has no known counter of requests by status; name one with --request-metric';
 const FALLING =
   'its counters keep falling, so only some requests count; let the page show the sum of all worker processes';
 
 export interface ScraperParts {
   readonly options: Pick<RunOptions, 'check' | 'host' | 'logger' | 'timing'>;
-  readonly subscription: Pick<ConfigSubscriptionHandle, 'countRequest' | 'isAskedForCounts' | 'setCountProblem'>;
+  readonly subscription:
+    Pick<ConfigSubscriptionHandle, 'countRequest' | 'isAskedForCounts' | 'setCountProblem'> | undefined;
+  readonly traffic: TrafficMeter;
   readonly isHealthy: () => boolean;
   /** Returns how many calls of `options.check` have passed so far. */
   readonly checkCount: () => number;
 }
 
-/** Passes the requests that the program's metrics show to its subscription. */
+/** Passes the requests that the program's metrics show to its subscription and to the traffic view. */
 export class RequestScraper {
   readonly #spec: MetricsSpec;
   readonly #parts: ScraperParts;
@@ -43,6 +48,7 @@ export class RequestScraper {
   #checkCount = 0;
   #failures: { readonly sinceMs: number; count: number; isLogged?: boolean } | undefined;
   #hasCounted = false;
+  #wasLookedAt = false;
 
   constructor(spec: MetricsSpec, parts: ScraperParts) {
     this.#spec = spec;
@@ -52,14 +58,18 @@ export class RequestScraper {
 
   /** Reads the metrics until the signal aborts. It never rejects. */
   async run(signal: AbortSignal): Promise<void> {
-    const { isHealthy, options, subscription } = this.#parts;
+    const { isHealthy, options, subscription, traffic } = this.#parts;
     const { clock } = options.host;
     for (let dueAtMs = -Infinity; !signal.aborted; await pauseUnlessAborted(clock, TICK_MS, signal)) {
+      this.#wasLookedAt &&= traffic.isCounting;
       if (!isHealthy()) {
         // The checks that fail or wait for a start are in the counters too, so the counting begins again after them.
         [this.#requests, this.#failures, dueAtMs] = [undefined, undefined, -Infinity];
         for (const each of [this.#hanging, this.#highest]) each.reset();
-      } else if (subscription.isAskedForCounts === true || clock.nowMs() >= dueAtMs) {
+      } else if (
+        traffic.isCounting ||
+        (subscription && (subscription.isAskedForCounts === true || clock.nowMs() >= dueAtMs))
+      ) {
         if (await this.#scrape(signal)) dueAtMs = clock.nowMs() + QUIET_INTERVAL_MS;
       }
     }
@@ -86,17 +96,17 @@ export class RequestScraper {
       if (failures.count < FAILURES_TOLERATED && !isLong) return false;
       // A healthy program whose endpoint has stopped answering must not pass for an idle one. The first failure makes the gate wait.
       const counts = failures.isLogged !== true || failures.count >= FAILURES_TOLERATED;
-      if (isSilent && this.#hasCounted && counts) subscription.countRequest('failed');
+      if (isSilent && this.#hasCounted && counts) subscription?.countRequest('failed');
       if (failures.isLogged !== true) options.logger('warn', 'failed to read request counts', { error: problem });
       failures.isLogged = true;
     }
-    subscription.setCountProblem?.(problem && `failed to read ${new URL(this.#spec.url).pathname} (${problem})`);
+    subscription?.setCountProblem?.(problem && `failed to read ${new URL(this.#spec.url).pathname} (${problem})`);
     return true;
   }
 
   /** Resolves with why the page gives no counts, if it does not. */
   async #count(signal: AbortSignal): Promise<string | undefined> {
-    const { checkCount, subscription } = this.#parts;
+    const { checkCount, subscription, traffic } = this.#parts;
     const pages = await this.#read(signal);
     const readings = pages.map((page) => routesIn(page, this.#spec));
     const [first, second, third] = readings.map((routes) => routes && sumRoutes(routes.values()));
@@ -112,11 +122,18 @@ export class RequestScraper {
     if (grown === undefined) this.#requests = new UserRequests(counts ?? NO_COUNTS);
     if (counts === undefined) return NO_COUNTER;
     this.#hasCounted = true;
-    for (const requests of grown ? requestsBetween(earlier, this.#routes, grown, this.#spec.ignoredPaths) : [])
-      subscription.countRequest(...requests);
+    const hasRoutes = traffic.isCounting && !RAW_PATHS.test(pages.at(-1)!);
+    for (const requests of grown ? requestsBetween(earlier, this.#routes, grown, this.#spec.ignoredPaths) : []) {
+      const [outcome, count, route, durationMs] = requests;
+      subscription?.countRequest(...requests);
+      traffic.countRequest(outcome, count, hasRoutes ? route : undefined, durationMs || undefined);
+    }
+    // The first reading has the requests from before anyone looked.
+    if (traffic.isCounting && !this.#wasLookedAt) traffic.restart();
+    this.#wasLookedAt = traffic.isCounting;
     const open = this.#spec.metric === undefined ? openRequestsIn(pages.at(-1)!) : 0;
-    if (subscription.isAskedForCounts !== true) this.#hanging.noteUsual(open);
-    subscription.countRequest(
+    if (subscription?.isAskedForCounts !== true) this.#hanging.noteUsual(open);
+    subscription?.countRequest(
       'failed',
       subscription.isAskedForCounts ? this.#hanging.next(open, grown?.served ?? 0) : 0,
     );

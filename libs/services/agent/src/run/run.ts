@@ -1,4 +1,5 @@
 import type { ConfigSubscriptionHandle } from '@corral/api';
+import { TrafficMeter } from '@corral/api/internal';
 import { endsWithin, type HostClock, pauseUnlessAborted, uuidFrom } from '@corral/client/internal';
 import { messageOf } from '@corral/primitives';
 import type { Probe } from '@corral/probes';
@@ -38,6 +39,7 @@ export class Run {
   readonly #stopping = new AbortController();
   readonly #drained = new AbortController();
   readonly #companions: StartedProcess[] = [];
+  readonly #traffic = new TrafficMeter(() => this.#clock.nowMs());
   #registrar: Registrar | undefined;
   #discovery: Discovery | undefined;
   #program: Program | undefined;
@@ -124,8 +126,14 @@ export class Run {
 
   #countRequests(): void {
     const [options, subscription] = [this.#options, this.#subscription];
-    if (options.metrics === undefined || subscription === undefined) return;
-    const parts = { options, subscription, isHealthy: () => this.#isHealthy, checkCount: () => this.#checkCount };
+    if (options.metrics === undefined) return;
+    const parts = {
+      options,
+      subscription,
+      traffic: this.#traffic,
+      isHealthy: () => this.#isHealthy,
+      checkCount: () => this.#checkCount,
+    };
     void new RequestScraper(options.metrics, parts).run(this.#stopping.signal);
   }
 
@@ -169,6 +177,7 @@ export class Run {
         clock: this.#clock,
         registry: api.registry,
         instance: { ...instance, ...drainFieldsOf(options) },
+        traffic: options.metrics && this.#traffic,
         activity: () => activityOf(options),
         firstIncarnation: this.#incarnation,
         newIncarnation: () => this.#newIncarnation(),

@@ -1,4 +1,5 @@
 import { directApi } from '@corral/api';
+import { answerTraffic } from '@corral/api/internal';
 import { Client } from '@corral/client';
 import type { Failover } from '@corral/failover';
 import { subscribe } from '@corral/live-config/internal';
@@ -35,7 +36,15 @@ export function directPorts({ client, failover, registry }: Session, options: Di
   const ports: Ports = {
     api,
     connection: new DirectConnection(client, registry, options, api),
-    discovery: registry,
+    discovery: {
+      reach: registry.reach,
+      register: async (spec, { traffic, ...call }) => {
+        const registration = await registry.register(spec, call);
+        if (traffic !== undefined) answerTraffic(client, registry.layout, registration.instance, traffic);
+        return registration;
+      },
+      pool: (service, poolOptions) => registry.pool(service, poolOptions),
+    },
     configuration: {
       subscribe: async (scope, subscribing) => {
         await options.local?.prepare(scope);

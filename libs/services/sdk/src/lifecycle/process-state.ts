@@ -8,7 +8,8 @@
  * `../jobs/` has the jobs. The shutdown, in which all handlers share one time limit, is in `finish-work.ts`.
  */
 
-import { onAbort } from '@corral/client/internal';
+import { TrafficMeter } from '@corral/api/internal';
+import { HostClock, onAbort } from '@corral/client/internal';
 import type { RequestOutcome } from '@corral/live-config';
 import { Listeners } from '@corral/primitives';
 import type { ProcessCondition } from '@corral/recipes/internal';
@@ -40,6 +41,10 @@ type Registered = Pick<
 export class ProcessState implements ProcessCondition {
   /** The running handlers of leaderships, failover groups and shards. A shutdown waits for them. */
   readonly handlers = new InProgress();
+  readonly traffic = new TrafficMeter(
+    () => HostClock.system.nowMs(),
+    () => this.#countTraffic(),
+  );
   readonly #changes = new Listeners();
   readonly #createdAtMs = performance.now();
   readonly #onStartComplete: (() => void)[] = [];
@@ -164,6 +169,14 @@ export class ProcessState implements ProcessCondition {
   /** Counts requests that have come by another transport than HTTP, and the runs of jobs. */
   countRequest(outcome: RequestOutcome, count?: number, route?: string, durationMs?: number): void {
     for (const subscription of this.#subscriptions.keys()) subscription.countRequest(outcome, count, route, durationMs);
+    this.traffic.countRequest(outcome, count, route, durationMs);
+  }
+
+  /** This runs when someone first looks at the traffic. The process is registered by then, so its server is known. */
+  #countTraffic(): void {
+    if (!this.#isStopping) this.#stopCountingCalls ??= countCalls(this);
+    const [counting = { timers: HostClock.system.background }] = this.#subscriptions.values();
+    for (const server of this.#httpServers) countRequests(server, this.traffic, counting);
   }
 
   /** Makes the start wait for a server, and returns the function to call when it listens. */

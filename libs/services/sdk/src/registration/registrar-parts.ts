@@ -1,3 +1,4 @@
+import type { TrafficSource } from '@corral/api/internal';
 import { systemTimers } from '@corral/client';
 import { type Logger, messageOf } from '@corral/primitives';
 import { addressTowards, ownHostAddresses, type ProcessIdentity, withConfigScope } from '@corral/recipes/internal';
@@ -12,6 +13,7 @@ export function registrarParts(
   { connection, discovery }: Pick<Ports, 'connection' | 'discovery'>,
   { host, incarnation }: ProcessIdentity,
   activity: ServerActivity,
+  traffic: TrafficSource,
   log: Logger,
 ): RegistrarParts {
   return {
@@ -22,7 +24,7 @@ export function registrarParts(
         const hasConfig = reach.config !== undefined;
         const made = await discovery.register(
           withConfigScope({ ...spec, host, hostAddresses, incarnation }, reach.config),
-          call,
+          { ...call, traffic },
         );
         const update = made.update.bind(made);
         // New metadata replaces the old, and must not take the scope with it.

@@ -31,7 +31,10 @@ describeWith('the console in an incident', [needsCorral, needsChromium], () => {
 
   beforeAll(async () => {
     webPorts = await takeFreePorts(DEFAULT_PORT_RANGE, 2);
-    writeFileSync(join(directory, 'corral.yaml'), 'clients: { port: 0 }\nadmin: { port: 0 }\nplatform: { enabled: true }\n');
+    writeFileSync(
+      join(directory, 'corral.yaml'),
+      'clients: { port: 0 }\nadmin: { port: 0 }\nplatform: { enabled: true }\n',
+    );
     server = await PlatformProcess.start({ commandLine: ['serve', 'corral.yaml'], directory, environment: ANY_PORTS });
     api = new HttpApi(server.url);
     for (const [index, port] of webPorts.map(String).entries()) {
@@ -51,6 +54,21 @@ describeWith('the console in an incident', [needsCorral, needsChromium], () => {
     await Promise.all(programs.map((each) => each.stop()));
     await server?.stop('SIGKILL');
     rmSync(directory, { recursive: true });
+  });
+
+  it('shows the traffic of a service that has no configuration, and its calls on the map', async () => {
+    const [{ address, port }] = (await api.get('/v1/registry/services/shop/instances')).body.instances;
+    const timer = setInterval(() => void fetch(`http://${address}:${port}/`).catch(String), 200);
+    await browser
+      .inOutage('/services/shop', async (page) => {
+        await page.getByRole('row', { name: /^other requests [1-9][\d.]*\/s 0 % .*ms/ }).waitFor();
+        await page.getByRole('link', { name: 'Show on the map' }).click();
+        await page
+          .getByTitle('shop calls web')
+          .getByText(/^[1-9][\d.]*\/s/)
+          .waitFor();
+      })
+      .finally(() => clearInterval(timer));
   });
 
   it('withdraws its verdicts while the server is frozen or the browser is offline, and sends nothing later', () =>

@@ -67,9 +67,19 @@ export interface Registration {
   leave(options?: CallOptions): Promise<void>;
 }
 
+/** Returns the requests of the last seconds, as `PUT …/traffic` takes them. */
+export interface TrafficSource {
+  read(): {
+    readonly periodMs: number;
+    readonly routes: readonly { readonly name: string; readonly counts: readonly number[] }[];
+  };
+}
+
 export interface RegisterOptions extends CallOptions {
   /** Called for each failed renewal of a lease. Renewals continue. */
   readonly onError?: ((error: unknown) => void) | undefined;
+  /** Supplies the traffic view. The SDK and `corral run` set it. */
+  readonly traffic?: TrafficSource | undefined;
 }
 
 export interface InstancesOptions extends CallOptions {

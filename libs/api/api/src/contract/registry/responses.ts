@@ -50,6 +50,8 @@ export interface LeaseView {
      * lost heartbeats. The upper limit lets it pass to a new token in time when its own is revoked.
      */
     readonly heartbeatEveryMs: number;
+    /** Set on the link while someone looks at the traffic of this instance. */
+    readonly wantsTraffic?: boolean | undefined;
   };
 }
 

@@ -21,7 +21,7 @@ import {
 import { fieldsOf } from '../../contract/input/input-fields.js';
 import { isProblem } from '../../contract/problem.js';
 import { RegisterDto, UpdateInstanceDto } from '../../contract/registry/inputs.js';
-import { fieldsAbout, REGISTRY } from '../../contract/registry/registry.js';
+import { fieldsAbout, REGISTRY, type TrafficSource } from '../../contract/registry/registry.js';
 import { LeasedRegistration } from '../leased-registration.js';
 import { routesOf } from '../routes.js';
 import { endLease, type RoleContext, untilAnswered } from './retries.js';
@@ -43,6 +43,7 @@ export class RemoteRegistration implements Registration {
     spec: InstanceSpec,
     region: string | undefined,
     signal: AbortSignal,
+    traffic?: TrafficSource,
   ): Promise<RemoteRegistration> {
     const { connection, logger } = context;
     const { id, service } = spec;
@@ -54,7 +55,7 @@ export class RemoteRegistration implements Registration {
     };
     try {
       const leased = new LeasedRegistration(connection, service, fieldsAbout(RegisterDto, inRegion(spec, region)));
-      await untilAnswered(connection, signal, () => leased.start({ signal }, warn));
+      await untilAnswered(connection, signal, () => leased.start({ onError: warn, signal, traffic }));
       return new RemoteRegistration(context, region, leased);
     } catch (error) {
       throw libraryErrorOf(error);

@@ -24,6 +24,7 @@ import { inTurn, lead, TTL_MS } from './grants.js';
 import { LeasedCandidate } from './leased-candidate.js';
 import { LeasedWorker } from './leased-worker.js';
 import { RemotePools } from './pools.js';
+import type { RegisterOptions } from '../../contract/registry/registry.js';
 import { RemoteRegistration } from './registration.js';
 import { follow, type RoleContext, untilAnswered } from './retries.js';
 import { type StartedSubscription, subscribeAsLibrary } from './subscribe.js';
@@ -94,9 +95,9 @@ export class RemoteRoles {
     return this.#handles.closed.aborted;
   }
 
-  async register(spec: InstanceSpec, call: Call): Promise<Registration> {
+  async register(spec: InstanceSpec, call: Call & Pick<RegisterOptions, 'traffic'>): Promise<Registration> {
     const { release, signal } = linkSignals(this.#handles.closed, call.signal);
-    const starting = RemoteRegistration.start(this.#context, spec, this.#options.registry.region, signal);
+    const starting = RemoteRegistration.start(this.#context, spec, this.#options.registry.region, signal, call.traffic);
     const registration = await starting.finally(release);
     this.#handles.add(registration.left, () => registration.leave());
     return registration;
