@@ -21,7 +21,7 @@ export function Frame(): React.JSX.Element {
   const [isOpen, { toggle, close }] = useDisclosure();
   const [location] = useLocation();
   useEffect(close, [location, close]);
-  useEffect(() => scrollTo(0, 0), [location]);
+  useEffect(() => void scrollTo(0, 0), [location]);
   const Overview = VIEWS['']?.pages;
   return (
     <AppShell

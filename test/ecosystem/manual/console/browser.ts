@@ -74,8 +74,10 @@ export class ConsoleBrowser {
       const errors: string[] = [];
       page.on('pageerror', (error) => errors.push(error.message));
       await page.goto(`${this.#url}${path}`);
-      await use(page);
-      expect(errors).toEqual([]);
+      await use(page).finally(async () => {
+ await page.screenshot({ path: join(PICTURES, `outage${path.replaceAll('/', '-')}.png`) });
+ expect(errors).toEqual([]);
+});
     } finally {
       await window.close();
     }

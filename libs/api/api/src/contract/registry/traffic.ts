@@ -33,11 +33,13 @@ export class TrafficReportDto {
 }
 
 export interface TrafficFigures {
+  /** @fractional */
   readonly perSecond: number;
-  /** The share of the requests that have failed, from 0 to 1. */
+  /** The share of the requests that have failed, from 0 to 1. @fractional */
   readonly failedShare: number;
-  /** The median duration of the served requests. It is absent if none was timed. */
+  /** The median duration of the served requests. It is absent if none was timed. @fractional */
   readonly medianMs?: number | undefined;
+  /** @fractional */
   readonly p95Ms?: number | undefined;
 }
 
