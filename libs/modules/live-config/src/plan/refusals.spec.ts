@@ -3,6 +3,7 @@ import { SCOPE } from '../config-stage.fake.js';
 import type { SourceFormat } from '../documents.js';
 import { KeyRing } from '../encryption/key-ring.js';
 import { RolloutController } from '../rollout/controller.js';
+import { WATCH_MS_DEFAULT } from '../rollout/watch/release-watch.js';
 import { client, stage, store } from '../store-stage.fake.js';
 import type { ReleaseRequest, ReleaseResult } from '../store/types.js';
 import { isSlipOf } from './mistyped-scope.js';
@@ -193,6 +194,9 @@ describe('with running replicas', () => {
       const controller = await start();
       const waiting = store.publish(request(`failsIn: ${failsIn}`, { force }), { wait: { share: 0.5 } });
       expect((await stage.runFor(5000, waiting)).acknowledgement?.reached).toBe(false);
+      expect(await values()).toEqual({ failsIn: inForce });
+      // A release that stays is watched, so the controller keeps its scope until then.
+      await stage.pass(WATCH_MS_DEFAULT + 60_000);
       expect(await values()).toEqual({ failsIn: inForce });
       expect(await stage.run(client.children('/corral/config/_rollouts').catch(() => []))).toEqual([]);
       await stage.run(controller.stop());
