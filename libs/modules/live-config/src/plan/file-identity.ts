@@ -13,6 +13,8 @@ import { filesInForce, FOLDER } from './supplies.js';
 
 /** Standard input and an absolute path may be another file, or have another name, in each run of a pipeline. */
 const TEMPORARY = /:(?:-$|\/)/u;
+/** A name that a person has chosen, such as `prod.yaml`, is the same in each run, even if its folder is not. */
+const CHOSEN_NAME = /\/(?!te?mp)[a-z][a-z._-]*$/u;
 const NAMES_MAX = 5;
 
 /** How a file compares with a remembered one. */
@@ -35,12 +37,12 @@ export async function identifyFile(
   const written = changes.filter((each) => each.entry !== undefined);
   const own = new Map<string, ConfigValue>();
   for (const { id, stored } of written) addKeys(own, id, await reveal(stored, state));
-  const [isTemporary, isInput] = [TEMPORARY.test(file), file.endsWith(':-')];
+  const isInput = file.endsWith(':-');
   const newName = isInput ? `${file}:/${written[0]?.entry.content.hash.slice(0, 8)}` : file;
   const like = await findMostAlike(file, own, state);
   if (like === undefined) return newName;
   const { counts, missing, name } = like;
-  const areTemporary = isTemporary && TEMPORARY.test(name);
+  const areTemporary = mayBeTwoRuns(file, name);
   const isAlike = areTemporary
     ? counts.shared >= missing.length
     : counts.equal > counts.shared - counts.equal + missing.length;
@@ -67,6 +69,11 @@ const inWords = (name: string): string =>
       : name.slice(name.indexOf(':') + 1);
 const baseOf = (name: string): string => name.replace(/:\/.*\//u, ':');
 
+/** Whether two runs of a pipeline may have given one file these two names. */
+const mayBeTwoRuns = (one: string, other: string): boolean =>
+  [one, other].every((name) => TEMPORARY.test(name) && (baseOf(one) === baseOf(other) || !hasChosenName(name)));
+const hasChosenName = (name: string): boolean => !name.includes(':-') && CHOSEN_NAME.test(name);
+
 function addKeys(all: Map<string, ConfigValue>, id: string, { keys }: Side): void {
   for (const [name, { value }] of keys) all.set(name === '' ? id : `${name} in ${id}`, value);
 }
@@ -87,5 +94,6 @@ async function findMostAlike(
     if (shared > 0) all.push({ name, missing, counts: { shared, equal, added: own.size - shared } });
   }
   const scoreOf = ({ counts, missing }: Likeness): number => counts.equal - counts.added - missing.length;
-  return all.sort((a, b) => scoreOf(b) - scoreOf(a))[0];
+  const namesakes = all.filter(({ name }) => baseOf(name) === baseOf(file));
+  return (namesakes.length > 0 ? namesakes : all).sort((a, b) => scoreOf(b) - scoreOf(a))[0];
 }

@@ -88,6 +88,46 @@ describe('a file', () => {
     expect(await values()).toEqual({ n: 2, o: 1, pool: 5, size: 20 });
   });
 
+  it.each(['5', '7'])('does not replace a value that its overlay has pinned, and that is now %s', async (now) => {
+    await publish('base.yaml', 'pool: 5\nn: 1');
+    await publish('prod.yaml', 'pool: 5\nm: 1');
+    await set('pool', now);
+    await expect(publish('base.yaml', 'pool: 6\nn: 1')).rejects.toThrow('overridden by main:prod.yaml');
+    await publish('base.yaml', 'pool: 6\nn: 1', { force: true });
+    await publish('base.yaml', 'pool: 8\nn: 1');
+    expect(await values()).toEqual({ pool: 8, n: 1, m: 1 });
+  });
+
+  it('changes its keys after somebody has published a copy of it', async () => {
+    await publish('web.yaml', 'a: 1\nb: 1\nc: 1');
+    await publish('copy.yaml', 'a: 1\nb: 1\nc: 1');
+    await publish('web.yaml', 'a: 2\nb: 1\nc: 1');
+    await publish('web.yaml', 'a: 2\nb: 2\nc: 1');
+    expect(await values()).toEqual({ a: 2, b: 2, c: 1 });
+  });
+
+  describe.each([
+    ['a fixed folder', (): string => '/etc/shop'],
+    ['a random folder', (run: number): string => `/build/${run}`],
+  ])('outside a repository, in %s', (_, folderOf) => {
+    it('keeps an emergency beside an overlay that has all its keys', async () => {
+      for (const run of [1, 2]) {
+        await publish(`${folderOf(run)}/base.yaml`, 'host: dev\npool: 5');
+        await publish(`${folderOf(run)}/prod.yaml`, 'host: prod\npool: 50');
+        if (run === 1) await set('pool', '7', { emergency: 'down' });
+      }
+      expect(await values()).toEqual({ host: 'prod', pool: 7 });
+    });
+
+    it('keeps the keys that its overlay lacks', async () => {
+      for (const run of [1, 2]) {
+        await publish(`${folderOf(run)}/base.yaml`, 'a: 1\nb: 1\nhost: dev\nretries: 3');
+        await publish(`${folderOf(run)}/prod.yaml`, 'a: 1\nb: 1\nhost: prod');
+        expect(await values()).toEqual({ a: 1, b: 1, host: 'prod', retries: 3 });
+      }
+    });
+  });
+
   it.each([
     ['a random folder', (run: number): string => `/build/${run}/app.yaml`],
     ['a random name', (run: number): string => `/tmp/app${run}.yaml`],

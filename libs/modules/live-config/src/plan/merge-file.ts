@@ -43,6 +43,8 @@ interface Neighbour {
   readonly documents: ReadonlyMap<string, PlacedKeys>;
   /** A file that was first published after this one is its overlay. */
   readonly isOverlay: boolean;
+  /** Whether it was taken for a new name of this file. */
+  readonly isCopy: boolean;
 }
 
 /** `changes` are documents of the file, and the deletions of those that it no longer has. @throws InvalidInputError */
@@ -114,7 +116,8 @@ async function neighboursOf(file: string, state: State): Promise<Neighbour[]> {
     if (name === file) continue;
     const documents = new Map<string, PlacedKeys>();
     for (const entry of supply.documents) documents.set(documentId(entry), (await sideOf(entry, state)).keys);
-    neighbours.push({ name, documents, isOverlay: order.includes(file) && order.indexOf(name) > order.indexOf(file) });
+    const isOverlay = order.includes(file) && order.indexOf(name) > order.indexOf(file);
+    neighbours.push({ name, documents, isOverlay, isCopy: supply.replaces?.includes(file) === true });
   }
   return neighbours;
 }
@@ -140,8 +143,13 @@ function respectOverrides({ file, id, present, supplied }: Versions, neighbours:
   for (const [name, { value: last }] of supplied.keys) {
     const [wanted, now] = [file, present].map(({ keys }) => keys.get(name)?.value);
     if (wanted === undefined || now === undefined) continue;
-    if (isSameValue(wanted, last) || isSameValue(now, last) || isSameValue(now, wanted)) continue;
-    const other = neighbours.find(({ documents }) => isSameValue(documents.get(id)?.get(name)?.value, now));
+    if (isSameValue(wanted, last) || isSameValue(now, wanted)) continue;
+    const other = neighbours.find(({ documents, isCopy, isOverlay }) => {
+      const own = documents.get(id)?.get(name)?.value;
+      const [isInForce, isOwnInForce] = [isSameValue(now, last), isSameValue(now, own)];
+      // An overlay also holds a key that it repeats, or that was edited since, until `--force` puts this file's value in force.
+      return isOverlay && !isCopy && own !== undefined ? isOwnInForce || !isInForce : isOwnInForce && !isInForce;
+    });
     if (other !== undefined)
       throw new InvalidInputError(
         name || id,
