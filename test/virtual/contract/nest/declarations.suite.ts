@@ -3,6 +3,7 @@ import 'reflect-metadata';
 import * as corral from '@corral/nest';
 import { describe, expect, it } from '@jest/globals';
 import { Injectable, type Provider, UseGuards } from '@nestjs/common';
+import { ApiProperty } from '@nestjs/swagger';
 import { Expose, Transform, Type } from 'class-transformer';
 import { Allow, IsBoolean, IsEnum, IsIn, IsInt, IsString, Max, Min, ValidateNested } from 'class-validator';
 import { z } from 'zod';
@@ -25,6 +26,7 @@ class Limits {
   @IsString() version: string = 'v1';
   @IsEnum(Mode) mode: Mode = Mode.Safe;
   @IsString() password: string = 'hunter2';
+  @ApiProperty({ format: 'password' }) @IsString() login: string = 'hunter2';
   @IsString() home: string = process.env['PATH']!;
   @ValidateNested() @Type(() => Pool) pool: Pool = new Pool();
   @Transform(({ value }) => (typeof value === 'string' ? Number.parseInt(value) * 1000 : value))
@@ -58,6 +60,7 @@ class LooseLimits {
   @ValidateNested()
   @Type(() => Pool, { discriminator: { property: 'kind', subTypes: [{ name: 'cluster', value: Cluster }] } })
   pool: Pool = new Pool();
+  @ValidateNested() @Type(() => Cluster) spare?: Pool;
   isLarge = (amount: number): boolean => amount > 10;
   weiMax = 10n ** 18n;
 }
@@ -86,6 +89,7 @@ describe.each<Way>(['platform', 'session'])('declared keys, with a %s', (way) =>
       'limits.amountMax=0: a whole number, at most 90',
       'limits.express=true: true or false',
       'limits.home=undefined: text',
+      'limits.login=undefined: text',
       'limits.mode=safe: one of fast, safe',
       'limits.password=undefined: text',
       'limits.pool.size=10: a whole number, at least 1',
@@ -152,6 +156,7 @@ describe.each<Way>(['platform', 'session'])('declared keys, with a %s', (way) =>
     const edits = { workers: '4', timeout: '5s', retries: '3', pool: '{"kind": "cluster"}', 'pool.nodes': '5' };
     for (const [name, text] of Object.entries(edits))
       expect(await set(`limits.${name}`, text)).toContain('is applied by 1 of 1');
+    expect(await set('limits.spare.nodes', '5')).toContain('is applied by 1 of 1');
     const { pool, retries, timeout, workers } = app.get(LooseLimits);
     expect([workers, timeout, retries, (pool as Cluster).nodes]).toEqual([4, '5s', 3, 5]);
     await close();

@@ -33,9 +33,11 @@ export function keySchemaOfClass(type: Type<object>, above: readonly Type[] = []
     const [value, annotated] = [defaults[name], Reflect.getMetadata('design:type', defaults, name) as Type | undefined];
     const swagger = Reflect.getMetadata('swagger/apiModelProperties', defaults, name) as KeySchema | undefined;
     const own = rules.filter(({ propertyName }) => propertyName === name);
-    const known = { default: value, description: swagger?.description };
+    const { description, format, writeOnly } = swagger ?? {};
+    const known = { default: value, description, format, writeOnly };
     if (own.some(({ each }) => each) || Array.isArray(value)) return { ...known, type: 'array' };
-    const nested = [annotated, value?.constructor as Type | undefined].find((each) => each && rulesOf(each).length > 0);
+    const classes = [classOfSection(type, name), annotated, value?.constructor as Type | undefined];
+    const nested = classes.find((each) => each && rulesOf(each).length > 0);
     if (nested !== undefined && nested !== type && !above.includes(nested)) {
       // With a discriminator, `@Type` asks the section for a name that chooses a subclass, whose keys are unknown.
       const mayBeSubclass = namesReadBy(type, name)?.length !== namesReadBy(nested as Type<object>)?.length;
@@ -51,6 +53,16 @@ export function keySchemaOfClass(type: Type<object>, above: readonly Type[] = []
   const renamed = namesReadBy(type)?.filter((name) => !names.has(name));
   if (renamed === undefined) return { properties, additionalProperties: true };
   return { properties: { ...properties, ...Object.fromEntries(renamed.map((name) => [name, {}])) } };
+}
+
+/** Returns the class that `@Type` gives a section, which may be a subclass of the field's annotation. */
+function classOfSection(type: Type<object>, name: string): Type | undefined {
+  try {
+    return (plainToInstance(type, { [name]: {} }) as Record<string, object | undefined>)[name]?.constructor as Type;
+  } catch {
+    // A `@Transform` may expect a text.
+    return undefined;
+  }
 }
 
 /**

@@ -27,8 +27,8 @@ export interface KeySchema {
   readonly anyOf?: readonly KeySchema[];
   readonly properties?: Readonly<Record<string, KeySchema>> | undefined;
   readonly additionalProperties?: unknown;
-  readonly format?: string;
-  readonly writeOnly?: boolean;
+  readonly format?: string | undefined;
+  readonly writeOnly?: boolean | undefined;
 }
 
 /** Returns the JSON Schema of what a Standard Schema accepts. A schema that cannot tell may read anything. */
@@ -48,23 +48,30 @@ export function keysOfSchema(given: KeySchema, name: string, inherited?: unknown
   const schema = variants?.length === 1 ? { ...variants[0], ...given } : given;
   const { additionalProperties = false, description, properties } = schema;
   const value = inherited ?? schema.default;
+  const isSecret = schema.writeOnly === true || schema.format === 'password';
   if (properties !== undefined && name.split('.').length < DEPTH_MAX) {
     const below = Object.entries(properties).flatMap(([step, each]) =>
-      keysOfSchema(each, name === '' ? step : `${name}.${step}`, (Object(value) as Record<string, unknown>)[step]),
+      keysOfSchema(
+        isSecret ? { ...each, writeOnly: true } : each,
+        name === '' ? step : `${name}.${step}`,
+        (Object(value) as Record<string, unknown>)[step],
+      ),
     );
     return additionalProperties === false ? below : [{ name, type: 'object', description }, ...below];
   }
-  const isSecret = schema.writeOnly === true || schema.format === 'password';
   const textOf = (each: unknown): string | undefined => (isSecret ? undefined : publicTextOf(name, each));
   const choices = schema.enum?.map(textOf);
-  const hasOneType = new Set(schema.enum?.flatMap((each) => (each === null ? [] : typeof each))).size <= 1;
+  // A key of several types declares none, because reading `false` as a string would switch a feature on.
+  const types = [schema.type].flat().filter((type) => type !== 'null');
+  const typesOfChoices = new Set(schema.enum?.flatMap((each) => (each === null ? [] : typeof each)));
+  const hasOneType = types.length === 1 && typesOfChoices.size <= 1;
   // zod bounds every integer by the safe range, which says nothing to a person.
   const limitOf = (limit: number | undefined): number | undefined =>
     Math.abs(limit ?? 0) < Number.MAX_SAFE_INTEGER ? limit : undefined;
   return [
     {
       name,
-      type: [hasOneType ? schema.type : []].flat().find((type) => type !== 'null') as DeclaredKey['type'],
+      type: hasOneType ? (types[0] as DeclaredKey['type']) : undefined,
       defaultText: isOfEnvironment(value) ? undefined : textOf(value),
       minimum: limitOf(schema.minimum),
       maximum: limitOf(schema.maximum),
@@ -89,7 +96,8 @@ function isOfEnvironment(value: unknown): boolean {
 function publicTextOf(name: string, value: unknown): string | undefined {
   const isPublic = (each: unknown): boolean => {
     if (typeof each !== 'string') return typeof each === 'boolean' || (Number.isFinite(each) && !namesSecret(name));
-    const hasSecretName = name.split('.').some((step) => namesSecret(step) || SECRET_NAME.test(step));
+    const hasSecretName =
+      /auth$/iu.test(name) || name.split('.').some((step) => namesSecret(step) || SECRET_NAME.test(step));
     return !hasSecretName && !looksSecret(name, each) && !TOKEN_IN_TEXT.test(each);
   };
   return [value].flat().every(isPublic) ? textOfValue(value as string, 'json') : undefined;
