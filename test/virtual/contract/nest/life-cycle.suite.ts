@@ -221,19 +221,22 @@ describe.each<Role>(['leader', 'active', 'shard'])('the role %s', (role) => {
     expect(service.take()).toEqual(['a ended', 'b began']);
   });
 
-  it('stays with a replica that gets no calls, until that fails its check', async () => {
+  it('stays with a replica that gets no calls, until that fails its check or is drained as a leader', async () => {
     const { a } = await service.pair();
     const registration = a.app.get(corral.ServiceRegistrar).registration!;
     for (const change of [{ weight: 0 }, { status: 'DOWN' }, { status: 'UP', weight: 1 }] as const)
       await two.stage.wait(registration.update(change)).then(() => sleep(8000));
+    expect(service.take()).toEqual([]);
     const drained = await two.apis[0].send('PATCH', `/v1/registry/services/${NAME}/instances/a/availability`, {
       status: 'DRAINING',
     });
     await sleep(20_000);
-    expect([drained.status, service.take()]).toEqual([200, []]);
+    // An evacuation moves actives and shards itself, but it relies on a drained leader to resign.
+    const handover = ['a ended', 'b began'];
+    expect([drained.status, service.take()]).toEqual([200, role === 'leader' ? handover : []]);
     await a.setPassing(false);
     await sleep(8000);
-    expect(service.take()).toEqual(['a ended', 'b began']);
+    expect(service.take()).toEqual(role === 'leader' ? [] : handover);
   });
 
   it('waits for the handler of a replica that passes its check again, however long it takes', async () => {
