@@ -46,5 +46,5 @@ export * from './jobs/job-turn.js';
 export * from './names/name-collisions.js';
 export * from './names/name-users.js';
 export { useName } from './names/use-name.js';
-export { configNamespaceOf, Reach, withConfigScope } from './process/reach.js';
+export { Reach, withConfigScope } from './process/reach.js';
 export { deleteIdleTree } from './idle-tree.js';

@@ -125,4 +125,4 @@ export {
   tryInstances,
 } from './pool/try-instances.js';
 export { isOfferedAt } from './instance/offered.js';
-export { configNamespaceOf } from '@corral/recipes/internal';
+export { Reach } from '@corral/recipes/internal';

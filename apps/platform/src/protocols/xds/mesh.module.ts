@@ -1,7 +1,9 @@
 import { Failover } from '@corral/failover';
+import { ConfigStore } from '@corral/live-config';
 import { Registry } from '@corral/registry';
 import { MeshGroups, MeshReleases, MeshServices, SecretSources } from '@corral/xds/internal';
 import { Module, type OnApplicationShutdown } from '@nestjs/common';
+import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
@@ -23,8 +25,9 @@ import { XdsGrpcController } from './xds.grpc-controller.js';
   providers: [
     {
       provide: MeshServices,
-      inject: [Registry, PLATFORM_CONFIG],
-      useFactory: (registry: Registry, { grpcAddress }: PlatformConfig) => new MeshServices(registry, grpcAddress),
+      inject: [Registry, ConfigStore, Ensemble, PLATFORM_CONFIG],
+      useFactory: (registry: Registry, store: ConfigStore, { clock }: Ensemble, { grpcAddress }: PlatformConfig) =>
+        new MeshServices(registry, store, clock, grpcAddress),
     },
     { provide: SecretSources, useClass: IdentitySecrets },
     { provide: MeshGroups, inject: [Failover], useFactory: (failover: Failover) => new MeshGroups(failover) },

@@ -1,7 +1,8 @@
 import type { Client } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
+import { ConfigStore } from '@corral/live-config';
 import { Registry } from '@corral/registry';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { MeshServices } from './mesh-services.js';
 import { usePlatformProtoFiles } from '../resources/proto-files.fake.js';
 
@@ -10,11 +11,13 @@ usePlatformProtoFiles();
 const servers = new TestEnsemble();
 let client: Client;
 let services: MeshServices;
+let store: ConfigStore;
 
 beforeEach(() => {
   servers.automatic();
   client = servers.client().start();
-  services = new MeshServices(new Registry(client));
+  store = new ConfigStore(client);
+  services = new MeshServices(new Registry(client), store, client.lifetime.timers);
 });
 afterEach(() => {
   services.close();
@@ -46,7 +49,8 @@ it('tells of the first instance of a version that a proxy has asked for in vain'
   expect(services.endpoints('milk/v2', {}, '').version).not.toBe(none.version);
 });
 
-it('gives a sidecar no instance of another namespace, also when its own have gone', async () => {
+describe('a sidecar', () => {
+  const [PROD, STAGING] = ['127.0.0.11', '127.0.0.12'];
   const register = (namespace: string, address: string) =>
     new Registry(client).register({
       service: 'pricing',
@@ -55,19 +59,44 @@ it('gives a sidecar no instance of another namespace, also when its own have gon
       port: 80,
       metadata: { 'corral-config': `${namespace}/pricing` },
     });
-  const [prod] = [await register('prod', '127.0.0.11'), await register('staging', '127.0.0.12')];
-  await services.ready();
-  await services.readyFor(['pricing']);
-  const calledBy = (configNamespace: string) => {
+  const calledBy = (configNamespace: string): string => {
     const bytes = services.endpoints('pricing', {}, '', { configNamespace }).partOf('incremental');
-    return ['127.0.0.11', '127.0.0.12'].filter((address) => bytes.includes(address)).join();
+    return [PROD, STAGING].filter((address) => bytes.includes(address)).join();
   };
-  const both = '127.0.0.11,127.0.0.12';
-  expect(['prod', 'staging', 'other-team', ''].map(calledBy)).toEqual(['127.0.0.11', '127.0.0.12', both, both]);
-  const changed = new Promise((endpointsChanged) =>
-    services.listen({ servicesChanged: () => undefined, endpointsChanged }),
-  );
-  await prod.leave();
-  await changed;
-  expect(calledBy('prod')).toBe('');
+  const nextChange = () =>
+    new Promise((endpointsChanged) => services.listen({ servicesChanged: () => undefined, endpointsChanged }));
+  const follow = (namespace?: string) => services.ready().then(() => services.readyFor(['pricing'], namespace));
+
+  beforeEach(async () => {
+    await store.publish({ scope: 'prod/pricing', changes: [{ name: 'main', format: 'json', content: '{"a":1}' }] });
+    await register('staging', STAGING);
+  });
+
+  it('gets no instance of another namespace, also when its own have gone', async () => {
+    const prod = await register('prod', PROD);
+    await follow();
+    expect(['prod', 'staging', ''].map(calledBy)).toEqual([PROD, STAGING, `${PROD},${STAGING}`]);
+    await Promise.all([nextChange(), prod.leave()]);
+    expect(calledBy('prod')).toBe('');
+  });
+
+  it("gets none from a platform that has never seen its own, while another team's sidecar gets them", async () => {
+    await follow('prod');
+    expect(calledBy('prod')).toBe('');
+    // An empty first answer would fail the calls of a sidecar that has only changed its platform.
+    await follow('other-team');
+    expect(calledBy('other-team')).toBe(STAGING);
+    expect(services.readyFor(['pricing'], 'other-team')).toBeUndefined();
+  });
+
+  it('follows a service that has moved to another namespace', async () => {
+    const prod = await register('prod', PROD);
+    await follow();
+    expect(calledBy('prod')).toBe(PROD);
+    await store.remove('prod/pricing');
+    await Promise.all([nextChange(), prod.leave()]);
+    calledBy('prod');
+    await nextChange();
+    expect(calledBy('prod')).toBe(STAGING);
+  });
 });

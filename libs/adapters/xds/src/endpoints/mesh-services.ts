@@ -1,3 +1,5 @@
+import type { Timers } from '@corral/client';
+import type { ConfigStore } from '@corral/live-config';
 import {
   clusterName,
   clusterTarget,
@@ -10,7 +12,7 @@ import {
 } from '@corral/mesh';
 import { Listeners } from '@corral/primitives';
 import type { Registry, ServiceInstance, ServiceView } from '@corral/registry';
-import { configNamespaceOf, isOfferedAt, isServiceName } from '@corral/registry/internal';
+import { isOfferedAt, isServiceName, Reach as Selection } from '@corral/registry/internal';
 import { EncodedResource } from '../resources/resource-encoder.js';
 import { isServedBy, meshInstance, type Reach, reachOf } from './mesh-instances.js';
 
@@ -39,8 +41,10 @@ interface WatchedService {
   readonly reaches: Map<string, Reach>;
   /** Caches whether a cluster has no serving instance. */
   readonly unserved: Map<string, boolean>;
-  /** The namespaces that have had an instance. Their callers get no instance of another, also while they have none of their own. */
-  readonly namespaces: Set<string | undefined>;
+  /** Selects the instances for the sidecars of each namespace, by the same rule as a pool. */
+  readonly selections: Map<string, Selection>;
+  /** Empties the caches, and tells the proxies. */
+  readonly changed: () => void;
 }
 
 /** The watch that tells which services there are. */
@@ -55,6 +59,8 @@ interface NamesWatch {
  */
 export class MeshServices {
   readonly #registry: Registry;
+  readonly #store: Pick<ConfigStore, 'status'>;
+  readonly #timers: Pick<Timers, 'nowMs'>;
   readonly #listenAddress: string;
   readonly #listeners = new Listeners<[tell: (listener: ServicesListener) => void]>();
   readonly #followed = new Map<string, WatchedService>();
@@ -62,7 +68,14 @@ export class MeshServices {
   #watching: NamesWatch | undefined;
 
   /** `listenAddress` is that of the port at which proxies connect. */
-  constructor(registry: Registry, listenAddress = '127.0.0.1') {
+  constructor(
+    registry: Registry,
+    store: Pick<ConfigStore, 'status'>,
+    timers: Pick<Timers, 'nowMs'>,
+    listenAddress = '127.0.0.1',
+  ) {
+    this.#store = store;
+    this.#timers = timers;
     this.#listenAddress = listenAddress;
     this.#registry = registry;
   }
@@ -93,14 +106,21 @@ export class MeshServices {
   }
 
   /**
-   * Waits until the instances of these clusters are known, ignoring services that do not exist. It returns `undefined` if they are known
-   * already.
+   * Waits until the instances of these clusters are known, and which of them a proxy of this namespace may call. It ignores services that do
+   * not exist, and returns `undefined` if there is nothing to wait for.
    */
-  readyFor(clusters: readonly string[]): Promise<void> | undefined {
+  readyFor(clusters: readonly string[], configNamespace = ''): Promise<void> | undefined {
     const services = new Set(clusters.map((cluster) => clusterTarget(cluster).service));
     const known = [...services].filter((service) => this.names.has(service));
     const unready = known.map((service) => this.#follow(service).view).filter((view) => !view.isReady);
-    return unready.length === 0 ? undefined : Promise.all(unready.map((view) => view.ready())).then(() => undefined);
+    const selected = (): Promise<void> | undefined => {
+      const questions = known.flatMap((service) => {
+        this.#instancesFor(configNamespace, service);
+        return this.#follow(service).selections.get(configNamespace)?.openQuestions ?? [];
+      });
+      return questions.length === 0 ? undefined : Promise.all(questions).then(() => undefined);
+    };
+    return unready.length === 0 ? selected() : Promise.all(unready.map((view) => view.ready())).then(selected);
   }
 
   /**
@@ -114,24 +134,20 @@ export class MeshServices {
   ): EncodedResource {
     const target = clusterTarget(cluster);
     const { service, version } = target;
-    const { assignments, namespaces, view } = this.#follow(service);
-    if (assignments.size === 0) for (const each of view.instances) namespaces.add(configNamespaceOf(each));
-    const namespace = namespaces.has(configNamespace) ? configNamespace : undefined;
-    const isOffered = (each: ServiceInstance): boolean =>
-      isOfferedAt(this.#listenAddress, each) &&
-      (namespace === undefined || (configNamespaceOf(each) ?? namespace) === namespace);
+    const { assignments, view } = this.#follow(service);
     const place = { ownRegion: this.#registry.region, isCutOff: view.isStale };
     const order = { balancing, ownZone: balancing?.ownZoneFirst === true ? ownZone : '', ...place };
     const ofCluster = assignments.get(cluster) ?? new Map<string, EncodedResource>();
-    const key = JSON.stringify([order.ownZone, balancing?.ownZoneFirst, balancing?.zones, isStrict, namespace]);
+    const key = JSON.stringify([order.ownZone, balancing?.ownZoneFirst, balancing?.zones, isStrict, configNamespace]);
     const known = ofCluster.get(key);
     if (known !== undefined) return known;
-    const instances = view.instances.filter((instance) => version === undefined || instance.version === version);
+    const hasVersion = (instance: ServiceInstance): boolean => version === undefined || instance.version === version;
     // An empty cluster is not cached, because proxies may ask for any version, and only existing ones should take memory.
-    if (instances.length === 0) return noEndpoints(cluster);
+    if (!view.instances.some(hasVersion)) return noEndpoints(cluster);
+    const instances = this.#instancesFor(configNamespace, service).filter(hasVersion);
     const message = loadAssignment(
       cluster,
-      instances.flatMap((each) => (isOffered(each) ? meshInstance(each, target, isStrict) : [])),
+      instances.flatMap((each) => (isOfferedAt(this.#listenAddress, each) ? meshInstance(each, target, isStrict) : [])),
       order,
     );
     const made = new EncodedResource('endpoints', cluster, message);
@@ -177,18 +193,23 @@ export class MeshServices {
     for (const service of [...this.#followed.keys()]) this.#forget(service);
   }
 
+  #instancesFor(namespace: string, service: string): readonly ServiceInstance[] {
+    const { changed, selections, view } = this.#follow(service);
+    if (namespace === '') return view.instances;
+    let selection = selections.get(namespace);
+    if (selection === undefined) {
+      selection = new Selection(this.#timers);
+      selection.useConfig({ namespace, application: '', statusOf: (scope, call) => this.#store.status(scope, call) });
+      selection.changes.add(changed);
+      selections.set(namespace, selection);
+    }
+    return selection.selectByNamespace(view.instances);
+  }
+
   #follow(service: string): WatchedService {
     const known = this.#followed.get(service);
     if (known !== undefined) return known;
     const view = this.#registry.view(service);
-    const followed: WatchedService = {
-      view,
-      assignments: new Map(),
-      reaches: new Map(),
-      unserved: new Map(),
-      namespaces: new Set(),
-    };
-    this.#followed.set(service, followed);
     const changed = (): void => {
       const clusters = new Set([
         ...followed.assignments.keys(),
@@ -200,6 +221,15 @@ export class MeshServices {
       followed.unserved.clear();
       this.#listeners.emit(({ endpointsChanged }) => endpointsChanged(clusters));
     };
+    const followed: WatchedService = {
+      view,
+      assignments: new Map(),
+      reaches: new Map(),
+      unserved: new Map(),
+      selections: new Map(),
+      changed,
+    };
+    this.#followed.set(service, followed);
     view.onChange(changed);
     // While the view was loading, a proxy may have been told that there are no instances.
     if (!view.isReady) view.ready().then(changed, () => this.#forget(service));

@@ -101,6 +101,10 @@ export class ProxyResources implements ResourceSource<EncodedResource> {
     return asked.flatMap((service) => clustersOf(service, this.release.trafficTo(service)));
   }
 
+  get configNamespace(): string {
+    return this.#proxy.configNamespace;
+  }
+
   #clusters(): readonly EncodedResource[] {
     const shared = this.release.clusters(this.#visible.names, this.#trustDomain);
     const own = [...this.groups.keys()].map((group) =>

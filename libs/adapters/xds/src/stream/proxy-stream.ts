@@ -77,7 +77,7 @@ export class ProxyStream implements ServicesListener, GroupListener {
       this.#send();
     };
     const clusters = resources.clustersFor(request);
-    const waiting = clusters.length === 0 ? undefined : services.readyFor(clusters);
+    const waiting = clusters.length === 0 ? undefined : services.readyFor(clusters, resources.configNamespace);
     if (waiting === undefined) answer();
     return waiting?.then(answer);
   }

@@ -50,9 +50,6 @@ interface KnownApplication {
 
 const scopeOf = ({ metadata }: Located): string[] => metadata[CONFIG_KEY]?.split('/') ?? [];
 
-/** The namespace of an instance's configuration, if it has one. */
-export const configNamespaceOf = (instance: Located): string | undefined => scopeOf(instance)[0];
-
 /** Adds the scope of its configuration to an instance's metadata. */
 export function withConfigScope<T extends Partial<Pick<Located, 'metadata'>>>(
   spec: T,
@@ -95,8 +92,6 @@ export class Reach {
 
   /** Returns the same array if every instance may be called. */
   select<T extends Located>(instances: readonly T[]): readonly T[] {
-    const namespace = this.#config?.namespace;
-    const hasOwn = namespace !== undefined && instances.some((each) => scopeOf(each)[0] === namespace);
     let addresses: readonly string[] | undefined;
     const isElsewhere = ({ address, host, hostAddresses: [first] = [] }: Located): boolean =>
       // Only the first address counts, because later ones may be those of bridges, which many machines have in common.
@@ -104,6 +99,14 @@ export class Reach {
       isLoopback(address) &&
       !(this.isCorralLocal && host === this.#machine.name()) &&
       !(addresses ??= this.#machine.addresses()).includes(first);
+    const selected = this.selectByNamespace(instances).filter((each) => !isElsewhere(each));
+    return selected.length === instances.length ? instances : selected;
+  }
+
+  /** Applies only the rule of namespaces. A platform selects for a sidecar in this way, because it does not know the sidecar's machine. */
+  selectByNamespace<T extends Located>(instances: readonly T[]): T[] {
+    const namespace = this.#config?.namespace;
+    const hasOwn = namespace !== undefined && instances.some((each) => scopeOf(each)[0] === namespace);
     const isForeign = (instance: Located): boolean => {
       const [other, application] = scopeOf(instance);
       if (namespace === undefined || application === undefined) return false;
@@ -111,15 +114,17 @@ export class Reach {
       if (other === namespace) Object.assign(this.#knownOf(instance.service), { application, isOwn: true });
       return other !== namespace && (hasOwn || this.#isOwn(instance.service));
     };
-    const selected = instances.filter((each) => !isForeign(each) && !isElsewhere(each));
-    return selected.length === instances.length ? instances : selected;
+    return instances.filter((each) => !isForeign(each));
   }
 
-  /** Resolves when the questions that `select` has raised are answered. */
+  /** The questions that `select` has raised, and that have had no first answer. */
+  get openQuestions(): Promise<void>[] {
+    return [...this.#applications.values()].flatMap(({ asking, isOwn }) => (isOwn === undefined && asking) || []);
+  }
+
+  /** Resolves when those questions are answered. */
   async settled(): Promise<void> {
-    await Promise.all(
-      [...this.#applications.values()].flatMap(({ asking, isOwn }) => (isOwn === undefined && asking) || []),
-    );
+    await Promise.all(this.openQuestions);
   }
 
   #knownOf(service: string): KnownApplication {
