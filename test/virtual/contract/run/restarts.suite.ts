@@ -1,5 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { Mutex } from '@corral/recipes';
+import { Registry } from '@corral/registry';
 import { type CliStage, VIAS } from '../cli/cli-stage.js';
 import { Replicas } from './replicas.js';
 
@@ -37,6 +38,19 @@ export function restartsSuite(stage: CliStage): void {
     ])('restarts as many of seven at once as --max-unavailable %s allows', async (limit, expected) => {
       const replicas = await new Replicas(stage).start(via, 7, { flags: `--max-unavailable ${limit}` });
       expect(await restartAll(replicas, 7 * RESTART_MS)).toBe(expected);
+    });
+
+    it('lets a guest follow releases without a registration, a subscription or a turn', async () => {
+      const replicas = new Replicas(stage);
+      await replicas.release({ state: 'one' });
+      await stage.result(new Mutex(stage.newClient(), `/locks/restart.shop.${replicas.name}`).acquire());
+      const replaced = jest.replaceProperty(process, 'env', { ...process.env, CORRAL_GUEST: 'true' });
+      const guest = replicas.add(via);
+      await stage.until('it runs', () => guest.processes.length === 1).finally(() => replaced.restore());
+      await replicas.release({ state: 'two' });
+      await stage.until('it has restarted', () => replicas.states[0] === 'two', 2 * RESTART_MS);
+      expect(await stage.result(replicas.store.subscribers(replicas.scope))).toEqual([]);
+      expect(await stage.result(new Registry(stage.client).instances(replicas.name))).toEqual([]);
     });
 
     it('counts the subscribers if the replicas are not registered', async () => {

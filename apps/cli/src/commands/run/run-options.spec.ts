@@ -1,4 +1,4 @@
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { afterAll, describe, expect, it, jest } from '@jest/globals';
 import { Command } from '@commander-js/extra-typings';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,6 +32,13 @@ describe('the options of corral run', () => {
       reload: { kind: 'restart' },
       fileMode: undefined,
     });
+  });
+
+  it('give a guest its check and its configuration, but no instance', () => {
+    const replaced = jest.replaceProperty(process, 'env', { CORRAL_GUEST: 'true' });
+    const options = optionsOf('--service a --port 80 --config s/a --env app');
+    replaced.restore();
+    expect(options).toMatchObject({ instance: undefined, isGuest: true, check: expect.any(Function) });
   });
 
   it('give processes without a port different ids, although containers share a host name and a process id', () => {

@@ -2,6 +2,7 @@ import { lastKnownLookup } from '@corral/client/internal';
 import type { ConfigSpec, FileSpec, RunSettings, Timing } from '@corral/agent/internal';
 import type { Probe } from '@corral/probes';
 import { defaultProcessName, withConfigScope } from '@corral/recipes/internal';
+import { isGuest } from '@corral/sdk/internal';
 import { resolve } from 'node:path';
 import { UsageError } from '../../command.js';
 import { hostOf } from '../../host/system-host.js';
@@ -71,7 +72,7 @@ export function runOptionsOf(flags: RunFlags, words: readonly string[], place: P
     region,
     caller: { name: id, host: place.host, service },
     instance:
-      service === undefined
+      service === undefined || isGuest()
         ? undefined
         : withConfigScope({ service, id, address: place.address, metadata, ...Object.fromEntries(details) }, config),
     check: checkOf(flags, place.address),
@@ -90,6 +91,7 @@ export function runOptionsOf(flags: RunFlags, words: readonly string[], place: P
     errorPattern: flags.errorPattern === undefined ? undefined : patternOf(flags.errorPattern),
     stopSignal: flags.stopSignal === undefined ? undefined : signalOf('--stop-signal', flags.stopSignal),
     once: flags.once === true,
+    isGuest: isGuest(),
     localCopy: flags.localCopy,
     timing: timingOf(flags),
   };

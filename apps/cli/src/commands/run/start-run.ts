@@ -39,6 +39,8 @@ async function runWith(flags: RunFlags, urls: readonly string[] | undefined, set
   const upstreams = upstreamsOf(flags);
   const host = hostOf(flags);
   const logger = hostLogger(host, 'run');
+  if (settings.isGuest === true)
+    logger('info', 'running as a guest: this program does not register or become a canary');
   const isCheckedByTcp = flags.port !== undefined && (flags.checkCommand ?? flags.check ?? 'tcp') === 'tcp';
   if (isCheckedByTcp && isStalledByReload(settings)) logger('warn', BLIND_CHECK_WARNING);
   const isDirect = urls === undefined;

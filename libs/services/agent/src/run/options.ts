@@ -160,6 +160,8 @@ export interface RunOptions {
   readonly stopSignal?: NodeJS.Signals | undefined;
   /** Delivers the configuration once, and does not subscribe. */
   readonly once: boolean;
+  /** A guest follows the stable release without being a subscriber, and restarts without taking a turn. */
+  readonly isGuest?: boolean | undefined;
   /** The directory of the local copy. */
   readonly localCopy?: string | undefined;
   readonly timing: Timing;

@@ -141,7 +141,7 @@ export class Run {
     { application, namespace, ...subscriber }: ConfigSpec,
     delivery: Delivery,
   ): Promise<ConfigSubscriptionHandle> {
-    const { api, keys, localCopy: directory, logger, once: stableOnly } = this.#options;
+    const { api, isGuest, keys, localCopy: directory, logger, once } = this.#options;
     const localCopy = directory === undefined ? undefined : { directory };
     const logStaleness = this.#staleness.listener(this.#stopping.signal);
     let isStale = false;
@@ -162,7 +162,7 @@ export class Run {
         localCopy,
         logger,
         onStale: (isStaleNow) => logStaleness((isStale = isStaleNow)),
-        stableOnly,
+        stableOnly: once || isGuest,
       },
     );
     return subscribing;

@@ -47,9 +47,10 @@ export function limitIfGuest(ports: Ports): Ports {
       register: (spec, call) => discovery.register(spec, call),
       pool: (service, options) => {
         const own = services.filter((each) => each.service === service);
-        // An ejection testifies against an instance, and a laptop's network proves nothing about it.
+        // An ejection testifies against an instance, and a laptop's network proves nothing about it. A drain waits for a caller that
+        // confirms, and a laptop may stand at a breakpoint.
         return own.length === 0
-          ? discovery.pool(service, { ...options, ejection: false })
+          ? discovery.pool(service, { ...options, confirmsDrains: false, ejection: false })
           : fixedPool(ports, own, options);
       },
     },

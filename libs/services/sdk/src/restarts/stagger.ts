@@ -26,6 +26,7 @@ export interface StaggerOptions {
     { readonly namespace: string; readonly application: string; readonly instanceId: string } | undefined;
   readonly host: { readonly clock: HostClock; readonly random: () => number };
   readonly instance?: { readonly service: string; readonly id: string } | undefined;
+  readonly isGuest?: boolean | undefined;
   readonly logger: Logger;
   readonly maxUnavailable: { readonly count: number } | { readonly percent: number };
   readonly timing: Readonly<Record<'minHealthyMs' | 'startTimeoutMs' | 'stopTimeoutMs', number>> & {
@@ -99,7 +100,9 @@ export class Stagger {
 
   /** Resolves when this replica may restart. */
   async takeTurn(restart: Restart, signal: AbortSignal): Promise<EndTurn> {
-    const { api, logger } = this.#options;
+    const { api, isGuest, logger } = this.#options;
+    // A guest serves nobody, and the replicas must not wait for the start of a laptop.
+    if (isGuest === true) return async () => undefined;
     let denial: unknown;
     for (const name of this.#lockNames) {
       try {

@@ -5,6 +5,7 @@ import { messageOf } from '@corral/primitives';
 import { servingOf } from '@corral/registry';
 import type { ChildProcess } from 'node:child_process';
 import { isDeepStrictEqual } from 'node:util';
+import { isGuest } from '../connection/guest.js';
 import type { ConfigIssue } from '../config/config-errors.js';
 import type { FullSubscription } from '../ports/configuration.js';
 import type { OwnConnection } from '../variables/own-connection.js';
@@ -145,6 +146,7 @@ export class Supervisor {
       config: { ...config, instanceId: identity.name },
       instance: service === undefined ? undefined : { service, id: identity.name },
       host: { clock: connection.clock, random: Math.random },
+      isGuest: isGuest(),
       logger: log,
       maxUnavailable: { count: 1 },
       timing: TIMING,
