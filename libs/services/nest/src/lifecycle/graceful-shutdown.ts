@@ -22,7 +22,7 @@ import type { Server as HttpServer } from 'node:http';
 import { constants } from 'node:os';
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { OPTIONS_IN_FORCE } from '../corral-options.js';
-import { prepareStop, queueWorkerStops, type StopConsuming } from '../microservices/stop-consuming.js';
+import { prepareStop, processorStops, queueWorkerStops, type StopConsuming } from '../microservices/stop-consuming.js';
 import { hasHiddenTransport, onTransportServer, protocolOf } from '../microservices/transport-servers.js';
 import type { Server } from '../microservices/types.js';
 import { log } from '../nest-logging.js';
@@ -186,7 +186,7 @@ export class GracefulShutdown {
     const endsAtMs = clock.nowMs() + (this.options.shutdownTimeoutMs ?? SHUTDOWN_TIMEOUT_MS_DEFAULT);
     // The stops count as work in progress, so the shutdown waits for them, and then for the handlers that have begun meanwhile.
     const messages = activity.attachMessages(false);
-    for (const stop of [...this.#brokerStops, ...queueWorkerStops(this.discovery)])
+    for (const stop of [...this.#brokerStops, ...queueWorkerStops(this.discovery), ...processorStops(this.discovery)])
       void messages.during(() => stopLogged(stop));
     const work = {
       activity,

@@ -34,6 +34,11 @@ interface MqttClient {
   on(event: 'message', listener: MqttListener): void;
 }
 
+interface BullQueue {
+  readonly opts?: { readonly processors?: unknown };
+  onApplicationShutdown?(this: object): Promise<void>;
+}
+
 /** The fields of Nest's servers. A client is absent until its server listens. */
 interface Internals {
   setupChannel(channel: AmqpChannel, ...rest: unknown[]): Promise<void>;
@@ -101,6 +106,22 @@ const BROKERS: Readonly<Record<string, (server: Internals) => StopConsuming>> = 
 /** Returns `undefined` unless the server is one of Nest's for a broker. This function must be called before the server listens. */
 export function prepareStop(server: Server): StopConsuming | undefined {
   return byClassName(server, BROKERS)?.(server as unknown as Internals);
+}
+
+/**
+ * The workers of the option `processors` are known only to the hook that `@nestjs/bullmq` gives their queue. It closes them, and then `this`.
+ * Running jobs may still add others, so the hook gets a stand-in for the queue.
+ */
+export function processorStops(discovery: DiscoveryService): StopConsuming[] {
+  return discovery
+    .getProviders()
+    .filter(({ token }) => typeof token === 'string' && token.startsWith('BullQueue_'))
+    .map(({ instance }) => Object(instance) as BullQueue)
+    .filter((queue) => queue.opts?.processors !== undefined)
+    .map(
+      (queue) => async () =>
+        queue.onApplicationShutdown?.call({ close: () => undefined, connection: { status: 'closed' } }),
+    );
 }
 
 /** Returns a function for each `@Processor` of `@nestjs/bullmq`. It also waits for the active jobs of that worker. */
