@@ -1741,6 +1741,7 @@ export interface components {
       readonly active?: {
         readonly id: string;
         readonly address?: string;
+        readonly service?: string;
         readonly token: number;
         readonly sinceMs: number;
         readonly problem?: string;

@@ -59,6 +59,8 @@ export interface CandidateOptions extends GroupLocation, ProcessReference {
   readonly priority?: number;
   /** Where clients reach this candidate when it is active. */
   readonly address?: string;
+  /** The service under which that address is registered. Callers find the ports of the active's other protocols there. */
+  readonly service?: string;
   /** The candidate's own health check. Without one, the candidate is healthy as long as its session lives. */
   readonly healthCheck?: HealthCheck;
   /** Fences the old active before this candidate acts. Without one, the fencing token of the grant is all that stops the old active. */
@@ -113,6 +115,7 @@ const CANDIDATE: OptionNames<CandidateOptions> = {
   id: true,
   priority: true,
   address: true,
+  service: true,
   healthCheck: true,
   fence: true,
   fencing: true,
@@ -150,7 +153,7 @@ export type ReplicationSettings = Pick<ReplicationOptions, 'inspectTimeoutMs' | 
 /** The options of a candidate, checked and complete. */
 export type CandidateSettings = Pick<
   CandidateOptions,
-  'id' | 'incarnation' | 'host' | 'address' | 'fence' | 'condition'
+  'id' | 'incarnation' | 'host' | 'address' | 'service' | 'fence' | 'condition'
 > & {
   readonly priority: number;
   readonly healthCheck: Required<HealthCheck> | undefined;
@@ -191,6 +194,7 @@ export function resolveCandidate(options: CandidateOptions, hostWallClockMs: () 
     incarnation: options.incarnation,
     host: options.host,
     address,
+    service: options.service === undefined ? undefined : checkName('service', options.service),
     fence,
     condition: options.condition,
     priority,

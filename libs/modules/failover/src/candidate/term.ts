@@ -83,9 +83,9 @@ export class Term {
   }
 
   #asActive(): LastActive {
-    const { address, id, incarnation, replication, wallClockMs } = this.#candidacy.settings;
+    const { address, id, incarnation, replication, service, wallClockMs } = this.#candidacy.settings;
     const holder = replication === undefined && { incarnation, leaseMs: this.#candidacy.access.leaseMs };
-    return { id, address, token: this.#grant.fence.token, sinceMs: wallClockMs(), ...holder };
+    return { id, address, service, token: this.#grant.fence.token, sinceMs: wallClockMs(), ...holder };
   }
 
   /** Runs the fencing hook once, and records the result. After a failure, the fencing policy decides what happens. */

@@ -65,6 +65,7 @@ const RECORD = objectOf({
     objectOf({
       id: text,
       address: maybeText,
+      service: maybeText,
       token: count,
       sinceMs: count,
       incarnation: maybeText,

@@ -23,4 +23,6 @@ export interface InstanceLink extends Connection {
   request(packet: ReadPacket, onAnswer: (packet: WritePacket) => void): () => void;
   /** Sends an event on the open connection; resolves when it has been handed to the socket. */
   event(packet: ReadPacket): Promise<void>;
+  /** Sends an event that asks for a receipt. The returned function stops waiting for that. */
+  eventWithReceipt(packet: ReadPacket, onReceipt: (packet: WritePacket) => void): Promise<() => void>;
 }

@@ -69,6 +69,10 @@ export class FakeLink implements InstanceLink {
     this.events.push(packet);
   }
 
+  async eventWithReceipt(packet: ReadPacket, onReceipt: (packet: WritePacket) => void): Promise<() => void> {
+    return this.request(packet, onReceipt);
+  }
+
   close(): void {
     this.isClosed = true;
     for (const { answer, isAbandoned } of this.requests)

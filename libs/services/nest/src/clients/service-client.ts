@@ -4,6 +4,8 @@ import { onAbort } from '@corral/client/internal';
 import { NoInstanceError } from '@corral/registry';
 import type { OnApplicationShutdown } from '@nestjs/common';
 import type { Observable } from 'rxjs';
+import { ActivePool } from '../failover/active-pool.js';
+import { emitToActive } from '../failover/emit-to-active.js';
 import { ClientProxyBase } from '../microservices/client-proxy-base.js';
 import { statusOfRpcError } from '../microservices/rpc-errors.js';
 import type { ReadPacket, WritePacket } from '../microservices/types.js';
@@ -33,7 +35,7 @@ export interface ServiceClientParts {
  *   or message.
  * - `on` listens to the sockets of all instances, each of which is opened by its first message. `unwrap` returns the pool, because there
  *   is no single socket.
- * - `CorralModule.forActive([{ provide: 'orders', group: 'orders' }])` provides a `ClientProxy` for the active candidate. Messages wait
+ * - `CorralModule.forActive([{ provide: 'orders', group: 'orders' }])` provides a `ClientProxy` for the active candidate. Messages and events wait
  *   while there is none, and are repeated after an `RpcException` with `status: 421`. With a `connect` function it provides an `ActiveConnection` of any kind.
  * - `route: (message) => message.customerId` in `forClients` sends each message to the owner of its key. Messages wait during a hand-off,
  *   then fail with `NoShardOwnerError` after `timeoutMs`, or 5 s. A message already in flight may reach the previous owner.
@@ -146,6 +148,8 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
   }
 
   protected dispatchEvent<T>(packet: ReadPacket): Promise<T> {
+    if (this.#pool instanceof ActivePool)
+      return emitToActive(packet, (exchange) => this.#call(packet, exchange)) as Promise<T>;
     return this.#call(packet, (link) => link.event(packet).then(() => ({ value: undefined as T, status: 200 })));
   }
 

@@ -1,5 +1,7 @@
+import { randomUUID } from 'node:crypto';
 import type { EventEmitter } from 'node:events';
 import { microservices } from '../microservices/load.js';
+import { RECEIPT_FIELD } from '../microservices/rpc-errors.js';
 import type { ReadPacket, TcpClientOptions, WritePacket } from '../microservices/types.js';
 import type { InstanceAddress, InstanceLink } from './instance-link.js';
 
@@ -68,6 +70,14 @@ function defineTcpLink(): TcpLinkClass {
 
     async event(packet: ReadPacket): Promise<void> {
       await this.dispatchEvent(packet);
+    }
+
+    async eventWithReceipt(packet: ReadPacket, onReceipt: (packet: WritePacket) => void): Promise<() => void> {
+      const id = randomUUID();
+      await this.event({ ...packet, [RECEIPT_FIELD]: id } as ReadPacket);
+      // The receipt cannot arrive before the next turn of the event loop.
+      this.routingMap.set(id, onReceipt);
+      return () => void this.routingMap.delete(id);
     }
   };
 }

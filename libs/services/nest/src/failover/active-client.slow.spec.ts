@@ -5,6 +5,7 @@ import { NestFactory } from '@nestjs/core';
 import {
   type ClientGrpc,
   type ClientProxy,
+  EventPattern,
   GrpcMethod,
   MessagePattern,
   RpcException,
@@ -14,6 +15,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { firstValueFrom, type Observable } from 'rxjs';
 import { TestCorral } from '../../testing/index.js';
 import { CorralModule } from '../corral.module.js';
@@ -32,12 +34,12 @@ writeFileSync(
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it.each(['TCP', 'gRPC'])(
-  'a call by %s waits for a hybrid active, and is repeated only after the status 421',
+  'a call by %s waits for a hybrid active whose service is not named like its group, and is repeated only after the status 421',
   async (protocol) => {
     const received: string[] = [];
     @Controller()
     class Orders {
-      @RunWhileActive('orders') takeOver(): void {}
+      @RunWhileActive('primary') takeOver(): void {}
 
       @MessagePattern('add', Transport.TCP)
       message(order: Text): Text {
@@ -54,7 +56,9 @@ it.each(['TCP', 'gRPC'])(
     const corral = new TestCorral();
     const apps: INestApplicationContext[] = [];
     try {
-      const client = CorralModule.forActive([{ provide: 'it', group: 'orders', ...(protocol === 'gRPC' && { grpc }) }]);
+      const client = CorralModule.forActive([
+        { provide: 'it', group: 'primary', ...(protocol === 'gRPC' && { grpc }) },
+      ]);
       const root = { module: class Gateway {}, imports: [corral.module(), client] };
       const gateway = await NestFactory.createApplicationContext(root, { logger: false });
       apps.push(gateway);
@@ -88,3 +92,40 @@ it.each(['TCP', 'gRPC'])(
     }
   },
 );
+
+it('an event is repeated only after the status 421, and its sender does not wait for the handler', async () => {
+  const received: string[] = [];
+  let finish = (): void => undefined;
+  const finished = new Promise<void>((resolve) => (finish = resolve));
+  @Controller()
+  class Orders {
+    @RunWhileActive('orders') takeOver(): void {}
+
+    @EventPattern('added')
+    async added(text: string): Promise<void> {
+      received.push(text);
+      if (text === 'hat') throw new RpcException('no database');
+      if (received.length < 4) throw new RpcException({ status: 421 });
+      await finished;
+    }
+  }
+  const corral = new TestCorral();
+  const imports = [
+    corral.module({ registerService: { name: 'orders', drainGraceMs: 0 } }),
+    CorralModule.forActive([{ provide: 'it', group: 'orders' }]),
+  ];
+  const app = await NestFactory.createMicroservice(
+    { module: class Service {}, imports, controllers: [Orders] },
+    { transport: Transport.TCP, options: { host: '127.0.0.1', port: 0 }, logger: false },
+  );
+  try {
+    await app.listen();
+    for (const text of ['hat', 'tea']) await firstValueFrom(app.get<ClientProxy>('it').emit('added', text));
+    while (received.length < 4) await delay(20);
+    expect(received).toEqual(['hat', 'tea', 'tea', 'tea']);
+  } finally {
+    finish();
+    await app.close();
+    await corral.close();
+  }
+});

@@ -24,8 +24,6 @@ export type ActiveClientOptions =
   | (OfGroup &
       Omit<ServiceClientSettings, 'attemptsMax' | 'keyOf' | 'portName' | 'portOf'> & {
         readonly connect?: undefined;
-        /** The service under which the candidates are registered. It tells the ports of a hybrid application. Default: the name of the group. */
-        readonly service?: string;
         /** The options of Nest's gRPC transport. With them the client is a `ClientGrpc`. */
         readonly grpc?: GrpcOptions;
       });
@@ -39,9 +37,9 @@ export function activeClientProvider(options: ActiveClientOptions): Provider {
     inject: [Coordination, Discovery, RoleHolders, Connection],
     useFactory: async (...[{ actives }, discovery, holders, { clock }]: Dependencies) => {
       if (rest.connect !== undefined) return actives.connection(group, rest);
-      const { connect: _connect, grpc, service = group, ...settings } = rest;
+      const { connect: _connect, grpc, ...settings } = rest;
       await loadClientProxy();
-      const pool = new ActivePool(group, actives, { holders, clock }, discovery.pool(service, {}));
+      const pool = new ActivePool(group, actives, { holders, clock }, discovery);
       return grpc === undefined
         ? new ServiceClient(group, pool, settings, { keepsPool: true })
         : createGrpcClient(group, pool, grpc, settings);

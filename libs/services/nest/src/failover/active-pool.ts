@@ -10,7 +10,7 @@ import {
   type ServiceInstance,
 } from '@corral/registry';
 import type { MakeAttempt } from '@corral/registry/internal';
-import { type ActiveFinder, type ActiveRoutes, tryActive } from '@corral/sdk/internal';
+import { type ActiveFinder, type ActiveRoutes, type Discovery, tryActive } from '@corral/sdk/internal';
 import { isDeepStrictEqual } from 'node:util';
 import type { ServicePool } from '../clients/service-pool.js';
 
@@ -21,26 +21,29 @@ const REGISTRY_MS_MAX = 2000;
 export class ActivePool implements ServicePool {
   readonly #group: string;
   readonly #routes: ActiveRoutes;
+  readonly #discovery: Discovery;
   /** A group knows only one address of its active, so the ports of the other protocols come from the registry. */
-  readonly #registered: InstancePool;
+  readonly #services = new Map<string, { readonly pool: InstancePool; readonly read: Promise<void> }>();
   readonly #ending = new AbortController();
   readonly #changes = new Listeners();
-  #registryRead: Promise<void> | undefined;
   #instances: readonly ServiceInstance[] = [];
   /** An active may deregister a moment before it hands over, so its last registration is kept. */
   #lastRegistered: ServiceInstance | undefined;
 
-  constructor(group: string, failover: ActiveFinder, routes: ActiveRoutes, registered: InstancePool) {
+  constructor(group: string, failover: ActiveFinder, routes: ActiveRoutes, discovery: Discovery) {
     this.#group = group;
     this.#routes = routes;
-    this.#registered = registered;
+    this.#discovery = discovery;
     // The watch ends with the client.
     this.#follow(failover).catch(() => undefined);
   }
 
   async #follow(failover: ActiveFinder): Promise<void> {
-    for await (const { active } of failover.watch(this.#group, { signal: this.#ending.signal }))
+    for await (const { active } of failover.watch(this.#group, { signal: this.#ending.signal })) {
+      // A change of the instance retires its connection, so the ports must be known first.
+      if (active !== undefined) await this.#serviceOf(active).read;
       this.#setActive(active);
+    }
   }
 
   #setActive(active: Active | undefined): void {
@@ -55,9 +58,19 @@ export class ActivePool implements ServicePool {
     const instance = instanceOf(this.#group, active);
     const isSame = (other?: ServiceInstance): boolean =>
       other?.address === instance.address && other.port === instance.port;
-    const registered = [...this.#registered.instances, this.#lastRegistered].find(isSame);
+    const registered = [...this.#serviceOf(active).pool.instances, this.#lastRegistered].find(isSame);
     this.#lastRegistered = registered ?? this.#lastRegistered;
     return registered?.ports === undefined ? instance : { ...instance, ports: registered.ports };
+  }
+
+  /** An active of 0.6.0 does not name its service, which is then most likely named like the group. */
+  #serviceOf({ service = this.#group }: Active): { readonly pool: InstancePool; readonly read: Promise<void> } {
+    if (!this.#services.has(service)) {
+      this.#ending.signal.throwIfAborted();
+      const pool = this.#discovery.pool(service, {});
+      this.#services.set(service, { pool, read: pool.ready({ timeoutMs: REGISTRY_MS_MAX }).catch(() => undefined) });
+    }
+    return this.#services.get(service)!;
   }
 
   /** Waits for an active and repeats a refused call for up to `waitMs`. An active that has accepted the call may take longer. */
@@ -67,7 +80,10 @@ export class ActivePool implements ServicePool {
     return tryActive(
       { ...this.#routes, vacantMsMax: waitMs },
       this.#group,
-      (active, limits) => makeAttempt(this.#instanceOf(active), limits),
+      async (active, limits) => {
+        await unlessAborted(this.#serviceOf(active).read, limits.signal);
+        return makeAttempt(this.#instanceOf(active), limits);
+      },
       { signal, timeoutMs: undefined, mayRepeat: () => clock.nowMs() < untilMs },
     );
   }
@@ -77,8 +93,6 @@ export class ActivePool implements ServicePool {
   }
 
   async ready(call?: CallOptions): Promise<void> {
-    this.#registryRead ??= this.#registered.ready({ timeoutMs: REGISTRY_MS_MAX }).catch(() => undefined);
-    await unlessAborted(this.#registryRead, call?.signal);
     this.#setActive(await this.#routes.holders.activeOf(this.#group, call));
   }
 
@@ -95,7 +109,7 @@ export class ActivePool implements ServicePool {
 
   close(): void {
     this.#ending.abort();
-    this.#registered.close();
+    for (const { pool } of this.#services.values()) pool.close();
   }
 }
 

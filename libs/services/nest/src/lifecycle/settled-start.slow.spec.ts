@@ -1,9 +1,11 @@
 import 'reflect-metadata';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { RoleHolders } from '@corral/sdk/internal';
 import { Controller, type INestApplication, type Provider } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { EventPattern, Server, Transport } from '@nestjs/microservices';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
+import type { AddressInfo } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { TestCorral } from '../../testing/index.js';
 import { RunWhileActive } from '../failover/run-while-active.decorator.js';
@@ -60,15 +62,24 @@ afterEach(async () => {
   await corral.close();
 });
 
-it('registers a hybrid application that never listens on HTTP, and adds a later port', async () => {
-  const registrar = await create();
+it('registers a hybrid application that does not listen on HTTP, and moves its main port and its role when it does', async () => {
+  class Work {
+    @RunWhileActive('mailer') takeOver(): void {}
+  }
+  const registrar = await create(Work);
   app.connectMicroservice(TCP);
   await app.startAllMicroservices();
   const registration = await registrar.whenRegistered;
   expect(registration.instance.ports).toEqual({ tcp: registration.instance.port });
-  await app.listen(0, '127.0.0.1');
-  await corral.settle();
-  expect(Object.keys(registration.instance.ports!).sort()).toEqual(['http', 'tcp']);
+  const tcp = registration.instance.port;
+  const untilActiveAt = async (port: number | undefined): Promise<void> => {
+    while ((await app.get(RoleHolders).activeOf('mailer'))?.address !== `127.0.0.1:${port}`) await delay(20);
+  };
+  await app.init();
+  await untilActiveAt(tcp);
+  const http = ((await app.listen(0, '127.0.0.1')).address() as AddressInfo).port;
+  await untilActiveAt(http);
+  expect(registration.instance).toMatchObject({ port: http, ports: { http, tcp } });
 });
 
 it('registers only after a slow hook, and then with HTTP as the main port', async () => {
@@ -118,4 +129,22 @@ it('a consumer is ready and takes roles without a registration, and finishes its
   expect([readiness(), registrar.registration]).toEqual(['up', undefined]);
   await app.close();
   expect([sent > 0, unfinished]).toEqual([true, 0]);
+});
+
+it("closes the workers of a BullMQ queue's processors before the hooks, and the queue only after them", async () => {
+  const steps: string[] = [];
+  const queue = {
+    opts: { processors: [] },
+    close: (): void => void steps.push('queue'),
+    async onApplicationShutdown(): Promise<void> {
+      await delay(50);
+      steps.push('workers');
+      this.close();
+    },
+  };
+  const database = { onModuleDestroy: () => steps.push('hook') };
+  await create({ provide: 'BullQueue_mails', useValue: queue }, { provide: 'database', useValue: database });
+  await app.init();
+  await app.close();
+  expect(steps).toEqual(['workers', 'hook', 'workers', 'queue']);
 });

@@ -1,8 +1,9 @@
 import type { RequestOutcome } from '@corral/live-config';
 import { HANG_MS, outcomeOfStatus } from '@corral/live-config/internal';
+import { MISDIRECTED } from '@corral/registry/internal';
 import type { InProgress, ProcessState } from '@corral/sdk/internal';
 import { defer, finalize, isObservable, tap } from 'rxjs';
-import { markIfMisdirected, statusOfRpcError } from '../microservices/rpc-errors.js';
+import { markIfMisdirected, RECEIPT_FIELD, statusOfRpcError } from '../microservices/rpc-errors.js';
 import type { MessageHandler, Server } from '../microservices/types.js';
 
 type Counter = Pick<ProcessState, 'countRequest'>;
@@ -14,6 +15,14 @@ interface UnaryCall {
 }
 
 type UnaryMethod = (call: UnaryCall, callback: (error: unknown, ...rest: unknown[]) => void) => unknown;
+
+/** The context of a message over TCP. */
+interface SocketContext {
+  getSocketRef?(): { sendMessage(message: unknown): void };
+}
+
+/** Is called with the status of an event when its handler has ended. */
+type EndEvent = (status: number) => void;
 
 interface Observer {
   readonly next: () => void;
@@ -30,7 +39,7 @@ const HEALTH_CHECK = /"service":"(?:grpc\.health\.v1\.)?Health"/u;
  */
 export function trackMessages(server: Server, messages: InProgress, outcomes?: Counter): void {
   const unaryCalls = watchUnaryCalls(server);
-  const eventContexts = watchEvents(server);
+  const events = watchEvents(server);
   const addHandler = server.addHandler.bind(server);
   server.addHandler = (pattern: unknown, handler, ...rest) => {
     const counter = HEALTH_CHECK.test(JSON.stringify(pattern)) ? undefined : outcomes;
@@ -53,7 +62,8 @@ export function trackMessages(server: Server, messages: InProgress, outcomes?: C
           isCounted = true;
         };
         // Nobody waits for an event, so its handler may work for minutes.
-        const isEvent = isForEvents === true || args.some((each) => eventContexts.has(each as object));
+        const endEvent = args.map((each) => events.get(each as object)).find(Boolean);
+        const isEvent = isForEvents === true || endEvent !== undefined;
         const isTimed = counter !== undefined && !isEvent;
         // A handler may never end, so a message without an answer counts as hanging before that, as an HTTP request does.
         const late = isTimed ? setTimeout(() => isStream() || count('served', Infinity), HANG_MS).unref() : undefined;
@@ -61,6 +71,7 @@ export function trackMessages(server: Server, messages: InProgress, outcomes?: C
           next: () => void (hasEmitted = true),
           error: (error) => void (status = statusOfRpcError(error)),
           end: () => {
+            endEvent?.(status);
             end();
             clearTimeout(late);
             // A stream of gRPC lasts for as long as its client likes.
@@ -97,16 +108,25 @@ function watchUnaryCalls(server: Server): WeakSet<UnaryCall> {
 }
 
 /** Nest also passes an event to a handler that is declared with `@MessagePattern`, and only the server knows which of the two has come. */
-function watchEvents(server: Server): WeakSet<object> {
-  const contexts = new WeakSet<object>();
+function watchEvents(server: Server): WeakMap<object, EndEvent> {
+  const contexts = new WeakMap<object, EndEvent>();
   const handleEvent = (server as Partial<Server>).handleEvent?.bind(server);
   if (handleEvent === undefined) return contexts;
   server.handleEvent = (pattern, packet, context, ...rest) => {
     // A custom transport may pass no context.
-    if (Object(context) === context) contexts.add(context);
+    if (Object(context) === context)
+      contexts.set(context, (status) => sendReceipt(server, packet, context as SocketContext, status));
     return handleEvent(pattern, packet, context, ...rest);
   };
   return contexts;
+}
+
+function sendReceipt(server: Server, packet: object, context: SocketContext, status: number): void {
+  const id: unknown = Reflect.get(packet, RECEIPT_FIELD);
+  if (typeof id !== 'string') return;
+  const { serializer } = server as unknown as { serializer: { serialize(packet: object): unknown } };
+  const receipt = { id, isDisposed: true, ...(status === MISDIRECTED && { err: { status } }) };
+  context.getSocketRef?.().sendMessage(serializer.serialize(receipt));
 }
 
 /** A gRPC handler gets its call as an argument. */

@@ -9,6 +9,9 @@ const [UNKNOWN, UNAVAILABLE] = [2, 14];
 /** gRPC has no status for a call that the server has not acted on, so this trailer says it. */
 export const MISDIRECTED_TRAILER = 'corral-misdirected';
 
+/** An event has no answer. If it carries an id in this field, the server tells under that id whether its handler has refused it. */
+export const RECEIPT_FIELD = 'corralReceipt';
+
 /** An `RpcException` is a deliberate answer, so it is a refusal unless it names a status or a code of gRPC. */
 export function statusOfRpcError(error: unknown): number {
   const { code, details, message, stack, status, statusCode } = Object(error) as Record<string, unknown>;

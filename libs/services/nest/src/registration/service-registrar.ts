@@ -41,9 +41,10 @@ export interface RegistrarParts extends CommonParts {
  */
 export class ServiceRegistrar extends Registrar implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #parts: RegistrarParts;
-  /** Such a check probes the main port, which cannot change, so that port must be the one of the HTTP server. */
+  /** Such a check probes the main port, so the registration must wait for the HTTP server. */
   readonly #isCheckedByHttp: boolean;
   #firstTransport: Listener | undefined;
+  #hasSettledOnTransport = false;
 
   /** @throws InvalidInstanceError for options that cannot be registered */
   constructor(options: ServiceOptions | undefined, parts: RegistrarParts) {
@@ -66,7 +67,9 @@ export class ServiceRegistrar extends Registrar implements OnApplicationBootstra
     const announce = (): void => {
       const server = http.httpAdapter.getHttpServer() as Server;
       this.addHttp(server);
-      this.announce(server);
+      // DNS, proxies and the callers of an active know only the main port, and expect HTTP there.
+      if (this.#hasSettledOnTransport) this.moveTo(server);
+      else this.announce(server);
     };
     if (http.listening) announce();
     else http.listen$.subscribe(announce);
@@ -83,7 +86,10 @@ export class ServiceRegistrar extends Registrar implements OnApplicationBootstra
       if (!this.isUnannounced) return;
       if (this.#firstTransport === undefined) this.expectNoServer();
       else if (this.#isCheckedByHttp && this.#parts.http?.httpAdapter != null) this.warnUnlessAnnounced(REMEDY);
-      else this.announce(this.#firstTransport);
+      else {
+        this.#hasSettledOnTransport = true;
+        this.announce(this.#firstTransport);
+      }
     }, 0);
   }
 }

@@ -1,6 +1,6 @@
 import { linkSignals, pauseUnlessAborted, unlessAborted, untilAborted } from '@corral/client/internal';
 import type { ActiveTerm, CandidateOptions } from '@corral/failover';
-import type { ServiceInstance } from '@corral/registry';
+import type { Registration, ServiceInstance } from '@corral/registry';
 import type { Duty } from '../lifecycle/background-work.js';
 import type { DutyContext } from './duty-context.js';
 
@@ -58,7 +58,7 @@ export function candidacy(
   const candidate = { logger: log, ...role, ...options, id: options.id ?? role.id, condition: state };
   // This call only checks the options, at a time when a mistake still fails the start.
   coordination.candidate(group, candidate);
-  const join = async (address: string | undefined, signal: AbortSignal): Promise<void> => {
+  const join = async (address: string | undefined, signal: AbortSignal, service?: string): Promise<void> => {
     let hasHandedOver = false;
     const act = async (term: ActiveTerm): Promise<void> => {
       try {
@@ -70,7 +70,7 @@ export function candidacy(
       }
     };
     try {
-      await coordination.candidate(group, { ...candidate, address }).run(act, { signal });
+      await coordination.candidate(group, { ...candidate, address, service }).run(act, { signal });
     } finally {
       const graceMs = Math.min(CALLERS_MS_MAX, uses.registerService?.drainGraceMs ?? CALLERS_MS);
       const isServer = state.hasServer || uses.registerService !== undefined;
@@ -91,6 +91,22 @@ export function candidacy(
       over.abort();
     }
   };
+  /** The main port moves when a hybrid application listens on HTTP after its registration. */
+  const joinUntilMoved = async (registration: Registration, stopping: AbortSignal): Promise<void> => {
+    const address = hostPortOf(registration.instance);
+    const moved = new AbortController();
+    const { release, signal } = linkSignals(stopping, moved.signal);
+    const stopListening = registration.onChange(() => hostPortOf(registration.instance) === address || moved.abort());
+    try {
+      await join(address, signal, registration.instance.service);
+    } catch (error) {
+      if (!moved.signal.aborted) throw error;
+    } finally {
+      stopListening();
+      release();
+    }
+    return moved.signal.aborted && !stopping.aborted ? joinUntilMoved(registration, stopping) : undefined;
+  };
   return {
     run: async (signal) => {
       if (options.address !== undefined || registrar === undefined || registrar.state === 'none')
@@ -98,8 +114,7 @@ export function candidacy(
       const isServerless = (): boolean => !state.hasServer || registrar.isOnlyConsumer;
       await state.until(() => isServerless() || registrar.state !== 'waiting', signal);
       if (isServerless()) await joinUntilAnnounced(signal);
-      const { instance } = await unlessAborted(registrar.whenRegistered, signal);
-      return join(hostPortOf(instance), signal);
+      return joinUntilMoved(await unlessAborted(registrar.whenRegistered, signal), signal);
     },
     failure: 'the work of the active candidate failed; another candidate takes over',
     facts: { group },

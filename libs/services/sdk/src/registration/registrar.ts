@@ -216,16 +216,7 @@ export class Registrar {
 
   async #registerAs(options: ServiceOptions, listening: Listening): Promise<Registration> {
     const { name, drainGraceMs: minMs, leaveTimeoutMs: _leave, ...spec } = options;
-    const port = spec.port ?? listening.port;
-    const towardsEnsemble = await this.#parts.addressTowardsEnsemble(
-      isLoopback(spec.address ?? listening.address ?? ''),
-    );
-    const address = advertisedAddress({
-      configured: spec.address,
-      bound: listening.address,
-      towardsEnsemble,
-      interfaces: Object.values(networkInterfaces()).flatMap((entries) => entries ?? []),
-    });
+    const { address, port } = await this.#placeOf(spec, listening);
     const { signal } = this.#stop;
     signal.throwIfAborted();
     const { activity, timers } = this.#parts;
@@ -268,6 +259,19 @@ export class Registrar {
     this.#parts.log('info', 'registered service', { service: name, address, port });
     if (this.#listeners.length > listenerCount) this.#updatePorts(registration);
     return registration;
+  }
+
+  async #placeOf(spec: Listening, listening: Listening): Promise<{ address: string; port: number | undefined }> {
+    const towardsEnsemble = await this.#parts.addressTowardsEnsemble(
+      isLoopback(spec.address ?? listening.address ?? ''),
+    );
+    const address = advertisedAddress({
+      configured: spec.address,
+      bound: listening.address,
+      towardsEnsemble,
+      interfaces: Object.values(networkInterfaces()).flatMap((entries) => entries ?? []),
+    });
+    return { address, port: spec.port ?? listening.port };
   }
 
   /** The check goes to the server itself, because the registered address may be that of a proxy or a published port. */
@@ -313,6 +317,17 @@ export class Registrar {
   protected addListener(listener: Listener): void {
     this.#listeners.push(listener);
     if (this.#state === 'registered') this.#updatePorts(this.#registration!);
+  }
+
+  /** Gives the main port to another server, once the instance is registered. A configured address or port stays. */
+  protected moveTo(server: Server): void {
+    const options = this.#options!;
+    this.#keepTrying('failed to register port', options.name, async () => {
+      const registration = await this.whenRegistered;
+      const place = await this.#placeOf(options, listeningAt(server));
+      const ports = portsOf(this.#listeners, { ...options, ...place });
+      await registration.update({ ...place, ports }, { signal: this.#stop.signal });
+    });
   }
 
   /** Adds the port of a server that began to listen after the registration. */
