@@ -3,10 +3,15 @@
 /** Only the end of a name counts, so `passwordMinLength`, `tokenTtl` and `secret.file` are no secrets. An environment or a version may follow. */
 const SECRET_ENDING =
   /(?:pass(?:word|wd|phrase)s?|(?:^|(?<!proxy) )(?:pass|pwd)|secrets?|token|credentials?|(?:api|access|account|app|auth|client|encryption|hmac|jwt|license|master|private|secret|session|shared|signing) ?keys?|secret key base)(?: (?:(?:pre)?prod|prd|production|live|staging|stage|stg|qa|uat|test|sandbox|dev|development|local|old|previous|new|next|readonly|ro|rw|eu|us|v)){0,3}$/u;
+/** These names leave it open, as `STRIPE_KEY`, `cacheKey` and `secrets.stripe` do, so the value decides. */
+const SECRET_HINT = /pass(?:word|wd|phrase)|secret|\btokens?\b|credential|(?:api|access|private) ?key|\bkeys?$/u;
+const PUBLIC_NAME = /\b(?:public|publishable|site)\b|\b(?:id|name|arn|file|path|dir|address)$/u;
+/** No word or slug has so many letters and digits in a row. */
+const GENERATED_RUN = /[a-z\d]{16,}/giu;
 const PRIVATE_KEY = /-----BEGIN [A-Z ]{0,20}PRIVATE KEY/u;
 /** A password before the host, as in `postgres://app:pw@db` and `app:pw@tcp(db)/shop`, or as a parameter, as in JDBC's URLs and in connection strings. */
 const URL_PASSWORD =
-  /:\/\/[^/:@\s]{0,256}:([^/\s]{1,1024})@|^\w{1,256}:(\S{1,1024})@tcp\(|(?:^|[?&;\s])(?:password|pwd)=([^&;\s]+)/iu;
+  /:\/\/[^/:@\s]{0,256}:([^/\s]{1,1024})@|^\w{1,256}:(\S{1,1024})@tcp\(|(?:^|[?&;\s])(?:password|pwd|(?:account|sharedaccess)key)=([^&;\s]+)/iu;
 /** A properties or `.env` file has only strings, and a switch or a reference to a variable gives nothing away. */
 const HARMLESS_TEXT = /^(?:true|false|\$\{[\w.-]+:?\})?$/iu;
 /** The end of a name decides, and the limit keeps the patterns quick. */
@@ -14,12 +19,23 @@ const NAME_LENGTH_MAX = 200;
 
 /** Whether the last words of a key, such as `db.password`, `DB_PASSWORD` or `apiKeys.0`, say that its value is a secret. */
 export function namesSecret(name: string): boolean {
-  const words = name
+  return SECRET_ENDING.test(wordsOf(name));
+}
+
+function wordsOf(name: string): string {
+  return name
     .slice(-NAME_LENGTH_MAX)
     .replaceAll(/([a-z\d])([A-Z])/gu, '$1 $2')
     .toLowerCase()
-    .replaceAll(/[^a-z]+/gu, ' ');
-  return SECRET_ENDING.test(words.trim());
+    .replaceAll(/[^a-z]+/gu, ' ')
+    .trim();
+}
+
+/** Whether a name hints at a secret, and its value is one string that a generator has made. */
+function isGeneratedSecret(name: string, text: string): boolean {
+  const words = wordsOf(name);
+  if (!SECRET_HINT.test(words) || PUBLIC_NAME.test(words) || /\s|:\/\//u.test(text)) return false;
+  return text.match(GENERATED_RUN)?.some((run) => /\d/u.test(run) && /\D/u.test(run)) === true;
 }
 
 /** Returns the password in a URL or a connection string, if the text has one. */
@@ -30,7 +46,8 @@ export function passwordIn(text: string): string | undefined {
 
 /** Whether a string is a secret without any mark. */
 export function looksSecret(name: string, text: string): boolean {
-  return !HARMLESS_TEXT.test(text) && (namesSecret(name) || PRIVATE_KEY.test(text) || passwordIn(text) !== undefined);
+  if (HARMLESS_TEXT.test(text)) return false;
+  return namesSecret(name) || isGeneratedSecret(name, text) || PRIVATE_KEY.test(text) || passwordIn(text) !== undefined;
 }
 
 /** A password of digits is a number in YAML. Shorter numbers, and those of other names, are limits and counts. */

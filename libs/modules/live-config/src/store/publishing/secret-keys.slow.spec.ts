@@ -215,6 +215,12 @@ describe('a value without a mark', () => {
     ['DB_PASSWORD_PROD', 'two'],
     ['API_KEY_LIVE', 'three'],
     ['API_KEY_PRD_EU', 'four'],
+    ['STRIPE_KEY', 'rk_demo_51Hq8LmZx2Vb7Nc4Tr9Wd'],
+    ['CLIENT_SECRET_GOOGLE', 'DEMO-a8Kd2mQx7Lp4Vz9Rt3Yb'],
+    ['PRIVATE_KEY_BASE64', 'TFMwdExTMUNSVWRKVGlCUVVr9w=='],
+    ['SECRETS_STRIPE', '9f86d081884c7d659a2feaa0c55ad015'],
+    ['STORAGE', 'AccountName=shop;AccountKey=one;EndpointSuffix=example'],
+    ['BUS', 'SharedAccessKeyName=send;SharedAccessKey=two'],
     ['identity', '-----BEGIN EC PRIVATE KEY-----\nthree'],
   ])('is encrypted as the only value of a namespace: %s', async (name, value) => {
     await write(keyed, JSON.stringify({ [name]: value }));
@@ -226,6 +232,9 @@ describe('a value without a mark', () => {
       ...{ tokenTtl: 3600, passwordMinLength: 8, maxToken: 4096, requirePassword: true, USE_PASSWORD: 'false' },
       ...{ TOKEN_URL: 'https://login:8443/a@b', passwordFile: '/run/pw', cacheKey: 'carts', bypass: 'yes' },
       ...{ proxy_pass: 'http://web', password: '${DB_PASSWORD}', secret: '' },
+      ...{ flagKey: 'new-checkout-2024-v2', sortKey: 'customerLastOrderTimestamp', COMMIT: '9f86d081884c7d659a2feaa0' },
+      ...{ AWS_ACCESS_KEY_ID: 'DEMO4IOSFODNN7EXAMPLE', STRIPE_PUBLISHABLE_KEY: 'pk_demo_51Hq8LmZx2Vb7Nc4Tr9Wd' },
+      ...{ tokenIssuer: 'https://login/9f86d081884c7d659a2feaa0', secretFile: '/run/9f86d081884c7d659a2feaa0' },
     };
     await write(store, JSON.stringify(values));
     expect(await effective(false)).toEqual(values);
