@@ -39,6 +39,8 @@ export interface DrainWait {
   readonly restartsWithinMs?: number | undefined;
   /** The longest wait for a request that has had no answer yet. Default: `confirmWithinMs`. */
   readonly requestsWithinMs?: number | undefined;
+  /** The longest wait for connections on which every request seems to have had its answer. Default: `confirmWithinMs`. */
+  readonly answeredWithinMs?: number | undefined;
   /** Receives the longest time that the whole wait can take, whenever that changes. */
   readonly onDeadline?: ((totalMs: number) => void) | undefined;
   readonly timers: Timers;
@@ -73,7 +75,10 @@ export async function awaitDrain(drain: DrainWait): Promise<void> {
     const isStillCalled = (found.sinceClosedMs ?? Infinity) < UNSEEN_CALLER.silenceMs;
     if (inFlight === undefined && !(isStillCalled && elapsedMs() < Math.min(deadlineMs, UNSEEN_CALLER.waitMsMax)))
       return;
-    const limitMs = Math.max(deadlineMs, found.hasOpenRequest === true ? requestsWithinMs : 0);
+    const limitMs =
+      found.isAnswered === true
+        ? Math.max(blindMs, drain.answeredWithinMs ?? confirmWithinMs)
+        : Math.max(deadlineMs, found.hasOpenRequest === true ? requestsWithinMs : 0);
     if (elapsedMs() >= limitMs) return logger('warn', 'the drain ends while the instance is busy', { inFlight });
     await waitUntil(Math.min(limitMs, elapsedMs() + ACTIVITY_POLL_MS));
   }

@@ -93,6 +93,8 @@ export interface InstanceActivity {
   readonly calls?: number | undefined;
   /** Whether a request has had no answer yet. Such a call ends by itself, unlike a stream or a connection that is kept open. */
   readonly hasOpenRequest?: boolean | undefined;
+  /** Whether the program has had the last word on every connection, as on one that is kept alive. TLS and HTTP/2 can still hide a call. */
+  readonly isAnswered?: boolean | undefined;
   /** How long ago the last connection was closed, if that is known. It shows a caller that connects for each call. */
   readonly sinceClosedMs?: number | undefined;
   /** The open connections of its callers. */

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { judge, type Judgement, parseTraffic } from './connection-traffic.js';
+import { isAnswered, judge, type Judgement, parseTraffic } from './connection-traffic.js';
 
 /** At a time in seconds, the program receives (`in`) or sends (`out`) some bytes. The drain begins at 0. */
 type Message = readonly [atS: number, direction: 'in' | 'out', bytes: number];
@@ -13,7 +13,11 @@ const every = (stepS: number, at: (atS: number) => Message[], untilS = 200): Mes
   Array.from({ length: Math.ceil(untilS / stepS) }, (_, index) => at(0.1 + index * stepS)).flat();
 
 /** Samples four times a second, and returns the distinct verdicts from the 40th to the 150th second. */
-function usesOf(messages: readonly Message[], queuedBytes = 0): string {
+function usesOf(
+  messages: readonly Message[],
+  queuedBytes = 0,
+  verdictOf = ({ use }: Judgement): string => use,
+): string {
   const uses = new Set<string>();
   let judgement: Judgement | undefined;
   for (let nowS = 0; nowS <= 150; nowS += 0.25) {
@@ -23,7 +27,7 @@ function usesOf(messages: readonly Message[], queuedBytes = 0): string {
     };
     const [[receivedBytes, sinceReceivedMs], [sentBytes, sinceSentMs]] = [account('in'), account('out')];
     judgement = judge({ queuedBytes, receivedBytes, sentBytes, sinceReceivedMs, sinceSentMs }, judgement);
-    if (nowS >= 40) uses.add(judgement.use);
+    if (nowS >= 40) uses.add(verdictOf(judgement));
   }
   return [...uses].join();
 }
@@ -79,6 +83,17 @@ it.each<[string, Message[], string]>([
   ['calls that have ended', every(0.2, exchange, 30), 'unknown'],
 ])('sees no call in %s', (_name, messages, uses) => {
   expect(usesOf(messages).split(',').sort()).toEqual(uses.split(',').sort());
+});
+
+it.each<[string, Message[], number, boolean]>([
+  ['a connection that is kept alive', exchange(-5), 0, true],
+  ['a scrape', every(15, exchange), 0, true],
+  ['quick calls that keep arriving', every(0.25, exchange), 0, true],
+  ['a request right after an answer', [...exchange(-5), [-4.9, 'in', 200]], 0, false],
+  ['an answer that the client has not read', exchange(-5), 1, false],
+  ['an answer that trickles', [[-1, 'in', 80], ...every(3, (atS) => [[atS, 'out', 20]])], 0, false],
+])('tells whether the program has answered everything: %s', (_name, messages, queuedBytes, expected) => {
+  expect(usesOf(messages, queuedBytes, (each) => String(isAnswered(each)))).toBe(String(expected));
 });
 
 it('reads the output of ss, and skips connections without an account', () => {

@@ -84,6 +84,12 @@ export function judge(traffic: Traffic, before?: Judgement): Judgement {
   return { use, traffic, hasOpenRequest, isChained, flowSamples, exchanges };
 }
 
+/** Whether the program has spoken last, and its peer has all of that. An answer that keeps flowing long after its request is not complete. */
+export function isAnswered({ traffic: { queuedBytes, sinceReceivedMs, sinceSentMs }, use }: Judgement): boolean {
+  const answerTookMs = sinceReceivedMs - sinceSentMs;
+  return queuedBytes === 0 && answerTookMs >= 0 && (use !== 'call' || answerTookMs < GAP_MS_MAX);
+}
+
 const silenceOf = ({ sinceReceivedMs, sinceSentMs }: Traffic): number => Math.min(sinceReceivedMs, sinceSentMs);
 
 function withTraffic(exchanges: readonly Exchange[], added: Exchange, pauseMs: number): Exchange[] {

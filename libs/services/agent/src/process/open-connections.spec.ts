@@ -75,10 +75,10 @@ it('tells when the last connection at a port was closed', () => {
       const settled = async (): Promise<unknown> => delay(1200).then(() => openConnections([port]));
       socket.write('fast');
       await once(socket, 'data');
-      expect(await settled()).toEqual({ connections: 1, peers: ['127.0.0.1'] });
+      expect(await settled()).toEqual({ connections: 1, peers: ['127.0.0.1'], isAnswered: true });
       socket.write('slow'.repeat(20));
       await once(child.stdout!, 'data');
-      expect(openConnections([port])).toMatchObject({ calls: 1, connections: 1 });
+      expect(openConnections([port])).toMatchObject({ calls: 1, connections: 1, isAnswered: false });
       socket.destroy();
     });
   });

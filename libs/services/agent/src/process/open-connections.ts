@@ -2,7 +2,7 @@
 import type { InstanceActivity } from '@corral/registry';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { connectionKey, judge, type Judgement, parseTraffic } from './connection-traffic.js';
+import { connectionKey, isAnswered, judge, type Judgement, parseTraffic } from './connection-traffic.js';
 import { liveProcesses } from './process-table.js';
 import { withDescendants } from './process-tree.js';
 import { connectionsOf, parseSocketTable, sinceClosedMs, type SocketEntry } from './socket-table.js';
@@ -63,8 +63,12 @@ function callsOn(open: readonly SocketEntry[], ports: readonly number[]): Partia
   judgements = current;
   const busy = open.filter((_, at) => uses[at] === 'call');
   const hasOpenRequest = [...current.values()].some((each) => each.hasOpenRequest);
-  if (busy.length > 0) return { calls: busy.length, hasOpenRequest, peers: busy.map(({ peer }) => peer) };
-  return uses.every((use) => use === 'polled') ? { isOnlyPolled: true } : {};
+  const answered = [...current.values()].filter((each) => !each.hasOpenRequest && isAnswered(each));
+  return {
+    isAnswered: answered.length === open.length,
+    ...(busy.length > 0 && { calls: busy.length, hasOpenRequest, peers: busy.map(({ peer }) => peer) }),
+    ...(uses.every((use) => use === 'polled') && { isOnlyPolled: true }),
+  };
 }
 
 function readTable(path: string): string {

@@ -11,8 +11,10 @@ const THRESHOLDS = { rise: 2, fall: 3 };
 const STARTING_INTERVAL_MS = 250;
 /** This wait stands in for callers that cannot confirm, and for calls that cannot be counted. */
 const FIXED_WAIT_MS = 5000;
-/** A frozen caller, a stream or a connection that is kept open may never end, so those get only this share of the limit. */
+/** A frozen caller, a stream or a connection with unclear traffic may never end, so those get only this share of the limit. */
 const ENDLESS_SHARE = 0.6;
+/** A pool or a scraper keeps its connection for ever. The program must still get its signal within Docker's 10 s, to run its own hooks. */
+const ANSWERED_SHARE = 0.25;
 
 /** Resolves with why the check fails, if it does. */
 export async function failureOf(clock: HostClock, check: Probe | undefined, timeoutMs: number, signal: AbortSignal) {
@@ -83,6 +85,7 @@ export class ProgramMonitor {
       activity: this.#activity,
       confirmWithinMs: limitMs * ENDLESS_SHARE,
       requestsWithinMs: limitMs,
+      answeredWithinMs: limitMs * ANSWERED_SHARE,
       restartsWithinMs: shutdownTimeoutMs ?? RESTARTS_MS_DEFAULT,
       graceMs,
       logger: this.#logger,
