@@ -53,6 +53,8 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   'corral recover member.cfg': 'apps/cli/src/recovery',
   'corral serve': 'test/ecosystem/manual/quick-start',
   'corral serve zoo.cfg': 'apps/cli/src/cli.spec.ts',
+  'corral service top pricing': 'test/virtual/contract/run/metrics.suite.ts',
+  'corral service top pricing -o json': 'test/virtual/contract/run/metrics.suite.ts',
   'corral shell': 'test/system/e2e/corral-command.spec.ts',
   'corral shell --server 127.0.0.1:2181': 'test/system/e2e/corral-command.spec.ts',
 };
