@@ -26,7 +26,7 @@ export function emitToActive(
       isRefused = false;
       resolve();
       const timer = setTimeout(onReceipt, RECEIPT_MS_MAX, {}).unref();
-      const { err } = await receipt;
+      const err: unknown = (await receipt).err;
       clearTimeout(timer);
       forget();
       isRefused = statusOfRpcError(err) === MISDIRECTED;
@@ -34,7 +34,7 @@ export function emitToActive(
     };
     const end = (error: unknown = new Error('the active has kept refusing it')): void => {
       if (isRefused) log('error', 'no active has taken an event', { pattern: packet.pattern, error: messageOf(error) });
-      reject(error as Error);
+      reject(error);
     };
     call(exchange).then(() => isRefused && end(), end);
   });

@@ -5,7 +5,6 @@ import { Controller, type INestApplication, type Provider } from '@nestjs/common
 import { NestFactory } from '@nestjs/core';
 import { EventPattern, Server, Transport } from '@nestjs/microservices';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
-import type { AddressInfo } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { TestCorral } from '../../testing/index.js';
 import { RunWhileActive } from '../failover/run-while-active.decorator.js';
@@ -77,7 +76,8 @@ it('registers a hybrid application that does not listen on HTTP, and moves its m
   };
   await app.init();
   await untilActiveAt(tcp);
-  const http = ((await app.listen(0, '127.0.0.1')).address() as AddressInfo).port;
+  await app.listen(0, '127.0.0.1');
+  const http = Number(new URL(await app.getUrl()).port);
   await untilActiveAt(http);
   expect(registration.instance).toMatchObject({ port: http, ports: { http, tcp } });
 });
