@@ -32,7 +32,7 @@ export function emitToActive(
       isRefused = statusOfRpcError(err) === MISDIRECTED;
       return { value: undefined, status: isRefused ? MISDIRECTED : 200 };
     };
-    const end = (error: unknown = new Error('the active has kept refusing it')): void => {
+    const end = (error = new Error('the active has kept refusing it')): void => {
       if (isRefused) log('error', 'no active has taken an event', { pattern: packet.pattern, error: messageOf(error) });
       reject(error);
     };
