@@ -33,6 +33,8 @@ describe('the traffic of a service', () => {
     await stage.sleep(20_000);
     const client = stage.connectClient();
     const zxid = async () => (await stage.wait(client.set('/', ''))).mzxid;
+    const first = await zxid();
+    await stage.sleep(22_000);
     const before = await zxid();
     const traffic = await look(() => {
       for (const meter of meters) meter.countRequest('served', 9, 'GET /orders', 4);
@@ -51,8 +53,8 @@ describe('the traffic of a service', () => {
       ],
       silent: [],
     });
-    // The platforms open a session at each member for their first survey.
-    expect(Number((await zxid()) - before)).toBeLessThan(10);
+    // Platforms write their roll calls anyway, and open a session at each member for their first survey.
+    expect(Number((await zxid()) - before)).toBeLessThan(Number(before - first) + 10);
     await stage.sleep(30_000);
     const reads = meters.map((meter) => jest.spyOn(meter, 'read'));
     await stage.sleep(30_000);
