@@ -1,4 +1,4 @@
-import { type LinkedSignal, linkSignals, pauseUnlessAborted, unlessAborted } from './on-abort.js';
+import { follow, type LinkedSignal, pauseUnlessAborted, unlessAborted } from './on-abort.js';
 import { systemTimers, type Timers } from './ports/timers.js';
 
 export interface Deadline {
@@ -69,14 +69,17 @@ export function timedSignal(
   late: () => Error = () => new Error(`no answer within ${timeoutMs} ms`),
 ): LinkedSignal {
   const limit = new AbortController();
-  const linked = linkSignals(limit.signal, ...signals);
-  if (timeoutMs === Infinity) return linked;
-  const timer = timers.setTimeout(() => limit.abort(late()), timeoutMs);
+  const unfollow = follow(limit, signals);
+  if (timeoutMs === Infinity) return { signal: limit.signal, release: unfollow };
+  const timer = timers.setTimeout(() => {
+    unfollow();
+    limit.abort(late());
+  }, timeoutMs);
   return {
-    signal: linked.signal,
+    signal: limit.signal,
     release: () => {
       timers.clearTimeout(timer);
-      linked.release();
+      unfollow();
     },
   };
 }

@@ -32,7 +32,7 @@ export { openSnapshot, readTransactions, type SnapshotStream } from './operation
 export { transferLeadership } from './operations/transfer-leadership.js';
 export { isCurrent } from './session/connection-state.js';
 export { parseCredentials } from './session/parse-credentials.js';
-export { endsWithin, withDeadline, withLimit } from './deadline.js';
+export { endsWithin, timedSignal, withDeadline, withLimit } from './deadline.js';
 export { keepTrying, type RetryPolicy } from './keep-trying.js';
 export { readChildrenStats } from './operations/children-stats.js';
 export { linkSignals, onAbort, pause, pauseUnlessAborted, unlessAborted, untilAborted } from './on-abort.js';

@@ -35,7 +35,8 @@ export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal | unde
     const stop = onAbort(signal, () => {
       reject(abortReason(signal));
     });
-    promise.then(resolve, reject).finally(stop);
+    promise.then(stop, stop);
+    promise.then(resolve, reject);
   });
 }
 
@@ -83,10 +84,22 @@ export interface LinkedSignal {
 export function linkSignals(first: AbortSignal, ...others: readonly (AbortSignal | undefined)[]): LinkedSignal {
   if (others.every((other) => other === undefined)) return { signal: first, release: nothing };
   const linked = new AbortController();
-  const stops = [first, ...others].map((source) => onAbort(source, () => linked.abort(source?.reason)));
+  return { signal: linked.signal, release: follow(linked, [first, ...others]) };
+}
+
+/** Aborts the controller with the first of the sources. That abort, or the returned function, removes the listeners. */
+export function follow(controller: AbortController, sources: readonly (AbortSignal | undefined)[]): () => void {
+  const stops: (() => void)[] = [];
   const release = (): void => {
     for (const stop of stops) stop();
   };
-  onAbort(linked.signal, release);
-  return { signal: linked.signal, release };
+  for (const source of sources) {
+    if (source === undefined || controller.signal.aborted) continue;
+    const abort = (): void => {
+      release();
+      controller.abort(source.reason);
+    };
+    stops.push(onAbort(source, abort));
+  }
+  return release;
 }

@@ -18,6 +18,7 @@ export * from './duties/election.js';
 export * from './duties/role-holders.js';
 export * from './duties/served-group.js';
 export * from './duties/try-active.js';
+export * from './http/call-active.js';
 export * from './http/http-options.js';
 export * from './http/route-axios.js';
 export * from './http/route-fetch.js';

@@ -27,15 +27,10 @@ describe('the traffic of a service', () => {
     return body;
   }
 
-  it('sums up instances with a lease and with a session, writes nothing, and ends with the last look', async () => {
+  it('sums up instances with a lease and with a session, stores nothing, and ends with the last look', async () => {
     const meters = [await register('remote', 'a', 0), await register('direct', 'b', 1)];
     await register('remote', 'c', 2, 'shop-stock');
     await stage.sleep(20_000);
-    const client = stage.connectClient();
-    const zxid = async () => (await stage.wait(client.set('/', ''))).mzxid;
-    const first = await zxid();
-    await stage.sleep(22_000);
-    const before = await zxid();
     const traffic = await look(() => {
       for (const meter of meters) meter.countRequest('served', 9, 'GET /orders', 4);
       meters[0]!.countRequest('served', 1, 'GET /orders', 200);
@@ -53,8 +48,14 @@ describe('the traffic of a service', () => {
       ],
       silent: [],
     });
-    // Platforms write their roll calls anyway, and open a session at each member for their first survey.
-    expect(Number((await zxid()) - before)).toBeLessThan(Number(before - first) + 10);
+    const client = stage.connectClient();
+    const storedAt = async (path: string): Promise<string> => {
+      const children = await client.children(path).catch(() => []);
+      const below = await Promise.all(children.map((name) => storedAt(`${path}/${name}`)));
+      return String((await client.getOrUndefined(path))?.data) + below.join();
+    };
+    const stored = await stage.wait(Promise.all(['/corral', '/services'].map(storedAt)));
+    expect([stored.join().includes('shop-web'), stored.join().includes('/orders')]).toEqual([true, false]);
     await stage.sleep(30_000);
     const reads = meters.map((meter) => jest.spyOn(meter, 'read'));
     await stage.sleep(30_000);

@@ -103,10 +103,15 @@ export function upstreamsOf({ mesh, port: ownPort, upstream = [] }: RunFlags): U
     .filter((text) => !(mesh && text.includes('=')))
     .map((text) => {
       const [, name, active, portName, digits] =
-        /^([a-z\d][\w.-]*?)(?:(\.active)|\/([\w-]+))?:(\d+)$/i.exec(text) ?? [];
+        /^([a-z\d][\w.-]*?)(\.active)?(?:\/([\w-]+))?:(\d+)$/i.exec(text) ?? [];
       const port = Number(digits);
-      if (name === undefined || port < 1 || port > 65_535 || (active && name !== name.toLowerCase())) {
-        const forms = 'SERVICE:PORT, SERVICE/PORTNAME:PORT or GROUP.active:PORT with a GROUP in lower case';
+      if (
+        name === undefined ||
+        port < 1 ||
+        port > 65_535 ||
+        (active && (name !== name.toLowerCase() || (portName ?? 'https') !== 'https'))
+      ) {
+        const forms = 'SERVICE:PORT, SERVICE/PORTNAME:PORT or GROUP.active[/https]:PORT with a GROUP in lower case';
         throw new UsageError(
           text.includes('=')
             ? `--upstream requires --mesh for the form PORT=TARGET; without it, write ${forms}`

@@ -18,7 +18,7 @@ export async function attemptHttp<T>(
   const isMisdirected = (response: unknown): boolean =>
     !redirects.hasRedirected && (Object(response) as { status?: unknown }).status === MISDIRECTED;
   try {
-    const value = await unlessAborted((async () => send())(), signal);
+    const value = await unlessAborted(Promise.resolve(send()), signal);
     const isFailure = isServerError(value);
     return {
       answer: { value },

@@ -1,5 +1,5 @@
 import type { Timers } from '@corral/client';
-import { withinTimeout } from '@corral/client/internal';
+import { checkPositive, withinTimeout } from '@corral/client/internal';
 import { kindOf } from '@corral/primitives';
 import { whole } from '../check-value.js';
 import { InvalidInstanceError } from '../errors.js';
@@ -13,6 +13,8 @@ import { CALL_TIMEOUT_MS_DEFAULT, type MakeAttempt, tryInstances } from './try-i
 
 /** What the calls of one pool share. */
 export interface CallParts {
+  /** Whether the instances are known, so that the call need not set up a wait. */
+  readonly isReady: boolean;
   readonly retries: RetryBudget;
   readonly timers: Timers;
   /** The ids of the instances that do not serve HTTP, although others do. */
@@ -25,24 +27,33 @@ export async function callInstance<T>(
   pool: InstancePool,
   send: (target: CallTarget) => T | Promise<T>,
   options: PoolCallOptions,
-  { portName, retries, timers, withoutHttp }: CallParts,
+  { isReady, portName, retries, timers, withoutHttp }: CallParts,
 ): Promise<T> {
   if (typeof send !== 'function') {
     throw new InvalidInstanceError('send', `must be a function such as ({ url }) => fetch(url), not ${kindOf(send)}`);
   }
   checkOptionNames(options, POOL_CALL_OPTIONS);
-  const { attemptsMax, exclude = [], signal, timeoutMs = CALL_TIMEOUT_MS_DEFAULT } = options;
+  const { attemptsMax, exclude, idempotent, key, signal, timeoutMs = CALL_TIMEOUT_MS_DEFAULT } = options;
   if (attemptsMax !== undefined) whole('attemptsMax', attemptsMax, 1, limits.checksInARowMax);
   const endsAtMs = timers.nowMs() + timeoutMs;
-  await withinTimeout({ timers }, `instances of ${pool.service}`, { signal, timeoutMs }, (call) => pool.ready(call));
+  if (timeoutMs !== Infinity) checkPositive('timeoutMs', timeoutMs);
+  if (!isReady) {
+    const wait = { signal, timeoutMs: timeoutMs === Infinity ? CALL_TIMEOUT_MS_DEFAULT : timeoutMs };
+    await withinTimeout({ timers }, `instances of ${pool.service}`, wait, (call) => pool.ready(call));
+  }
   const unfit = withoutHttp();
   const attempt: MakeAttempt<T> = (instance, limit) => {
     const url = urlOf(instance, portName);
     return attemptHttp(url, () => send({ instance, url, signal: limit.signal }), limit);
   };
+  const areExcludedDown = unfit.length > 0;
   return tryInstances(pool.service, pool, attempt, {
-    ...options,
-    ...(unfit.length > 0 && { exclude: new Set([...exclude, ...unfit]), areExcludedDown: true }),
+    attemptsMax,
+    areExcludedDown,
+    exclude: areExcludedDown ? new Set([...(exclude ?? []), ...unfit]) : exclude,
+    idempotent,
+    key,
+    signal,
     endsAtMs,
     retries,
     timers,

@@ -2,30 +2,31 @@
  * Limits the time in which a call connects. A host that has vanished refuses nothing, so the call would otherwise wait for its whole
  * timeout. Neither `fetch` nor axios has such a limit, so it acts on the sockets that they open.
  */
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { subscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 
 /** This limit leaves time to repeat one lost packet, which TCP does after a second. */
 export const CONNECT_MS_MAX = 1500;
-const CHANNEL = 'net.client.socket';
 
 /** The open attempts for each `HOST:PORT`. Each is a function that tells whether its call has another instance to try. */
 const attempts = new Map<string, Set<() => boolean>>();
+let isSubscribed = false;
 
 /** Limits connections to the host and port of the URL, until the returned function is called. */
 export function limitConnecting(url: string, hasAlternative: () => boolean): () => void {
   const target = url.replace(/^\w+:\/\/|[[\]]/g, '').toLowerCase();
-  if (attempts.size === 0) subscribe(CHANNEL, watchSocket);
+  if (!isSubscribed) subscribe('net.client.socket', watchSocket);
+  isSubscribed = true;
   const open = attempts.get(target) ?? new Set();
   attempts.set(target, open.add(hasAlternative));
   return () => {
     open.delete(hasAlternative);
     if (open.size === 0) attempts.delete(target);
-    if (attempts.size === 0) unsubscribe(CHANNEL, watchSocket);
   };
 }
 
 function watchSocket(message: unknown): void {
+  if (attempts.size === 0) return;
   const { socket } = message as { readonly socket: Socket };
   let name: string | undefined;
   socket.once('lookup', (_error, _address, _family, host) => (name = host));

@@ -140,6 +140,7 @@ export class ViewPool implements InstancePool {
 
   call<T>(send: (target: CallTarget) => T | Promise<T>, options: PoolCallOptions = {}): Promise<T> {
     return callInstance(this, send, options, {
+      isReady: this.#isReady,
       retries: this.#retries,
       timers: this.#timers,
       portName: this.#portName,
@@ -168,6 +169,15 @@ export class ViewPool implements InstancePool {
         isDone = true;
         this.#done(candidate, outcome);
       },
+    };
+  }
+
+  hold(id: string): () => void {
+    let isHeld = true;
+    this.#caller.began(id);
+    return () => {
+      if (isHeld) this.#caller.ended(id);
+      isHeld = false;
     };
   }
 

@@ -5,7 +5,7 @@
  * Those do not say to which call an answer belongs. A redirect therefore marks every open attempt at its instance, which can only prevent
  * a retry, and never cause one.
  */
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { subscribe } from 'node:diagnostics_channel';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 
 export interface RedirectWatch {
@@ -14,6 +14,7 @@ export interface RedirectWatch {
 }
 
 const open = new Map<RedirectWatch, string>();
+let isSubscribed = false;
 
 const CHANNELS = Object.entries({
   'undici:request:headers': (message: unknown): void => {
@@ -35,13 +36,11 @@ const CHANNELS = Object.entries({
 
 /** Watches the answers of the server at the URL, until `end` is called. */
 export function watchRedirects(url: string): RedirectWatch {
-  if (open.size === 0) for (const [name, listener] of CHANNELS) subscribe(name, listener);
+  if (!isSubscribed) for (const [name, listener] of CHANNELS) subscribe(name, listener);
+  isSubscribed = true;
   const watch: RedirectWatch = {
     hasRedirected: false,
-    end: () => {
-      open.delete(watch);
-      if (open.size === 0) for (const [name, listener] of CHANNELS) unsubscribe(name, listener);
-    },
+    end: () => void open.delete(watch),
   };
   open.set(watch, url);
   return watch;

@@ -62,6 +62,10 @@ class SharedPool implements InstancePool {
     return this.#pool.pick(options);
   }
 
+  hold(id: string): () => void {
+    return this.#pool.hold(id);
+  }
+
   onChange(listener: () => void): () => void {
     const stop = this.#pool.onChange(listener);
     this.#stops.add(stop);

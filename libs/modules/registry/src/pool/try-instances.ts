@@ -3,8 +3,8 @@
  * instance. A transport only makes an attempt, and says how it has ended. `call-instance.ts` does that for HTTP, and `@corral/nest` for TCP
  * and gRPC. A call is repeated only if no instance has seen it, or if its caller says that it is idempotent.
  */
-import type { Timers } from '@corral/client';
-import { withinTimeout } from '@corral/client/internal';
+import { CallTimeoutError, type Timers } from '@corral/client';
+import { timedSignal } from '@corral/client/internal';
 import { CallFailedError, type FailedAttempt, NoInstanceError } from '../errors.js';
 import type { ServiceInstance } from '../instance/instance.js';
 import type { CallOutcome, InstancePool, PickedInstance, PickOptions, PoolCallOptions } from '../types.js';
@@ -68,12 +68,11 @@ export async function tryInstances<T>(
     };
     const leftMs = Math.max(1, endsAtMs - timers.nowMs());
     const limitMs = Math.ceil(idempotent ? leftMs / (attemptsMax - failed.length) : leftMs);
-    const attempt = await withinTimeout(
-      { timers },
-      `call to ${instance.id}`,
-      { signal, timeoutMs: limitMs === Infinity ? undefined : limitMs },
-      (call) => makeAttempt(instance, { signal: call.signal ?? new AbortController().signal, hasAlternative }),
-    );
+    const late = (): Error => new CallTimeoutError(`call to ${instance.id}`, limitMs);
+    // A signal costs as much as the rest of a call, so an attempt without a time limit gets the caller's.
+    const limit = limitMs === Infinity && signal ? undefined : timedSignal(timers, limitMs, [signal], late);
+    const attempt = await makeAttempt(instance, { signal: limit?.signal ?? signal!, hasAlternative });
+    limit?.release();
     const { answer, error, isFailure, isUnsent = false } = attempt;
     const isGivenUp = isFailure && signal?.aborted === true;
     picked.done(isGivenUp ? outcomeOfAbort(signal, instance.id) : isFailure ? 'failure' : 'success');

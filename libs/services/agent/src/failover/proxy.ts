@@ -3,6 +3,7 @@ import { HostClock, lastKnownLookup } from '@corral/client/internal';
 import type { GroupStatus } from '@corral/failover';
 import { errorCodeOf, type Logger } from '@corral/primitives';
 import { connect, createServer, type LookupFunction, type Socket } from 'node:net';
+import { PROXY_SOCKET, splice } from '../process/splice.js';
 import { type Address, formatAddress, parseAddress } from './address.js';
 import { listen } from './listen.js';
 
@@ -18,7 +19,6 @@ export interface ProxyOptions {
 
 const RETRY_MS = 100;
 const CONNECT_MS_MAX = 3000;
-const KEEP_ALIVE_MS = 30_000;
 
 /** One term of one primary. */
 interface Route {
@@ -40,12 +40,7 @@ interface Route {
 export class FailoverProxy {
   readonly #options: ProxyOptions;
   readonly #timers: Timers;
-  readonly #server = createServer({
-    allowHalfOpen: true,
-    noDelay: true,
-    keepAlive: true,
-    keepAliveInitialDelay: KEEP_ALIVE_MS,
-  });
+  readonly #server = createServer(PROXY_SOCKET);
   readonly #clients = new Set<Socket>();
   readonly #held = new Set<Socket>();
   #route: Route | undefined;
@@ -149,7 +144,7 @@ export class FailoverProxy {
   /** Nothing is read from the client before the database has accepted, so a failed attempt can be repeated with another primary. */
   #link(client: Socket, route: Route): void {
     const { address, links, lookup } = route;
-    const database = connect({ ...address, lookup, allowHalfOpen: true, noDelay: true });
+    const database = connect({ ...PROXY_SOCKET, ...address, lookup });
     database.once('connectionAttempt', () => database.setTimeout(CONNECT_MS_MAX));
     let isLinked = false;
     const abort = (): void => {
@@ -163,8 +158,7 @@ export class FailoverProxy {
     database.once('connect', () => {
       isLinked = true;
       client.emit('linked');
-      database.setTimeout(0).setKeepAlive(true, KEEP_ALIVE_MS);
-      client.pipe(database).pipe(client);
+      splice(client, database.setTimeout(0));
       // A database that has closed its side reads nothing more. The client first gets what was sent.
       database.once('end', () => client.destroySoon());
     });

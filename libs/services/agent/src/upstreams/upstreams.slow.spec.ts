@@ -1,5 +1,6 @@
 import { FailoverGroup } from '@corral/failover';
 import { newProcessIdentity } from '@corral/recipes';
+import { Registry } from '@corral/registry';
 import { openPorts } from '@corral/sdk/internal';
 import { TestCorral } from '@corral/sdk/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -103,6 +104,46 @@ describe('an HTTP request through an upstream', () => {
     expect(count).toBe(1);
   });
 
+  it('is repeated only once if its handler ends each of the kept connections', async () => {
+    let count = 0;
+    const waiting: http.ServerResponse[] = [];
+    const port = await upstreamOf(
+      http.createServer(({ method, socket }, response) => {
+        if (method === 'DELETE') return void ((count += 1), socket.destroy());
+        if (waiting.push(response) === 5) for (const each of waiting) each.end();
+      }),
+    );
+    await Promise.all([1, 2, 3, 4, 5].map(() => call(port)));
+    expect([await call(port, { method: 'DELETE' }), count]).toEqual([expect.stringMatching(/^502/), 2]);
+  });
+
+  it('does not meet the silent close of a server such as uWSGI', async () => {
+    const port = await upstreamOf(
+      net.createServer((socket) =>
+        socket.on('error', String).once('data', () => {
+          socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok');
+          setTimeout(() => socket.end(), 20);
+        }),
+      ),
+    );
+    for (let i = 0; i < 10; i += 1) expect(await call(port, { method: 'POST' }, '{}')).toBe('200 ok');
+  });
+
+  it('keeps the bytes of header values', async () => {
+    const answer =
+      'HTTP/1.1 200 OK\r\nContent-Length: 2\r\nContent-Disposition: attachment; filename="Ü.csv"\r\n\r\nok';
+    const port = await upstreamOf(
+      net.createServer((socket) => socket.once('data', () => socket.end(answer, 'latin1'))),
+    );
+    const { answered, request } = open(port);
+    request.end();
+    const response = await answered;
+    expect([response.headers['content-disposition'], await text(response)]).toEqual([
+      'attachment; filename="Ü.csv"',
+      'ok',
+    ]);
+  });
+
   it('gets a status of 503 with the reason if there is no instance', async () => {
     expect(await call(await upstreamOf())).toMatch(/^503 corral run: .*pricing/);
   });
@@ -137,7 +178,7 @@ describe('an HTTP request through an upstream', () => {
   ])('ignores an offer of %s makes it', async (_name, headers) => {
     const port = await upstreamOf(echo('a'), echo('b'));
     const agent = new http.Agent({ keepAlive: true, maxSockets: 1 });
-    const options = { agent, method: 'POST', headers };
+    const options = { agent, method: 'POST', headers: { ...headers, 'Transfer-Encoding': 'chunked' } };
     expect([await call(port, options, 'tea'), await call(port, options, 'tea')].sort()).toEqual([
       '200 a POST / 3',
       '200 b POST / 3',
@@ -325,6 +366,45 @@ describe('another protocol through an upstream', () => {
     const session = http2.connect(`http://127.0.0.1:${port}`);
     expect(await text(session.request())).toBe('tea');
     session.destroy();
+  });
+
+  async function register(id: string, server: net.Server) {
+    return new Registry(corral.client).register({
+      service: 'pricing',
+      id,
+      address: '127.0.0.1',
+      port: await listen(server),
+    });
+  }
+  const openCalls = async () => (await new Registry(corral.client).callers('pricing')).callers[0]?.callsInFlight;
+
+  it('counts as a call, and is closed after its answer when its instance drains', async () => {
+    const server = net.createServer((socket) =>
+      socket.on('data', (data) => setTimeout(() => socket.write(data), Number(data))),
+    );
+    const registration = await register('a', server);
+    const client = net.connect(await upstreamOf(), '127.0.0.1');
+    client.write('0');
+    await once(client, 'data');
+    await sleep(600);
+    expect(await openCalls()).toBe(1);
+    client.write('1000');
+    await registration.update({ status: 'DRAINING' });
+    expect(await text(client)).toBe('1000');
+    await sleep(50);
+    expect(await openCalls()).toBe(0);
+  });
+
+  it('is told to go away if it is HTTP/2, and finishes its streams', async () => {
+    const server = http2.createServer();
+    const registration = await register('a', server);
+    const session = http2.connect(`http://127.0.0.1:${await upstreamOf()}`);
+    const answered = text(session.request());
+    const [, response] = (await once(server, 'request')) as [unknown, http2.Http2ServerResponse];
+    response.write('x'.repeat(100_000));
+    await Promise.all([once(session, 'goaway'), registration.update({ status: 'DRAINING' })]);
+    response.end('!');
+    expect(await answered).toHaveLength(100_001);
   });
 
   it('may have a server that speaks first, and answers after the client has closed its side', async () => {

@@ -1,9 +1,10 @@
-import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
+import { type HostClock, onAbort, pauseUnlessAborted } from '@corral/client/internal';
 import type { Active } from '@corral/failover';
 import { type Logger, messageOf } from '@corral/primitives';
-import { type Ports, RoleHolders, ServiceRoutes } from '@corral/sdk/internal';
+import type { InstancePool } from '@corral/registry';
+import { callActive, type Ports, RoleHolders } from '@corral/sdk/internal';
 import type { UpstreamSpec } from '../run/options.js';
-import type { Route, Target } from './forward-request.js';
+import type { Route, Target } from './route.js';
 import { UpstreamListener } from './upstream-listener.js';
 
 /** The program's calls cause the warnings, so an upstream logs at most one in this time. */
@@ -46,31 +47,39 @@ export class Upstreams {
 
   #routeOf({ isActive, name, portName }: UpstreamSpec): Route {
     const [clock, holders] = [this.#clock, this.#holders];
-    const options = { services: isActive ? [] : [name], portName };
-    const routes = new ServiceRoutes(this.#ports.discovery, options, { holders, clock, vacantMsMax: VACANT_MS_MAX });
     const upstream = isActive ? `${name}.active` : name;
     let warnedAtMs = -Infinity;
-    const route: Route = {
-      call: (signal, send) =>
-        routes.call(`http://${upstream}`, {
-          signal,
-          body: undefined,
-          timeoutMs: Infinity,
-          send: (url) => send(targetOf(url)),
-        }),
-      onFailure: (error) => {
-        if (clock.nowMs() - warnedAtMs < WARNING_INTERVAL_MS) return;
-        warnedAtMs = clock.nowMs();
-        this.#logger('warn', 'failed to pass on a call', { upstream, error: messageOf(error) });
-      },
+    const onFailure = (error: unknown): void => {
+      if (clock.nowMs() - warnedAtMs < WARNING_INTERVAL_MS) return;
+      warnedAtMs = clock.nowMs();
+      this.#logger('warn', 'failed to pass on a call', { upstream, error: messageOf(error) });
     };
-    if (!isActive) return route;
+    if (!isActive) {
+      const pool = this.#ports.discovery.pool(name, { portName });
+      return {
+        call: (signal, send) =>
+          pool.call(({ instance, url }) => send(targetOf(url, instance.id)), { signal, timeoutMs: Infinity }),
+        hold: ({ id }, signal, onDrain) => hold(pool, id!, signal, onDrain),
+        onFailure,
+      };
+    }
     // The second call begins the watch, so that the active is known if Corral is down by the time of the program's first call.
     holders
       .activeOf(name)
       .then(() => holders.activeOf(name))
       .catch(() => undefined);
-    return { ...route, untilReplaced: (signal) => this.#untilReplaced(name, signal) };
+    const actives = { holders, clock, vacantMsMax: VACANT_MS_MAX };
+    return {
+      call: (signal, send) =>
+        callActive(actives, name, (url) => send(targetOf(url)), {
+          scheme: portName,
+          signal,
+          timeoutMs: undefined,
+          isRepeatable: true,
+        }),
+      untilReplaced: (signal) => this.#untilReplaced(name, signal),
+      onFailure,
+    };
   }
 
   async #untilReplaced(group: string, signal: AbortSignal): Promise<void> {
@@ -85,8 +94,21 @@ export class Upstreams {
   }
 }
 
-function targetOf(url: string): Target {
-  const { hostname, port, protocol } = new URL(url);
-  const isTls = protocol === 'https:';
-  return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || (isTls ? 443 : 80), isTls };
+/** An instance that only fails its check keeps its connections, because it may recover. */
+function hold(pool: InstancePool, id: string, signal: AbortSignal, onDrain: () => void): void {
+  const check = (): void => {
+    if ((pool.instances.find((each) => each.id === id)?.status ?? 'DRAINING') !== 'DRAINING') return;
+    stopListening();
+    onDrain();
+  };
+  const stopListening = pool.onChange(check);
+  onAbort(signal, stopListening);
+  onAbort(signal, pool.hold(id));
+  check();
+}
+
+function targetOf(origin: string, id?: string): Target {
+  const [, scheme, host, port] = /^(https?):\/\/\[?(.*?)\]?(?::(\d+))?$/.exec(origin)!;
+  const isTls = scheme === 'https';
+  return { host: host!, port: Number(port) || (isTls ? 443 : 80), isTls, id };
 }

@@ -3,7 +3,9 @@ import { type ActiveRoutes, tryActive } from '../duties/try-active.js';
 
 interface ActiveRequest {
   readonly signal: AbortSignal | undefined;
-  readonly timeoutMs: number;
+  readonly timeoutMs: number | undefined;
+  /** The address of an active does not say whether it has TLS, so its caller does. */
+  readonly scheme?: string | undefined;
   readonly isRepeatable: boolean;
 }
 
@@ -12,12 +14,13 @@ export function callActive<T>(
   routes: ActiveRoutes,
   group: string,
   send: (origin: string, signal: AbortSignal) => Promise<T>,
-  { isRepeatable, ...call }: ActiveRequest,
+  { isRepeatable, scheme = 'http', ...call }: ActiveRequest,
 ): Promise<T> {
   return tryActive(
     routes,
     group,
-    ({ address }, limits) => attemptHttp(`http://${address}`, () => send(`http://${address}`, limits.signal), limits),
+    ({ address }, limits) =>
+      attemptHttp(`${scheme}://${address}`, () => send(`${scheme}://${address}`, limits.signal), limits),
     { ...call, mayRepeat: () => isRepeatable },
   );
 }

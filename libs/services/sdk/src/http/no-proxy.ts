@@ -9,6 +9,7 @@ let agents: { readonly httpAgent: http.Agent; readonly httpsAgent: https.Agent }
 /** Whether `NO_PROXY` lists the host of the URL, or a domain of it. */
 export function isProxyExcluded(url: string): boolean {
   const entries = (process.env['no_proxy'] || process.env['NO_PROXY'])?.toLowerCase().split(/[\s,]+/) ?? [];
+  if (entries.length === 0) return false;
   const host = `.${new URL(url).hostname}`;
   return entries.some((entry) => entry !== '' && host.endsWith(`.${entry.replace(/^\*?\.|:80$/g, '')}`));
 }

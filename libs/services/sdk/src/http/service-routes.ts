@@ -24,7 +24,7 @@ const POOLS_MAX = 1000;
 const PLAIN_NAME = /^http:\/\/(?!localhost$)[a-z\d][\w-]*$/;
 /** `URL` drops the default port, so it is looked for in the text. */
 const HAS_PORT = /^\s*http:\/\/[^/?#]*:\d+(?:[/?#]|$)/i;
-const ACTIVE_NAME = /^http:\/\/([a-z\d][\w.-]*)\.active$/;
+const ACTIVE_NAME = /^https?:\/\/([a-z\d][\w.-]*)\.active$/;
 
 /**
  * Sends requests for `http://SERVICE/…` to instances, and those for `http://GROUP.active/…` to the active of a failover group. Only a request
@@ -46,7 +46,7 @@ export class ServiceRoutes {
 
   /** Whether the URL names a service. */
   has(url: string): boolean {
-    const origin = URL.canParse(url) ? new URL(url).origin : '';
+    const origin = URL.parse(url)?.origin ?? '';
     if (this.#actives !== undefined && ACTIVE_NAME.test(origin)) return true;
     if (this.#isListed(origin)) return true;
     return PLAIN_NAME.test(origin) && !HAS_PORT.test(url);
@@ -76,23 +76,32 @@ export class ServiceRoutes {
    * @throws what the client threw in the last attempt; NoInstanceError
    */
   async call<T>(url: string, request: RoutedRequest<T>): Promise<T> {
-    const { hostname, origin, password, pathname, search, username } = new URL(url);
+    const { hostname, origin, password, pathname, protocol, search, username } = new URL(url);
     const askedMs = request.timeoutMs && Math.min(TIMER_MS_MAX, Math.ceil(request.timeoutMs) + TIMEOUT_MARGIN_MS);
     const { attemptsMax, timeoutMs = askedMs || CALL_TIMEOUT_MS_DEFAULT } = this.#options;
     const { body, signal } = request;
     const isStream = typeof body === 'object' && body !== null && ('pipe' in body || Symbol.asyncIterator in body);
+    const login = username || password ? `//${username}${password && `:${password}`}@` : '//';
     const send = (target: string, limit: AbortSignal): Promise<T> => {
-      const address = Object.assign(new URL(`${target}${pathname}${search}`), { username, password });
+      const address = target.replace('//', () => login) + pathname + search;
       // The caller's signal must still reach the body after the call has returned.
-      return request.send(address.href, signal ? anySignal(signal, limit) : limit);
+      return request.send(address, signal && signal !== limit ? anySignal(signal, limit) : limit);
     };
     const group = this.#pools.has(origin) ? undefined : ACTIVE_NAME.exec(origin)?.[1];
     if (group !== undefined && this.#actives !== undefined)
-      return callActive(this.#actives, group, send, { signal, timeoutMs, isRepeatable: !isStream });
+      return callActive(this.#actives, group, send, {
+        scheme: protocol.slice(0, -1),
+        signal,
+        timeoutMs,
+        isRepeatable: !isStream,
+      });
     const pool = this.#poolOf(origin, hostname);
     try {
-      if (timeoutMs === TIMER_MS_MAX) await pool.ready({ signal, timeoutMs: CALL_TIMEOUT_MS_DEFAULT });
-      const limits = { signal, timeoutMs, attemptsMax: isStream ? 1 : attemptsMax };
+      const limits = {
+        signal,
+        timeoutMs: timeoutMs === TIMER_MS_MAX ? Infinity : timeoutMs,
+        attemptsMax: isStream ? 1 : attemptsMax,
+      };
       return await pool.call((target) => send(target.url, target.signal), limits);
     } catch (error) {
       if (error instanceof NoInstanceError && error.known === 0 && !this.#isListed(origin)) {

@@ -1,0 +1,18 @@
+export interface Target {
+  readonly host: string;
+  readonly port: number;
+  readonly isTls: boolean;
+  /** The id of the instance. An active has none. */
+  readonly id: string | undefined;
+}
+
+/** The way to the instances of one service, or to the active of one group. */
+export interface Route {
+  /** Calls `send` with a target, and again with another if no server has acted on the request. */
+  call<T>(signal: AbortSignal, send: (target: Target) => Promise<T>): Promise<T>;
+  /** Resolves when another active has taken over, or the signal aborts. Only a group has this method. */
+  untilReplaced?(signal: AbortSignal): Promise<void>;
+  /** Counts an open connection as a call until the signal aborts, and calls `onDrain` once if its instance drains or vanishes. Only a service has this method. */
+  hold?(target: Target, signal: AbortSignal, onDrain: () => void): void;
+  onFailure(error: unknown): void;
+}
