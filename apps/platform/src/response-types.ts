@@ -114,9 +114,12 @@ declare module './transport/http/openapi/response.decorators.js' {
     RolloutList: api.RolloutList;
     RolloutOutcome: configInternal.RolloutOutcome;
     RolloutStage: configInternal.StageSpec;
+    NamespaceContents: api.NamespaceContents;
+    ScopeList: api.ScopeList;
     ScopePlan: config.ScopePlan;
     ScopeStatus: config.ScopeStatus;
     SearchMatches: admin.SearchMatches;
+    ServiceCounts: api.ServiceCounts;
     ServiceList: api.ServiceList;
     ServiceSummaries: api.ServiceSummaries;
     ServiceTraffic: api.ServiceTraffic;

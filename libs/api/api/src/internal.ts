@@ -49,6 +49,7 @@ export { localAuthor } from './local-author.js';
 export * from './contract/hosts/hosts.js';
 export { CALLER_HEADER } from './contract/registry/caller-progress.js';
 export { Evacuations } from './direct/fleet/evacuation/evacuations.js';
+export { rejectionsOf } from './direct/scope-lists.js';
 export { hostOperations } from './direct/hosts.js';
 export { guardedMayStop, mayStop, type MayStopOptions, type StopGuard } from './direct/fleet/stops/may-stop.js';
 export { canaryFinder, processFinder, setAsideFinder } from './direct/subscriber-processes.js';

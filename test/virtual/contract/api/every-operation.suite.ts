@@ -47,6 +47,11 @@ describe.each(WAYS)('every operation, %s', (way) => {
 
     expect(await call('config.namespaces')).toEqual({ namespaces: ['shop'] });
     expect(await call('config.applications', { namespace })).toEqual({ applications: ['cart'] });
+    expect(await call('config.scopes')).toMatchObject({ scopes: [{ scope: cart, release: 2 }] });
+    expect(await call('config.contents', { namespace })).toMatchObject({
+      scopes: [{ application: 'cart', documents: [{ name: 'main', content: expect.stringMatching(/^n: 2\n.*aes-gcm/) }] }],
+    });
+    expect(await call('config.contents', { namespace, after: 'cart' })).toEqual({ scopes: [] });
     expect(await call('config.status', cart)).toMatchObject({ scope: cart, release: 2 });
     expect(await call('config.status', { namespace })).toMatchObject({ scope: { namespace }, release: 0 });
     expect(await call('config.history', { ...cart, before: 2 })).toMatchObject({
@@ -201,6 +206,8 @@ describe.each(WAYS)('every operation, %s', (way) => {
     expect(await listed()).toMatchObject([{ health: 'warning', healthReason: 'backup: late' }]);
     expect(await kindOf('registry.reportCheck', { ...which, check: 'disk', health: 'passing' })).toBe('invalid-input');
     expect(await call('registry.services')).toEqual({ services: ['shop-db'] });
+    expect(await call('registry.counts')).toEqual({ services: [{ service: 'shop-db', healthy: 1, instances: 1 }] });
+    expect(await call('registry.counts', { tags: ['none'] })).toEqual({ services: [] });
     expect(await call('registry.changeAvailability', { ...which, status: 'DRAINING' })).toMatchObject({
       status: 'DRAINING',
     });

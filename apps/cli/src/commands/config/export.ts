@@ -1,6 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
-import type { ConfigApi } from '@corral/api';
-import type { Scope } from '@corral/live-config';
+import type { ConfigApi, ScopeContents } from '@corral/api';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { CommandFailedError } from '../../command.js';
@@ -10,7 +9,6 @@ import { Progress } from '../../output/progress.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { withStore } from './with-store.js';
 import { exportPathOf, schemaPathOf } from './as-code/read-folder.js';
-import { readScope } from './read-scope.js';
 
 /** `corral config export NAMESPACE DIR` */
 export function defineExport(parent: Command): void {
@@ -27,11 +25,7 @@ export function defineExport(parent: Command): void {
       if (existsSync(directory) && readdirSync(directory).length > 0) {
         throw new CommandFailedError(`${directory} is not empty; name a new directory`);
       }
-      const { documents, schemas } = await withStore(options, async (store) => {
-        const { applications } = await store.applications({ namespace });
-        const scopes: Scope[] = [{ namespace }, ...applications.map((application) => ({ namespace, application }))];
-        return exportAll(store, scopes, directory);
-      });
+      const { documents, schemas } = await withStore(options, (store) => exportAll(store, namespace, directory));
       if (documents + schemas === 0)
         throw new CommandFailedError(`namespace ${namespace} has no documents; "corral config list" shows them`);
       await show(options, { directory, documents, schemas }, () => [
@@ -45,7 +39,16 @@ interface Exported {
   readonly schemas: number;
 }
 
-async function exportAll(store: ConfigApi, scopes: readonly Scope[], directory: string): Promise<Exported> {
+async function* contentsOf(store: ConfigApi, namespace: string): AsyncGenerator<ScopeContents> {
+  let after: string | undefined;
+  do {
+    const { next, scopes } = await store.contents({ namespace, after });
+    yield* scopes;
+    after = next;
+  } while (after !== undefined);
+}
+
+async function exportAll(store: ConfigApi, namespace: string, directory: string): Promise<Exported> {
   const progress = new Progress('documents');
   const write = (path: string, text: string): void => {
     const file = join(directory, path);
@@ -54,12 +57,12 @@ async function exportAll(store: ConfigApi, scopes: readonly Scope[], directory: 
     progress.add();
   };
   const counts = { documents: 0, schemas: 0 };
-  for (const scope of scopes) {
-    const { documents, schemas } = await readScope(store, scope);
+  for await (const { application, documents, schemas: byName } of contentsOf(store, namespace)) {
+    const [scope, schemas] = [{ namespace, application }, Object.entries(byName)];
     for (const document of documents) write(exportPathOf(scope, document), document.content);
     for (const [name, schema] of schemas) write(schemaPathOf(scope, name), `${JSON.stringify(schema, undefined, 2)}\n`);
     counts.documents += documents.length;
-    counts.schemas += schemas.size;
+    counts.schemas += schemas.length;
   }
   progress.end();
   return counts;

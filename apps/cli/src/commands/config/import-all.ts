@@ -1,4 +1,5 @@
 import { type ConfigApi, isProblem, unlessMissing } from '@corral/api';
+import { inBatches } from '@corral/api/internal';
 import type { DesiredScope } from '@corral/live-config';
 import { checkScope, describeScope, documentId } from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
@@ -6,6 +7,9 @@ import { Progress } from '../../output/progress.js';
 import type { Release } from './as-code/checked-plan.js';
 import { printWarnings } from './document-options.js';
 import { documentIfAny, isRejection } from './with-store.js';
+
+/** A plan is work for the platform, so few are asked for at once. */
+const PLANS_AT_ONCE = 8;
 
 /** What is imported into one scope. Without `namespace`, it goes into the one that the import names. */
 export interface ImportedScope extends DesiredScope {
@@ -46,8 +50,9 @@ export async function importAll(
   // The defaults come first.
   const orderOf = ({ application, namespace }: ImportedScope): string =>
     `${Number(application !== undefined)} ${namespace}/${application}`;
-  for (const scope of scopes.toSorted((a, b) => (orderOf(a) < orderOf(b) ? -1 : 1)))
-    plans.push(await planOne(store, scope, target, plans));
+  const sorted = scopes.toSorted((a, b) => (orderOf(a) < orderOf(b) ? -1 : 1));
+  for (const group of [sorted.filter((each) => !each.application), sorted.filter((each) => each.application)])
+    plans.push(...(await inBatches(group, (scope) => planOne(store, scope, target, plans), PLANS_AT_ONCE)));
   if (target.dryRun === true) return plans.map(({ row }) => row);
   const isInvalid = plans.some(({ row }) => row.isFailed);
   const progress = new Progress('applications', plans.length);

@@ -1,5 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
-import type { ScopeStatus } from '@corral/live-config';
+import type { ScopeList } from '@corral/api';
 import { checkScope, describeScope, documentId } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
@@ -10,7 +10,7 @@ import { outputOption, show } from '../../output/output-option.js';
 import { problemIn } from '../../platform/with-api.js';
 import { tableOf } from '../../table.js';
 import { keyFileOption, keyOf, ofScope } from './document-options.js';
-import { describeRejections, type Rejection, rejectionsIn } from './rejections.js';
+import { describeRejections } from './rejections.js';
 import { noConfiguration, requireReleases, withStore } from './with-store.js';
 
 export function defineReads(parent: Command): void {
@@ -19,18 +19,7 @@ export function defineReads(parent: Command): void {
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral config list'] }))
     .action(async (options) => {
-      const scopes = await withStore(options, async (store) => {
-        const statuses = [];
-        for (const namespace of (await store.namespaces()).namespaces) {
-          const { applications } = await store.applications({ namespace, withRemoved: true });
-          for (const application of [undefined, ...applications])
-            statuses.push(await store.status({ namespace, application }));
-        }
-        const rows = [];
-        for (const status of statuses.filter(({ lastRelease }) => lastRelease > 0))
-          rows.push({ ...status, rejectedBy: (await rejectionsIn(store, status.scope)).get(status.release) });
-        return rows;
-      });
+      const { scopes } = await withStore(options, (store) => store.scopes());
       await show(options, scopes, () =>
         tableOf([
           ['scope', 'release', 'state'],
@@ -58,7 +47,7 @@ export function defineReads(parent: Command): void {
   defineGet(parent);
 }
 
-function stateOf(status: ScopeStatus & { readonly rejectedBy: readonly Rejection[] | undefined }): string {
+function stateOf(status: ScopeList['scopes'][number]): string {
   const { lastRelease, lastRollout, rejectedBy, removal, rollout } = status;
   if (removal !== undefined) return 'removed';
   const isWithdrawn = lastRollout?.release === lastRelease && lastRollout.outcome !== 'completed';

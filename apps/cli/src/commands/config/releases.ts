@@ -1,4 +1,6 @@
 import type { Command } from '@commander-js/extra-typings';
+import type { Rejection } from '@corral/api';
+import { rejectionsOf } from '@corral/api/internal';
 import type { ReleaseInfo } from '@corral/live-config';
 import { checkScope, documentId } from '@corral/live-config/internal';
 import { notes } from '../../command-line/help-text.js';
@@ -6,7 +8,7 @@ import { outputOption, show } from '../../output/output-option.js';
 import { tableOf } from '../../table.js';
 import { ofScope } from './document-options.js';
 import { defineDiff } from './keys/diff.js';
-import { describeRejections, type Rejection, rejectionsIn } from './rejections.js';
+import { describeRejections } from './rejections.js';
 import { defineRollback } from './rollback.js';
 import { defineRolloutStatus } from './rollout-status.js';
 import { defineSubscribers } from './subscribers.js';
@@ -20,8 +22,11 @@ export function defineReleases(parent: Command): void {
       const releases = await withStore(options, async (store) => {
         await requireReleases(store, scope);
         const { releases: all } = await store.history(checkScope(scope));
-        const rejections = await rejectionsIn(store, checkScope(scope));
-        return all.map((each) => ({ ...each, rejectedBy: rejections.get(each.release) }));
+        const { subscribers } = await store.subscribers(checkScope(scope));
+        return all.map((each) => {
+          const rejectedBy = rejectionsOf(subscribers, checkScope(scope), each.release);
+          return { ...each, rejectedBy: rejectedBy.length === 0 ? undefined : rejectedBy };
+        });
       });
       const rows = releases.map(({ author, changes, comment, createdAtMs, release, ...marks }) => [
         String(release),

@@ -11,7 +11,6 @@ import { hostOf } from '../../host/system-host.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { outputOption, show, showEvent } from '../../output/output-option.js';
 import { withProcessColumns } from '../../output/process-columns.js';
-import { Progress } from '../../output/progress.js';
 import { type PlatformOptions, viaPlatform } from '../../platform/platform-options.js';
 import { tableOf } from '../../table.js';
 import { isAllLocal } from '../run/own-address.js';
@@ -60,20 +59,7 @@ function defineList(group: Command): void {
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral service list'] }))
     .action(async (options) => {
-      const filter = filterOf(options);
-      const services = await withRegistry(options, async (registry) => {
-        const { services: names } = await registry.services();
-        const progress = new Progress('services', names.length);
-        const found = [];
-        for (const name of names) {
-          const instances = matching(await registry.instances({ service: name }, { isObserver: true }), filter);
-          if (filter === undefined || instances.length > 0)
-            found.push({ service: name, healthy: instances.filter(takesWork).length, instances: instances.length });
-          progress.add();
-        }
-        progress.end();
-        return found;
-      });
+      const { services } = await withRegistry(options, (registry) => registry.counts({ ...filterOf(options) }));
       await show(options, services, () =>
         tableOf([
           ['service', 'healthy', 'instances'],

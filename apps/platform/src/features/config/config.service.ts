@@ -37,6 +37,7 @@ export class ConfigService extends ApiService<ConfigOperations> {
     this.operations = {
       ...direct,
       status: (request, served) => limitedTo(served).status(request, served),
+      scopes: (request, served) => limitedTo(served).scopes(request, served),
       searchKeys: (request, served) => limitedTo(served).searchKeys(request, served),
       pendingApprovals: (request, served) => limitedTo(served).pendingApprovals(request, served),
       publish: (request, served) =>

@@ -1,5 +1,6 @@
 import { unlessMissing } from '@corral/api';
 import {
+  countsOf,
   readable,
   REGISTRY,
   type RegistryOperations,
@@ -15,6 +16,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import { hasHiddenHeaders, withStoredHeaders } from './hidden-headers.js';
+import { ServiceHistories } from './history/service-histories.js';
 import { RegistryFeeds } from './registry-feeds.js';
 
 const GRAPH_MS = 5000;
@@ -32,6 +34,7 @@ export class RegistryService extends ApiService<RegistryOperations> {
     private readonly registry: Registry,
     feeds: RegistryFeeds,
     journal: Journal,
+    histories: ServiceHistories,
   ) {
     super(REGISTRY, ensemble);
     const direct = registryOperations({ client: ensemble.client, journal }, registry);
@@ -42,6 +45,11 @@ export class RegistryService extends ApiService<RegistryOperations> {
         if (stale !== undefined) served.call.markStale?.();
         const services = stale ?? (await direct.services(request, served)).services;
         return { services: readable(served.call.caller, services, (service) => theService({ service })) };
+      },
+      counts: async (filter, served) => {
+        const [{ services }] = await Promise.all([this.operations.services({}, served), ensemble.within(histories.loaded())]);
+        const known = new Map(histories.listed().map(({ instances, service }) => [service, instances]));
+        return countsOf(services.map((service) => ({ service, instances: known.get(service) ?? [] })), filter);
       },
       callGraph: async (_request, { call }) => {
         const { edges, gaps } = await this.#sharedGraph();

@@ -28,6 +28,7 @@ import type { RolloutOperations } from '../contract/config/rollouts.js';
 import { applicationOf, DEFAULTS } from '../contract/config/scope.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
 import { type Actor, DirectCalls, type DirectCall, type DirectParts, type Implementation } from './calls.js';
+import { listScopes, readContents } from './scope-lists.js';
 import { canaryFinder } from './subscriber-processes.js';
 
 type ScopeFilter = (scope: Scope) => boolean;
@@ -46,7 +47,7 @@ export function configOperations(
     return result;
   };
   return {
-    ...documents(store, recorded),
+    ...documents(store, recorded, mayRead),
     ...releases(store, recorded),
     ...rollouts(store, recorded, mayRead),
     ...keys(store, recorded, mayRead),
@@ -75,11 +76,13 @@ export function directConfig(
   };
 }
 
-const documents = (store: ConfigStore, recorded: Recorder): Implementation<DocumentOperations> => ({
+const documents = (store: ConfigStore, recorded: Recorder, mayRead: ScopeFilter): Implementation<DocumentOperations> => ({
   namespaces: async (_request, { signal }) => ({ namespaces: await store.listNamespaces({ signal }) }),
   applications: async ({ namespace, withRemoved }, { signal }) => ({
     applications: await store.listApplications(namespace, { withRemoved, signal }),
   }),
+  scopes: (_request, { signal }) => listScopes(store, mayRead, { signal }),
+  contents: ({ after, namespace }, { signal }) => readContents(store, namespace, after, { signal }),
   documents: async ({ release, ...scope }, { signal }) => ({
     documents: await store.listDocuments(scope, { release, signal }),
   }),

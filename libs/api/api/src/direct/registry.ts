@@ -4,13 +4,14 @@ import {
   InstanceExistsError,
   InvalidInstanceError,
   LeaseNotFoundError,
+  matchesFilter,
   Registry,
   RegistryClosedError,
   RegistryError,
   type RegistryOptions,
   type ServiceInstance,
 } from '@corral/registry';
-import { changeAvailability, type LocalCaller, PLAIN_WATCH, storeReport } from '@corral/registry/internal';
+import { changeAvailability, type LocalCaller, PLAIN_WATCH, storeReport, takesWork } from '@corral/registry/internal';
 import { validateInput } from '../contract/input/validate-input.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
 import { CheckReportDto, RegisterDto, UpdateInstanceDto, WatchFilterDto } from '../contract/registry/inputs.js';
@@ -21,11 +22,30 @@ import {
   type RegistryApi,
   type RegistryOperations,
 } from '../contract/registry/registry.js';
+import type { ServiceCounts } from '../contract/registry/responses.js';
+import { inBatches } from '../serving/in-batches.js';
 import { answerTraffic } from '../traffic/answer-traffic.js';
 import { type Actor, type DirectCall, DirectCalls, type DirectParts, type Implementation } from './calls.js';
 import type { CallerProgress } from '../contract/registry/caller-progress.js';
 
 export const openRegistry = (client: Client, options: RegistryOptions): Registry => new Registry(client, options);
+
+interface ListedInstances {
+  readonly service: string;
+  readonly instances: readonly ServiceInstance[];
+}
+
+export function countsOf(
+  all: readonly ListedInstances[],
+  { healthy, metadata, tags }: WatchFilterDto,
+): ServiceCounts {
+  const services = all.flatMap(({ instances, service }) => {
+    const found = instances.filter((each) => matchesFilter(each, { metadata, tags }) && (healthy !== true || takesWork(each)));
+    const isListed = found.length > 0 || (healthy ?? metadata ?? tags) === undefined;
+    return isListed ? { service, healthy: found.filter(takesWork).length, instances: found.length } : [];
+  });
+  return { services };
+}
 
 export function registryOperations(
   { client, journal }: DirectParts,
@@ -38,6 +58,10 @@ export function registryOperations(
   };
   return {
     services: async (_request, { signal }) => ({ services: await registry.services({ signal }) }),
+    counts: async (filter, { signal }) => {
+      const read = async (service: string): Promise<ListedInstances> => ({ service, instances: await registry.instances(service, { signal }) });
+      return countsOf(await inBatches(await registry.services({ signal }), read), filter);
+    },
     callers: ({ service }, { signal }) => registry.callers(service, { signal }),
     callGraph: (_request, { signal }) => registry.callGraph({ signal }),
     confirmations: async ({ id, service }, { signal }) => {

@@ -11,6 +11,7 @@ import { CONFIG, type ConfigApi, type ConfigOperations } from '../contract/confi
 import { SCOPE_PATH } from '../contract/config/scope.js';
 import type { CallOptions } from '../contract/operation.js';
 import { isProblem } from '../contract/problem.js';
+import { inBatches } from '../serving/in-batches.js';
 import type { Connection } from './connection.js';
 import { remoteOperations } from './operations.js';
 
@@ -71,12 +72,8 @@ export async function readRelease(
   options?: CallOptions,
 ): Promise<{ release: number; documents: StoredDocument[] }> {
   const { release } = await config.status(scope, options);
-  const documents: StoredDocument[] = [];
-  for (const { name, profile } of release === 0
-    ? []
-    : (await config.documents({ ...scope, release }, options)).documents) {
-    if (profile === undefined || profiles?.includes(profile) !== false)
-      documents.push(await config.document({ ...scope, name, profile, release }, options));
-  }
+  const { documents: listed } = release === 0 ? { documents: [] } : await config.documents({ ...scope, release }, options);
+  const wanted = listed.filter(({ profile }) => profile === undefined || profiles?.includes(profile) !== false);
+  const documents = await inBatches(wanted, ({ name, profile }) => config.document({ ...scope, name, profile, release }, options));
   return { release, documents };
 }

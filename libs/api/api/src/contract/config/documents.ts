@@ -15,7 +15,7 @@ import { NAME, type NameRule } from '../input/names.js';
 import type { Feature, Nothing, Operation } from '../operation.js';
 import { anyGrant, theNamespace } from '../subject.js';
 import { ReleaseNoteDto } from './release-inputs.js';
-import type { ApplicationList, DocumentList, NamespaceList, Reencryption, RevealedValue } from './responses.js';
+import type { ApplicationList, DocumentList, NamespaceContents, NamespaceList, ScopeList, Reencryption, RevealedValue } from './responses.js';
 import { NAMESPACE_PATH, type NamespaceRef, RELEASE_MAX, RELEASE_WORK_MS, type Scope, SCOPE_PATH } from './scope.js';
 
 export class ApplicationsQuery {
@@ -97,9 +97,16 @@ export interface DocumentRef extends Scope {
   readonly name: string;
 }
 
+export class ContentsQuery {
+  @TextField({ description: 'The field next of the page before', optional: true, min: 1, max: 256 })
+  readonly after?: string;
+}
+
 export interface DocumentOperations {
   readonly namespaces: Operation<Nothing, NamespaceList>;
   readonly applications: Operation<NamespaceRef & ApplicationsQuery, ApplicationList>;
+  readonly scopes: Operation<Nothing, ScopeList>;
+  readonly contents: Operation<NamespaceRef & ContentsQuery, NamespaceContents>;
   readonly documents: Operation<Scope & ReleaseQuery, DocumentList>;
   readonly document: Operation<DocumentRef & DocumentQuery, StoredDocument>;
   readonly revealValue: Operation<Scope & RevealValueDto, RevealedValue>;
@@ -136,6 +143,22 @@ export const DOCUMENT_OPERATIONS: Feature<DocumentOperations>['operations'] = {
     input: ApplicationsQuery,
     role: 'reader',
     on: theNamespace,
+  },
+  scopes: {
+    id: 'listScopes',
+    summary: 'List the applications and defaults of all namespaces, each with its status',
+    http: 'GET /v1/config/scopes',
+    role: 'reader',
+    on: anyGrant,
+  },
+  contents: {
+    id: 'getNamespaceContents',
+    summary: 'Get the documents and schemas of a namespace, in pages; encrypted values stay encrypted',
+    http: `GET ${NAMESPACE_PATH}/contents`,
+    input: ContentsQuery,
+    role: 'reader',
+    on: theNamespace,
+    workMs: RELEASE_WORK_MS,
   },
   documents: {
     id: 'listDocuments',

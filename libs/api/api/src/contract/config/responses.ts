@@ -7,7 +7,8 @@ import type {
   ReleaseInfo,
   ScopeStatus,
 } from '@corral/live-config';
-import type { CountQuestion, DocumentInfo, Soak, SubscriberInfo } from '@corral/live-config/internal';
+import type { ScopeStatus } from '@corral/live-config';
+import type { CountQuestion, DocumentInfo, StoredDocument, Soak, SubscriberInfo } from '@corral/live-config/internal';
 
 /** An effective configuration as JSON. */
 export interface EffectiveDocument {
@@ -144,4 +145,29 @@ export interface RevealedKey {
 export interface StoredDeclaration {
   /** Equal declarations have the same id. */
   readonly id: string;
+}
+
+/** A subscriber that rejects a release. */
+export interface Rejection {
+  readonly instanceId: string;
+  readonly error: string;
+}
+
+/** The scopes that the caller may read, and that have had a release. */
+export interface ScopeList {
+  readonly scopes: readonly (ScopeStatus & { readonly rejectedBy?: readonly Rejection[] | undefined })[];
+}
+
+/** The documents and schemas of the release in force, as they are stored. */
+export interface ScopeContents {
+  /** This is absent for the defaults of the namespace. */
+  readonly application?: string | undefined;
+  readonly documents: readonly StoredDocument[];
+  readonly schemas: Readonly<Record<string, unknown>>;
+}
+
+export interface NamespaceContents {
+  readonly scopes: readonly ScopeContents[];
+  /** The value of `after` for the next page, if there is one. */
+  readonly next?: string | undefined;
 }

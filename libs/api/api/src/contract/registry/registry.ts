@@ -26,7 +26,7 @@ import {
   type UpdateInstanceDto,
   type WatchFilterDto,
 } from './inputs.js';
-import type { ServiceList } from './responses.js';
+import type { ServiceCounts, ServiceList } from './responses.js';
 
 export interface ServiceRef {
   readonly service: string;
@@ -38,6 +38,7 @@ export interface InstanceRef extends ServiceRef {
 
 export interface RegistryOperations {
   readonly services: Operation<Nothing, ServiceList>;
+  readonly counts: Operation<WatchFilterDto, ServiceCounts>;
   readonly callers: Operation<ServiceRef, ServiceCallers>;
   readonly callGraph: Operation<Nothing, CallGraph>;
   /**
@@ -117,6 +118,15 @@ export const REGISTRY: Feature<RegistryOperations> = {
       grpc: 'ListServices',
       role: 'reader',
       on: anyGrant,
+    },
+    counts: {
+      id: 'countInstances',
+      summary: 'Count the instances of each service that match a filter',
+      http: 'POST /v1/registry/counts',
+      input: WatchFilterDto,
+      role: 'reader',
+      on: anyGrant,
+      effect: 'reads',
     },
     callers: {
       id: 'listCallers',

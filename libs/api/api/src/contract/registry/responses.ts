@@ -19,6 +19,11 @@ export interface ServiceList {
   readonly services: readonly string[];
 }
 
+/** The services that the caller may read. With a filter, it lists those that have a matching instance. */
+export interface ServiceCounts {
+  readonly services: readonly { readonly service: string; readonly healthy: number; readonly instances: number }[];
+}
+
 /** The current state of a service. */
 export interface InstanceList {
   readonly service: string;
