@@ -8,6 +8,13 @@ export interface paths {
       readonly 200: components['schemas']['ApplicationList'];
     };
   };
+  readonly '/v1/config/scopes': { readonly get: { readonly 200: components['schemas']['ScopeList'] } };
+  readonly '/v1/config/namespaces/{namespace}/contents': {
+    readonly get: {
+      readonly query: { readonly after?: string };
+      readonly 200: components['schemas']['NamespaceContents'];
+    };
+  };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/documents': {
     readonly get: {
       readonly query: { readonly release?: number };
@@ -319,6 +326,12 @@ export interface paths {
     readonly get: { readonly 200: components['schemas']['CheckResults'] };
   };
   readonly '/v1/registry/services': { readonly get: { readonly 200: components['schemas']['ServiceList'] } };
+  readonly '/v1/registry/counts': {
+    readonly post: {
+      readonly body: components['schemas']['WatchFilterDto'];
+      readonly 200: components['schemas']['ServiceCounts'];
+    };
+  };
   readonly '/v1/registry/services/{service}/callers': {
     readonly get: { readonly 200: components['schemas']['ServiceCallers'] };
   };
@@ -1119,6 +1132,11 @@ export interface components {
       readonly document?: string;
       readonly author?: string;
       readonly comment?: string;
+    };
+    readonly WatchFilterDto: {
+      readonly tags?: readonly string[];
+      readonly metadata?: { readonly [key: string]: string };
+      readonly healthy?: boolean;
     };
     readonly InstanceDrainDto: {
       readonly minMs?: number;
@@ -2418,6 +2436,57 @@ export interface components {
       readonly gateTimeoutMs?: number;
       readonly promote?: 'auto' | 'manual';
     };
+    readonly NamespaceContents: {
+      readonly scopes: readonly {
+        readonly application?: string;
+        readonly documents: readonly components['schemas']['Document'][];
+        readonly schemas: { readonly [key: string]: unknown };
+      }[];
+      readonly next?: string;
+    };
+    readonly ScopeList: {
+      readonly scopes: readonly {
+        readonly rejectedBy?: readonly { readonly instanceId: string; readonly error: string }[];
+        readonly scope: { readonly namespace: string; readonly application?: string };
+        readonly release: number;
+        readonly lastRelease: number;
+        readonly rollout?: components['schemas']['Rollout'];
+        readonly lastRollout?: components['schemas']['RolloutOutcome'];
+        readonly watch?: {
+          readonly allowRefusals?: boolean;
+          readonly allowSlower?: boolean;
+          readonly watchMs?: number;
+          readonly release: number;
+          readonly base: number;
+          readonly earlierBases?: readonly number[];
+          readonly status: 'watching' | 'passed' | 'suspected';
+          readonly reason?: string;
+          readonly suspectedAtMs?: number;
+          readonly goingBack?: {
+            readonly release: number;
+            readonly record: {
+              readonly hash: string;
+              readonly sizeBytes: number;
+              readonly encoding: 'plain' | 'brotli';
+              readonly parts: number;
+            };
+            readonly replicas: readonly string[];
+            readonly staying?: readonly string[];
+          };
+          readonly result?: string;
+          readonly restores?: number;
+          readonly rollbackError?: string;
+          readonly endsAtMs?: number;
+          readonly endsAfterMs?: number;
+        };
+        readonly removal?: {
+          readonly release: number;
+          readonly author: string;
+          readonly comment: string;
+          readonly atMs: number;
+        };
+      }[];
+    };
     readonly ScopePlan: {
       readonly strategy?: string;
       readonly stages?: readonly components['schemas']['RolloutStage'][];
@@ -2497,6 +2566,9 @@ export interface components {
         readonly id?: string;
         readonly address?: string;
       }[];
+    };
+    readonly ServiceCounts: {
+      readonly services: readonly { readonly service: string; readonly healthy: number; readonly instances: number }[];
     };
     readonly ServiceList: { readonly services: readonly string[] };
     readonly ServiceSummaries: {

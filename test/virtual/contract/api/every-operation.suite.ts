@@ -49,7 +49,9 @@ describe.each(WAYS)('every operation, %s', (way) => {
     expect(await call('config.applications', { namespace })).toEqual({ applications: ['cart'] });
     expect(await call('config.scopes')).toMatchObject({ scopes: [{ scope: cart, release: 2 }] });
     expect(await call('config.contents', { namespace })).toMatchObject({
-      scopes: [{ application: 'cart', documents: [{ name: 'main', content: expect.stringMatching(/^n: 2\n.*aes-gcm/) }] }],
+      scopes: [
+        { application: 'cart', documents: [{ name: 'main', content: expect.stringMatching(/^n: 2\n.*aes-gcm/) }] },
+      ],
     });
     expect(await call('config.contents', { namespace, after: 'cart' })).toEqual({ scopes: [] });
     expect(await call('config.status', cart)).toMatchObject({ scope: cart, release: 2 });

@@ -1,4 +1,4 @@
-import { unlessMissing } from '@corral/api';
+import { type ServiceList, unlessMissing } from '@corral/api';
 import {
   countsOf,
   readable,
@@ -14,7 +14,7 @@ import { type CallGraph, Registry } from '@corral/registry';
 import { CheckReports, readServices } from '@corral/registry/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { ApiService, type Served } from '../../core/operations/api.service.js';
+import { ApiService, type Served, type ServedCall } from '../../core/operations/api.service.js';
 import { hasHiddenHeaders, withStoredHeaders } from './hidden-headers.js';
 import { ServiceHistories } from './history/service-histories.js';
 import { RegistryFeeds } from './registry-feeds.js';
@@ -38,18 +38,22 @@ export class RegistryService extends ApiService<RegistryOperations> {
   ) {
     super(REGISTRY, ensemble);
     const direct = registryOperations({ client: ensemble.client, journal }, registry);
+    const listServices = async (served: ServedCall): Promise<ServiceList> => {
+      const stale = await ensemble.readStale((reader) => readServices(reader, registry.layout.root));
+      if (stale !== undefined) served.call.markStale?.();
+      const services = stale ?? (await direct.services({}, served)).services;
+      return { services: readable(served.call.caller, services, (service) => theService({ service })) };
+    };
     this.operations = {
       ...direct,
-      services: async (request, served) => {
-        const stale = await ensemble.readStale((reader) => readServices(reader, registry.layout.root));
-        if (stale !== undefined) served.call.markStale?.();
-        const services = stale ?? (await direct.services(request, served)).services;
-        return { services: readable(served.call.caller, services, (service) => theService({ service })) };
-      },
+      services: (_request, served) => listServices(served),
       counts: async (filter, served) => {
-        const [{ services }] = await Promise.all([this.operations.services({}, served), ensemble.within(histories.loaded())]);
+        const [{ services }] = await Promise.all([listServices(served), ensemble.within(histories.loaded())]);
         const known = new Map(histories.listed().map(({ instances, service }) => [service, instances]));
-        return countsOf(services.map((service) => ({ service, instances: known.get(service) ?? [] })), filter);
+        return countsOf(
+          services.map((service) => ({ service, instances: known.get(service) ?? [] })),
+          filter,
+        );
       },
       callGraph: async (_request, { call }) => {
         const { edges, gaps } = await this.#sharedGraph();

@@ -76,7 +76,11 @@ export function directConfig(
   };
 }
 
-const documents = (store: ConfigStore, recorded: Recorder, mayRead: ScopeFilter): Implementation<DocumentOperations> => ({
+const documents = (
+  store: ConfigStore,
+  recorded: Recorder,
+  mayRead: ScopeFilter,
+): Implementation<DocumentOperations> => ({
   namespaces: async (_request, { signal }) => ({ namespaces: await store.listNamespaces({ signal }) }),
   applications: async ({ namespace, withRemoved }, { signal }) => ({
     applications: await store.listApplications(namespace, { withRemoved, signal }),

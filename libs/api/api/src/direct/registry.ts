@@ -35,12 +35,11 @@ interface ListedInstances {
   readonly instances: readonly ServiceInstance[];
 }
 
-export function countsOf(
-  all: readonly ListedInstances[],
-  { healthy, metadata, tags }: WatchFilterDto,
-): ServiceCounts {
+export function countsOf(all: readonly ListedInstances[], { healthy, metadata, tags }: WatchFilterDto): ServiceCounts {
   const services = all.flatMap(({ instances, service }) => {
-    const found = instances.filter((each) => matchesFilter(each, { metadata, tags }) && (healthy !== true || takesWork(each)));
+    const found = instances.filter(
+      (each) => matchesFilter(each, { metadata, tags }) && (healthy !== true || takesWork(each)),
+    );
     const isListed = found.length > 0 || (healthy ?? metadata ?? tags) === undefined;
     return isListed ? { service, healthy: found.filter(takesWork).length, instances: found.length } : [];
   });
@@ -59,7 +58,10 @@ export function registryOperations(
   return {
     services: async (_request, { signal }) => ({ services: await registry.services({ signal }) }),
     counts: async (filter, { signal }) => {
-      const read = async (service: string): Promise<ListedInstances> => ({ service, instances: await registry.instances(service, { signal }) });
+      const read = async (service: string): Promise<ListedInstances> => ({
+        service,
+        instances: await registry.instances(service, { signal }),
+      });
       return countsOf(await inBatches(await registry.services({ signal }), read), filter);
     },
     callers: ({ service }, { signal }) => registry.callers(service, { signal }),

@@ -8,7 +8,7 @@ import { inBatches } from '../serving/in-batches.js';
 /** A page ends with the scope that takes it beyond this length. */
 const PAGE_LENGTH = 4 * 1024 * 1024;
 
-type Call = { readonly signal: AbortSignal };
+type Call = { readonly signal: AbortSignal | undefined };
 
 /** Returns the subscribers that reject this release of the scope. One that runs the release has rejected a change of the other level. */
 export function rejectionsOf(subscribers: readonly SubscriberInfo[], scope: Scope, release: number): Rejection[] {
@@ -18,7 +18,11 @@ export function rejectionsOf(subscribers: readonly SubscriberInfo[], scope: Scop
   );
 }
 
-export async function listScopes(store: ConfigStore, mayRead: (scope: Scope) => boolean, call: Call): Promise<ScopeList> {
+export async function listScopes(
+  store: ConfigStore,
+  mayRead: (scope: Scope) => boolean,
+  call: Call,
+): Promise<ScopeList> {
   const found = await inBatches((await store.listScopes(call)).filter(mayRead), async (scope) => {
     const own = scope.application === undefined ? [] : store.subscribers(scope, call);
     const [status, subscribers] = await Promise.all([store.status(scope, call), own]);
@@ -27,7 +31,9 @@ export async function listScopes(store: ConfigStore, mayRead: (scope: Scope) => 
   const scopes = found.flatMap(({ status, subscribers: own }) => {
     const { application, namespace } = status.scope;
     const subscribers =
-      application !== undefined ? own : found.flatMap((each) => (each.status.scope.namespace === namespace ? each.subscribers : []));
+      application !== undefined
+        ? own
+        : found.flatMap((each) => (each.status.scope.namespace === namespace ? each.subscribers : []));
     const rejectedBy = rejectionsOf(subscribers, status.scope, status.release);
     return status.lastRelease === 0 ? [] : { ...status, ...(rejectedBy.length > 0 && { rejectedBy }) };
   });
@@ -51,8 +57,13 @@ export async function readContents(
     const { release } = await store.status(scope, call);
     if (release === 0) continue;
     const [at, info] = [{ release, ...call }, await store.release(scope, release, call)];
-    const documents = await inBatches(info.documents, ({ name: own, profile }) => store.getDocument(scope, { name: own, profile }, at));
-    const schemas = await inBatches(info.schemas, async (own) => [own, await store.getSchema(scope, own, call)] as const);
+    const documents = await inBatches(info.documents, ({ name: own, profile }) =>
+      store.getDocument(scope, { name: own, profile }, at),
+    );
+    const schemas = await inBatches(
+      info.schemas,
+      async (own) => [own, await store.getSchema(scope, own, call)] as const,
+    );
     scopes.push({ application: scope.application, documents, schemas: Object.fromEntries(schemas) });
     length += JSON.stringify(scopes.at(-1)).length;
   }

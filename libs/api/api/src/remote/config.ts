@@ -72,8 +72,11 @@ export async function readRelease(
   options?: CallOptions,
 ): Promise<{ release: number; documents: StoredDocument[] }> {
   const { release } = await config.status(scope, options);
-  const { documents: listed } = release === 0 ? { documents: [] } : await config.documents({ ...scope, release }, options);
+  const { documents: listed } =
+    release === 0 ? { documents: [] } : await config.documents({ ...scope, release }, options);
   const wanted = listed.filter(({ profile }) => profile === undefined || profiles?.includes(profile) !== false);
-  const documents = await inBatches(wanted, ({ name, profile }) => config.document({ ...scope, name, profile, release }, options));
+  const documents = await inBatches(wanted, ({ name, profile }) =>
+    config.document({ ...scope, name, profile, release }, options),
+  );
   return { release, documents };
 }

@@ -14,7 +14,7 @@ const routesWith = (timeoutMs?: number) =>
 it.each([
   [undefined, undefined, 30_000],
   [60_000, undefined, 61_000],
-  [Infinity, undefined, 2 ** 31 - 1],
+  [Infinity, undefined, Infinity],
   [60_000, 5000, 5000],
 ])('a call with the timeout %s and the option %s may take %s ms', async (timeoutMs, option, expected) => {
   expect(

@@ -15,7 +15,15 @@ import { NAME, type NameRule } from '../input/names.js';
 import type { Feature, Nothing, Operation } from '../operation.js';
 import { anyGrant, theNamespace } from '../subject.js';
 import { ReleaseNoteDto } from './release-inputs.js';
-import type { ApplicationList, DocumentList, NamespaceContents, NamespaceList, ScopeList, Reencryption, RevealedValue } from './responses.js';
+import type {
+  ApplicationList,
+  DocumentList,
+  NamespaceContents,
+  NamespaceList,
+  ScopeList,
+  Reencryption,
+  RevealedValue,
+} from './responses.js';
 import { NAMESPACE_PATH, type NamespaceRef, RELEASE_MAX, RELEASE_WORK_MS, type Scope, SCOPE_PATH } from './scope.js';
 
 export class ApplicationsQuery {

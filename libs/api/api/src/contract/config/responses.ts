@@ -7,7 +7,6 @@ import type {
   ReleaseInfo,
   ScopeStatus,
 } from '@corral/live-config';
-import type { ScopeStatus } from '@corral/live-config';
 import type { CountQuestion, DocumentInfo, StoredDocument, Soak, SubscriberInfo } from '@corral/live-config/internal';
 
 /** An effective configuration as JSON. */

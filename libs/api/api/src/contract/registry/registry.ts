@@ -24,7 +24,7 @@ import {
   type RegisterDto,
   StaticInstanceDto,
   type UpdateInstanceDto,
-  type WatchFilterDto,
+  WatchFilterDto,
 } from './inputs.js';
 import type { ServiceCounts, ServiceList } from './responses.js';
 
