@@ -1,4 +1,4 @@
-import { getMetadataStorage, ValidationTypes } from 'class-validator';
+import { getMetadataStorage, ValidationTypes } from './validators.js';
 import { constraintsOf, type InputClass } from './input-fields.js';
 
 type Check = (input: Readonly<Record<string, unknown>>) => boolean;

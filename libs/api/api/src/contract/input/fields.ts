@@ -16,7 +16,7 @@ import {
   Min,
   ValidateBy,
   ValidateIf,
-} from 'class-validator';
+} from './validators.js';
 import { Converted, type InputClass } from './input-fields.js';
 import { NAME, type NameRule } from './names.js';
 

@@ -1,4 +1,4 @@
-import { getMetadataStorage } from 'class-validator';
+import { getMetadataStorage } from './validators.js';
 
 /** A class whose fields have decorators of class-validator. */
 export type InputClass<T extends object = object> = new () => T;

@@ -1,14 +1,16 @@
 import { nearest } from '@corral/primitives';
-import { validateSync, type ValidationError } from 'class-validator';
+import type { ValidationError } from 'class-validator';
 import { type FieldProblem, invalidFields } from '../problem.js';
 import { passesFastPath } from './fast-path.js';
 import { type Conversion, fieldsOf, type InputClass } from './input-fields.js';
+import { Validator } from './validators.js';
 
 /** The most problems that one answer lists. Validation stops there, so a long invalid list costs little. */
 const PROBLEMS_MAX = 50;
 /** An unknown field name is cut to this length before a similar one is looked for, because that search is slow for long names. */
 const NAME_LENGTH_MAX = 64;
 const OPTIONS = { stopAtFirstError: true, forbidUnknownValues: false };
+const validator = new Validator();
 
 type Fields = Record<string, unknown>;
 
@@ -72,7 +74,7 @@ function readObject(inputClass: InputClass, plain: Fields, prefix: string, conte
     else input[name] = field.fromText ? field.fromText(plain[name]) : plain[name];
   }
   if (problems.length >= PROBLEMS_MAX) return input;
-  const errors = passesFastPath(inputClass, input) ? undefined : validateSync(input, OPTIONS);
+  const errors = passesFastPath(inputClass, input) ? undefined : validator.validateSync(input, OPTIONS);
   for (const [name, { fromValid, hasAnyKeys, part }] of fields) {
     const error = errors?.find(({ property }) => property === name);
     const value = input[name];
