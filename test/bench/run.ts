@@ -43,6 +43,7 @@ import {
   START_ROW_NAME,
   TLS_ROW_NAMES,
   TLS_ROWS,
+  WAITS_ROW_NAME,
   XDS_ROW_NAME,
 } from './rows.js';
 import { compareWithBaseline, renderComparisons } from './run-baseline.js';
@@ -69,6 +70,7 @@ import { measureGrowth, measureStalls } from './run-stalls.js';
 import { measureStart } from './run-start.js';
 import { measureTemplates } from './run-templates.js';
 import { measureUpstream } from './run-upstream.js';
+import { measureWaits } from './run-waits.js';
 import { measureXds } from './run-xds.js';
 import type { ServerKind } from './servers.js';
 import { goalMet, loadFigures, millionFigures, renderTable, type Figure } from './table.js';
@@ -111,6 +113,7 @@ async function measureAll(options: BenchOptions, progress: (line: string) => voi
     if (options.rows.includes(GROWTH_ROW_NAME)) figures.push(...(await measureGrowth(options, progress)));
     if (options.rows.includes(RUN_ROW_NAME)) figures.push(...(await measureTemplates(options, progress)));
     if (options.rows.includes(UPSTREAM_ROW_NAME)) figures.push(...(await measureUpstream(options, progress)));
+    if (options.rows.includes(WAITS_ROW_NAME)) figures.push(...(await measureWaits(options, progress)));
     if (options.rows.includes(DEMO_ROW_NAME)) figures.push(...(await measureDemo(progress)));
     if (options.rows.includes(DEFAULT_FAILOVER_ROW_NAME))
       figures.push(...(await measureDefaultOutages(options, progress)));

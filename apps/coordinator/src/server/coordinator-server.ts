@@ -15,6 +15,7 @@ import { diskSpaceOf } from './files/disk-space.js';
 import { openEnsembleMember } from './member/ensemble-parts.js';
 import { readEnsembleSecret } from './security/ensemble-secret.js';
 import { IdleMemory } from './idle-memory.js';
+import { startTicks } from './member-ticks.js';
 import { importApacheData } from './files/import-apache-data.js';
 import { listenWithRetry } from './ports/listen-with-retry.js';
 import { openLoneMember } from './member/lone-member.js';
@@ -28,18 +29,12 @@ import type { TreeCare } from './repair/tree-care.js';
 import { type MemberTracing, startWriteTracing } from '../tracing/start-write-tracing.js';
 import { StartFailedError } from './start-failure.js';
 
-/**
- * The longest interval between two ticks of the member. It is half a step of session expiry, so a session expires less than a tenth of a
- * second late. The member ticks more often if containers and TTLs have a shorter check interval.
- */
-const TURN_MS_MAX = 25;
-
 /** The resources that exist only while the member runs. */
 interface Running {
   readonly directories: PreparedDirectories;
   readonly member: ServedMember;
   readonly recovery: FullDiskRecovery;
-  readonly timer: NodeJS.Timeout;
+  readonly stopTicks: () => void;
   readonly audit: AuditLog | undefined;
   readonly tracing: MemberTracing | undefined;
 }
@@ -205,17 +200,18 @@ export class CoordinatorServer implements Coordinator {
       fatal: care.fatal,
       logger: storageLogger,
     });
-    // After the process has stalled, the clients' pings are waiting in the sockets. The tick runs in `setImmediate`, so that those pings
-    // are read before sessions are checked for expiry.
     const idleMemory = new IdleMemory();
     const tick = (): void => {
       member.tick();
       if (this.#phase === 'serving') recovery.tick(performance.now());
       idleMemory.tick(member.requestsReceived, performance.now(), performance.eventLoopUtilization().active);
     };
-    const turnMs = Math.min(TURN_MS_MAX, this.#config.containerCheckIntervalMs);
-    const timer = setInterval(() => setImmediate(tick), turnMs);
-    return { directories, member, recovery, timer, audit, tracing };
+    const stopTicks = startTicks(tick, {
+      isAlone: this.#config.ensemble === undefined,
+      intervalMsMax: this.#config.containerCheckIntervalMs,
+      requestCount: () => member.requestsReceived,
+    });
+    return { directories, member, recovery, stopTicks, audit, tracing };
   }
 
   #treeCare(): TreeCare {
@@ -233,9 +229,9 @@ export class CoordinatorServer implements Coordinator {
     const running = this.#running;
     this.#phase = 'stopping';
     if (running !== undefined) {
-      const { audit, directories, member, recovery, timer, tracing } = running;
+      const { audit, directories, member, recovery, stopTicks, tracing } = running;
       this.#clients.listener.stopAccepting();
-      clearInterval(timer);
+      stopTicks();
       await recovery.idle();
       // The member stops first, so that connections get their pending responses before the files close.
       await member.stop();

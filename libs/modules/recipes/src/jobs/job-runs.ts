@@ -104,6 +104,12 @@ export async function storeRun(client: Client, name: string, run: JobRun, call: 
     else if (runs[index]!.state !== 'finished') runs[index] = run;
     return Buffer.from(encodeRecord({ runs: runs.slice(0, RUNS_MAX) }));
   };
+  // This member's copy is nearly always current, and a stale one fails the version check, so the usual case needs no `sync`.
+  const seen = await client.getOrUndefined(path, call);
+  const isStored =
+    seen &&
+    (await client.set(path, withRun(seen.data), { ...call, version: seen.stat.version }).catch(() => undefined));
+  if (isStored !== undefined) return;
   await prepareJob(client, name, call.signal);
   // The change is idempotent, so a write whose reply was lost is simply made again.
   await updateZnode(client, path, (znode) => ({ data: withRun(znode?.data), find: () => false }), call);

@@ -1,4 +1,5 @@
 import type { Fence } from '@corral/client';
+import { FastPath } from '../input/fast-path.js';
 import { IntegerField, TextField } from '../input/fields.js';
 import { checkName, type NameRule, ZNODE_NAME } from '../input/names.js';
 import {
@@ -23,6 +24,7 @@ export interface Holdable {
 }
 
 /** A request to acquire a lock or a leadership with a lease. */
+@FastPath()
 export class AcquireDto {
   @IntegerField({
     description: 'How long it is held after the last heartbeat',

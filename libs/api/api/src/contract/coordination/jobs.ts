@@ -1,3 +1,4 @@
+import { FastPath } from '../input/fast-path.js';
 import { type JobRun, RUN_ERROR_LENGTH_MAX, RUN_STATES } from '@corral/recipes/internal';
 import { ChoiceField, FlagField, IntegerField, TextField } from '../input/fields.js';
 import { NAME, type NameRule, ZNODE_NAME } from '../input/names.js';
@@ -14,6 +15,7 @@ const JOB_NAME: NameRule = {
 };
 
 /** A run of a job that has ended. */
+@FastPath()
 export class JobRunDto {
   @IntegerField({
     description: 'When the run was due, in Unix milliseconds',
