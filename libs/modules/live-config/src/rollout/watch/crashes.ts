@@ -15,6 +15,16 @@ const CRASHED_SHARE_MIN = 0.05;
 /** The earlier release must keep a replica alive for three times as long as the release did, within these bounds. */
 const [SURVIVAL_MS_MIN, SURVIVAL_MS_MAX] = [30_000, 180_000];
 
+/** The abrupt endings that a watch knows. */
+interface Crashes {
+  /** These have come since the watch began, also on the releases whose watch it has inherited. */
+  readonly all: readonly Ending[];
+  /** Only these count against the release in force, which may be the repair of the one before. */
+  readonly open: readonly Ending[];
+  /** These came in the same time before the watch. */
+  readonly usual: readonly Ending[];
+}
+
 type Process = Pick<Ack, 'incarnation' | 'instanceId'>;
 
 const keyOf = ({ incarnation, instanceId }: Process): string => `${instanceId}@${incarnation}`;
@@ -51,15 +61,15 @@ export class ReplicaRoll {
     if (state === 'counted') this.#settled.add(keyOf(one));
   }
 
-  /** `all` are the abrupt endings on the release, and `usual` those in the same time before it. */
-  judge(all: readonly Ending[], usual: readonly Ending[], groups: readonly Group[]): Suspicion[] {
-    return [...new Set(all.map(({ application }) => application))].flatMap((name) => {
+  judge({ all, open, usual }: Crashes, groups: readonly Group[]): Suspicion[] {
+    return [...new Set(open.map(({ application }) => application))].flatMap((name) => {
       const isOwn = ({ application }: Group | Ending): boolean => application === name;
-      return this.#judge(name, all.filter(isOwn), usual.filter(isOwn).length, groups.filter(isOwn)) ?? [];
+      const own = { all: all.filter(isOwn), open: open.filter(isOwn), usual: usual.filter(isOwn) };
+      return this.#judge(name, own, groups.filter(isOwn)) ?? [];
     });
   }
 
-  #judge(group: string, endings: Ending[], usualCount: number, groups: Group[]): Suspicion | undefined {
+  #judge(group: string, { all: endings, open, usual }: Crashes, groups: Group[]): Suspicion | undefined {
     const members = groups.flatMap((each) => [...each.members]);
     const serving = new Set(members.flatMap(([one, { duty }]) => (duty === 'serving' ? one.instanceId : [])));
     // A deployment may stop a replica that does not close its subscription, so each new name excuses one of the first replicas.
@@ -68,8 +78,8 @@ export class ReplicaRoll {
       .slice(0, [...serving].filter((name) => !this.#founders.has(name)).length);
     // Once a replica has ended, its successors may crash before they can register.
     const isShort = endings.some((one) => this.#replicas.has(keyOf(one)) && !succeeded.includes(one));
-    const crashed = endings.filter((one) => !succeeded.includes(one) && (isShort || this.#replicas.has(keyOf(one))));
-    if (crashed.length <= 2 * usualCount || crashed.length < CRASHED_SHARE_MIN * members.length) return undefined;
+    const crashed = open.filter((one) => !succeeded.includes(one) && (isShort || this.#replicas.has(keyOf(one))));
+    if (crashed.length <= 2 * usual.length || crashed.length < CRASHED_SHARE_MIN * members.length) return undefined;
 
     const lifeMsOf = (one: Ending): number => (one.endedAtMs ?? NaN) - (this.#sinceMs.get(keyOf(one)) ?? NaN);
     const spreadOf = (values: readonly number[]): number => Math.max(...values) - Math.min(...values);
@@ -85,6 +95,7 @@ export class ReplicaRoll {
       crashed: names,
       text: `${listed(names)} of ${group} ended abruptly, as in a crash or a stop that does not close Corral`,
       survivalMs: isLikely ? Math.min(SURVIVAL_MS_MAX, Math.max(SURVIVAL_MS_MIN, 3 * lifeMs)) : undefined,
+      isRepeatable: successors.length > 0 && endings.some((one) => this.#founders.has(keyOf(one))),
       isTotal: members.length === 0 && crashed.length > 1 && !crashed.some((one) => this.#settled.has(keyOf(one))),
     };
   }

@@ -2,6 +2,7 @@
  * A bad release and an unrelated incident look alike, so the watch tests its suspicion: one replica goes back to an earlier release. That has
  * *helped* if the replica then does clearly better than the rest. If all recover, or there are no others, the incident may just have ended,
  * so the replica returns to the release, and going back has helped if the fault returns too. It never has if something else gets worse.
+ * Crashes leave no rest to compare with, because every process that starts goes back. So one survivor returns, and must crash again.
  */
 import type { Reading } from '../requests/readings.js';
 import { chanceOf, pooled, type Sample, shareOf } from '../routes/chance.js';
@@ -18,6 +19,7 @@ const STEP_MS_MAX = 300_000;
 const BAD_MIN = 10;
 const HARM = { symptoms: ['failed', 'refused', 'hung'], failureMs: 0, slowMs: 0, isLast: false } as const;
 export const [HELPED, NO_HELP] = ['helped', 'did not help'];
+export const ENDED = `${NO_HELP}, because the fault ended by itself`;
 
 /** What the watch has found in a group, or for crashes in an application. */
 export interface Suspicion {
@@ -27,6 +29,8 @@ export interface Suspicion {
   /** How long a replica must survive on the earlier release. It is absent if the crashes prove nothing. */
   readonly survivalMs?: number | undefined;
   readonly crashed?: readonly string[];
+  /** Whether a running process would soon crash again on the release, if that is the cause. A leak or a bad start would not show. */
+  readonly isRepeatable?: boolean;
   /** Whether the release has ended every replica as it arrived, so that none is left to go back. */
   readonly isTotal?: boolean;
 }
@@ -45,6 +49,8 @@ export interface Setup {
 export class Experiment {
   /** Whether the replicas are to run the earlier release now. */
   isBack = true;
+  /** The replica that has survived on the earlier release, and alone runs the suspect again. */
+  returned: string | undefined;
   /** In this history, the replicas that have gone back are the canaries. */
   readonly #history = new RouteHistory();
   readonly #survivedMs = new Map<string, number>();
@@ -53,12 +59,18 @@ export class Experiment {
 
   constructor(readonly setup: Setup) {}
 
+  /** For how long the present step has lasted. */
+  get stepMs(): number {
+    return this.#stepMs;
+  }
+
   /** Takes the readings of one round. Once there is a result, it returns that in words. */
   step(ms: number, back: readonly Reading[], rest: readonly Reading[]): string | undefined {
     const { seen, suspicion } = this.setup;
     const { finding, survivalMs = Infinity } = suspicion;
     this.#stepMs += ms;
     if (!this.isBack) return this.#confirm(finding!, rest);
+    if (this.returned !== undefined) return this.#outliveSuspect(ms, rest, Math.max(RECOVERED_MS, survivalMs));
     this.#history.add(ms, back, rest);
     // A replica may fail in the suspected way because the others take what it gives up, as they do with connections to a database.
     const isKnown = ({ sampleOf }: Finding): boolean =>
@@ -67,7 +79,13 @@ export class Experiment {
     const worse = findWorseRoutes(this.#history.windows([]), { own: seen, others: new Map() }, HARM);
     const harm = worse.find((each) => !isKnown(each));
     if (harm !== undefined && harm.level !== 'suspected') return `made it worse (${harm.text})`;
-    const result = finding ? this.#compare(finding) : this.#outlive(ms, back, survivalMs);
+    const survivor = finding ? undefined : this.#survivorAmong(back, ms, survivalMs);
+    if (survivor !== undefined && harm === undefined && suspicion.isRepeatable === true) {
+      [this.returned, this.#stepMs] = [survivor, 0];
+      this.#survivedMs.clear();
+      return undefined;
+    }
+    const result = finding ? this.#compare(finding) : survivor && HELPED;
     // A doubt about the earlier release is decided first, because it may have a key that is no longer valid.
     if (this.#stepMs < STEP_MS_MAX) return harm === undefined ? result : undefined;
     return result ?? (this.#history.whole.ms === 0 ? 'could not be tried' : 'has shown no clear difference');
@@ -81,12 +99,17 @@ export class Experiment {
   }
 
   /** A crash may be recorded only after half a minute, so a replica must be heard to count as alive. */
-  #outlive(ms: number, back: readonly Reading[], survivalMs: number): string | undefined {
-    for (const { name } of back) this.#survivedMs.set(name, (this.#survivedMs.get(name) ?? 0) + ms);
-    const hasSurvivor = back.some(
-      ({ name, state }) => state === 'counted' && this.#survivedMs.get(name)! >= survivalMs,
-    );
-    return hasSurvivor && back.every(({ state }) => state !== 'silent') ? HELPED : undefined;
+  #survivorAmong(some: readonly Reading[], ms: number, survivalMs: number): string | undefined {
+    for (const { name } of some) this.#survivedMs.set(name, (this.#survivedMs.get(name) ?? 0) + ms);
+    if (some.some(({ state }) => state === 'silent')) return undefined;
+    return some.find(({ name, state }) => state === 'counted' && this.#survivedMs.get(name)! >= survivalMs)?.name;
+  }
+
+  /** If the replica is not heard on the release, as when it restarts under another name, nothing speaks for the release. */
+  #outliveSuspect(ms: number, rest: readonly Reading[], survivalMs: number): string | undefined {
+    const own = rest.filter(({ name }) => name === this.returned);
+    if (this.#survivorAmong(own, ms, survivalMs) !== undefined) return ENDED;
+    return this.#stepMs >= survivalMs + RECOVERED_MS ? HELPED : undefined;
   }
 
   #compare({ sampleOf, seen }: Finding): string | undefined {
@@ -105,7 +128,7 @@ export class Experiment {
     const [again, { canaries, others }] = [sampleOf(this.#again), this.#history.whole];
     if (this.#isWorse(again, pooled([canaries, others].map(sampleOf)))) return HELPED;
     const isOver = this.#stepMs >= 2 * RECOVERED_MS && again.all * shareOf(sampleOf(seen)) >= 2 * BAD_MIN;
-    return isOver || this.#stepMs >= STEP_MS_MAX ? `${NO_HELP}, because the fault ended by itself` : undefined;
+    return isOver || this.#stepMs >= STEP_MS_MAX ? ENDED : undefined;
   }
 
   #isWorse(one: Sample, other: Sample): boolean {

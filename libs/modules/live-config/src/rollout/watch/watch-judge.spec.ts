@@ -115,11 +115,15 @@ it('begins its experiment again when another controller takes over', () => {
 });
 
 describe.each(['the same name', 'a new name'])('if a process restarts under %s, the watch', (naming) => {
-  function crash(count: number, dies: (replica: SimulatedReplica, second: number) => boolean) {
+  function crash(count: number, dies: (replica: SimulatedReplica, second: number) => boolean, nextReleaseAtS?: number) {
     return watch(
       count,
       () => ({}),
       (fleet) => {
+        if (fleet.second === nextReleaseAtS) {
+          fleet.release();
+          for (const replica of fleet.alive) fleet.follow(replica);
+        }
         for (const replica of fleet.alive.filter((each) => dies(each, fleet.second))) {
           replica.diedAtS = fleet.second;
           fleet.start(naming === 'a new name' ? `${replica.name}+` : replica.name);
@@ -150,6 +154,57 @@ describe.each(['the same name', 'a new name'])('if a process restarts under %s, 
     const ended = crash(3, ({ sinceS }, second) => second > 30 && second < 400 && second - sinceS >= lifeS);
     expect([ended.restores, ended.result]).toEqual([undefined, 'going back to release 1 did not help']);
   });
+
+  it.each([1, 3])('keeps a release if a database restarts, and ends each of %d replicas three times', (count) => {
+    const ended = crash(count, (_, second) => [31, 32, 33].includes(second));
+    expect([ended.restores, ended.goingBack]).toEqual([undefined, undefined]);
+  });
+
+  it('keeps a release if two deployments kill every replica', () => {
+    expect(crash(3, (_, second) => second === 30 || second === 90).restores).toBeUndefined();
+  });
+
+  it('rolls back a release on which no process can start, although running ones take it', () => {
+    const fleet = new SimulatedFleet(3);
+    const startedAtS = new Map<SimulatedReplica, number>();
+    const ended = fleet.run(
+      () => undefined,
+      () => {
+        if (fleet.second === 30) startedAtS.set(fleet.start('web-3'), 30);
+        for (const replica of fleet.alive.filter((each) => each.release === 2)) {
+          if (startedAtS.get(replica) !== fleet.second - 6 || replica.sinceS !== fleet.second - 6) continue;
+          replica.diedAtS = fleet.second;
+          startedAtS.set(fleet.start(naming === 'a new name' ? `${replica.name}+` : replica.name), fleet.second);
+        }
+      },
+    );
+    expect(ended.restores).toBe(1);
+  });
+
+  it('lets only one replica crash again to confirm that the release is the cause', () => {
+    const crashedAtS: number[] = [];
+    const ended = crash(
+      3,
+      ({ release, sinceS }, second) => release === 2 && second - sinceS >= 4 && crashedAtS.push(second) > 0,
+    );
+    const late = crashedAtS.filter((second, i) => second - crashedAtS[i - 1]! > 20);
+    expect([ended.restores, late.length, crashedAtS.filter((second) => second === late[0]).length]).toEqual([1, 1, 1]);
+  });
+
+  it('rolls back a release whose crashes resume after the replica that returned was spared', () => {
+    const dies = ({ release, sinceS }: SimulatedReplica, second: number): boolean =>
+      release === 2 && second - sinceS >= 4 && (second < 30 || second > 250);
+    expect(crash(3, dies).restores).toBe(1);
+  });
+
+  it('keeps the release that repairs one which crashes, and sends no replica back to that', () => {
+    const ended = crash(3, ({ release, sinceS }, second) => release === 2 && second - sinceS >= 4, 9);
+    expect([ended.status, ended.restores, ended.secondsBack]).toEqual(['passed', undefined, 0]);
+  });
+
+  it('rolls back a release that crashes, although an unrelated one has followed', () => {
+    expect(crash(3, ({ release, sinceS }, second) => release >= 2 && second - sinceS >= 4, 9).restores).toBe(1);
+  });
 });
 
 it('rolls back a leak at its first round of crashes, if the canary has lasted as long as the others', () => {
@@ -168,6 +223,15 @@ it.each([
   const kill = (fleet: SimulatedFleet): unknown =>
     fleet.second === atS && fleet.alive.map((each) => (each.diedAtS = atS));
   expect(watch(2, () => ({}), kill).restores).toBe(restores);
+});
+
+it('goes on while the only replica is stopped and started again', () => {
+  const restart = (fleet: SimulatedFleet): void => {
+    if (fleet.second === 20) fleet.replicas = [];
+    if (fleet.second === 35) fleet.start('web-0');
+  };
+  const faults: Faults = ({ release }, { second }) => ({ 'POST /pay': release === 2 && second >= 35 });
+  expect(watch(1, faults, restart).restores).toBe(1);
 });
 
 it('takes no script for a replica', () => {

@@ -14,7 +14,7 @@ import { mergeRoutes, type RouteHistograms } from '../routes/histogram.js';
 import { RouteHistory } from '../routes/route-history.js';
 import { type Level, releaseAt, watchKey } from '../trials.js';
 import { ReplicaRoll } from './crashes.js';
-import { Experiment, HELPED, NO_HELP, type Suspicion } from './experiment.js';
+import { ENDED, Experiment, HELPED, NO_HELP, type Suspicion } from './experiment.js';
 import { basesOf, type ReleaseWatch, WATCH_MS_DEFAULT } from './release-watch.js';
 
 /** By this time after the end, a dead replica is known to be lost. */
@@ -52,6 +52,8 @@ export class WatchJudge {
   /** The faults that each experiment was about, so that one incident causes only one. */
   #tested: string[][] = [];
   #experiment: Experiment | undefined;
+  /** When an experiment showed that the crashes had ended by themselves. If they resume, that speaks against the release. */
+  #calmAtMs: number | undefined;
   #lastRelease = 0;
   #askedAtMs = -Infinity;
   #periodMs = 0;
@@ -61,7 +63,7 @@ export class WatchJudge {
   /** A later release ends an experiment, and its requests are judged apart. The past stays that of the first. Returns whether it is new. */
   noteRelease(lastRelease: number): boolean {
     if (lastRelease === this.#lastRelease) return false;
-    [this.#lastRelease, this.#askedAtMs, this.#tested] = [lastRelease, -Infinity, []];
+    [this.#lastRelease, this.#askedAtMs, this.#tested, this.#calmAtMs] = [lastRelease, -Infinity, [], undefined];
     this.#restart(undefined);
     return true;
   }
@@ -91,7 +93,9 @@ export class WatchJudge {
     // A dead replica stays listed for over half a minute, so the watch does not end while one is silent, or a fault lacks only time.
     const isOpen =
       readings.some(({ state }) => state === 'silent') || doubts.some(({ finding }) => finding?.level === 'lasting');
-    const isOver = wallClockMs >= endsAtMs + (isOpen ? ROLL_CALL_MS_MAX : 0) || (groups.length === 0 && !watch.reason);
+    // Replicas that leave during the watch may only be restarting, which is when they read some values.
+    const isUnused = known.endsAtMs === undefined && groups.length === 0 && !watch.reason;
+    const isOver = isUnused || wallClockMs >= endsAtMs + (isOpen ? ROLL_CALL_MS_MAX : 0);
     if (watch.restores !== undefined || (isOver && this.#experiment === undefined))
       return { ...watch, status: watch.reason ? 'suspected' : 'passed', endsAtMs: wallClockMs, survey: undefined };
     const next = { round: (survey?.round ?? 0) + 1, asked: readings.map(({ name }) => name), isCumulative: true };
@@ -125,7 +129,10 @@ export class WatchJudge {
     });
     const [watched, first] = [[watch.release, ...basesOf(watch).slice(0, -1)], basesOf(watch).slice(-1)];
     const usual = this.#endedOn(first, endings, endsAtMs - watchMs - Math.max(watchMs, WATCH_MS_DEFAULT));
-    const crashes = this.#replicas.judge(this.#endedOn(watched, endings), usual, groups);
+    const open = this.#endedOn([watch.release], endings, this.#calmAtMs);
+    const crashes = this.#replicas
+      .judge({ all: this.#endedOn(watched, endings), open, usual }, groups)
+      .map((each) => (this.#calmAtMs === undefined ? each : { ...each, isRepeatable: false }));
     return [...crashes, ...worse].filter((each) => !this.#tested.flat().includes(faultOf(each)));
   }
 
@@ -152,21 +159,31 @@ export class WatchJudge {
 
   #continue(round: Round): Partial<ReleaseWatch> {
     const setup = { ...this.#experiment!.setup, beganAtMs: round.wallClockMs };
-    const { beganAtMs, count, ranked, release, suspicion } = this.#experiment!.setup;
+    const { count, ranked, release, suspicion } = this.#experiment!.setup;
     const [rest = [], back = []] = readingsOf(suspicion, round);
-    const hasCrashed = this.#endedOn([release], round.endings, beganAtMs).some(
-      (one) => one.application === suspicion.group,
-    );
-    const outcome = suspicion.crashed && hasCrashed ? NO_HELP : this.#experiment!.step(round.ms, back, rest);
+    const outcome = (suspicion.crashed && this.#crashOutcome(round)) ?? this.#experiment!.step(round.ms, back, rest);
     if (outcome === undefined) return {};
     const result = `going back to release ${release} ${outcome}`;
     if (outcome === HELPED) return { result, restores: release };
+    if (outcome === ENDED && suspicion.crashed) {
+      this.#calmAtMs = round.wallClockMs;
+      this.#tested = this.#tested.map((faults) => faults.filter((each) => each !== faultOf(suspicion)));
+    }
     // A fault of the whole fleet may need half of it to go back. Or the cause is an earlier release, whose watch this one has inherited.
     const half = outcome === NO_HELP && suspicion.finding ? Math.ceil(ranked.length / 2) : 0;
-    const earlier = round.bases.find((each) => each.release < release);
+    const earlier = outcome === ENDED ? undefined : round.bases.find((each) => each.release < release);
     const next = half > count ? { count: half } : earlier && { count: 1, release: earlier.release };
     this.#restart(next && new Experiment({ ...setup, ...next }));
     return half > count ? {} : { result };
+  }
+
+  /** A crash on the earlier release clears the suspect, and one of the replica that has returned to the suspect convicts it. */
+  #crashOutcome({ endings, ms, wallClockMs, watch }: Round): string | undefined {
+    const { returned, setup, stepMs } = this.#experiment!;
+    const own = endings.filter(({ application }) => application === setup.suspicion.group);
+    if (this.#endedOn([setup.release], own, setup.beganAtMs).length > 0) return NO_HELP;
+    const again = this.#endedOn([watch.release], own, wallClockMs - stepMs - ms);
+    return again.some(({ instanceId }) => instanceId === returned) ? HELPED : undefined;
   }
 
   #goingBack({ bases, groups, watch }: Round): ReleaseWatch['goingBack'] {
@@ -178,7 +195,9 @@ export class WatchJudge {
       suspicion.crashed && present.length <= STAYING_MAX
         ? present.filter((name) => !suspicion.crashed!.includes(name))
         : undefined;
-    return { ...base, replicas: ranked.slice(0, count), staying: watch.goingBack?.staying ?? staying };
+    const [{ returned }, kept] = [this.#experiment!, watch.goingBack?.staying ?? staying];
+    const replicas = ranked.slice(0, count).filter((name) => name !== returned);
+    return { ...base, replicas, staying: kept && returned !== undefined ? [...new Set([...kept, returned])] : kept };
   }
 
   #endedOn(releases: readonly number[], endings: readonly Ending[], sinceMs = -Infinity): Ending[] {
