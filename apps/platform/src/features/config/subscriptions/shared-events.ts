@@ -71,11 +71,11 @@ function bytesOf(root: unknown): number {
       characters += value.length;
       isWide ||= /[\u0100-\uffff]/.test(value);
     } else if (typeof value === 'object' && value !== null) {
-      for (const [key, item] of Object.entries(value)) {
-        keyCount += 1;
-        walk(key);
-        walk(item);
-      }
+      const keys = Array.isArray(value) ? undefined : Object.keys(value);
+      const items: unknown[] = keys === undefined ? (value as unknown[]) : Object.values(value);
+      keyCount += items.length;
+      keys?.forEach(walk);
+      items.forEach(walk);
     }
   };
   walk(root);
