@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer, get, type Server } from 'node:http';
-import { type AddressInfo, connect } from 'node:net';
+import { type AddressInfo, connect, Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { markOwnSocket } from '@corral/primitives';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
@@ -66,6 +66,14 @@ it('counts connections by whether they open, except those of Corral', async () =
   }
   await once(connectTls({ host: '127.0.0.1', port }), 'error');
   expect(countedAs('connection')).toEqual(['connection to callee served', 'connection to callee failed']);
+});
+
+it('leaves no listener on a socket that is given up before it opens, and used again', async () => {
+  const socket = new Socket();
+  for (let i = 0; i < 3; i += 1) await once(socket.connect(port, '127.0.0.1').destroy(), 'close');
+  await once(socket.connect(port, '127.0.0.1'), 'connect');
+  socket.destroy();
+  expect(countedAs('connection')).toEqual(['connection to callee served']);
 });
 
 it.each([

@@ -85,12 +85,14 @@ function observeConnections(): void {
     const { host = 'localhost', port } = Object(target) as { host?: string; port?: number | string };
     if (Number(port) > 0) {
       const [events, opened] = [this as EventEmitter, 'encrypted' in this ? 'secureConnect' : 'connect'];
+      // A driver may give an attempt up, and connect the same socket again.
+      const stop = (): void => void events.off(opened, onOpened).off(errorMonitor, onError).off('close', stop);
       const countAs = (outcome: RequestOutcome) => (): void => {
-        events.off(opened, onOpened).off(errorMonitor, onError);
+        stop();
         if (!isOwnSocket(this)) count(outcome, `${CONNECTION_PREFIX}${host}:${port}`);
       };
       const [onOpened, onError] = [countAs('served'), countAs('failed')];
-      events.on(opened, onOpened).on(errorMonitor, onError);
+      events.on(opened, onOpened).on(errorMonitor, onError).on('close', stop);
     }
     return connect.apply(this, args);
   };
