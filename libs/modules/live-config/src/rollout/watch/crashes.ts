@@ -12,6 +12,8 @@ import type { Suspicion } from './experiment.js';
 
 /** In a large fleet some process always ends, so at least this share of an application must crash. */
 const CRASHED_SHARE_MIN = 0.05;
+/** Fewer abrupt endings in a service that is stopped may be those of migrations. */
+const CRASH_LOOP_MIN = 3;
 /** The earlier release must keep a replica alive for three times as long as the release did, within these bounds. */
 const [SURVIVAL_MS_MIN, SURVIVAL_MS_MAX] = [30_000, 180_000];
 
@@ -76,8 +78,11 @@ export class ReplicaRoll {
     const succeeded = endings
       .filter((one) => one.ending === 'lost' && this.#founders.has(keyOf(one)) && !serving.has(one.instanceId))
       .slice(0, [...serving].filter((name) => !this.#founders.has(name)).length);
-    // Once a replica has ended, its successors may crash before they can register.
-    const isShort = endings.some((one) => this.#replicas.has(keyOf(one)) && !succeeded.includes(one));
+    // Once a replica has crashed, or all have been stopped, their successors may crash before they can register.
+    const isDown = !members.some(([one]) => this.#replicas.has(keyOf(one)) || this.#settled.has(keyOf(one)));
+    const isShort =
+      (isDown && open.length >= CRASH_LOOP_MIN) ||
+      endings.some((one) => this.#replicas.has(keyOf(one)) && !succeeded.includes(one));
     const crashed = open.filter((one) => !succeeded.includes(one) && (isShort || this.#replicas.has(keyOf(one))));
     if (crashed.length <= 2 * usual.length || crashed.length < CRASHED_SHARE_MIN * members.length) return undefined;
 
@@ -96,7 +101,10 @@ export class ReplicaRoll {
       text: `${listed(names)} of ${group} ended abruptly, as in a crash or a stop that does not close Corral`,
       survivalMs: isLikely ? Math.min(SURVIVAL_MS_MAX, Math.max(SURVIVAL_MS_MIN, 3 * lifeMs)) : undefined,
       isRepeatable: successors.length > 0 && endings.some((one) => this.#founders.has(keyOf(one))),
-      isTotal: members.length === 0 && crashed.length > 1 && !crashed.some((one) => this.#settled.has(keyOf(one))),
+      isTotal:
+        members.length === 0 &&
+        crashed.length - successors.length > 1 &&
+        !crashed.some((one) => this.#settled.has(keyOf(one))),
     };
   }
 }

@@ -234,6 +234,26 @@ it('goes on while the only replica is stopped and started again', () => {
   expect(watch(1, faults, restart).restores).toBe(1);
 });
 
+it('rolls back a release on which the stopped replicas cannot start again, and never register', () => {
+  const restart = (fleet: SimulatedFleet): void => {
+    if (fleet.second === 20) fleet.replicas = [];
+    if (fleet.second < 20 || fleet.second % 5 !== 0 || fleet.alive.length > 0) return;
+    const started = fleet.start(`web-${fleet.second}`, { duty: 'serving', isAssumed: true });
+    if (started.release === 2) started.diedAtS = fleet.second;
+  };
+  expect(watch(2, () => ({}), restart).restores).toBe(1);
+});
+
+it('passes a release if the replicas are stopped for two scripts that do not close Corral', () => {
+  const migrate = (fleet: SimulatedFleet): void => {
+    if (fleet.second === 20) fleet.replicas = [];
+    if (fleet.second === 30 || fleet.second === 40)
+      fleet.start(`script-${fleet.second}`, { duty: 'serving', isAssumed: true }).diedAtS = fleet.second;
+    if (fleet.second === 120) fleet.start('web-0');
+  };
+  expect(watch(1, () => ({}), migrate).status).toBe('passed');
+});
+
 it('takes no script for a replica', () => {
   const runScript = (fleet: SimulatedFleet): unknown =>
     fleet.second > 0 &&
