@@ -105,14 +105,15 @@ export function whyUnsafe(candidate: Candidate, group: GroupState, record: Group
   if (final !== undefined && isPlanned && group.candidates.some(({ id }) => id === record.lastActive?.id)) {
     return `it lacks the last writes of ${record.lastActive?.id ?? 'the old active'}`;
   }
-  if (answer.lackedMs !== undefined)
-    return `it lacks the writes of the last ${Math.round(answer.lackedMs / 1000)} s before ${record.lastActive?.id ?? 'the old active'} failed`;
   return whyNoQuorum(answer, group, record) ?? (isFormer ? undefined : whyTooFar(candidate, group, record));
 }
 
 function whyBelowFloor(position: ReportedPosition | undefined, { replication }: GroupRecord): string | undefined {
-  const isBelow = replication?.floor !== undefined && comparePositions(position, replication.floor) < 0;
-  return isBelow ? 'it has not caught up with the primary that was handed back after maintenance' : undefined;
+  const { floor, floorAgeMs } = replication ?? NO_REPLICATION;
+  if (comparePositions(position, floor) >= 0) return undefined;
+  return floorAgeMs === undefined
+    ? 'it has not caught up with the primary that was handed back after maintenance'
+    : `it lacks the writes of more than ${Math.round(floorAgeMs / 1000)} s`;
 }
 
 /** If the record may be older than the databases, it cannot show which member has the newest writes, so every member has to answer. */

@@ -196,6 +196,7 @@ export function handedBack(
       false,
     ),
     floor: position,
+    floorAgeMs: undefined,
     reservation: { position, timelineMax },
   };
   const active = { id: primary.id, address: primary.address, token: lastActive.token, sinceMs: nowMs };

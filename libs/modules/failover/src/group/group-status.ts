@@ -138,7 +138,6 @@ function publicPartOf(report: CandidateReport): Candidate {
     abilities: _abilities,
     condition,
     isCutOff: _isCutOff,
-    lackedMs: _lackedMs,
     isSlow: _isSlow,
     keepsPrimary: _keepsPrimary,
     keptToken: _keptToken,

@@ -1,6 +1,7 @@
 import type { Fence } from '@corral/client';
 import type { GroupRecord } from '../decision/group-state.js';
 import { LonePrimary } from './lone-primary.js';
+import { LossFloor } from './loss-floor.js';
 import {
   haveReached,
   isAttached,
@@ -23,6 +24,7 @@ import { COMMITS_HELD, rivalWithout, whyCommitsAreHeld } from './rival.js';
 export class MemberKeeper {
   readonly #context: ReplicaContext;
   readonly #primary: Primary;
+  readonly #lossFloor: LossFloor | undefined;
   readonly #absentSinceMs = new Map<string, number>();
   #applied: { readonly membership: Membership; barrier?: ReportedPosition } | undefined;
   #possible: Membership;
@@ -42,6 +44,8 @@ export class MemberKeeper {
     this.#context = context;
     this.#primary = primary;
     this.#possible = recorded;
+    const { lossMsMax } = context.lifecycle;
+    this.#lossFloor = lossMsMax === undefined ? undefined : new LossFloor(primary.id, lossMsMax);
   }
 
   /** All members that the record may list, and the lowest count that it may have. Both hold even if the outcome of a write is unknown. */
@@ -57,6 +61,15 @@ export class MemberKeeper {
     if (view.isStale || record === 'damaged' || record.lastActive?.token !== fence.token) return;
     const recorded = record.replication;
     if (recorded === undefined) return;
+    // The floor comes before a rival, because such a database cannot hold its commits.
+    const raised = this.#lossFloor?.raise(recorded, candidates, context.nowMs);
+    if (raised !== undefined) {
+      const isWritten = await view.writeRecord({ ...record, replication: raised }, { fence, signal });
+      await view.refresh({ signal });
+      // A write that has lost a race is repeated by the next step.
+      if (!isWritten) return;
+      return this.step(fence, withoutStandbysMs, signal);
+    }
     if (recorded.rival !== undefined)
       return this.#awaitEndOf(recorded.rival, { ...record, replication: recorded }, fence, signal);
     const write = async (membership: Membership): Promise<void> => {

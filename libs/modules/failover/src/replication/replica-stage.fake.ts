@@ -97,6 +97,7 @@ export interface StageOptions {
   readonly canOutlast?: boolean;
   /** Whether a primary answers every write at once, as Redis does, and only counts its standbys. */
   readonly answersAlone?: boolean;
+  readonly lossMsMax?: number;
   /** Whether the databases report what waits inside them. Default: true. */
   readonly reportsWaiting?: boolean;
   /** Breaks a rule on purpose, to show that the judge notices. */
@@ -343,6 +344,7 @@ export class ReplicaStage {
       },
     };
     return {
+      lossMsMax: this.options.lossMsMax,
       ...(this.options.canOutlast === true && outlasting),
       ...(hasLineage && withLineage),
       ...((this.options.answersAlone === true || this.options.reportsWaiting === false) && {

@@ -64,8 +64,6 @@ export interface ReplicaReport extends ReplicaState {
   readonly mark?: TimelineMark;
   /** The standby receives nothing from the active, but its own database answers and has room, so it would take part in a failover. */
   readonly isCutOff?: boolean;
-  /** For how long the last primary took writes that this standby lacks. It is set only beyond the database's `lossMsMax`. */
-  readonly lackedMs?: number;
   /** The standby's database or disk has not answered for a while, although not yet for long enough to count as a failure. */
   readonly isSlow?: boolean;
   /** Why the standby keeps replicating from a primary that has no grant. */
@@ -163,10 +161,12 @@ export interface ReplicationRecord extends Membership {
   /** While this is set, the active acknowledges no write. */
   readonly rival?: Rival;
   /**
-   * The primary's position when an operator handed it back. No standby is known to have the writes before that position, so a standby that
-   * is behind it is not promoted.
+   * A standby that is behind this position is not promoted. It is the primary's position when an operator handed it back, because no standby
+   * is known to have the writes before that, or the one that `loss-floor.ts` has set.
    */
   readonly floor?: ReportedPosition;
+  /** If `loss-floor.ts` has set the floor: the primary went on writing for longer than this after it. */
+  readonly floorAgeMs?: number;
   /** The latest candidates that were members, or began a promotion. */
   readonly known?: readonly string[];
   /** Set once the last active has demoted its database. */

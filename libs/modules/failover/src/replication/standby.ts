@@ -11,7 +11,6 @@ import { reported, type ReportedPosition } from './position.js';
 import { findReservedPrimary, ownReservation } from './reclaim.js';
 import { REPORT_INTERVAL_MS, type ReplicaContext, UnresponsiveError } from './replica-context.js';
 import type { ReplicaReport, ReplicaRole } from './replica-state.js';
-import { ActivePositions } from './active-positions.js';
 import { RequestInbox } from './request-inbox.js';
 import { reseed } from './reseed.js';
 import { restart } from './restart.js';
@@ -43,7 +42,6 @@ export class Standby {
   /** The token of the active that was last seen to hold its grant, and the zxid at that time. */
   #lastSeenActive: { readonly token: number; readonly zxid: Zxid } | undefined;
   #condition: Condition | undefined;
-  readonly #activePositions = new ActivePositions();
   #activePosition: ReportedPosition | undefined;
   /** The primary that may still obtain failsafe promises, and until when. */
   #confirming: { readonly upstream: Upstream; untilMs: number } | undefined;
@@ -125,10 +123,7 @@ export class Standby {
       return;
     }
     const report = state.candidates.find(({ id }) => id === active.id)?.replication;
-    if (report?.role === 'primary') {
-      this.#activePosition = report.position;
-      this.#activePositions.note(active.token, report.position, this.#context.client.lifetime.timers.nowMs());
-    }
+    if (report?.role === 'primary') this.#activePosition = report.position;
     const timeline = state.record.replication?.timeline;
     const upstream = { id: active.id, address: active.address, timeline };
     this.#followedToken = active.token;
@@ -351,7 +346,6 @@ export class Standby {
       isStray: stray !== undefined || undefined,
       isAdoptable: isAdoptable || undefined,
     };
-    const lackedMs = this.#activePositions.lackedMs(token, position);
     this.#answered = { token, answer, canResume: holding?.canResume === true };
     context.report({
       ...answer,
@@ -361,7 +355,6 @@ export class Standby {
       received,
       isComplete: holdings === 'complete' || undefined,
       activePosition: this.#activePosition,
-      lackedMs: lackedMs > (context.lifecycle.lossMsMax ?? Infinity) ? lackedMs : undefined,
       outdatedRecord: outdated ?? (isRestored ? 'the ensemble was restored from a backup' : undefined),
       condition: this.#condition?.unready === undefined ? undefined : { unready: this.#condition.unready },
     });

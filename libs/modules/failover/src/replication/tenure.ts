@@ -9,7 +9,7 @@ import { Lease } from './lease.js';
 import type { Condition, Inspection, LeaseTerms, Promotion } from './lifecycle.js';
 import { MemberKeeper } from './member-keeper.js';
 import { memberOf, standbysOf, widened } from './membership.js';
-import { reported, type ReportedPosition } from './position.js';
+import { comparePositions, reported, type ReportedPosition } from './position.js';
 import { REPORT_INTERVAL_MS, type ReplicaContext, UnresponsiveError } from './replica-context.js';
 import { type ReplicationRecord, reservationIn } from './replica-state.js';
 import { COMMITS_HELD } from './rival.js';
@@ -198,8 +198,6 @@ export class Tenure {
     const mark = begun?.find((each) => each.timeline === timeline);
     if (mark !== undefined) lifecycle.memory?.write(mark);
     const timelineMax = Math.max(timeline, recorded.timelineMax);
-    const reservation = reservationIn(recorded);
-    const isHandedBack = reservation !== undefined && reservation.durationMs === undefined;
     this.#record = {
       ...membership,
       timeline,
@@ -210,8 +208,19 @@ export class Tenure {
       history: history?.slice(-TIMELINES_MAX).map(reported),
       isFailsafe: replication.failsafe && true,
       mayOutlastGrant: (lifecycle.commitsRequireStandbys === true && replication.synchronousCount > 0) || undefined,
-      floor: isAdoption ? (isHandedBack ? this.#position : recorded.floor) : undefined,
+      ...this.#inheritedFloor(),
     };
+  }
+
+  /** A standby that lacked old writes still lacks them after a promotion, unless the new primary is itself behind that floor. */
+  #inheritedFloor(): Pick<ReplicationRecord, 'floor' | 'floorAgeMs'> {
+    const { isAdoption, recorded } = this.#plan;
+    const { floor, floorAgeMs } = recorded;
+    const reservation = reservationIn(recorded);
+    const isHandedBack = reservation !== undefined && reservation.durationMs === undefined;
+    if (isAdoption && isHandedBack) return { floor: this.#position };
+    const isKept = isAdoption || (floorAgeMs !== undefined && comparePositions(this.#position, floor) >= 0);
+    return isKept ? { floor, floorAgeMs } : {};
   }
 
   /** Starts monitoring the primary and managing its standbys. This method is called after each announcement. */
