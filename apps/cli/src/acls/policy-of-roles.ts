@@ -25,10 +25,13 @@ export function policyOfRoles(roles: AccessRoles): AclPolicy {
   const grant = (...grants: readonly Grant[]): readonly Acl[] => merge([[all, admins], ...grants]);
   const followers = [...config.values()].flat();
   const known = [allServices, readers, followers, ...services.values(), ...paths.values(), ...owners].flat();
+  const namedReaders = readers.filter((each) => !isWorld(each));
   const shared = grant([USE, allServices], [read, readers]);
   const rules: AclRule[] = [
     { paths: ['/'], acl: grant([create | read, allServices], [read, [{ scheme: 'world', id: 'anyone' }]]) },
-    { paths: ['/*', ...SHARED], acl: shared },
+    // Nothing is known about another root, which may hold the passwords of an environment.
+    { paths: ['/*'], acl: grant([USE, allServices], [read, namedReaders]) },
+    { paths: SHARED, acl: shared },
     { paths: SHARED_AND_KEPT, acl: shared, isKept: true },
     { paths: ['/corral', registryRoot], acl: grant([read, [...allServices, ...readers]]), isKept: true },
     { paths: ['/zookeeper'], acl: grant([read, readers]) },
@@ -44,7 +47,7 @@ export function policyOfRoles(roles: AccessRoles): AclPolicy {
     // It has the hashes of passwords.
     { paths: [ACL_POLICY_PATH], acl: grant([read, known.filter((each) => !isWorld(each))]) },
     // It names who changed what.
-    { paths: ['/corral/journal'], acl: grant([read, readers.filter((each) => !isWorld(each))]) },
+    { paths: ['/corral/journal'], acl: grant([read, namedReaders]) },
     ...[...services].map(([name, own]) => ({
       paths: [
         `${registryRoot}/${name}`,

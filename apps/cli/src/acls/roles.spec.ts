@@ -24,6 +24,7 @@ it.each([
   ['/corral/identity', 'digest:p:x:cdrwa'],
   ['/corral/journal', 'digest:p:x:cdrwa'],
   ['/locks/l', 'digest:p:x:cdrwa digest:a:x:cdrw digest:b:x:cdrw x509:CN=b:cdrw world:anyone:r'],
+  ['/staging/db', 'digest:p:x:cdrwa digest:a:x:cdrw digest:b:x:cdrw x509:CN=b:cdrw'],
   ['/zookeeper', 'digest:p:x:cdrwa world:anyone:r'],
   ['/zookeeper/quota/orders', 'digest:p:x:cdrwa'],
   ['/config/till/port', 'digest:p:x:cdrwa digest:b:x:r x509:CN=b:r digest:a:x:r'],
