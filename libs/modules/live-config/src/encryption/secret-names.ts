@@ -2,12 +2,29 @@
 
 /** Only the end of a name counts, so `passwordMinLength`, `tokenTtl` and `secret.file` are no secrets. An environment or a version may follow. */
 const SECRET_ENDING =
-  /(?:pass(?:word|wd|phrase)s?|(?:^|(?<!proxy) )(?:pass|pwd)|secrets?|token|credentials?|(?:api|access|account|app|auth|client|encryption|hmac|jwt|license|master|private|secret|session|shared|signing) ?keys?|secret key base)(?: (?:(?:pre)?prod|prd|production|live|staging|stage|stg|qa|uat|test|sandbox|dev|development|local|old|previous|new|next|readonly|ro|rw|eu|us|v)){0,3}$/u;
+  /(?:pass(?:word|wd|phrase)s?|(?:^|(?<!proxy) )(?:pass|pwd|pw)|(?:admin|bind|db|root|user)pw|secrets?|token|credentials?|(?:api|access|account|app|auth|client|encryption|hmac|jwt|license|master|private|secret|session|shared|signing) ?keys?|secret key base)(?: (?:(?:pre)?prod|prd|production|live|staging|stage|stg|qa|uat|test|sandbox|dev|development|local|old|previous|new|next|readonly|ro|rw|eu|us|v)){0,3}$/u;
 /** These names leave it open, as `STRIPE_KEY`, `cacheKey` and `secrets.stripe` do, so the value decides. */
-const SECRET_HINT = /pass(?:word|wd|phrase)|secret|\btokens?\b|credential|(?:api|access|private) ?key|\bkeys?$/u;
+const SECRET_HINT =
+  /pass(?:word|wd|phrase)|secret|\btokens?\b|credential|(?:api|access|private) ?key|\b(?:keys?|pat|auth)$/u;
+/** A `pat` is a personal access token, unless its value is a pattern. */
+const ACCESS_TOKEN = { name: /\S pat$/u, text: /^[\w+=-]+$/u };
+/** The `auth` of a store or a protocol is its password, unless it names a mechanism. Any other `auth` may be the name of a service. */
+const STORE_AUTH =
+  /\b(?:redis|valkey|memcached?|cache|db|database|mongo(?:db)?|mysql|postgres|neo j|elastic(?:search)?|influx(?:db)?|smtp|mail|basic|http|proxy|npm|docker|registry|corral) ?auth$/u;
+const MECHANISM =
+  /^(?:[01]|yes|no|on|off|none|auto|default|(?:en|dis)abled|required|optional|basic|bearer|digest|plain|login|password|token|trust|peer|iam|ldap|kerberos|gssapi|ntlm|sasl|jwt|oidc|x?oauth2?|m?tls|x509|md5|(?:cram|scram)[\w-]*|\w+:\/\/.*|\/.*)$/iu;
+/** Below any `auth`, these are credentials: the value of an HTTP header, and `user:password` unless that is a host and its port. */
+const AUTH = {
+  name: /\bauth(?:orization)?$/u,
+  text: /^(?:(?:basic|bearer|token) [\w.~+/=-]+|[\w.@-]+:(?!\d+(?:\/|$)|\/\/)\S+)$/iu,
+};
+/** GitHub, GitLab, Slack and Stripe begin their tokens with a prefix, so that a scanner can find them under any name. */
+const ISSUED_TOKEN = /\b(?:gh[opsur]_|github_pat_|glpat-|xox[abp]-|[rs]k_live_)[\w-]{20}/u;
+const JSON_MEMBER = /"([\w.-]{1,200})"\s*:\s*"([^"]*)"/gu;
 const PUBLIC_NAME = /\b(?:public|publishable|site)\b|\b(?:id|name|arn|file|path|dir|address)$/u;
 /** No word or slug has so many letters and digits in a row. */
 const GENERATED_RUN = /[a-z\d]{16,}/giu;
+const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/iu;
 const PRIVATE_KEY = /-----BEGIN [A-Z ]{0,20}PRIVATE KEY/u;
 /** A password before the host, as in `postgres://app:pw@db` and `app:pw@tcp(db)/shop`, or as a parameter, as in JDBC's URLs and in connection strings. */
 const URL_PASSWORD =
@@ -32,10 +49,22 @@ function wordsOf(name: string): string {
 }
 
 /** Whether a name hints at a secret, and its value is one string that a generator has made. */
-function isGeneratedSecret(name: string, text: string): boolean {
-  const words = wordsOf(name);
+function isGeneratedSecret(words: string, text: string): boolean {
   if (!SECRET_HINT.test(words) || PUBLIC_NAME.test(words) || /\s|:\/\//u.test(text)) return false;
-  return text.match(GENERATED_RUN)?.some((run) => /\d/u.test(run) && /\D/u.test(run)) === true;
+  return UUID.test(text) || text.match(GENERATED_RUN)?.some((run) => /\d/u.test(run) && /\D/u.test(run)) === true;
+}
+
+/** Whether a name that has several meanings, as `auth` and `pat` have, holds a credential. */
+function isCredential(words: string, text: string): boolean {
+  if (STORE_AUTH.test(words) && !MECHANISM.test(text)) return true;
+  return [ACCESS_TOKEN, AUTH].some((form) => form.name.test(words) && form.text.test(text));
+}
+
+/** Whether a string holds JSON with a secret, as the credentials of a cloud do in a variable. */
+function hasSecretMember(text: string): boolean {
+  return (
+    /^\s*[[{]/u.test(text) && [...text.matchAll(JSON_MEMBER)].some(([, name, value]) => looksSecret(name!, value!))
+  );
 }
 
 /** Returns the password in a URL or a connection string, if the text has one. */
@@ -47,7 +76,9 @@ export function passwordIn(text: string): string | undefined {
 /** Whether a string is a secret without any mark. */
 export function looksSecret(name: string, text: string): boolean {
   if (HARMLESS_TEXT.test(text)) return false;
-  return namesSecret(name) || isGeneratedSecret(name, text) || PRIVATE_KEY.test(text) || passwordIn(text) !== undefined;
+  const words = wordsOf(name);
+  if (SECRET_ENDING.test(words) || isGeneratedSecret(words, text) || isCredential(words, text)) return true;
+  return PRIVATE_KEY.test(text) || ISSUED_TOKEN.test(text) || passwordIn(text) !== undefined || hasSecretMember(text);
 }
 
 /** A password of digits is a number in YAML. Shorter numbers, and those of other names, are limits and counts. */
@@ -56,4 +87,5 @@ export const isNumericPassword = (name: string, text: string): boolean =>
 
 /** Whether `looksSecret` may hold for a value of a document. Parsing a long one takes time, and this search takes none. */
 export const mayLookSecret = (content: string): boolean =>
-  /pass|pwd|secret|token|credential|key|:\/\/[^/\s]{0,256}:[^/\s]{1,1024}@|@tcp\(|\\[u/]/iu.test(content);
+  ISSUED_TOKEN.test(content) ||
+  /pass|pw|pat(?!h)|auth|secret|token|credential|key|:\/\/[^/\s]{0,256}:[^/\s]{1,1024}@|@tcp\(|\\[u/]/iu.test(content);

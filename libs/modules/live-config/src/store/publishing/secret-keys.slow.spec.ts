@@ -221,6 +221,16 @@ describe('a value without a mark', () => {
     ['SECRETS_STRIPE', '9f86d081884c7d659a2feaa0c55ad015'],
     ['STORAGE', 'AccountName=shop;AccountKey=one;EndpointSuffix=example'],
     ['BUS', 'SharedAccessKeyName=send;SharedAccessKey=two'],
+    ['POSTMARK_KEY', '3f2b8c1e-7a4d-4e9b-b5c6-0d1e2f3a4b5c'],
+    ['REDIS_AUTH', 'sesame'],
+    ['NEO4J_AUTH', 'neo4j/sesame'],
+    ['PARTNER_AUTH', 'shop:sesame'],
+    ['authorization', 'Bearer sesame'],
+    ['DB_PW', 'one'],
+    ['rootpw', 'two'],
+    ['GITHUB_PAT', 'three'],
+    ['RELEASE_BOT', `ghp_${'Demo1'.repeat(8)}`],
+    ['GCP_JSON', '{"installed": {"client_secret": "four"}}'],
     ['identity', '-----BEGIN EC PRIVATE KEY-----\nthree'],
   ])('is encrypted as the only value of a namespace: %s', async (name, value) => {
     await write(keyed, JSON.stringify({ [name]: value }));
@@ -234,6 +244,9 @@ describe('a value without a mark', () => {
       ...{ proxy_pass: 'http://web', password: '${DB_PASSWORD}', secret: '' },
       ...{ flagKey: 'new-checkout-2024-v2', sortKey: 'customerLastOrderTimestamp', COMMIT: '9f86d081884c7d659a2feaa0' },
       ...{ AWS_ACCESS_KEY_ID: 'DEMO4IOSFODNN7EXAMPLE', STRIPE_PUBLISHABLE_KEY: 'pk_demo_51Hq8LmZx2Vb7Nc4Tr9Wd' },
+      ...{ auth: 'keycloak', SMTP_AUTH: 'cram-md5', DB_AUTH: 'scram-sha-256', REDIS_AUTH: 'no', author: 'pat' },
+      ...{ SERVICES_AUTH: 'auth:8080', PROXY_AUTH: 'https://login/check', LOG_LEVEL_AUTH: 'debug', compat: 'v1' },
+      ...{ FILE_PAT: '*.log', LIMITS: '{"tokenTtl": "1h", "password": ""}', authorization: 'Bearer ${TOKEN}' },
       ...{ tokenIssuer: 'https://login/9f86d081884c7d659a2feaa0', secretFile: '/run/9f86d081884c7d659a2feaa0' },
     };
     await write(store, JSON.stringify(values));
