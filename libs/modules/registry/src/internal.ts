@@ -89,7 +89,7 @@ export { sumEdges } from './callers/caller-surveys.js';
 export { type CallerQuestion, type CallerRelay, type LocalCaller, PLAIN_WATCH } from './callers/local-callers.js';
 export { type PresentCaller, readPresent } from './callers/announcements.js';
 export { namesOf as callerNames } from './callers/tally.js';
-export { drainedPlaceIn } from './registration/evacuated.js';
+export { drainedPlaceIn, isEvacuated } from './registration/evacuated.js';
 export { hostIn, LOCAL_NAMES, type Located, Place } from './instance/place.js';
 export { reportActivity } from './callers/report-activity.js';
 export { ownStatusOf } from './instance/override.js';

@@ -152,6 +152,58 @@ describe('jobs', () => {
     expect(runCount).toBe(5);
   });
 
+  describe.each(['session', 'urls'] as const)('of a worker without a port on an evacuated host, with %s,', (way) => {
+    const log: string[] = [];
+    const on = <T>(host: string, action: () => Promise<T>): Promise<T> => {
+      process.env['CORRAL_HOST_NAME'] = host;
+      return two.stage.wait(action());
+    };
+    async function worker(host: string, options: ExclusiveOptions) {
+      const { corral } = await start(way, host);
+      const job = corral.job('shop-bill', () => log.push(host), { scope: 'cluster', ...options });
+      return () => on(host, job);
+    }
+    beforeEach(async () => {
+      log.length = 0;
+      two.tokens.add({
+        name: 'operator',
+        grants: [{ role: 'admin', namespace: '*', services: '*', locks: '*', failover: '*', sharding: '*' }],
+      });
+      await two.stage.sleep(2000);
+      const { body } = await two.as('operator').send('PUT', '/v1/evacuations/a', { force: true });
+      expect(body).toMatchObject({ state: 'safe' });
+    });
+
+    afterEach(() => void delete process.env['CORRAL_HOST_NAME']);
+
+    it.each([{ intervalMs: 4000 }, { hasSchedule: true }])('go to another replica, with %j', async (options) => {
+      const [a, b] = [await worker('a', options), await worker('b', options)];
+      for (let period = 0; period < 3; period += 1) {
+        await two.stage.sleep(4000);
+        await a();
+        await b();
+      }
+      expect([log, await events()]).toEqual([['b', 'b', 'b'], []]);
+    });
+
+    it('wait for a replica that starts later, and return after an undo', async () => {
+      const a = await worker('a', { hasSchedule: true });
+      await a();
+      await two.stage.sleep(10_000);
+      expect([log, await runs()]).toMatchObject([[], [{ state: 'interrupted' }]]);
+      await on('b', () => worker('b', { hasSchedule: true }).then(() => two.stage.sleep(10_000)));
+      await two.as('operator').send('DELETE', '/v1/evacuations/a');
+      await a();
+      expect(log).toEqual(['b', 'a']);
+    });
+
+    it('still run for a caller if they have no schedule', async () => {
+      const a = await worker('a', { hasSchedule: false });
+      await a();
+      expect(log).toEqual(['a']);
+    });
+  });
+
   it('run for every call, one after another, if they have no schedule', async () => {
     const log: string[] = [];
     const [a, b] = [await start('urls', 'a'), await start('session', 'b')].map(({ corral, host }) => {

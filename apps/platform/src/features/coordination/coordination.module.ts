@@ -11,6 +11,7 @@ import { SECRETS, type Secrets } from '../../core/security/secrets.js';
 import { apiControllers } from '../../transport/api-controller.js';
 import { grpcController } from '../../transport/grpc/grpc-controller.js';
 import { httpController } from '../../transport/http/http-controller.js';
+import { RegistryModule } from '../registry/registry.module.js';
 import { CoordinationService } from './coordination.service.js';
 import { HoldersFeeds } from './holders-feed.js';
 import { HoldingsService } from './holdings.service.js';
@@ -18,6 +19,7 @@ import { JobsService } from './jobs.service.js';
 
 /** Locks, semaphores and elections, held by leases, for programs in any language. */
 @Module({
+  imports: [RegistryModule],
   controllers: [
     ...HOLDING_KINDS.map((kind) => httpController(HOLDINGS[kind], HoldingsService)),
     // One gRPC method serves all kinds.

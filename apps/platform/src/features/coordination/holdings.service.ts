@@ -25,6 +25,10 @@ type Contender = AcquireDto & Pick<GrantLease, 'host' | 'id' | 'owner'>;
 
 const HOST_LENGTH_MAX = 255;
 
+/** The host that the caller says it runs on. */
+export const hostOf = ({ callerHeader }: Call): string | undefined =>
+  new URLSearchParams(callerHeader).get('host')?.slice(0, HOST_LENGTH_MAX);
+
 /** Locks, semaphores and elections that are held by leases. */
 @Injectable()
 export class HoldingsService extends ApiService<HoldingOperations> {
@@ -52,8 +56,7 @@ export class HoldingsService extends ApiService<HoldingOperations> {
   /** Acquires a lease. Like the other public methods, it does not authorize the call, so its caller must have done that. */
   acquire({ kind, name, ...terms }: Holdable & AcquireDto, call: Call): Promise<HeldLease> {
     const owner = ownerOf(call.caller);
-    const host = new URLSearchParams(call.callerHeader).get('host')?.slice(0, HOST_LENGTH_MAX);
-    const contender = { ...terms, id: terms.id ?? owner ?? call.address, owner, host };
+    const contender = { ...terms, id: terms.id ?? owner ?? call.address, owner, host: hostOf(call) };
     // A lease that does not reach the caller is released, so that the next in line need not wait for its end.
     return call.whileConnected(
       (signal) => this.#acquire({ kind, name }, contender, signal),

@@ -8,11 +8,13 @@ import {
   readJob,
   storeRun,
 } from '@corral/recipes/internal';
+import { Registry } from '@corral/registry';
+import { isEvacuated } from '@corral/registry/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
-import { HoldingsService } from './holdings.service.js';
+import { HoldingsService, hostOf } from './holdings.service.js';
 
 const SCRAPE_MS_MAX = 1000;
 
@@ -29,9 +31,19 @@ export class JobsService extends ApiService<JobOperations> {
     list: async (_request, { call, signal }) => ({
       jobs: readable(call.caller, await listJobs(this.ensemble.client, { signal }), theLock),
     }),
-    get: async ({ name }, { signal }) => {
-      const { lastRunMs, runs } = await readJob(this.ensemble.client, name, { signal });
-      return { lastRunMs, runs, serverTimeMs: Math.round(this.ensemble.clock.wallClockMs()) };
+    get: async ({ name }, { call, signal }) => {
+      const { client, clock } = this.ensemble;
+      const host = hostOf(call);
+      const { lastRunMs, runs } = await readJob(client, name, { signal });
+      // A cache would not do: an evacuation that has not seen this caller's lock relies on the caller seeing the evacuation.
+      const isHostEvacuated =
+        host !== undefined && (await isEvacuated(client, this.registry.layout, { host }, { signal }));
+      return {
+        lastRunMs,
+        runs,
+        serverTimeMs: Math.round(clock.wallClockMs()),
+        ...(isHostEvacuated && { isHostEvacuated }),
+      };
     },
     storeRun: ({ name, ...run }, { signal }) => storeRun(this.ensemble.client, name, run, { signal }),
     acquire: async ({ name, ...terms }, { call, signal }) => {
@@ -49,6 +61,7 @@ export class JobsService extends ApiService<JobOperations> {
   constructor(
     ensemble: Ensemble,
     private readonly holdings: HoldingsService,
+    private readonly registry: Registry,
     metrics: PlatformMetrics,
   ) {
     super(JOBS, ensemble);

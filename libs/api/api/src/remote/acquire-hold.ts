@@ -93,7 +93,7 @@ async function requestLease(
   try {
     // A request that will not be repeated waits longer, to learn why the platform cannot serve it.
     const timeoutMs = patienceMs === undefined ? Math.min(SILENCE_MS_MAX, waitMs + ANSWER_MS) : SILENCE_MS_MAX;
-    const headers = { [CALLER_HEADER]: `host=${encodeURIComponent(ownHostName())}` };
+    const headers = ownHostHeader();
     return await routes.acquire(request, { headers, timeoutMs, signal: givenUp.signal });
   } catch (error) {
     if (isProblem(error, 'held')) return undefined;
@@ -103,3 +103,8 @@ async function requestLease(
     ended.abort();
   }
 }
+
+/** Names the host of this process to a platform, so that an evacuation finds its work. */
+export const ownHostHeader = (): Record<string, string> => ({
+  [CALLER_HEADER]: `host=${encodeURIComponent(ownHostName())}`,
+});

@@ -36,6 +36,12 @@ export interface JobHistory {
   readonly runs: readonly JobRun[];
 }
 
+/** A job as one of its replicas reads it. */
+export interface ReplicaJobHistory extends JobHistory {
+  /** Whether the host of that replica is evacuated. */
+  readonly isHostEvacuated?: boolean | undefined;
+}
+
 export const jobRunsPathOf = (job: string): string => `${jobPathOf(job)}/runs`;
 export const isUnfinished = ({ state }: JobRun): boolean => state === 'running' || state === 'interrupted';
 export const hasFailed = ({ state }: JobRun): boolean => state === 'failed' || state === 'abandoned';

@@ -51,7 +51,7 @@ export function directPorts({ client, failover, registry }: Session, options: Di
         return subscribe(client, scope, subscribing);
       },
     },
-    coordination: new DirectCoordination(client, failover),
+    coordination: new DirectCoordination(client, registry.layout, failover),
   };
   return placeCaller(limitIfGuest(ports), options.config);
 }

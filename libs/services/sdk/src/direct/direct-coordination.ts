@@ -3,7 +3,8 @@ import { type CandidateOptions, Failover, FailoverGroup } from '@corral/failover
 import { Election, type Grant } from '@corral/recipes';
 import {
   inJobTurn,
-  type JobHistory,
+  ownHostName,
+  type ReplicaJobHistory,
   type JobRun,
   type JobTurn,
   type NameUser,
@@ -12,6 +13,7 @@ import {
   type UsedName,
   useName,
 } from '@corral/recipes/internal';
+import { isEvacuated, type Layout } from '@corral/registry/internal';
 import {
   type DeclarationResult,
   type GroupOptions,
@@ -32,13 +34,16 @@ interface Call {
 /** Coordination by the recipes and modules, on a session with the ensemble. */
 export class DirectCoordination extends Coordination {
   readonly #client: Client;
+  readonly #layout: Layout;
 
   constructor(
     client: Client,
+    layout: Layout,
     readonly actives: ActiveFinder = new Failover(client),
   ) {
     super();
     this.#client = client;
+    this.#layout = layout;
   }
 
   lead(election: string, id: string, action: (grant: Grant) => Promise<void>, call: Call): Promise<void> {
@@ -54,8 +59,12 @@ export class DirectCoordination extends Coordination {
     return inJobTurn(this.#client, job, action, signal);
   }
 
-  readJob(job: string, call: Call): Promise<JobHistory> {
-    return readJob(this.#client, job, call);
+  async readJob(job: string, call: Call): Promise<ReplicaJobHistory> {
+    const history = await readJob(this.#client, job, call);
+    return {
+      ...history,
+      isHostEvacuated: await isEvacuated(this.#client, this.#layout, { host: ownHostName() }, call),
+    };
   }
 
   storeRun(job: string, run: JobRun, call: Call): Promise<void> {

@@ -5,10 +5,10 @@ import { JOB_PREFIX } from '@corral/live-config/internal';
 import { messageOf } from '@corral/primitives';
 import type { Grant } from '@corral/recipes';
 import {
-  type JobHistory,
   type JobRun,
   type JobTurn,
   OVERDUE_AFTER_MS,
+  type ReplicaJobHistory,
   whyUnfit,
   RUN_ERROR_LENGTH_MAX,
 } from '@corral/recipes/internal';
@@ -150,6 +150,7 @@ export class ExclusiveJobs {
     this.#active.set(name, undefined);
     this.#ends.set(name, new Promise((resolve) => (tellEnded = resolve)));
     let hasBegun = false;
+    let skipped: SkipReason = 'duplicate';
     try {
       if (isScheduled === true && !state.mayRunRoles) await state.until(() => state.mayRunRoles, signal);
       const firing = { ...options, firedAtMs };
@@ -161,8 +162,9 @@ export class ExclusiveJobs {
       const runIfDue = async (turn: JobTurn): Promise<unknown> => {
         this.refusals.delete(name);
         const run = await this.#begin(name, firing, turn);
-        hasBegun = run !== undefined;
-        return run && this.#attempt(name, run, job, turn);
+        if (typeof run === 'string') return void (skipped = run);
+        hasBegun = true;
+        return this.#attempt(name, run, job, turn);
       };
       const result = await coordination.inTurn(name, runIfDue, { signal, silenceMs: options.silenceMsMax });
       if (hasBegun) return result;
@@ -175,7 +177,7 @@ export class ExclusiveJobs {
       tellEnded();
       end();
     }
-    return onSkip?.(signal.aborted ? 'stopping' : 'duplicate');
+    return onSkip?.(signal.aborted ? 'stopping' : skipped);
   }
 
   /**
@@ -256,7 +258,7 @@ export class ExclusiveJobs {
     this.#interrupted.abort(new Error('the application shuts down'));
   }
 
-  async #begin(name: string, firing: Firing, turn: JobTurn): Promise<JobRun | undefined> {
+  async #begin(name: string, firing: Firing, turn: JobTurn): Promise<JobRun | SkipReason> {
     const { log, processName } = this.#parts;
     const { signal } = turn.grant;
     // The timers of an interval know no time of day, so the replicas can compare their firings only by the servers' clock.
@@ -265,24 +267,31 @@ export class ExclusiveJobs {
     const [history, offsetMs] = await Promise.all([this.#read(name, turn), isInterval ? clockOffsetMs() : 0]);
     const firedAtMs = firing.firedAtMs + (Math.abs(offsetMs) > CLOCK_NOISE_MS ? offsetMs : 0);
     const { abandoned, next } = planRun(history, { ...firing, firedAtMs }, Date.now() + firedAtMs - firing.firedAtMs);
+    const isLeftToOthers =
+      history.isHostEvacuated === true && firing.hasSchedule !== false && firing.isScheduled !== false;
+    if (isLeftToOthers) {
+      this.#warnOnce(name, 'left job to other instances: this host is evacuated');
+      if (openRunOf(history) !== undefined) return 'off';
+    }
     if (abandoned !== undefined) {
       log('error', 'abandoned a run of a job', { job: name, reason: abandoned.error });
       await this.#store(name, abandoned, signal);
     }
-    if (next === undefined) return undefined;
+    if (next === undefined) return 'duplicate';
     const run: JobRun = {
       ...next,
-      state: 'running',
+      // The run stays open, so that even a replica that starts later takes it.
+      state: isLeftToOthers ? 'interrupted' : 'running',
       process: processName,
       beganAtMs: Date.now(),
       hasArguments: firing.hasArguments || undefined,
     };
     await this.#store(name, run, signal);
     turn.grant.throwIfLost();
-    return run;
+    return isLeftToOthers ? 'off' : run;
   }
 
-  async #read(name: string, turn: JobTurn): Promise<JobHistory> {
+  async #read(name: string, turn: JobTurn): Promise<ReplicaJobHistory> {
     const { clock, coordination, log } = this.#parts;
     const { signal } = turn.grant;
     let history = await coordination.readJob(name, { signal });
@@ -300,7 +309,7 @@ export class ExclusiveJobs {
       aheadMs: lastMs - Date.now(),
     });
     // A replica whose clock is ahead has run this firing early, so the runs that are due by now still count.
-    return { name, lastRunMs: 0, runs: history.runs.filter(({ dueAtMs }) => dueAtMs <= latestMs) };
+    return { ...history, lastRunMs: 0, runs: history.runs.filter(({ dueAtMs }) => dueAtMs <= latestMs) };
   }
 
   /** An attempt that stores no outcome leaves the run to the next in line. */

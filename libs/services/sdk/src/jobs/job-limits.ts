@@ -17,7 +17,7 @@ export interface JobLimits {
 
 /**
  * Why a call has not run its job. `duplicate`: its firing has had a run. `busy`: this replica still runs or awaits the previous call.
- * `stopping`: the process shuts down. `off`: its roles are off.
+ * `stopping`: the process shuts down. `off`: its roles are off, or its host is evacuated.
  */
 export type SkipReason = 'busy' | 'duplicate' | 'off' | 'stopping';
 

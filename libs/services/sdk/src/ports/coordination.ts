@@ -1,6 +1,6 @@
 import type { CandidateOptions, Failover, FailoverGroup } from '@corral/failover';
 import type { Grant } from '@corral/recipes';
-import type { JobHistory, JobRun, JobTurn, NameUser, UsedName } from '@corral/recipes/internal';
+import type { ReplicaJobHistory, JobRun, JobTurn, NameUser, UsedName } from '@corral/recipes/internal';
 import type { DeclarationResult, GroupOptions, ShardMap, ShardWorker, ShardWorkerOptions } from '@corral/sharding';
 
 interface Call {
@@ -32,7 +32,7 @@ export abstract class Coordination {
     action: (turn: JobTurn) => Promise<T>,
     call: Call & { readonly silenceMs?: number | undefined },
   ): Promise<T>;
-  abstract readJob(job: string, call: Call): Promise<JobHistory>;
+  abstract readJob(job: string, call: Call): Promise<ReplicaJobHistory>;
   /** Waits while Corral is unreachable. */
   abstract storeRun(job: string, run: JobRun, call: Call): Promise<void>;
   /** The candidate does nothing before `run`. @throws InvalidOptionError */

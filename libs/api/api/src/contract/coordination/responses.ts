@@ -48,6 +48,8 @@ export interface JobState {
   readonly serverTimeMs: number;
   /** The last runs, the newest first. */
   readonly runs?: readonly JobRun[];
+  /** Whether the `host` in the header `corral-caller` is evacuated. The caller then leaves a scheduled run to other replicas. */
+  readonly isHostEvacuated?: boolean;
 }
 
 /** The scheduled jobs that the caller may read. */

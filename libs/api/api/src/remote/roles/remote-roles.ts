@@ -3,7 +3,7 @@ import type { CandidateOptions } from '@corral/failover';
 import type { Scope, SubscribeOptions } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 import type { Grant } from '@corral/recipes';
-import type { JobHistory, JobRun, JobTurn, NameUser, UsedName } from '@corral/recipes/internal';
+import type { ReplicaJobHistory, JobRun, JobTurn, NameUser, UsedName } from '@corral/recipes/internal';
 import type { InstancePool, InstanceSpec, PoolOptions, Registration, RegistryOptions } from '@corral/registry';
 import { checkRegistryOptionNames, REGISTRY_OPTIONS } from '@corral/registry/internal';
 import type { DeclarationResult, GroupOptions, ShardWorker, ShardWorkerOptions } from '@corral/sharding';
@@ -20,6 +20,7 @@ import type { Reachability } from '../reachability.js';
 import { routesOf } from '../routes.js';
 import { RemoteActives } from './actives.js';
 import { declareShards } from './declare-shards.js';
+import { ownHostHeader } from '../acquire-hold.js';
 import { inTurn, lead, TTL_MS } from './grants.js';
 import { LeasedCandidate } from './leased-candidate.js';
 import { LeasedWorker } from './leased-worker.js';
@@ -128,12 +129,16 @@ export class RemoteRoles {
     return inTurn(this.#context, { name, id: this.#options.processName, silenceMs }, action, signal);
   }
 
-  async readJob(name: string, { signal }: Call): Promise<JobHistory> {
+  async readJob(name: string, { signal }: Call): Promise<ReplicaJobHistory> {
     const { connection } = this.#context;
-    const { lastRunMs, runs = [] } = await untilAnswered(connection, signal, () =>
-      routesOf(connection, JOBS).get({ name }, { signal, timeoutMs: TTL_MS / 2 }),
+    const {
+      isHostEvacuated,
+      lastRunMs,
+      runs = [],
+    } = await untilAnswered(connection, signal, () =>
+      routesOf(connection, JOBS).get({ name }, { signal, timeoutMs: TTL_MS / 2, headers: ownHostHeader() }),
     );
-    return { name, lastRunMs, runs };
+    return { name, lastRunMs, runs, isHostEvacuated };
   }
 
   async storeRun(name: string, run: JobRun, { signal }: Call): Promise<void> {

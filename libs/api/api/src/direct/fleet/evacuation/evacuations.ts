@@ -241,7 +241,8 @@ export class Evacuations {
     const isHandoverDenied = handover !== undefined && failures.get(keyOf(handover)) instanceof NoAuthError;
     if (handover !== undefined && isHandoverDenied !== (record.isHandoverDenied ?? false))
       await update({ isHandoverDenied });
-    if (due.length === 0) return { ...observation, record };
+    // A job may have begun just before the phase changed, so the host is observed again after that.
+    if (due.length === 0 && !(isMoving && mayDrain)) return { ...observation, record };
     const next = await this.#observe(record.host, call);
     const explained = (step: PlannedStep): PlannedStep => {
       const failure = step.state === 'pending' ? failures.get(keyOf(step)) : undefined;
