@@ -62,6 +62,20 @@ it('tells when the last connection at a port was closed', () => {
     expect(openConnections([1])).toBeUndefined();
   });
 
+  it('notices a caller that has closed its connection itself', async () => {
+    const script = `const server = require('net').createServer((socket) => socket.resume().on('close', () => console.log('closed')));
+      server.listen(0, '127.0.0.1', () => console.log(String(server.address().port)));`;
+    child = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
+    const port = Number(String(await once(child.stdout!, 'data')));
+    openConnections([port]);
+    const startedMs = performance.now();
+    connect(port, '127.0.0.1').end();
+    await once(child.stdout!, 'data');
+    let found = openConnections([port]);
+    while (found?.connections !== 0) found = await delay(10).then(() => openConnections([port]));
+    expect(found.sinceClosedMs).toBeLessThanOrEqual(performance.now() - startedMs);
+  });
+
   // eslint-disable-next-line no-restricted-syntax -- `npm test` may need nothing but Node.js.
   (spawnSync('ss', ['-V']).status === 0 ? describe : describe.skip)('with ss', () => {
     it('tells a request that waits for its answer from a connection that is kept alive', async () => {

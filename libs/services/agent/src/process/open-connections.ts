@@ -1,13 +1,17 @@
 /** Counts the connections of a supervised program in Linux's socket tables, so that a drain can tell when it is idle. */
 import type { InstanceActivity } from '@corral/registry';
 import { execFileSync } from 'node:child_process';
+import { subscribe } from 'node:diagnostics_channel';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import type { Socket } from 'node:net';
+import { acceptedCountIn, Arrivals } from './arrivals.js';
 import { connectionKey, isAnswered, judge, type Judgement, parseTraffic } from './connection-traffic.js';
 import { liveProcesses } from './process-table.js';
 import { withDescendants } from './process-tree.js';
-import { connectionsOf, parseSocketTable, sinceClosedMs, type SocketEntry } from './socket-table.js';
+import { acceptedAt, connectionsOf, parseSocketTable, sinceClosedMs, type SocketEntry } from './socket-table.js';
 import { unlessUnreadable } from './unless-unreadable.js';
 
+const COUNT_INTERVAL_MS = 1000;
 const SS_MS_MAX = 1000;
 const SS_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -18,6 +22,28 @@ const SS_BYTES_MAX = 64 * 1024 * 1024;
 let ownListeners: ReadonlySet<string> = new Set();
 /** The last verdict on each open connection. The key has the inode, because a later connection may have the same ports. */
 let judgements: ReadonlyMap<string, Judgement> = new Map();
+const arrivals = new Arrivals();
+let isCounting = false;
+/** How often this process has connected to its own machine, as its health check does. Those connections are no calls. */
+let ownCount = 0;
+
+/** Counts the accepted connections from now on, so that a drain knows at once whether the program was being called. */
+export function countArrivals(): void {
+  if (isCounting) return;
+  isCounting = true;
+  subscribe('net.client.socket', (message) => {
+    const { socket } = message as { socket: Socket };
+    socket.once('connect', () => {
+      if (socket.remoteAddress === socket.localAddress || socket.remoteAddress?.startsWith('127.')) ownCount += 1;
+    });
+  });
+  setInterval(() => arrivals.note(acceptedCount(), performance.now()), COUNT_INTERVAL_MS).unref();
+}
+
+function acceptedCount(): number | undefined {
+  const count = acceptedCountIn(readTable('/proc/net/snmp'));
+  return count === undefined ? undefined : count - ownCount;
+}
 
 /**
  * The connections that the descendants of this process have accepted at these ports. Returns `undefined` if the system has no socket
@@ -25,8 +51,11 @@ let judgements: ReadonlyMap<string, Judgement> = new Map();
  * `docker run`, where its connections are invisible and it would always seem idle.
  */
 export function openConnections(ports: readonly number[]): InstanceActivity | undefined {
+  const count = acceptedCount();
   const table = readTable('/proc/net/tcp') + readTable('/proc/net/tcp6');
   const sockets = parseSocketTable(table);
+  const others = sockets.filter(({ port, state }) => state === 'listening' && !ports.includes(port));
+  arrivals.note(count, performance.now(), acceptedAt(table, new Set(others.map(({ port }) => port))));
   const listeners = sockets.filter(({ port, state }) => state === 'listening' && ports.includes(port));
   if (!listeners.some(({ inode, port }) => port === ports[0] && ownListeners.has(inode))) {
     const held = listeners.length === 0 ? new Set<string>() : socketsOfDescendants();
@@ -38,7 +67,10 @@ export function openConnections(ports: readonly number[]): InstanceActivity | un
   const open = connections.filter(({ state }) => state === 'open');
   // Some programs never close the sockets of clients that have gone, so half-closed ones prove neither work nor idleness.
   if (open.length === 0 && connections.length > 0) return undefined;
-  if (open.length === 0) return { connections: 0, peers: [], sinceClosedMs: sinceClosedMs(table, ports) };
+  if (open.length === 0) {
+    const ages = [sinceClosedMs(table, ports), arrivals.sinceMs(performance.now())].filter((ms) => ms !== undefined);
+    return { connections: 0, peers: [], sinceClosedMs: ages.length === 0 ? undefined : Math.min(...ages) };
+  }
   return { connections: open.length, peers: open.map(({ peer }) => peer), ...callsOn(open, ports) };
 }
 

@@ -55,13 +55,28 @@ const CLOSED = /^ *\d+: [\dA-F]+:([\dA-F]{4}) \S+ 06 \S+ 03:([\dA-F]+)/gm;
 
 /**
  * Returns how long ago the program last closed a connection at one of these ports, or `undefined` if it has not lately. A connection that
- * the caller has closed first leaves no trace here, but a proxy that connects for each call lets the server close it.
+ * the caller has closed first leaves no trace here; see `arrivals.ts`.
  */
 export function sinceClosedMs(text: string, ports: readonly number[]): number | undefined {
   let leftMs = 0;
   for (const [, port, timer] of text.matchAll(CLOSED))
     if (ports.includes(Number.parseInt(port!, 16))) leftMs = Math.max(leftMs, Number.parseInt(timer!, 16) * 10);
   return leftMs === 0 ? undefined : TIME_WAIT_MS - leftMs;
+}
+
+/**
+ * Names each connection, open or closed, that a listener at one of these ports has accepted. Both ends of a local connection give the same
+ * name, because either may be the one that is left.
+ */
+export function acceptedAt(text: string, ports: ReadonlySet<number>): Set<string> {
+  const names = new Set<string>();
+  for (const [, address, port, peer, peerPort, code] of text.matchAll(LINE)) {
+    if (STATES[code!] === 'listening') continue;
+    if (ports.has(Number.parseInt(port!, 16))) names.add(`${port} ${peerPort}`);
+    else if (ports.has(Number.parseInt(peerPort!, 16)) && (peer === address || addressOf(peer!).startsWith('127.')))
+      names.add(`${peerPort} ${port}`);
+  }
+  return names;
 }
 
 /** The open sockets that one of these listeners has accepted, or is about to. */

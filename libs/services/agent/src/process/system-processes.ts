@@ -1,5 +1,5 @@
 import { inspectProcess } from './inspect-process.js';
-import { openConnections } from './open-connections.js';
+import { countArrivals, openConnections } from './open-connections.js';
 import type { Processes } from './processes.js';
 import { reapOrphans } from './reap-orphans.js';
 import { runToEnd } from './run-to-end.js';
@@ -7,7 +7,10 @@ import { isForegroundJob, onSignals } from './signals.js';
 import { SupervisedProcess } from './supervised-process.js';
 
 export const systemProcesses: Processes = {
-  start: (command, options) => new SupervisedProcess(command, options),
+  start: (command, options) => {
+    countArrivals();
+    return new SupervisedProcess(command, options);
+  },
   runToEnd,
   inspect: inspectProcess,
   connections: openConnections,
