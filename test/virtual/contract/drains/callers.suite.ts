@@ -134,6 +134,13 @@ export function callersSuite(stage: CliStage): void {
       expect(a.stderr).toContain('1 open connection from 127.0.0.9');
     });
 
+    it('wait for a connection that may hide a call, if the shutdown is known to have the time', async () => {
+      const a = await scene.run(via, 'a', '--shutdown-timeout 30s');
+      await scene.pool('shop-1');
+      Object.assign(a.process, { peers: ['127.0.0.9'], traffic: { isAnswered: true } });
+      expect(await scene.stopMs(a)).toBeCloseTo(18_000, -2);
+    });
+
     it('get the fixed wait after the last confirmation if connections cannot be counted', async () => {
       const [a, b] = [await scene.run(via, 'a'), await scene.run(via, 'b')];
       await scene.register('c');

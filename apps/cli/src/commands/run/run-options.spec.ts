@@ -34,6 +34,18 @@ describe('the options of corral run', () => {
     });
   });
 
+  it.each([
+    [{}, false],
+    [{ KUBERNETES_SERVICE_HOST: '10.96.0.1' }, true],
+    [{ SYSTEMD_EXEC_PID: String(process.pid) }, true],
+    [{ SYSTEMD_EXEC_PID: String(process.ppid) }, false],
+  ])('know from %j whether a shutdown has its whole time: %s', (env, hasWholeTime) => {
+    const replaced = jest.replaceProperty(process, 'env', env);
+    const { timing } = optionsOf('--service a --port 80 app');
+    replaced.restore();
+    expect(timing.hasWholeShutdown).toBe(hasWholeTime);
+  });
+
   it('give a guest its check and its configuration, but no instance', () => {
     const replaced = jest.replaceProperty(process, 'env', { CORRAL_GUEST: 'true' });
     const options = optionsOf('--service a --port 80 --config s/a --env app');

@@ -189,6 +189,12 @@ function configOf({ config, label, profile = [] }: RunFlags, instanceId: string)
   return { namespace, application, profiles: profile, labels: pairsOf('--label', label), instanceId };
 }
 
+/** By default, Kubernetes waits 30 s before it kills a process, and systemd 90 s. */
+function hasPatientSupervisor(): boolean {
+  const { KUBERNETES_SERVICE_HOST, SYSTEMD_EXEC_PID } = process.env;
+  return KUBERNETES_SERVICE_HOST !== undefined || SYSTEMD_EXEC_PID === String(process.pid);
+}
+
 function timingOf(flags: RunFlags): Timing {
   type Duration =
     | 'checkInterval'
@@ -214,6 +220,7 @@ function timingOf(flags: RunFlags): Timing {
     reloadIntervalMs: ms('reloadInterval', 1000),
     drainMs: flags.drain === undefined ? undefined : ms('drain', 0),
     shutdownTimeoutMs: flags.shutdownTimeout === undefined ? undefined : ms('shutdownTimeout', 0),
+    hasWholeShutdown: flags.shutdownTimeout !== undefined || hasPatientSupervisor(),
     stopTimeoutMs: ms('stopTimeout', 30_000),
     waitMs: ms('wait', 30_000, 100),
   };

@@ -107,6 +107,8 @@ export interface Timing {
   readonly drainMs?: number | undefined;
   /** The limit for a drain, as in the SDK, and with the same defaults. */
   readonly shutdownTimeoutMs?: number | undefined;
+  /** Whether the process is known to get that time. Otherwise Docker may kill it after 10 s. */
+  readonly hasWholeShutdown?: boolean | undefined;
   readonly stopTimeoutMs: number;
   /** How long a start waits for configuration and instances. */
   readonly waitMs: number;

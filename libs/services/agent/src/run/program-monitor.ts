@@ -73,7 +73,7 @@ export class ProgramMonitor {
   async drain(skip: AbortSignal): Promise<void> {
     this.#stopMonitoring();
     if (this.#registrar?.isRegistered !== true) return this.leave();
-    const { drainMs, shutdownTimeoutMs } = this.#timing;
+    const { drainMs, hasWholeShutdown, shutdownTimeoutMs } = this.#timing;
     const limitMs = shutdownTimeoutMs ?? SHUTDOWN_TIMEOUT_MS_DEFAULT;
     const graceMs = drainMs ?? Math.min(FIXED_WAIT_MS, limitMs);
     await endsWithin(this.#clock, graceMs, this.#registrar.set('DRAINING'), skip);
@@ -85,7 +85,8 @@ export class ProgramMonitor {
       activity: this.#activity,
       confirmWithinMs: limitMs * ENDLESS_SHARE,
       requestsWithinMs: limitMs,
-      answeredWithinMs: limitMs * ANSWERED_SHARE,
+      // TLS, HTTP/2 and a request right after an answer can hide a call, so the wait is cut short only if it may have to be.
+      answeredWithinMs: hasWholeShutdown === true ? undefined : limitMs * ANSWERED_SHARE,
       restartsWithinMs: shutdownTimeoutMs ?? RESTARTS_MS_DEFAULT,
       graceMs,
       logger: this.#logger,
