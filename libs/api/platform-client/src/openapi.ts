@@ -578,6 +578,7 @@ export interface paths {
           readonly error?: string;
           readonly hasArguments?: boolean;
         }[];
+        readonly isHostEvacuated?: boolean;
       };
     };
   };
