@@ -1,6 +1,6 @@
 import { notifications } from '@mantine/notifications';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import { useRef } from 'react';
+import { useRef, useState } from 'react';
 import { asProblem, type Problem } from './problem.js';
 
 /** The second click of a double click may come after the answer to the first, while the form is closing. */
@@ -9,6 +9,7 @@ const DOUBLE_CLICK_MS = 600;
 /** A write that a person can start. */
 export interface Action<Input> {
   readonly run: (input: Input) => void;
+  /** While this is true, `run` does nothing, so its button must look busy. */
   readonly isRunning: boolean;
   /** Why the last run failed. */
   readonly problem: Problem | undefined;
@@ -29,18 +30,21 @@ export function useAction<Input, Output>(
   { done, onDone, showsProblem = false }: ActionOptions<Input, Output>,
 ): Action<Input> {
   const queries = useQueryClient();
-  const blockedUntilMs = useRef(0);
-  const { error, isPending, mutate } = useMutation({
+  // Two clicks may come before the next rendering, so the state alone cannot stop the second.
+  const isBlocked = useRef(false);
+  const [isRunning, setRunning] = useState(false);
+  const block = (isOn: boolean): void => setRunning((isBlocked.current = isOn));
+  const { error, mutate } = useMutation({
     mutationFn: write,
     onSuccess: (output, input) => {
-      blockedUntilMs.current = Date.now() + DOUBLE_CLICK_MS;
+      setTimeout(() => block(false), DOUBLE_CLICK_MS);
       notifications.show({ message: done(output, input), color: 'teal' });
       // A plan is not asked for again, because its change has just been made.
       void queries.invalidateQueries({ predicate: ({ meta }) => meta?.['isPosted'] !== true });
       onDone?.(output, input);
     },
     onError: (cause) => {
-      blockedUntilMs.current = 0;
+      block(false);
       if (showsProblem) return;
       notifications.show({
         title: 'Request failed',
@@ -51,9 +55,9 @@ export function useAction<Input, Output>(
     },
   });
   const run = (input: Input): void => {
-    if (Date.now() < blockedUntilMs.current) return;
-    blockedUntilMs.current = Infinity;
+    if (isBlocked.current) return;
+    block(true);
     mutate(input);
   };
-  return { run, isRunning: isPending, problem: error === null ? undefined : asProblem(error) };
+  return { run, isRunning, problem: error === null ? undefined : asProblem(error) };
 }
