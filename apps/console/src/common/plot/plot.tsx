@@ -95,7 +95,7 @@ function optionsOf({
     cursor: { y: false, points: { size: 7 } },
     scales: { y: { range: (_plot, _min, max) => [0, max > 0 ? max * 1.15 : 1] } },
     axes: [
-      { ...axis, grid: { show: false }, size: 22, space: 70, values: (_plot, splits) => splits.map(timeOf) },
+      { ...axis, grid: { show: false }, size: 22, space: 70, values: (_plot, splits) => labelsOf(splits) },
       {
         ...axis,
         grid: { stroke: of('default-border'), width: 1 },
@@ -108,6 +108,10 @@ function optionsOf({
     plugins: [valueUnderPointer(format)],
   };
 }
+
+/** A chart of the last seconds would repeat the same minute. */
+const labelsOf = (splits: readonly number[]): string[] =>
+  splits.map(timeOf).map((label, at, all) => (label === all[at - 1] ? '' : label));
 
 const timeOf = (seconds: number): string =>
   new Date(seconds * 1000).toLocaleTimeString(undefined, { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });

@@ -75,7 +75,15 @@ function Figures({ title, rows }: { readonly title: string; readonly rows: reado
   if (rows.length === 0) return null;
   return (
     <>
-      <Table layout="fixed" mt="xs" fz="sm" horizontalSpacing={4} verticalSpacing={4} tabularNums aria-label={title}>
+      <Table
+        layout="fixed"
+        mt="xs"
+        fz={{ base: 'xs', sm: 'sm' }}
+        horizontalSpacing={4}
+        verticalSpacing={4}
+        tabularNums
+        aria-label={title}
+      >
         <Table.Thead>
           <Table.Tr>
             <Table.Th>{title}</Table.Th>

@@ -12,6 +12,8 @@ import { isOwnSocket } from '@corral/primitives';
 
 interface Counter {
   countRequest(outcome: RequestOutcome, count: number, route: string): void;
+  /** The meter of the traffic view, which the gates do not read. */
+  readonly traffic?: Counter;
 }
 
 interface UndiciMessage {
@@ -35,6 +37,11 @@ export function countCalls(counter: Counter): () => void {
   isObserving = true;
   counters.add(counter);
   return () => counters.delete(counter);
+}
+
+/** A call that finds no instance reaches no HTTP client. Without this, the traffic view would show no calls just when all of them fail. */
+export function countUnsentCall(service: string): void {
+  for (const { traffic } of counters) traffic?.countRequest('failed', 1, CALL_PREFIX + service);
 }
 
 function count(outcome: RequestOutcome, name: string): void {

@@ -1,5 +1,6 @@
 import { CallFailedError, type InstancePool, NoInstanceError } from '@corral/registry';
 import { CALL_TIMEOUT_MS_DEFAULT } from '@corral/registry/internal';
+import { countUnsentCall } from '../config/call-counting.js';
 import type { ActiveRoutes } from '../duties/try-active.js';
 import type { Discovery } from '../ports/discovery.js';
 import { anySignal } from './any-signal.js';
@@ -104,6 +105,7 @@ export class ServiceRoutes {
       };
       return await pool.call((target) => send(target.url, target.signal), limits);
     } catch (error) {
+      if (error instanceof NoInstanceError) countUnsentCall(pool.service);
       if (error instanceof NoInstanceError && error.known === 0 && !this.#isListed(origin)) {
         const remedy = `if it is a host, pass "${origin}:80/" as a string, because a URL or a Request drops that port`;
         throw new NoInstanceError(hostname, 0, this.#options.filter, error.reason, remedy);

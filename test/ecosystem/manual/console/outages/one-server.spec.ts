@@ -116,4 +116,12 @@ describeWith('the console in an incident', [needsCorral, needsChromium], () => {
     await doctor.ended();
     expect(doctor.stdout).toMatch(/warning {2}service web\n +1 .*503/);
   });
+
+  it('shows the failing calls to a service that has no healthy instance', async () => {
+    await Promise.all(webPorts.map((port) => fetch(`http://127.0.0.1:${port}/break`)));
+    await until('no replica serves', statuses, (now) => now === 'DOWN,DOWN');
+    await browser.inOutage('/calls?service=shop', (page) =>
+      page.getByTitle('shop calls web').getByText('100 % fail').waitFor(),
+    );
+  });
 });
