@@ -1,6 +1,7 @@
 import type { EnsembleView, ProblemList, RolloutList } from '@corral/platform/internal';
 import { SimpleGrid, Stack } from '@mantine/core';
 import { useSees } from '../../common/access/identity.js';
+import { useIsConfirmed } from '../../common/api/freshness.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { EventsCard } from '../../common/events/events-card.js';
 import { useLive } from '../../common/live/use-live.js';
@@ -25,6 +26,8 @@ export function OverviewPage(): React.JSX.Element {
   const summary = useSummary();
   const { data: rollouts } = useAnswer<RolloutList>('v1/config/rollouts', { refreshMs: REFRESH_MS });
   const found = useAnswer<ProblemList>('v1/overview/problems', { refreshMs: PROBLEMS_MS });
+  // In an outage, the last known problems stay, and the verdict says that they are not confirmed.
+  const isConfirmed = useIsConfirmed();
   const isChecked = found.data !== undefined || found.problem !== undefined;
   const members = ensemble.data?.members ?? [];
   const services = summary.data?.services ?? [];
@@ -35,7 +38,7 @@ export function OverviewPage(): React.JSX.Element {
         <Verdict
           members={members}
           services={services}
-          problems={found.problem === undefined ? found.data?.problems : undefined}
+          problems={found.problem === undefined || !isConfirmed ? found.data?.problems : undefined}
         />
       )}
       <Approvals />
