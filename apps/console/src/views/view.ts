@@ -1,5 +1,5 @@
 import type { ComponentType, LazyExoticComponent } from 'react';
-import type { SubjectKind } from '../common/access/may-do.js';
+import type { Topic } from '../common/access/identity.js';
 
 /** A view: one entry of the navigation, one folder, one chunk that is loaded when the view is opened. */
 export interface View {
@@ -9,5 +9,5 @@ export interface View {
   /** The pages of the view: a component with `Route`s of wouter, whose paths begin behind the name of the view. */
   readonly pages: LazyExoticComponent<ComponentType>;
   /** Who sees it: users with a role on any of these; `everything`: admins of everything. Without it, all users. */
-  readonly isAbout?: readonly SubjectKind[] | 'everything';
+  readonly isAbout?: Topic;
 }

@@ -54,7 +54,7 @@ export const VIEWS: { readonly [Name in ViewName | '']?: View } = {
     isAbout: ['sharding'],
     pages: lazy(() => import('./sharding/pages.js')),
   },
-  mesh: { title: 'Mesh', icon: mdiLan, isAbout: ['namespace'], pages: lazy(() => import('./mesh/pages.js')) },
+  mesh: { title: 'Mesh', icon: mdiLan, isAbout: 'whole-namespace', pages: lazy(() => import('./mesh/pages.js')) },
   data: { title: 'Data', icon: mdiFileTree, isAbout: 'everything', pages: lazy(() => import('./data/pages.js')) },
   sessions: {
     title: 'Sessions',

@@ -2230,6 +2230,7 @@ export interface components {
           readonly error?: string;
           readonly hasArguments?: boolean;
         }[];
+        readonly instances?: readonly { readonly id: string; readonly service: string; readonly host?: string }[];
       }[];
     };
     readonly NameList: { readonly names: readonly string[] };
@@ -2626,6 +2627,7 @@ export interface components {
         readonly timeoutMs: number;
         readonly ephemeralCount: number;
         readonly ephemerals: readonly string[];
+        readonly isPlatform?: boolean;
         readonly connection?: {
           readonly member: string;
           readonly address: string;

@@ -15,6 +15,7 @@ const BELOW = '/tools/corral';
 const GRANTS = {
   'a-reader': { role: 'reader', services: '*' },
   'a-writer': { role: 'writer', services: 'pricing', namespace: 'shop' },
+  'an-application': { role: 'reader', services: 'pricing', namespace: 'shop/pricing' },
 };
 
 /** A file with a token for each role; each is its own name. */
@@ -81,6 +82,10 @@ export function accessSuite(stage: () => ConsoleStage): void {
           ['Overview', 'Timeline', 'Services', 'Call map', 'Hosts', 'Configuration', 'Mesh'],
           2,
         ]);
+        await page.getByRole('button', { name: 'Account and settings' }).click();
+        await page.getByRole('menuitem', { name: 'Sign out' }).click();
+        await signIn('an-application');
+        expect(await offered()).toEqual(['Overview', 'Timeline', 'Services', 'Call map', 'Hosts', 'Configuration']);
       });
     } finally {
       proxy.closeAllConnections();

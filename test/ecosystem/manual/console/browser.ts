@@ -75,9 +75,9 @@ export class ConsoleBrowser {
       page.on('pageerror', (error) => errors.push(error.message));
       await page.goto(`${this.#url}${path}`);
       await use(page).finally(async () => {
- await page.screenshot({ path: join(PICTURES, `outage${path.replaceAll('/', '-')}.png`) });
- expect(errors).toEqual([]);
-});
+        await page.screenshot({ path: join(PICTURES, `outage${path.replaceAll(/\W/g, '-')}.png`) });
+        expect(errors).toEqual([]);
+      });
     } finally {
       await window.close();
     }

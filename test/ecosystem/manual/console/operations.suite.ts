@@ -1,4 +1,5 @@
 /** Data, sessions, failover and sharding: what an operator does there has its effect in the ensemble. */
+import { Client } from '@corral/client';
 import { expect, it } from '@jest/globals';
 import type { Body } from '../../../virtual/contract/support/http-api.js';
 import { until } from '../../../harness/until.js';
@@ -43,6 +44,24 @@ export function operationsSuite(stage: () => ConsoleStage): void {
       const { sessions } = (await read('/v1/sessions?limit=1000')) as { sessions: readonly { id: string }[] };
       expect(sessions.map((each) => each.id)).not.toContain(id);
     });
+  });
+
+  it('finds the session of an ephemeral znode that its list leaves out, and marks that of a platform', async () => {
+    const client = await Client.connect(stage().connect);
+    try {
+      for (let index = 0; index < 30; index += 1) await client.create(`/many-${index}`, '', { mode: 'ephemeral' });
+      await stage().browser.on('/sessions?search=/many-29', async (page) => {
+        await page.getByText('/many-0 and 29 more').waitFor();
+        await page.getByLabel('Search sessions').fill('platform of');
+        await page
+          .getByRole('row', { name: /a platform of Corral/ })
+          .getByRole('button')
+          .click();
+        await page.getByText('Every service that uses it is cut off').waitFor();
+      });
+    } finally {
+      await client.close();
+    }
   });
 
   it('shows failover groups and locks, and switches a group over', async () => {

@@ -219,6 +219,29 @@ describe('jobs', () => {
     expect(await runs()).toMatchObject(Array(4).fill({ state: 'finished' }));
   });
 
+  it('name the host of a run whose process is an instance, although another service has the same id', async () => {
+    for (const [service, host] of Object.entries({ 'shop-a': 'host-a', 'shop-b': 'host-b' }))
+      await two.apis[0].send('POST', `/v1/registry/services/${service}/instances`, {
+        id: 'one',
+        host,
+        address: '10.0.0.1',
+        port: 80,
+        ttlMs: 600_000,
+      });
+    const { corral } = await start('urls', 'one');
+    const fire = corral.job('shop-b.bill', () => Promise.reject(new Error('no printer')), {
+      scope: 'cluster',
+      hasSchedule: true,
+    });
+    await two.stage.wait(fire().catch(() => undefined)).then(() => two.stage.sleep(3000));
+    const eventsOn = async (host: string) =>
+      (await two.apis[1].get(`/v1/events?kinds=job.failed&host=${host}`)).body.events as unknown[];
+    expect([await eventsOn('host-a'), await eventsOn('host-b')]).toMatchObject([[], [{ process: 'one' }]]);
+    expect((await two.apis[1].get('/v1/jobs')).body.jobs).toMatchObject([
+      { instances: [{ id: 'one', service: 'shop-b', host: 'host-b' }] },
+    ]);
+  });
+
   it('report a failure, a refusal, and only their last 20 runs', async () => {
     const { corral, lines } = await start('urls', 'a');
     corral.job('foreign', () => 0, { scope: 'cluster', hasSchedule: true });

@@ -19,11 +19,19 @@ export function useMay(): (role: Role, subject?: Subject) => boolean {
   return (role, subject) => mayDo(grants, role, subject);
 }
 
-/** Says whether the user has a role on anything of a kind. */
-export function useSees(): (kinds: readonly SubjectKind[] | 'everything') => boolean {
-  const { grants, isAdminOfEverything } = useIdentity();
-  return (kinds) =>
-    kinds === 'everything'
-      ? isAdminOfEverything
-      : grants.some((grant) => kinds.some((kind) => grant[kind] !== undefined));
+/** What a user needs a role on: anything of some kinds, a whole namespace, or everything as an admin. */
+export type Topic = readonly SubjectKind[] | 'everything' | 'whole-namespace';
+
+/** The namespaces on which the user has a role. A role on one application gives none on its namespace. */
+export const wholeNamespacesOf = ({ grants }: Me): readonly string[] =>
+  grants.flatMap(({ namespace }) => (namespace === undefined || namespace.includes('/') ? [] : namespace));
+
+/** Says whether the user has a role on a topic. */
+export function useSees(): (topic: Topic) => boolean {
+  const me = useIdentity();
+  return (topic) => {
+    if (topic === 'everything') return me.isAdminOfEverything;
+    if (topic === 'whole-namespace') return wholeNamespacesOf(me).length > 0;
+    return me.grants.some((grant) => topic.some((kind) => grant[kind] !== undefined));
+  };
 }

@@ -9,9 +9,15 @@ import { Dot } from '../../common/ui/dot.js';
 import { RowLink } from '../../common/ui/link.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
+import { toView } from '../../common/ui/to-view.js';
 
-type Run = JobList['jobs'][number]['runs'][number];
-type Row = Partial<Run> & { readonly name: string; readonly dueAtMs: number };
+type Job = JobList['jobs'][number];
+type Instance = NonNullable<Job['instances']>[number];
+type Row = Partial<Job['runs'][number]> & {
+  readonly name: string;
+  readonly dueAtMs: number;
+  readonly instance: Instance | undefined;
+};
 
 const REFRESH_MS = 3_000;
 const COLORS = { running: 'blue', interrupted: 'yellow', finished: 'teal', failed: 'red', abandoned: 'red' } as const;
@@ -42,7 +48,28 @@ const RUN_COLUMNS: readonly Column<Row>[] = [
     sortBy: ({ dueAtMs }) => dueAtMs,
     cell: ({ dueAtMs }) => new Date(dueAtMs).getTime() > 0 && <Ago atMs={dueAtMs} />,
   },
-  { name: 'process', title: 'Process', cell: ({ process }) => <span title={process}>{process}</span> },
+  {
+    name: 'process',
+    title: 'Process',
+    cell: ({ instance, process }) => (
+      <span title={process}>
+        {instance ? (
+          <RowLink to={toView(path`/services/${instance.service}?instance=${instance.id}`)}>{process}</RowLink>
+        ) : (
+          process
+        )}
+      </span>
+    ),
+  },
+  {
+    name: 'host',
+    title: 'Host',
+    width: 120,
+    isExtra: true,
+    isIn: ({ instance }) => instance?.host !== undefined,
+    sortBy: ({ instance }) => instance?.host,
+    cell: ({ instance: { host } = {} }) => host && <RowLink to={toView(path`/hosts/${host}`)}>{host}</RowLink>,
+  },
   { name: 'attempt', title: 'Attempt', width: 90, isExtra: true, cell: ({ attempt }) => attempt },
   {
     name: 'took',
@@ -55,21 +82,32 @@ const RUN_COLUMNS: readonly Column<Row>[] = [
   {
     name: 'error',
     title: 'Error',
-    width: '30%',
+    width: '25%',
     isExtra: true,
     isIn: ({ error }) => error !== undefined,
     cell: ({ error }) => <span title={error}>{error}</span>,
   },
 ];
-/** On a phone, the list of jobs has room for the name instead of the process. */
-const JOB_COLUMNS = [NAME, ...RUN_COLUMNS.map((each) => (each.name === 'process' ? { ...each, isExtra: true } : each))];
+/** The list of jobs gives the room of the attempt to the name, and on a phone that of the process too. */
+const JOB_COLUMNS = [
+  NAME,
+  ...RUN_COLUMNS.filter(({ name }) => name !== 'attempt').map((each) =>
+    each.name === 'process' ? { ...each, isExtra: true } : each,
+  ),
+];
 
 /** All jobs with their last run, or all stored runs of one job. */
 function JobsPage({ job }: { readonly job: string | undefined }): React.JSX.Element {
   const { data, problem } = useAnswer<JobList>('v1/jobs', { refreshMs: REFRESH_MS });
-  const rows = data?.jobs.flatMap(({ lastRunMs, name, runs }): Row[] => {
-    if (job === undefined) return [{ name, dueAtMs: lastRunMs, ...runs[0] }];
-    return name === job ? runs.map((run) => ({ name, ...run })) : [];
+  const rows = data?.jobs.flatMap(({ instances, lastRunMs, name, runs }): Row[] => {
+    const rowOf = (run: Job['runs'][number] | undefined): Row => ({
+      name,
+      dueAtMs: lastRunMs,
+      ...run,
+      instance: instances?.find(({ id }) => id === run?.process),
+    });
+    if (job === undefined) return [rowOf(runs[0])];
+    return name === job ? runs.map(rowOf) : [];
   });
   return (
     <Page
@@ -89,7 +127,9 @@ function JobsPage({ job }: { readonly job: string | undefined }): React.JSX.Elem
           rows={rows}
           columns={job === undefined ? JOB_COLUMNS : RUN_COLUMNS}
           keyOf={({ dueAtMs, name }) => `${name} ${dueAtMs}`}
-          textOf={({ error, name, process, state }) => [name, state, process, error].join(' ')}
+          textOf={({ error, instance, name, process, state }) =>
+            [name, state, process, instance?.host, error].join(' ')
+          }
           sorting={job === undefined ? 'job' : '-due'}
         />
       )}

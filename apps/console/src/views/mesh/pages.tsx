@@ -1,7 +1,7 @@
 import { Anchor, NativeSelect, Skeleton, Tabs } from '@mantine/core';
 import type { MeshStatus } from '@corral/platform/internal';
 import { Link } from 'wouter';
-import { useIdentity } from '../../common/access/identity.js';
+import { useIdentity, wholeNamespacesOf } from '../../common/access/identity.js';
 import { path } from '../../common/api/request.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { Page } from '../../common/ui/page.js';
@@ -18,7 +18,7 @@ const TABS = ['proxies', 'rules', 'authority'];
 /** `/mesh`: the proxies and rules of one namespace, and the certificate authority. */
 export default function MeshPage(): React.JSX.Element {
   const [tab, setTab] = useUrlState('tab', 'proxies', TABS);
-  const granted = useIdentity().grants.flatMap(({ namespace }) => namespace?.split('/')[0] ?? []);
+  const granted = wholeNamespacesOf(useIdentity());
   const first = granted.includes('*') ? 'default' : (granted[0] ?? 'default');
   const [namespace, setNamespace] = useUrlState('namespace', first);
   const known = useAnswer<{ namespaces: readonly string[] }>('v1/config/namespaces').data?.namespaces ?? [];

@@ -28,8 +28,14 @@ export const sessionColumns = (onSelect: (id: string) => void): readonly Column<
     name: 'has',
     title: 'Ephemeral znodes',
     sortBy: ({ ephemerals }) => ephemerals[0],
-    cell: ({ ephemeralCount, ephemerals: [first] }) =>
-      first === undefined ? '' : `${shortenIds(first)}${ephemeralCount > 1 ? ` and ${ephemeralCount - 1} more` : ''}`,
+    cell: ({ ephemeralCount, ephemerals: [first], isPlatform }) =>
+      isPlatform ? (
+        <b>a platform of Corral</b>
+      ) : first === undefined ? (
+        ''
+      ) : (
+        `${shortenIds(first)}${ephemeralCount > 1 ? ` and ${ephemeralCount - 1} more` : ''}`
+      ),
   },
   {
     name: 'identity',

@@ -11,6 +11,9 @@ import { toView } from '../../common/ui/to-view.js';
 import { describeLatency } from './latency.js';
 import { useSession } from './use-sessions.js';
 
+const PLATFORM_WARNING =
+  'This client is a platform of Corral. Every service that uses it is cut off until it has a new session.';
+
 /** One session, at the side, with what goes when it is closed. Without an id, nothing. */
 export function SessionDetails({
   id,
@@ -41,7 +44,7 @@ function Details({
   readonly session: SessionView;
   readonly onClose: () => void;
 }): React.JSX.Element {
-  const { connection, ephemeralCount, ephemerals, id, timeoutMs } = session;
+  const { connection, ephemeralCount, ephemerals, id, isPlatform, timeoutMs } = session;
   const { isRunning, run } = useAction(() => request(apiPath`v1/sessions/${id}`, { method: 'DELETE' }), {
     done: () => `Closed session ${id}`,
     onDone: onClose,
@@ -49,7 +52,7 @@ function Details({
   const ask = (): void => {
     modals.openConfirmModal({
       title: `Close session ${id}?`,
-      children: `${ephemeralCount === 1 ? 'One ephemeral znode is deleted' : `${ephemeralCount} ephemeral znodes are deleted`} with it. The client notices, and begins a new session.`,
+      children: `${ephemeralCount === 1 ? 'One ephemeral znode is deleted' : `${ephemeralCount} ephemeral znodes are deleted`} with it. The client notices, and begins a new session.${isPlatform ? ` ${PLATFORM_WARNING}` : ''}`,
       labels: { confirm: 'Close session', cancel: 'Cancel' },
       confirmProps: { color: 'red' },
       onConfirm: () => run(undefined),
@@ -71,6 +74,7 @@ function Details({
   ];
   return (
     <Stack>
+      {isPlatform && <Text size="sm">{PLATFORM_WARNING}</Text>}
       <Facts facts={facts} />
       <Text fw={600}>{ephemeralCount === 0 ? 'No ephemeral znodes' : `Ephemeral znodes: ${ephemeralCount}`}</Text>
       <List size="sm" listStyleType="none">

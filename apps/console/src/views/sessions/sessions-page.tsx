@@ -7,13 +7,22 @@ import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
 import { sessionColumns } from './session-columns.js';
 import { SessionDetails } from './session-details.js';
-import { useSessions } from './use-sessions.js';
+import { useOwnerOf, useSessions } from './use-sessions.js';
 
 const FIRST_ORDER = 'id';
 
 const keyOf = ({ id }: SessionView): string => id;
-const textOf = ({ connection, ephemerals, id }: SessionView): string =>
-  [id, connection?.address, connection?.member, ...(connection?.identities ?? []), ...ephemerals].join(' ');
+const textOf = ({ connection, ephemerals, id, isPlatform }: SessionView): string =>
+  [
+    id,
+    isPlatform && 'a platform of Corral',
+    connection?.address,
+    connection?.member,
+    ...(connection?.identities ?? []),
+    ...ephemerals,
+  ]
+    .filter(Boolean)
+    .join(' ');
 
 /** The clients of the ensemble. */
 export function SessionsPage(): React.JSX.Element {
@@ -24,8 +33,12 @@ export function SessionsPage(): React.JSX.Element {
   const { isLoading, loadMore, problem, reload, sessions, silent, total } = useSessions(
     search !== '' || order !== FIRST_ORDER,
   );
+  const owner = useOwnerOf(search.trim());
   return (
-    <Page title="Sessions">
+    <Page
+      title="Sessions"
+      info="Clients of the ZooKeeper port. A service that connects to a platform has no session of its own; see Services."
+    >
       <ProblemNotice problem={problem} retry={reload} />
       {silent.map(({ address, problem: why }) => (
         <Alert key={address} color="yellow" title={`The clients of ${address} are not known`}>
@@ -40,7 +53,7 @@ export function SessionsPage(): React.JSX.Element {
           rows={sessions}
           columns={columns}
           keyOf={keyOf}
-          textOf={textOf}
+          textOf={(session) => (session.id === owner ? search : textOf(session))}
           sorting={FIRST_ORDER}
           total={total}
           onEnd={loadMore}

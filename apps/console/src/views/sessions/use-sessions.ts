@@ -1,11 +1,13 @@
-import type { SessionPage, SessionView } from '@corral/platform/internal';
+import type { SessionPage, SessionView, ZnodeState } from '@corral/platform/internal';
+import { useDebouncedValue } from '@mantine/hooks';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useCallback, useEffect, useMemo } from 'react';
 import { asProblem, type Problem } from '../../common/api/problem.js';
-import { request } from '../../common/api/request.js';
+import { path, request } from '../../common/api/request.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 
 const PAGE = 1_000;
+const TYPING_MS = 300;
 /** For each page that is loaded. */
 const REFRESH_MS = 3_000;
 
@@ -59,4 +61,11 @@ export function useSession(id: string): { readonly session: SessionView | undefi
   const { data } = useAnswer<SessionPage>(before && `v1/sessions?limit=1&after=${before}`, { refreshMs: REFRESH_MS });
   const session = data?.sessions.find((each) => each.id === id);
   return { session, hasEnded: data !== undefined && session === undefined };
+}
+
+/** The session that owns an ephemeral znode. A session lists only its first few znodes, so a search must ask the znode itself. */
+export function useOwnerOf(znodePath: string): string | undefined {
+  const [settled] = useDebouncedValue(znodePath, TYPING_MS);
+  const isAsked = settled === znodePath && /^(\/[^/]+)+$/.test(settled);
+  return useAnswer<ZnodeState>(isAsked ? path`v1/znodes?path=${settled}` : undefined).data?.stat?.session;
 }

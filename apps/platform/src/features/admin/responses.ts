@@ -215,6 +215,8 @@ export interface SessionView {
   readonly ephemeralCount: number;
   /** The paths of the first few ephemeral znodes. */
   readonly ephemerals: readonly string[];
+  /** True if the session is that of a platform, on which all clients of that platform depend. */
+  readonly isPlatform?: boolean;
   readonly connection?: ConnectionView;
 }
 

@@ -1,4 +1,15 @@
-import { type HoldRef, type JobLeaseRef, type JobOperations, JOBS, readable, theLock } from '@corral/api/internal';
+import type { JobList } from '@corral/api';
+import {
+  type Caller,
+  type HoldRef,
+  type JobLeaseRef,
+  type JobOperations,
+  JOBS,
+  mayDo,
+  readable,
+  theLock,
+  theService,
+} from '@corral/api/internal';
 import {
   jobLockPathOf,
   jobPathOf,
@@ -14,7 +25,9 @@ import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
+import { ServiceHistories } from '../registry/history/service-histories.js';
 import { HoldingsService, hostOf } from './holdings.service.js';
+import { instanceOfRun } from './instance-of-run.js';
 
 const SCRAPE_MS_MAX = 1000;
 
@@ -28,9 +41,7 @@ const holdOf = ({ leaseId, name }: JobLeaseRef): HoldRef => ({ kind: 'lock', nam
 export class JobsService extends ApiService<JobOperations> {
   #failedCount = 0;
   protected readonly operations: Served<JobOperations> = {
-    list: async (_request, { call, signal }) => ({
-      jobs: readable(call.caller, await listJobs(this.ensemble.client, { signal }), theLock),
-    }),
+    list: (_request, { call, signal }) => this.#list(call.caller, signal),
     get: async ({ name }, { call, signal }) => {
       const { client, clock } = this.ensemble;
       const host = hostOf(call);
@@ -62,12 +73,29 @@ export class JobsService extends ApiService<JobOperations> {
     ensemble: Ensemble,
     private readonly holdings: HoldingsService,
     private readonly registry: Registry,
+    private readonly histories: ServiceHistories,
     metrics: PlatformMetrics,
   ) {
     super(JOBS, ensemble);
     metrics.gauge('jobs_failed', 'Scheduled jobs whose last run failed or was abandoned, within a day.', () =>
       this.#countFailed(),
     );
+  }
+
+  async #list(caller: Caller, signal: AbortSignal | undefined): Promise<JobList> {
+    const jobs = readable(caller, await listJobs(this.ensemble.client, { signal }), theLock);
+    const processes = new Set(jobs.flatMap(({ runs }) => runs.map(({ process }) => process)));
+    const known = [...this.histories.instances()].filter(({ id }) => processes.has(id));
+    const named = (process: string): typeof known => known.filter(({ id }) => id === process);
+    return {
+      jobs: jobs.map((job) => ({
+        ...job,
+        instances: [...new Set(job.runs.map(({ process }) => process))]
+          .flatMap((process) => instanceOfRun(job.name, named(process)) ?? [])
+          .filter((instance) => mayDo(caller, 'reader', theService(instance)))
+          .map(({ host, id, service }) => ({ id, service, host })),
+      })),
+    };
   }
 
   /** A scrape must not wait for the ensemble. */

@@ -1,9 +1,9 @@
 import { ProblemError } from '@corral/api';
-import { everything, type Feature, type Operation } from '@corral/api/internal';
+import { everything, type Feature, namesBelow, type Operation } from '@corral/api/internal';
 import { UnknownSessionError } from '@corral/client';
 import { endSession, readSessions } from '@corral/client/internal';
-import { sessionIdOf } from '@corral/primitives';
-import { Journal } from '@corral/recipes/internal';
+import { formatSessionId, sessionIdOf } from '@corral/primitives';
+import { EVENT_PATHS, Journal } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
@@ -75,7 +75,22 @@ export class SessionService extends ApiService<SessionOperations> {
   async #page({ after = '0x0', limit = LIMIT_DEFAULT }: SessionsQuery): Promise<SessionPage> {
     const range = { after, limit };
     const members = (await this.survey.ask()).filter(({ isReached }) => isReached);
-    return mergePages(await Promise.all(members.map((member) => this.#pageOf(member, range))), range);
+    const page = mergePages(await Promise.all(members.map((member) => this.#pageOf(member, range))), range);
+    const platforms = await this.#platformSessions();
+    return {
+      ...page,
+      sessions: page.sessions.map((each) => (platforms.has(each.id) ? { ...each, isPlatform: true } : each)),
+    };
+  }
+
+  /** Every platform that records the timeline announces itself in an ephemeral znode. The list must not fail for want of these labels. */
+  async #platformSessions(): Promise<ReadonlySet<string>> {
+    const { client } = this.ensemble;
+    const signal = this.ensemble.deadline();
+    const stats = await namesBelow(client, EVENT_PATHS.observers, signal)
+      .then((names) => Promise.all(names.map((name) => client.exists(`${EVENT_PATHS.observers}/${name}`, { signal }))))
+      .catch(() => []);
+    return new Set([client.sessionId, ...stats.flatMap((stat) => stat?.ephemeralOwner ?? [])].map(formatSessionId));
   }
 
   /** Has the leader close a session, and waits until it is gone. @throws ProblemError */

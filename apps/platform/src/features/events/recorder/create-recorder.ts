@@ -33,7 +33,7 @@ export function createRecorder(client: Client, registry: Registry, options: Reco
   const releases = releaseSource(client, configRoot);
   const sources = [
     ...[...all, releases, rejectionSource(configRoot), ...GROUP_SOURCES],
-    ...[journalSource, inboxSource, platformSource, jobSource],
+    ...[journalSource, inboxSource, platformSource, jobSource(layout)],
   ];
   const reader = new FactReader(client, sources, departures, logger);
   registry.onInstanceRead = (instance, { stat }, path = layout.instance(instance.service, instance.id)) =>

@@ -54,5 +54,18 @@ export interface JobState {
 
 /** The scheduled jobs that the caller may read. */
 export interface JobList {
-  readonly jobs: readonly JobHistory[];
+  readonly jobs: readonly ListedJob[];
+}
+
+/** A job with its last runs. */
+export interface ListedJob extends JobHistory {
+  /** The processes of its runs that are registered instances now. Only a platform lists them. */
+  readonly instances?: readonly JobInstance[];
+}
+
+/** An instance whose id is the process of a run. */
+export interface JobInstance {
+  readonly id: string;
+  readonly service: string;
+  readonly host?: string | undefined;
 }
