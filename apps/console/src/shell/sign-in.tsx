@@ -31,7 +31,7 @@ export function SignIn({ problem }: { readonly problem: Problem }): React.JSX.El
             {provider !== undefined && <SingleSignOn issuer={provider.issuer} />}
             <PasswordInput
               label="Token"
-              description="An admin issues one on the page Tokens, or with: corral token issue"
+              description="An admin issues one on the page Tokens, or with corral token issue. If the platform has a token file instead, append to it the output of: corral token create NAME --role reader --namespace '*' --services '*'"
               error={wasRefused ? problem.message : undefined}
               value={text}
               onChange={(event) => setText(event.currentTarget.value)}

@@ -85,7 +85,7 @@ export function signInSuite(stage: () => ConsoleStage): void {
     it('prints a command that makes a working token', async () => {
       await browser().look('/', 'sign-in', (page) => redirect(page).waitFor());
       await browser().on('/services/pricing', async (page) => {
-        const command = /corral token .*/.exec(await page.getByText(/corral token /).innerText())![0];
+        const command = /corral token create .*/.exec(await page.getByText(/corral token /).innerText())![0];
         const script = `corral() { "${process.execPath}" apps/cli/bin/corral.js "$@"; }; ${command} 2>&1 >> "$0"`;
         const token = execFileSync('sh', ['-c', script, tokenFile], { cwd: repositoryRoot(), encoding: 'utf8' }).trim();
         const ask = () => fetch(`${platform.url}/v1/me`, { headers: { authorization: `Bearer ${token}` } });
