@@ -46,7 +46,7 @@ try {
   await release(api, 20, 'grace', 'More for everyone');
   await new Promise((resolve) => setTimeout(resolve, FIGURES_MS));
   await show('overview', 'light', '/', '1 failing');
-  await show('history', 'light', '/configuration/shop/pricing?tab=history', 'percent: 20');
+  await show('history', 'light', '/configuration/shop/pricing?tab=history', 'discount.percent');
   await show('failover', 'dark', '/failover/orders', 'the first start');
 } finally {
   await browser.close();
