@@ -25,7 +25,7 @@ it('an operator changes instances with a session and with a lease, and a renewal
       ),
     );
   expect([await change('leased'), await change('own'), await change('none')]).toEqual([true, true, false]);
-  expect(journal).toEqual(['drained instance leased', 'drained instance own']);
+  expect(journal).toEqual(['leased', 'own'].map((id) => `drained and set the weight 3 for instance ${id}`));
   await stage.ensemble.pass(TTL_MS / 2);
   expect((await stage.result(leases.renew(leaseId))).instance).toMatchObject({ status: 'DRAINING', weight: 3 });
   const instances = await stage.result(operator.registry.instances('web'));
