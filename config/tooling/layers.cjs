@@ -172,7 +172,7 @@ const layers = {
       'sdk',
       'server-kit',
     ],
-    npm: ['koffi', 'liquidjs', 'prom-client', 'yaml'],
+    npm: ['http-parser-js', 'koffi', 'liquidjs', 'prom-client', 'yaml'],
     optionalNpm: ['koffi'],
     internal: true,
   },
