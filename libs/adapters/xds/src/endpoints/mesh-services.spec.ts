@@ -89,6 +89,14 @@ describe('a sidecar', () => {
     expect(services.readyFor(['pricing'], 'other-team')).toBeUndefined();
   });
 
+  it('gets none from a platform whose ensemble is too slow for the time limit of a pool', async () => {
+    const status = store.status.bind(store);
+    store.status = (scope, call) =>
+      call?.timeoutMs === undefined ? status(scope, call) : Promise.reject(new Error('timed out'));
+    await follow('prod');
+    expect(calledBy('prod')).toBe('');
+  });
+
   it('follows a service that has moved to another namespace', async () => {
     const prod = await register('prod', PROD);
     await follow();

@@ -199,7 +199,8 @@ export class MeshServices {
     let selection = selections.get(namespace);
     if (selection === undefined) {
       selection = new Selection(this.#timers);
-      selection.useConfig({ namespace, application: '', statusOf: (scope, call) => this.#store.status(scope, call) });
+      // The question has no time limit, because a failed one counts as "another team's service" for good. A proxy keeps its endpoints meanwhile.
+      selection.useConfig({ namespace, application: '', statusOf: (scope) => this.#store.status(scope) });
       selection.changes.add(changed);
       selections.set(namespace, selection);
     }
