@@ -78,7 +78,7 @@ const OF_EVERYTHING = / \/v1\/(znodes|sessions|tokens|evacuations\/|identity\/ro
 /** Whether an operation requires an admin, because it changes the rules, or removes more than a release does. */
 const isForAdmins = (operation: string): boolean =>
   OF_EVERYTHING.test(operation) ||
-  /\/schemas\/|\/subscribers\/\{name\}\/revoke$|^PUT .*\/policy$|^DELETE .*\/(applications\/\{application\}|sharding\/\{group\})$|\{group\}\/(failover|confirm-fenced|reseed|restart-standby|start-maintenance|end-maintenance)$/.test(
+  /\/schemas\/|\/subscribers\/\{name\}\/revoke$|^(PUT|PATCH) .*\/policy$|^DELETE .*\/(applications\/\{application\}|sharding\/\{group\})$|\{group\}\/(failover|confirm-fenced|reseed|restart-standby|start-maintenance|end-maintenance)$/.test(
     operation,
   );
 
