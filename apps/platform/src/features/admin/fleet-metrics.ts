@@ -47,7 +47,7 @@ export class FleetMetrics implements OnApplicationBootstrap, OnApplicationShutdo
       () => this.#unserved?.names ?? [],
     );
     metrics.gauge('services_troubled', 'Services that the console lists as a problem.', async () => {
-      const found = ensemble.client.state === 'connected' ? await fleet.conditions().catch(() => undefined) : undefined;
+      const found = ensemble.isConnected ? await fleet.conditions().catch(() => undefined) : undefined;
       if (found) this.#troubled = found.filter(({ state }) => state !== 'idle').map(({ service }) => service);
       return this.#troubled.length;
     });
