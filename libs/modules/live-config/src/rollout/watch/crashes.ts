@@ -41,7 +41,7 @@ export class ReplicaRoll {
   readonly #founders = new Set<string>();
   /** When each process took its release, by the wall clock. */
   readonly #sinceMs = new Map<string, number>();
-  /** The processes that have outlived their warm-up. */
+  /** The processes that have outlived their warm-up, or the arrival of a release that needs a restart. */
   readonly #settled = new Set<string>();
   #hasBegun = false;
 
@@ -52,6 +52,7 @@ export class ReplicaRoll {
       this.#founders.add(one.instanceId).add(keyOf(one));
     for (const one of this.#hasBegun ? [] : ended) this.#replicas.add(keyOf(one));
     for (const [one, duty] of members) {
+      if (one.restartPending === true) this.#settled.add(keyOf(one));
       if (duty.duty === 'withheld') this.#replicas.delete(keyOf(one));
       else if (isRegistered(duty) || (!this.#hasBegun && duty.isAssumed === true)) this.#replicas.add(keyOf(one));
     }

@@ -20,6 +20,8 @@ export interface SimulatedReplica {
   /** When the process took its release. */
   sinceS: number;
   diedAtS?: number;
+  /** Whether the process keeps its release, because a later one needs a restart. */
+  restartPending?: boolean;
 }
 
 /** A watched application with the real counters and judge, but without znodes. Release 1 is in force until `release` is called. */
@@ -55,7 +57,7 @@ export class SimulatedFleet {
     replica: SimulatedReplica,
     release = earlierReleaseFor(this.watch, replica.name)?.release ?? this.#stable,
   ): void {
-    if (release === replica.release) return;
+    if (release === replica.release || replica.restartPending === true) return;
     Object.assign(replica, { release, sinceS: this.second });
     replica.counter.releaseChosen({ release, defaultsRelease: 0 });
     replica.counter.releaseChanged();
@@ -81,7 +83,8 @@ export class SimulatedFleet {
   }
 
   #end(old: SimulatedReplica, ending: Ending['ending']): void {
-    const [{ incarnation, name: instanceId, release }, endedAtMs] = [old, this.second * 1000];
+    const [{ incarnation, name: instanceId }, endedAtMs] = [old, this.second * 1000];
+    const release = old.restartPending === true ? this.#stable : old.release;
     const who = { application: 'web', instanceId, incarnation, profiles: [], trials: [] };
     this.endings.push({ ...who, ending, endedAtMs, given: { release, defaultsRelease: 0 } });
     this.replicas = this.replicas.filter((each) => each !== old);
@@ -92,9 +95,10 @@ export class SimulatedFleet {
     this.judge.noteRelease(this.#stable);
     if (!this.judge.isDue(nowMs)) return;
     const members = new Map(
-      this.replicas.map(({ counter, duty, incarnation, name: instanceId, release }): [Ack, Duty] => {
+      this.replicas.map(({ counter, duty, incarnation, name: instanceId, release, restartPending }): [Ack, Duty] => {
         const details = { counts: counter.answers, abilities: { countsRequests: true, validates: true } };
-        return [{ instanceId, incarnation, profiles: [], labels: {}, release, defaultsRelease: 0, details }, duty];
+        const who = { instanceId, incarnation, profiles: [], labels: {} };
+        return [{ ...who, release, defaultsRelease: 0, restartPending, details }, duty];
       }),
     );
     const groups =

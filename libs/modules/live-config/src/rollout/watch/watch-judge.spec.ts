@@ -225,6 +225,15 @@ it.each([
   expect(watch(2, () => ({}), kill).restores).toBe(restores);
 });
 
+it('keeps a release that needs a restart if all replicas are killed for that, and stay down for a while', () => {
+  const restart = (fleet: SimulatedFleet): void => {
+    if (fleet.second === -1) for (const each of fleet.alive) each.restartPending = true;
+    if (fleet.second === 30) for (const each of fleet.alive) each.diedAtS = 30;
+    if (fleet.second === 120) for (const name of ['web-2', 'web-3']) fleet.start(name);
+  };
+  expect(watch(2, () => ({}), restart).restores).toBeUndefined();
+});
+
 it('goes on while the only replica is stopped and started again', () => {
   const restart = (fleet: SimulatedFleet): void => {
     if (fleet.second === 20) fleet.replicas = [];
