@@ -3,6 +3,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/gl
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type RunningServer, startCorral, TestProcess } from '../../../harness/index.js';
 import { repositoryRoot } from '../../../harness/repository.js';
 import { until } from '../../../harness/until.js';
@@ -83,6 +84,34 @@ it('replicas restart themselves for a variable without a failed call, and a bad 
   expect(await set('DB_PASS=late', ...CANARY)).toMatch(/^1 [^]*exited with 3/);
   expect(await set('cart.discount=3')).toMatch(/^0 /);
   expect([await call(), await call()]).toEqual(['new 3', 'new 3']);
+}, 600_000);
+
+it('a variable that ends the process before it subscribes goes back, and a script that fails after other values is no crash', async () => {
+  const scope = { namespace: 'shop', application: 'pricing' };
+  const endings = async () => (await caller.api.config.subscribers(scope)).ended?.length;
+  const first = node([SERVICE]);
+  await running(1);
+  expect(await set('DB_PASS=wrong')).toMatch(/^1 [^]*needs a restart to apply DB_PASS/);
+  const { release } = await caller.api.config.status(scope);
+  await until(
+    'the watch has begun',
+    () => caller.api.config.status(scope),
+    ({ watch }) => watch?.endsAtMs !== undefined,
+  );
+  await first.stop();
+  // This loop is the process manager.
+  for (let [program, startCount] = [node([SERVICE]), 1]; (await caller.api.config.status(scope)).release === release;) {
+    await sleep(1000);
+    if (program.exitCode !== 1) continue;
+    expect((startCount += 1)).toBeLessThan(30);
+    program = node([SERVICE]);
+  }
+  expect(await call()).toBe('old 1');
+
+  expect(await set('cart.discount=2')).toMatch(/^0 /);
+  const before = await endings();
+  expect(await outcomeOf(node(['--require', '@corral/nest/env', '--eval', 'process.exit(1)']))).toBe('1 ');
+  expect(await endings()).toBe(before);
 }, 600_000);
 
 it('variables are there before the application, wait for a restart, and outlast an outage in the local copy', async () => {

@@ -1,4 +1,5 @@
 /** What `@corral/sdk/env` or a supervisor has loaded. The file imports no code, because it runs before the application. */
+import type { ReleaseNumbers } from '@corral/live-config/internal';
 import type { Variables } from './variables.js';
 
 /** The state is global, because a bundler may give a program several copies of this module. */
@@ -20,6 +21,8 @@ export interface LoadedVariables {
   readonly values?: Variables | undefined;
   /** The variables that the process has been given by others than Corral. They win over a release. */
   readonly own?: Readonly<Record<string, string | undefined>>;
+  /** Tells `/env` that the process now reports its own end. @throws Error if the process must start again on other variables */
+  readonly onSubscribed?: ((given: ReleaseNumbers) => void) | undefined;
 }
 
 export const loadedVariables = (): LoadedVariables | undefined =>
