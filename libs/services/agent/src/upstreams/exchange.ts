@@ -46,7 +46,7 @@ export class Exchange implements LinkUser {
   #output: Buffer[] = [];
   #isAnswerChunked = false;
   #isAnswerOver = false;
-  /** Whether the instance has sent more than its answer, so that its connection cannot be used again. */
+  /** Whether the instance has sent more than its answer, or may do so, so that its connection cannot be used again. */
   #hasSurplus = false;
   #watch: { readonly over: AbortController; readonly replaced: Promise<void> } | undefined;
 
@@ -107,8 +107,9 @@ export class Exchange implements LinkUser {
     }
     if (this.#state === 'relaying' || (link !== undefined && !this.#canReplay))
       [this.#request, this.#sentCount] = [[], 0];
+    const isUndecided = this.#state === 'asking' && (link === undefined || this.#answer !== undefined);
     // Without an instance, the rest of the body is dropped, because the program may read its answer only when it has sent it all.
-    const isFull = link === undefined ? this.#state === 'asking' : link.socket.writableNeedDrain;
+    const isFull = isUndecided || link?.socket.writableNeedDrain === true;
     if (!this.isRequestOver) client[isFull ? 'pause' : 'resume']();
     this.#relay();
   }
@@ -128,6 +129,8 @@ export class Exchange implements LinkUser {
     const hasBody = this.#head.method !== 'HEAD' && !isUpgrade && status !== 204 && status !== 304;
     const hasNoLength = hasBody && fields['content-length'] === undefined;
     this.#answer = answer;
+    // Many servers send whatever body their application has made, even where HTTP allows none.
+    this.#hasSurplus = !hasBody && (answer.isChunked || Number(fields['content-length']) > 0);
     this.#isAnswerChunked = hasNoLength && !this.#head.isHttp10;
     if (hasNoLength && this.#head.isHttp10) this.#keepsAlive = false;
     const framing = isUpgrade ? upgradeLines(answer) : this.#connectionLine + (this.#isAnswerChunked ? CHUNKED : '');
@@ -136,6 +139,8 @@ export class Exchange implements LinkUser {
       this.#attempt!.reject(new Error('the instance has switched protocols unasked'));
     // The routing repeats a request after a status of 421, so it must not see one if the body is gone.
     this.#attempt!.resolve({ status: status === 421 && !this.#canReplay ? undefined : status, headers: fields });
+    // The body must not outgrow what can be sent again while the route decides.
+    if (status === 421 && !this.isRequestOver) this.#program.client.pause();
     return hasBody;
   }
 
@@ -247,7 +252,7 @@ export class Exchange implements LinkUser {
       else if (link === undefined) client.destroySoon();
       return;
     }
-    if (link?.socket.writable === true && answer!.keepsAlive && !isUploading && !this.#hasSurplus)
+    if (link?.isClean === true && answer!.keepsAlive && !isUploading && !this.#hasSurplus)
       links.giveBack(this.#takeLink()!);
     this.#dropLink();
     if (this.isRequestOver) this.#finish(this.#keepsAlive ? 'request' : 'close');

@@ -1,6 +1,6 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { type MessageSink, readMessages } from './message-reader.js';
+import { type MessageReader, type MessageSink, readMessages } from './message-reader.js';
 import type { Target } from './route.js';
 
 export interface LinkUser extends MessageSink {
@@ -13,8 +13,10 @@ export interface LinkUser extends MessageSink {
 /** Servers close idle connections, gunicorn after 2 s. Closing them sooner keeps a request from meeting that, and lets a drain end. */
 const IDLE_MS_MAX = 750;
 const SWEEP_MS = 250;
-/** A server that closes each connection without saying so, as uWSGI does, has done it by this time. */
-const PROVEN_AFTER_MS = 100;
+/** A server that closes each connection without saying so, as uWSGI does, has usually done it by this time. */
+const PROVEN_AFTER_MS = 500;
+/** Its application may work on for longer after an answer, so idle time proves nothing for this long after such a close. */
+const DISTRUST_MS = 10_000;
 
 /** A connection to an instance, which serves one request at a time. */
 export class Link {
@@ -22,17 +24,18 @@ export class Link {
   user: LinkUser | undefined;
   answerCount = 0;
   idleSinceMs = 0;
+  readonly #reader: MessageReader;
 
   constructor(readonly target: Target) {
     const { host, isTls, port } = target;
     const options = { host, port, noDelay: true, servername: isIP(host) === 0 ? host : '' };
     const socket = (this.socket = isTls ? connectTls(options) : connect(options));
     let failure: Error | undefined;
-    const reader = readMessages('RESPONSE', {
+    const reader = (this.#reader = readMessages('RESPONSE', {
       onHead: (head) => this.user?.onHead(head) ?? false,
       onBody: (chunk) => this.user?.onBody(chunk),
       onEnd: () => this.user?.onEnd(),
-    });
+    }));
     const onData = (data: Buffer): void => {
       // Bytes that nobody has asked for would pass for the answer to the next request.
       const rest = this.user === undefined ? new Error('unexpected data') : reader.read(data);
@@ -49,6 +52,11 @@ export class Link {
     socket.on('drain', () => this.user?.onDrain()).on('error', (error) => (failure = error));
     socket.on('close', () => this.user?.onClose(failure ?? new Error('the instance has closed the connection')));
   }
+
+  /** Whether the connection is open, and nothing has followed the last answer. */
+  get isClean(): boolean {
+    return this.socket.writable && !this.#reader.isInLine();
+  }
 }
 
 const keyOf = ({ host, isTls, port }: Target): string => `${isTls} ${host} ${port}`;
@@ -57,11 +65,13 @@ const keyOf = ({ host, isTls, port }: Target): string => `${isTls} ${host} ${por
 export class InstanceLinks {
   readonly #idle = new Map<string, Link[]>();
   #sweeper: NodeJS.Timeout | undefined;
+  #distrustUntilMs = 0;
 
   /** A request that cannot be repeated wants a `proven` connection, which is a new one or one that its server has kept before. */
   take(target: Target, wanted: 'any' | 'proven' | 'new'): Link {
     const idle = (wanted !== 'new' && this.#idle.get(keyOf(target))) || [];
-    const provenMs = wanted === 'any' ? Infinity : performance.now() - PROVEN_AFTER_MS;
+    const nowMs = performance.now();
+    const provenMs = wanted === 'any' ? Infinity : nowMs < this.#distrustUntilMs ? -Infinity : nowMs - PROVEN_AFTER_MS;
     const index = idle.findLastIndex(
       ({ answerCount, idleSinceMs, socket }) => socket.writable && (answerCount > 1 || idleSinceMs < provenMs),
     );
@@ -72,6 +82,7 @@ export class InstanceLinks {
     const key = keyOf(link.target);
     link.user = undefined;
     link.answerCount += 1;
+    if (link.answerCount === 1) link.socket.once('close', (hadError) => this.#noteClose(link, hadError));
     link.idleSinceMs = performance.now();
     if (link.socket.isPaused()) link.socket.resume();
     if (this.#idle.get(key)?.push(link) === undefined) this.#idle.set(key, [link]);
@@ -88,6 +99,11 @@ export class InstanceLinks {
     if (this.#idle.size > 0) return;
     clearInterval(this.#sweeper);
     this.#sweeper = undefined;
+  }
+
+  #noteClose({ answerCount, socket }: Link, hadError: boolean): void {
+    const isByServer = hadError || socket.readableEnded;
+    if (isByServer && answerCount === 1) this.#distrustUntilMs = performance.now() + DISTRUST_MS;
   }
 }
 

@@ -32,6 +32,8 @@ export interface MessageReader {
   read(data: Buffer): Buffer | Error | undefined;
   /** Notes the end of the connection, which also ends an answer that has no length. */
   finish(): void;
+  /** Whether a line has begun and not ended. After a message, that is a surplus which would garble the next one. */
+  isInLine(): boolean;
 }
 
 const { HTTPParser } = parsing;
@@ -94,6 +96,7 @@ export function readMessages(type: 'REQUEST' | 'RESPONSE', sink: MessageSink): M
       return undefined;
     },
     finish: () => void parser.finish(),
+    isInLine: () => Reflect.get(parser, 'line') !== '',
   };
 }
 

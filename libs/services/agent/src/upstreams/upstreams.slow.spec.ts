@@ -117,16 +117,40 @@ describe('an HTTP request through an upstream', () => {
     expect([await call(port, { method: 'DELETE' }), count]).toEqual([expect.stringMatching(/^502/), 2]);
   });
 
-  it('does not meet the silent close of a server such as uWSGI', async () => {
+  it('does not meet the silent close of a server such as uWSGI, which may work on after its answer', async () => {
+    const workMs = [20, 20, 20, 900, 900, 900, 900, 20];
     const port = await upstreamOf(
       net.createServer((socket) =>
         socket.on('error', String).once('data', () => {
           socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok');
-          setTimeout(() => socket.end(), 20);
+          setTimeout(() => socket.end(), workMs.shift());
         }),
       ),
     );
-    for (let i = 0; i < 10; i += 1) expect(await call(port, { method: 'POST' }, '{}')).toBe('200 ok');
+    for (const pauseMs of [0, 0, 0, 50, 200, 200, 200, 200]) {
+      await sleep(pauseMs);
+      expect(await call(port, { method: 'POST' }, '{}')).toBe('200 ok');
+    }
+  });
+
+  it.each([
+    ['a HEAD with a body, as gunicorn does', 'HEAD', 'Content-Length: 2\r\n\r\nok', ''],
+    ['a HEAD with a body that comes late', 'HEAD', 'Content-Length: 2\r\n\r\n', 'ok'],
+    ['with more than its length', 'GET', 'Content-Length: 1\r\n\r\nok', ''],
+  ])('succeeds after the instance has answered %s', async (_name, method, first, late) => {
+    let count = 0;
+    const port = await upstreamOf(
+      net.createServer((socket) => {
+        let surplus = '';
+        socket.on('error', String).on('data', () => {
+          socket.write(`${surplus}HTTP/1.1 200 OK\r\n${count === 1 ? first : 'Content-Length: 4\r\n\r\nnext'}`);
+          surplus = count++ === 1 ? late : '';
+        });
+      }),
+    );
+    await call(port);
+    expect(await call(port, { method })).toMatch(/^200 /);
+    expect(await call(port, { method: 'POST' })).toBe('200 next');
   });
 
   it('keeps the bytes of header values', async () => {
@@ -228,7 +252,7 @@ describe('an HTTP request through an upstream', () => {
     );
   });
 
-  it('follows the active of a group after a status of 421, with its body', async () => {
+  it.each([5, 5_000_000])('follows the active of a group after a status of 421, with its %d bytes', async (length) => {
     const stopFirst = new AbortController();
     const former = http.createServer((_request, response) => (response.writeHead(421).end(), stopFirst.abort()));
     const stopSecond = new AbortController();
@@ -245,9 +269,12 @@ describe('an HTTP request through an upstream', () => {
     }
     const port = await unusedPort();
     await upstreams.add({ name: 'orders', isActive: true, port });
-    expect(await call(port, { method: 'POST', headers: { 'Transfer-Encoding': 'chunked' } }, 'order')).toBe(
-      '200 b POST / 5',
-    );
+    const { answered, request } = open(port, { method: 'POST' });
+    request.write('x');
+    await once(stopFirst.signal, 'abort');
+    await sleep(10);
+    request.end('x'.repeat(length - 1));
+    expect(await text(await answered)).toBe(`b POST / ${length}`);
     expect(stopFirst.signal.aborted).toBe(true);
   });
 
