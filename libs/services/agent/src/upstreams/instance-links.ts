@@ -49,7 +49,7 @@ export class Link {
     };
     keepReadingAfterClose(socket);
     socket.on('data', onData).on('end', onEnd);
-    socket.on('drain', () => this.user?.onDrain()).on('error', (error) => (failure = error));
+    socket.on('drain', () => this.user?.onDrain()).on('error', (error: Error) => (failure = error));
     socket.on('close', () => this.user?.onClose(failure ?? new Error('the instance has closed the connection')));
   }
 

@@ -39,7 +39,7 @@ export interface MessageReader {
 const { HTTPParser } = parsing;
 // The instance decides how large the headers may be, so this limit is far above the usual ones.
 Object.assign(HTTPParser, { encoding: 'latin1', maxHeaderSize: 1024 * 1024 });
-const METHODS = HTTPParser.methods as string[];
+const METHODS = HTTPParser.methods;
 METHODS.push('QUERY');
 
 const HOP_BY_HOP = new Set(
