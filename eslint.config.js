@@ -55,6 +55,14 @@ export default tseslint.config(
     },
   },
   {
+    files: ['test/bench/waits/**'],
+    languageOptions: {
+      globals: Object.fromEntries(
+        ['AbortSignal', 'console', 'fetch', 'performance', 'setTimeout'].map((name) => [name, 'readonly']),
+      ),
+    },
+  },
+  {
     files: ['**/*.{ts,tsx}'],
     extends: [tseslint.configs.recommendedTypeChecked],
     languageOptions: {

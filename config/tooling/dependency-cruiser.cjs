@@ -202,7 +202,8 @@ module.exports = {
   options: {
     tsPreCompilationDeps: true,
     doNotFollow: { path: 'node_modules' },
-    exclude: { path: '(^|/)dist/' },
+    // The programs of that benchmark stand for users' own, and run beside packages that it installs.
+    exclude: { path: '(^|/)dist/|^test/bench/waits/programs/' },
     // The aliases are listed one by one from the table, because with wildcards an import can silently fail to resolve.
     webpackConfig: { fileName: `${__dirname}/resolve.cjs` },
     enhancedResolveOptions: { conditionNames: ['import', 'types', 'node', 'default'], exportsFields: ['exports'] },

@@ -20,6 +20,7 @@ const adapters = [
   'libs/services/agent/src/failover/tools/*.ts',
   'libs/services/agent/src/failover/watchdog*.ts',
   'libs/services/agent/src/process/*.ts',
+  'libs/services/agent/src/upstreams/instance-links.ts',
   'libs/api/platform-client/src/{system-timers,token-from-file}.ts',
 ];
 

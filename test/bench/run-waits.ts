@@ -30,7 +30,7 @@ export async function measureWaits(options: BenchOptions, progress: (line: strin
       { env },
     );
     for (const line of stdout.trim().split('\n'))
-      figures.push({ ...JSON.parse(line), apache: undefined, goal: undefined });
+      figures.push({ ...(JSON.parse(line) as Figure), apache: undefined, goal: undefined });
   }
   return figures;
 }

@@ -24,21 +24,13 @@ export function PaletteButton(): React.JSX.Element {
   );
 }
 
-/** Goes to a view, service, application or instance: Ctrl K, or a slash. */
-export function Palette(): React.JSX.Element {
+/** The lists are read anew whenever the palette opens. */
+function usePlaces(openCount: number): SpotlightActionData[] {
   const [, navigate] = useLocation();
-  // The lists are read anew whenever the palette opens.
-  const [openCount, setOpenCount] = useState(0);
   const [isOpened, after] = [openCount > 0, { after: openCount }];
   const { data } = useAnswer<{ services: readonly string[] }>('v1/registry/services', after);
   const hosts = useAnswer<HostList>(isOpened ? 'v1/overview/hosts' : undefined, after).data?.hosts ?? [];
   const jobs = useAnswer<JobList>(isOpened ? 'v1/jobs' : undefined, after).data?.jobs ?? [];
-  const views = useViews().map(([name, { icon, title }]) => ({
-    id: `view-${name}`,
-    label: title,
-    leftSection: <Icon path={icon} />,
-    onClick: () => navigate(`/${name}`),
-  }));
   const entriesOf = (
     description: string,
     icon: string,
@@ -52,7 +44,7 @@ export function Palette(): React.JSX.Element {
       leftSection: <Icon path={icon} />,
       onClick: () => navigate(path`/${view}/${name}`),
     }));
-  const places = [
+  return [
     ...entriesOf('Service', mdiServerNetwork, 'services', data?.services ?? []),
     ...entriesOf(
       'Host',
@@ -67,6 +59,19 @@ export function Palette(): React.JSX.Element {
       jobs.map(({ name }) => name),
     ),
   ];
+}
+
+/** Goes to a view, service, application or instance: Ctrl K, or a slash. */
+export function Palette(): React.JSX.Element {
+  const [, navigate] = useLocation();
+  const [openCount, setOpenCount] = useState(0);
+  const places = usePlaces(openCount);
+  const views = useViews().map(([name, { icon, title }]) => ({
+    id: `view-${name}`,
+    label: title,
+    leftSection: <Icon path={icon} />,
+    onClick: () => navigate(`/${name}`),
+  }));
   const [query, setQuery] = useState('');
   const [text] = useDebouncedValue(query.trim(), TYPING_MS);
   const found = useAnswer<SearchMatches>(text === '' ? undefined : path`v1/overview/search?text=${text}`);

@@ -60,7 +60,7 @@ export * from './serving/access.js';
 export * from './serving/rate-limiter.js';
 export * from './serving/change-signal.js';
 export * from './serving/feed-pool.js';
-export * from './serving/in-batches.js';
+export * from './in-batches.js';
 export * from './serving/author.js';
 export * from './serving/authorize.js';
 export * from './serving/once-for-each.js';

@@ -17,7 +17,7 @@ describe('the traffic of a service', () => {
 
   /** Looks for 20 s at both platforms in turn, while `serve` is called ten times a second. */
   async function look(serve: () => void) {
-    let body;
+    let body: unknown;
     for (let step = 0; step < 200; step += 1) {
       serve();
       await stage.sleep(100);

@@ -2,7 +2,7 @@
 import { beforeEach, describe } from '@jest/globals';
 import { useCliStage } from '../cli/cli-stage.js';
 import { callersSuite } from './callers.suite.js';
-import { aliasSuite, evacuateSuite } from './evacuate.suite.js';
+import { aliasSuite, evacuateSuite, evacuationRecordsSuite } from './evacuate.suite.js';
 import { readinessSuite } from './readiness.suite.js';
 
 const stage = useCliStage();
@@ -12,5 +12,6 @@ beforeEach(() => stage.pass(6000));
 
 describe('callers', () => callersSuite(stage));
 describe('corral evacuate', () => evacuateSuite(stage));
+describe('an evacuation', () => evacuationRecordsSuite(stage));
 describe('corral evacuate with a DNS alias', () => aliasSuite(stage));
 describe('readiness and overrides', () => readinessSuite(stage));

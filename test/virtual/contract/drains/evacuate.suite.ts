@@ -331,6 +331,13 @@ export function evacuateSuite(stage: CliStage): void {
       'a UP',
     ]);
   });
+}
+
+export function evacuationRecordsSuite(stage: CliStage): void {
+  let scene: Scene;
+
+  beforeEach(() => void (scene = new Scene(stage)));
+  afterEach(() => undoEvacuations(stage));
 
   it('is carried on by another platform, which also drains what registers without a host', async () => {
     await scene.register('a', { address: '127.0.9.1' });

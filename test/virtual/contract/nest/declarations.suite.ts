@@ -29,7 +29,7 @@ class Limits {
   @ApiProperty({ format: 'password' }) @IsString() login: string = 'hunter2';
   @IsString() home: string = process.env['PATH']!;
   @ValidateNested() @Type(() => Pool) pool: Pool = new Pool();
-  @Transform(({ value }) => (typeof value === 'string' ? Number.parseInt(value) * 1000 : value))
+  @Transform(({ value }) => (typeof value === 'string' ? Number.parseInt(value) * 1000 : (value as number)))
   @IsInt()
   timeoutMs: number = 1000;
 }
@@ -73,10 +73,13 @@ describe.each<Way>(['platform', 'session'])('declared keys, with a %s', (way) =>
     await two.stage.sleep(2000);
     return started;
   }
-  const table = async () => (await two.apis[0].get(`${APP}/keys`)).body;
+  const table = async () =>
+    (await two.apis[0].get(`${APP}/keys`)).body as Record<'declared' | 'keys', Record<string, string>[]> & {
+      release: number;
+    };
   const release = async (body: object, path = APP) => {
     const answer = await two.apis[0].send('POST', `${path}/releases`, { changes: [], wait: {}, ...body });
-    return answer.body.detail ?? answer.body.acknowledgement.summary;
+    return String(answer.body.detail ?? answer.body.acknowledgement.summary);
   };
   const set = (name: string, text: string, more = {}) => release({ edits: [{ name, text }], ...more });
   const publish = (content: string) =>
@@ -85,7 +88,7 @@ describe.each<Way>(['platform', 'session'])('declared keys, with a %s', (way) =>
   it('are listed before any release, without the defaults that may be secrets', async () => {
     const { close } = await replica(Limits);
     const { declared } = await table();
-    expect(declared.map(({ allowed, defaultText, name }: never) => `${name}=${defaultText}: ${allowed}`)).toEqual([
+    expect(declared.map(({ allowed, defaultText, name }) => `${name}=${defaultText}: ${allowed}`)).toEqual([
       'limits.amountMax=0: a whole number, at most 90',
       'limits.express=true: true or false',
       'limits.home=undefined: text',
@@ -116,7 +119,7 @@ describe.each<Way>(['platform', 'session'])('declared keys, with a %s', (way) =>
     const { close } = await replica(Limits);
     for (const [name, text] of Object.entries({ express: 'False', version: '15', timeoutMs: '5s' }))
       expect(await set(`limits.${name}`, text)).toContain('is applied by 1 of 1');
-    expect((await table()).keys.map(({ value }: never) => value)).toEqual([false, '5s', '15']);
+    expect((await table()).keys.map(({ value }) => value)).toEqual([false, '5s', '15']);
     expect(await set('limits.amountMax', '95')).toContain('must not be greater than 90');
     await close();
   });
@@ -138,7 +141,7 @@ describe.each<Way>(['platform', 'session'])('declared keys, with a %s', (way) =>
       APP.replace('cart', '_defaults'),
     );
     expect(ofDefaults).toContain('no running replica reads');
-    const unread = (await table()).keys.flatMap(({ isUnread, name }: never) => (isUnread ? name : []));
+    const unread = (await table()).keys.flatMap(({ isUnread, name }) => (isUnread ? name : []));
     expect(unread).toEqual(['limits.amontMax', 'limits.amountMin', 'limits.expres', 'limits.modes']);
     await close();
   });

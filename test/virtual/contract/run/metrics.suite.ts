@@ -1,4 +1,5 @@
 import { HttpStatusError } from '@corral/agent/internal';
+import type { ServiceTraffic } from '@corral/api';
 import { expect, it } from '@jest/globals';
 import type { CliStage } from '../cli/cli-stage.js';
 import type { FakeProcess } from '../cli/fake-process.js';
@@ -43,8 +44,8 @@ export function metricsSuite(stage: CliStage): void {
     await app.start(via, 2, { flags: '--metrics /metrics' });
     await stage.pass(200_000);
     const [code, output] = await stage.run('platform', `service top ${app.name} --output json`);
-    const { instances, routes } = JSON.parse(output);
-    expect([code, routes.map((each: { name: string }) => each.name)]).toEqual([0, [name]]);
+    const { instances, routes } = JSON.parse(output) as ServiceTraffic;
+    expect([code, routes.map((each) => each.name)]).toEqual([0, [name]]);
     expect(instances).toMatchObject([
       { name: 'r0', failedShare: 0 },
       { name: 'r1', failedShare: 1 },

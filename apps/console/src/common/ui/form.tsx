@@ -1,4 +1,4 @@
-import { Button, Group, Stack } from '@mantine/core';
+import { Button, Checkbox, Group, Stack } from '@mantine/core';
 import { modals } from '@mantine/modals';
 import { Fragment, type ReactNode } from 'react';
 import type { Problem } from '../api/problem.js';
@@ -63,4 +63,16 @@ export function openForm(title: string, form: (close: () => void) => ReactNode, 
     // Without a key of its own, a form would get the state of the one that is still closing.
     children: <Fragment key={(openedCount += 1)}>{form(() => modals.close(id))}</Fragment>,
   });
+}
+
+export function Option({
+  label,
+  isOn,
+  set,
+}: {
+  readonly label: string;
+  readonly isOn: boolean;
+  readonly set: (isOn: boolean) => void;
+}): React.JSX.Element {
+  return <Checkbox label={label} checked={isOn} onChange={(event) => set(event.currentTarget.checked)} />;
 }

@@ -1,4 +1,4 @@
-import type { Candidate } from '@corral/failover';
+import type { Candidate, GroupStatus } from '@corral/failover';
 import { Alert, Group, Loader, Table, Text } from '@mantine/core';
 import { useIsConfirmed } from '../../common/api/freshness.js';
 import { Ago } from '../../common/ui/ago.js';
@@ -56,16 +56,7 @@ export function GroupPage({ group }: { readonly group: string }): React.JSX.Elem
         </>
       }
     >
-      {active === undefined && (
-        <Alert color="red" title="No candidate is active">
-          {obstacleIn(data) ?? 'One becomes active as soon as it is healthy, and the old active is fenced.'}
-        </Alert>
-      )}
-      {active !== undefined && !candidates.some(({ id }) => id === active.id) && (
-        <Alert color="red" title={`The active, ${shortenIds(active.id)}, has fallen silent`}>
-          A standby takes over when it is certain that the active has stopped.
-        </Alert>
-      )}
+      <ActiveNotice status={data} />
       <MaintenanceNotice status={data} />
       <PauseNotice status={data} />
       <FenceNotice status={data} />
@@ -90,6 +81,24 @@ export function GroupPage({ group }: { readonly group: string }): React.JSX.Elem
         </>
       )}
     </Page>
+  );
+}
+
+function ActiveNotice({ status }: { readonly status: GroupStatus }): React.JSX.Element {
+  const { active, candidates } = status;
+  return (
+    <>
+      {active === undefined && (
+        <Alert color="red" title="No candidate is active">
+          {obstacleIn(status) ?? 'One becomes active as soon as it is healthy, and the old active is fenced.'}
+        </Alert>
+      )}
+      {active !== undefined && !candidates.some(({ id }) => id === active.id) && (
+        <Alert color="red" title={`The active, ${shortenIds(active.id)}, has fallen silent`}>
+          A standby takes over when it is certain that the active has stopped.
+        </Alert>
+      )}
+    </>
   );
 }
 

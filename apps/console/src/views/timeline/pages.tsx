@@ -36,6 +36,17 @@ const PERIODS = [
 ];
 const valuesOf = (choices: typeof KINDS): string[] => choices.map(({ value }) => value);
 
+/** A cursor belongs to its filters, so other filters begin with the newest event. */
+function useCursor(filters: string): readonly [string, (cursor: string) => void] {
+  const [cursor, setCursor] = useUrlState('before');
+  const paged = useRef(filters);
+  useEffect(() => {
+    if (paged.current !== filters) setCursor('');
+    paged.current = filters;
+  }, [filters, setCursor]);
+  return [cursor, setCursor];
+}
+
 /** `/timeline`: what happened, in commit order. */
 export default function TimelinePage(): React.JSX.Element {
   const [service, setService] = useUrlState('service');
@@ -43,14 +54,7 @@ export default function TimelinePage(): React.JSX.Element {
   const [kinds, setKinds] = useUrlState('kinds', '', valuesOf(KINDS));
   const [minutes, setMinutes] = useUrlState('minutes', '', valuesOf(PERIODS));
   const [expand, setExpand] = useUrlState('expand');
-  const [cursor, setCursor] = useUrlState('before');
-  // A cursor belongs to its filters, so other filters begin with the newest event.
-  const filters = [service, host, kinds, minutes, expand].join();
-  const paged = useRef(filters);
-  useEffect(() => {
-    if (paged.current !== filters) setCursor('');
-    paged.current = filters;
-  }, [filters, setCursor]);
+  const [cursor, setCursor] = useCursor([service, host, kinds, minutes, expand].join());
   const events = useEvents({
     service: useDebouncedValue(service.trim(), TYPING_MS)[0],
     host: useDebouncedValue(host.trim(), TYPING_MS)[0],

@@ -17,6 +17,7 @@ import { UnservedServices } from './unserved-services.js';
  */
 @Injectable()
 export class FleetMetrics implements OnApplicationBootstrap, OnApplicationShutdown {
+  @Inject(FleetService) private readonly fleet!: FleetService;
   readonly #stop = new AbortController();
   #services: AllServices | undefined;
   #unserved: UnservedServices | undefined;
@@ -30,7 +31,6 @@ export class FleetMetrics implements OnApplicationBootstrap, OnApplicationShutdo
     @Inject(LOG) private readonly log: Logger,
     metrics: PlatformMetrics,
     private readonly callers: PlatformCallers,
-    fleet: FleetService,
   ) {
     metrics.gauge('instances', 'Listed instances of all services.', () => this.#count(() => true));
     metrics.gauge('instances_preserved', 'Instances that have vanished, and that self-preservation keeps listed.', () =>
@@ -47,7 +47,7 @@ export class FleetMetrics implements OnApplicationBootstrap, OnApplicationShutdo
       () => this.#unserved?.names ?? [],
     );
     metrics.gauge('services_troubled', 'Services that the console lists as a problem.', async () => {
-      const found = ensemble.isConnected ? await fleet.conditions().catch(() => undefined) : undefined;
+      const found = ensemble.isConnected ? await this.fleet.conditions().catch(() => undefined) : undefined;
       if (found) this.#troubled = found.filter(({ state }) => state !== 'idle').map(({ service }) => service);
       return this.#troubled.length;
     });

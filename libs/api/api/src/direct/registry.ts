@@ -23,7 +23,7 @@ import {
   type RegistryOperations,
 } from '../contract/registry/registry.js';
 import type { ServiceCounts } from '../contract/registry/responses.js';
-import { inBatches } from '../serving/in-batches.js';
+import { inBatches } from '../in-batches.js';
 import { answerTraffic } from '../traffic/answer-traffic.js';
 import { type Actor, type DirectCall, DirectCalls, type DirectParts, type Implementation } from './calls.js';
 import type { CallerProgress } from '../contract/registry/caller-progress.js';

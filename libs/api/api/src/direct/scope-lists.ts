@@ -3,7 +3,7 @@ import type { ConfigStore, Scope } from '@corral/live-config';
 import type { SubscriberInfo } from '@corral/live-config/internal';
 import type { NamespaceContents, Rejection, ScopeContents, ScopeList } from '../contract/config/responses.js';
 import { DEFAULTS } from '../contract/config/scope.js';
-import { inBatches } from '../serving/in-batches.js';
+import { inBatches } from '../in-batches.js';
 
 /** A page ends with the scope that takes it beyond this length. */
 const PAGE_LENGTH = 4 * 1024 * 1024;

@@ -11,7 +11,7 @@ import { CONFIG, type ConfigApi, type ConfigOperations } from '../contract/confi
 import { SCOPE_PATH } from '../contract/config/scope.js';
 import type { CallOptions } from '../contract/operation.js';
 import { isProblem } from '../contract/problem.js';
-import { inBatches } from '../serving/in-batches.js';
+import { inBatches } from '../in-batches.js';
 import type { Connection } from './connection.js';
 import { remoteOperations } from './operations.js';
 

@@ -98,3 +98,9 @@ function optionsFor(bytes: Buffer, effort: Effort): BrotliOptions {
     },
   };
 }
+
+/** A release as the current release names it: the number finds the record, the rest proves and reads it. */
+export interface ReleaseRef {
+  readonly release: number;
+  readonly record: ContentRef;
+}

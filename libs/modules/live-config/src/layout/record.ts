@@ -3,7 +3,7 @@ import { IntegrityError } from '../errors.js';
 import type { DocumentKey } from '../names.js';
 import type { RolloutOutcome } from '../rollout/state.js';
 import type { DocumentChangeInfo, DocumentKeyName, ReleaseInfo, ReleaseOrigin, ReleaseSource } from '../store/types.js';
-import { type ContentRef, decodeContent, encodeContent, type EncodedContent } from './content.js';
+import { type ContentRef, type ReleaseRef, decodeContent, encodeContent, type EncodedContent } from './content.js';
 
 /** One document of a release: what it is, and where its content lies. */
 export interface DocumentEntry extends DocumentKey {
@@ -52,11 +52,7 @@ export interface ReleaseRecord extends ReleaseOrigin {
   readonly schemas: Readonly<Record<string, ContentRef>>;
 }
 
-/** A release as the current release names it: the number finds the record, the rest proves and reads it. */
-export interface ReleaseRef {
-  readonly release: number;
-  readonly record: ContentRef;
-}
+export type { ReleaseRef };
 
 /** The record of a scope that was never released. */
 export const EMPTY_RECORD: ReleaseRecord = {

@@ -1,9 +1,9 @@
 import type { EffectiveKey, KeyEdit, KeyTable, ListedDeclaredKey } from '@corral/live-config';
-import { Button, Checkbox, Group, Select, Stack, Text, Textarea, TextInput } from '@mantine/core';
+import { Button, Group, Select, Stack, Text, Textarea, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
 import { useAction } from '../../../common/api/use-action.js';
-import { Form, openForm } from '../../../common/ui/form.js';
+import { Form, Option, openForm } from '../../../common/ui/form.js';
 import { MASK } from '../leaves.js';
 import { type Scope, subjectOf } from '../scope.js';
 import { LastChange, withoutQuotes } from './cells.js';
@@ -128,18 +128,10 @@ function KeyForm({
       {fields}
       <ProfileInput known={[...new Set([...table.profiles, ...profiles])]} profile={profile} onChange={setProfile} />
       {type !== undefined && !encrypts && (
-        <Checkbox
-          label="Change its type: read the value as JSON"
-          checked={isJson}
-          onChange={(event) => setJson(event.currentTarget.checked)}
-        />
+        <Option label="Change its type: read the value as JSON" isOn={isJson} set={setJson} />
       )}
       {!released?.isSecret && !Array.isArray(released?.value) && (
-        <Checkbox
-          label="Secret: store it encrypted"
-          checked={encrypts}
-          onChange={(event) => setEncrypts(event.currentTarget.checked)}
-        />
+        <Option label="Secret: store it encrypted" isOn={encrypts} set={setEncrypts} />
       )}
     </Form>
   );

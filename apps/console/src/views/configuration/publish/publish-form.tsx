@@ -1,5 +1,5 @@
 import type { KeyEdit, ReleaseChoices, ReleasePlan } from '@corral/live-config';
-import { Alert, Checkbox, Skeleton, Text, TextInput } from '@mantine/core';
+import { Alert, Skeleton, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useIdentity, useMay } from '../../../common/access/identity.js';
 import { asProblem, Problem } from '../../../common/api/problem.js';
@@ -8,7 +8,7 @@ import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import { usePosted } from '../../../common/api/use-posted.js';
 import { DiffView } from '../../../common/editor/lazy.js';
-import { Form, openForm } from '../../../common/ui/form.js';
+import { Form, Option, openForm } from '../../../common/ui/form.js';
 import { describeOutcome, releaseOrPropose } from '../approvals/release-or-propose.js';
 import { changesOf, type Draft } from '../documents/drafts.js';
 import { apiOf, idOf, nameOf, type Scope, subjectOf } from '../scope.js';
@@ -52,6 +52,8 @@ export function openPublishForm(props: PublishFormProps): void {
 }
 
 const FORCE = 'Force: publish although it seems unable to take effect';
+const MORE_REFUSALS = 'This change is meant to refuse more requests (4xx)';
+const SLOWER = 'This change is meant to make requests slower';
 const AUTHOR_KEY = 'corral.author';
 
 /** The name that a person has given on a server without sign-in. */
@@ -114,16 +116,8 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
       <NoteInputs comment={comment} isRequired={isEmergency} onChange={setComment} />
       {!isEmergency && choices.data && <PaceInput pace={pace} choices={choices.data} onChange={setPace} />}
       {plan && <PlanSummary plan={plan} isEmergency={isEmergency} />}
-      {plan?.stages && (
-        <Option
-          label="This change is meant to refuse more requests (4xx)"
-          isOn={allowRefusals}
-          set={setAllowRefusals}
-        />
-      )}
-      {plan?.stages && (
-        <Option label="This change is meant to make requests slower" isOn={allowSlower} set={setAllowSlower} />
-      )}
+      {plan?.stages && <Option label={MORE_REFUSALS} isOn={allowRefusals} set={setAllowRefusals} />}
+      {plan?.stages && <Option label={SLOWER} isOn={allowSlower} set={setAllowSlower} />}
       {(planned.problem ?? force) && <Option label={FORCE} isOn={isInsisting} set={setInsisting} />}
       {mayForce && (
         <Option
@@ -162,18 +156,6 @@ async function publishAsPlanned(
     }
     return publishAsPlanned(scope, { change, body, base: now.base }, shown);
   }
-}
-
-function Option({
-  label,
-  isOn,
-  set,
-}: {
-  readonly label: string;
-  readonly isOn: boolean;
-  readonly set: (isOn: boolean) => void;
-}): React.JSX.Element {
-  return <Checkbox label={label} checked={isOn} onChange={(event) => set(event.currentTarget.checked)} />;
 }
 
 function NoteInputs({

@@ -8,7 +8,7 @@ import {
   type NameCollision,
   readNameCollisions,
 } from '@corral/recipes/internal';
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { problemOf } from '../../../core/errors/problem-of.js';
 import { sharedRead } from '../../../core/feeds/shared-read.js';
@@ -26,13 +26,14 @@ const critical = (text: string): Finding => ({ text, isCritical: true });
 /** Finds failing services and jobs, rejected releases, unserved shards, names that collide, and failover groups that do not serve or could not fail over. */
 @Injectable()
 export class Problems {
+  @Inject(FleetService) private readonly fleet!: FleetService;
+
   constructor(
     private readonly ensemble: Ensemble,
     private readonly store: ConfigStore,
     private readonly scopes: ScopeSummaries,
     private readonly failover: Failover,
     private readonly shardGroups: ShardingService,
-    private readonly fleet: FleetService,
   ) {}
 
   readonly all = sharedRead(

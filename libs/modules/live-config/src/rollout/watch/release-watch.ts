@@ -1,4 +1,4 @@
-import type { ReleaseRef } from '../../layout/record.js';
+import type { ReleaseRef } from '../../layout/content.js';
 import type { RequestSurvey } from '../requests/records.js';
 
 /** A release is watched for this long, unless it names another time. */
