@@ -50,9 +50,7 @@ export async function identifyFile(
   if (missing.length === 0) return areTemporary ? name : newName;
   // A second file that only repeats values of the first would have no purpose.
   const isClear =
-    counts.equal === own.size ||
-    counts.equal > missing.length + counts.added ||
-    (!isInput && baseOf(file) === baseOf(name));
+    counts.equal === own.size || counts.equal > missing.length + counts.added || (!isInput && areNamesakes(file, name));
   if (areTemporary && (isClear || reapply)) return name;
   if (force || reapply) return newName;
   throw new InvalidInputError(
@@ -69,9 +67,15 @@ const inWords = (name: string): string =>
       : name.slice(name.indexOf(':') + 1);
 const baseOf = (name: string): string => name.replace(/:\/.*\//u, ':');
 
+/** A folder that a person has chosen is part of the name, so `base/app.yaml` and `prod/app.yaml` are two files. */
+function areNamesakes(one: string, other: string): boolean {
+  const folders = [one, other].map((name) => CHOSEN_NAME.exec(name.replace(/\/[^/]*$/u, ''))?.[0]);
+  return baseOf(one) === baseOf(other) && (folders.includes(undefined) || folders[0] === folders[1]);
+}
+
 /** Whether two runs of a pipeline may have given one file these two names. */
 const mayBeTwoRuns = (one: string, other: string): boolean =>
-  [one, other].every((name) => TEMPORARY.test(name) && (baseOf(one) === baseOf(other) || !hasChosenName(name)));
+  [one, other].every((name) => TEMPORARY.test(name) && (areNamesakes(one, other) || !hasChosenName(name)));
 const hasChosenName = (name: string): boolean => !name.includes(':-') && CHOSEN_NAME.test(name);
 
 function addKeys(all: Map<string, ConfigValue>, id: string, { keys }: Side): void {
@@ -94,6 +98,6 @@ async function findMostAlike(
     if (shared > 0) all.push({ name, missing, counts: { shared, equal, added: own.size - shared } });
   }
   const scoreOf = ({ counts, missing }: Likeness): number => counts.equal - counts.added - missing.length;
-  const namesakes = all.filter(({ name }) => baseOf(name) === baseOf(file));
+  const namesakes = all.filter(({ name }) => areNamesakes(name, file));
   return (namesakes.length > 0 ? namesakes : all).sort((a, b) => scoreOf(b) - scoreOf(a))[0];
 }

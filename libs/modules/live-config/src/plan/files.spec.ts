@@ -119,6 +119,15 @@ describe('a file', () => {
       expect(await values()).toEqual({ host: 'prod', pool: 7 });
     });
 
+    it('is not its namesake in the folder of an overlay', async () => {
+      for (const run of [1, 2]) {
+        await publish(`${folderOf(run)}/base/config.yaml`, 'host: dev\npool: 5\nretries: 3');
+        await publish(`${folderOf(run)}/prod/config.yaml`, 'host: prod\npool: 50');
+        if (run === 1) await set('pool', '7', { emergency: 'down' });
+      }
+      expect(await values()).toEqual({ host: 'prod', pool: 7, retries: 3 });
+    });
+
     it('keeps the keys that its overlay lacks', async () => {
       for (const run of [1, 2]) {
         await publish(`${folderOf(run)}/base.yaml`, 'a: 1\nb: 1\nhost: dev\nretries: 3');
