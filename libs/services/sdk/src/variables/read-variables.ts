@@ -31,14 +31,18 @@ export async function readVariables(): Promise<ReadResult> {
     warnIfStale(stable, own.connection, logWarnings);
     const isReplica = stable.source === 'ensemble' && !isGuest() && !process.env['CORRAL_LOCAL'];
     const watches = isReplica ? await watchesOfVariables(own) : [];
-    const isBack = watches.some(({ goingBack }) => goingBack?.staying?.includes(own.identity.name) === false);
-    const current = isBack ? await visit(own).catch(() => stable) : stable;
+    const goesBack = watches.some(({ goingBack }) => goingBack?.staying?.includes(own.identity.name) === false);
+    const current = goesBack ? await visit(own).catch(() => stable) : stable;
     await own.connection.close();
     checkIsReleased(current, own.config);
     const values = variablesOf(current.values);
     if (!process.env['CORRAL_LOCAL']) new Environment(ownVariables()).logHidden(values, logWarnings);
     const { defaultsRelease, release } = current;
-    return { values, isBack, watched: watches.length > 0 ? { release, defaultsRelease } : undefined };
+    return {
+      values,
+      isBack: current !== stable,
+      watched: watches.length > 0 ? { release, defaultsRelease } : undefined,
+    };
   } catch (error) {
     return { error: messageOf(error) };
   }

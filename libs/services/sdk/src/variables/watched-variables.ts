@@ -9,8 +9,8 @@ import type { OwnConnection } from './own-connection.js';
 
 type Watch = NonNullable<ScopeStatus['watch']>;
 
-/** The watch must not hold up a start, or the end of a process. */
-const CALL = { timeoutMs: 3000 };
+/** A start goes on without the watch after this time. It is generous, because processes that crash again and again load their host. */
+const CALL = { timeoutMs: 10_000 };
 const TOP_LEVEL_POINTER = /^\/[\w-]+$/;
 
 /** Returns the watches of the application and its defaults whose releases change a variable. A rollout suspends them. */
