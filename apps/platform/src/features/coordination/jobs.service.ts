@@ -88,13 +88,13 @@ export class JobsService extends ApiService<JobOperations> {
     const known = [...this.histories.instances()].filter(({ id }) => processes.has(id));
     const named = (process: string): typeof known => known.filter(({ id }) => id === process);
     return {
-      jobs: jobs.map((job) => ({
-        ...job,
-        instances: [...new Set(job.runs.map(({ process }) => process))]
+      jobs: jobs.map((job) => {
+        const instances = [...new Set(job.runs.map(({ process }) => process))]
           .flatMap((process) => instanceOfRun(job.name, named(process)) ?? [])
           .filter((instance) => mayDo(caller, 'reader', theService(instance)))
-          .map(({ host, id, service }) => ({ id, service, host })),
-      })),
+          .map(({ host, id, service }) => ({ id, service, host }));
+        return instances.length === 0 ? job : { ...job, instances };
+      }),
     };
   }
 
