@@ -6,6 +6,7 @@
 import type { Ack } from '../../layout/ack.js';
 import type { Ending } from '../../layout/ending.js';
 import { listed } from '../../store/subscribers/acknowledgement.js';
+import { NO_RELEASE, type ReleaseNumbers } from '../../subscription/types.js';
 import { type Group, isRegistered } from '../groups.js';
 import type { Reading } from '../requests/readings.js';
 import type { Suspicion } from './experiment.js';
@@ -43,6 +44,8 @@ export class ReplicaRoll {
   readonly #sinceMs = new Map<string, number>();
   /** The processes that have outlived their warm-up, or the arrival of a release that needs a restart. */
   readonly #settled = new Set<string>();
+  /** The releases that each process has last reported. */
+  readonly #reported = new Map<string, ReleaseNumbers>();
   #hasBegun = false;
 
   /** `ended` are processes that the release may have killed before the watch could see them. */
@@ -52,11 +55,16 @@ export class ReplicaRoll {
       this.#founders.add(one.instanceId).add(keyOf(one));
     for (const one of this.#hasBegun ? [] : ended) this.#replicas.add(keyOf(one));
     for (const [one, duty] of members) {
+      this.#reported.set(keyOf(one), { release: one.release, defaultsRelease: one.defaultsRelease });
       if (one.restartPending === true) this.#settled.add(keyOf(one));
       if (duty.duty === 'withheld') this.#replicas.delete(keyOf(one));
       else if (isRegistered(duty) || (!this.#hasBegun && duty.isAssumed === true)) this.#replicas.add(keyOf(one));
     }
     this.#hasBegun = true;
+  }
+
+  lastReportOf(one: Process): ReleaseNumbers {
+    return this.#reported.get(keyOf(one)) ?? NO_RELEASE;
   }
 
   noteReading(one: Process, { ageMs, state }: Reading, wallClockMs: number): void {

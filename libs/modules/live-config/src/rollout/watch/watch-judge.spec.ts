@@ -253,6 +253,20 @@ it('rolls back a release on which the stopped replicas cannot start again, and n
   expect(watch(2, () => ({}), restart).restores).toBe(1);
 });
 
+it('does not blame the earlier release for a process that was dead when it was sent back', () => {
+  const sentBack = new Set<string>();
+  const restart = (fleet: SimulatedFleet): void => {
+    for (const name of fleet.watch?.goingBack?.replicas ?? []) sentBack.add(name);
+    // It ends at once, and its ending names the release that it was given last.
+    for (const one of fleet.replicas) if (sentBack.has(one.name)) Object.assign(one, { release: 1, diedAtS: -60 });
+    if (fleet.second === 20) fleet.replicas = [];
+    if (fleet.second < 20 || fleet.second % 5 !== 0 || fleet.alive.length > 0) return;
+    const started = fleet.start(`web-${fleet.second}`, { duty: 'serving', isAssumed: true });
+    if (started.release === 2) started.diedAtS = fleet.second;
+  };
+  expect([watch(2, () => ({}), restart).restores, sentBack.size]).toEqual([1, 1]);
+});
+
 it('passes a release if the replicas are stopped for two scripts that do not close Corral', () => {
   const migrate = (fleet: SimulatedFleet): void => {
     if (fleet.second === 20) fleet.replicas = [];

@@ -181,7 +181,9 @@ export class WatchJudge {
   #crashOutcome({ endings, ms, wallClockMs, watch }: Round): string | undefined {
     const { returned, setup, stepMs } = this.#experiment!;
     const own = endings.filter(({ application }) => application === setup.suspicion.group);
-    if (this.#endedOn([setup.release], own, setup.beganAtMs).length > 0) return NO_HELP;
+    // A platform goes on giving releases to a process that has just died, so one that was last heard on the suspect has not gone back.
+    const back = own.filter((one) => releaseAt(this.level, this.#replicas.lastReportOf(one)) !== watch.release);
+    if (this.#endedOn([setup.release], back, setup.beganAtMs).length > 0) return NO_HELP;
     const again = this.#endedOn([watch.release], own, wallClockMs - stepMs - ms);
     return again.some(({ instanceId }) => instanceId === returned) ? HELPED : undefined;
   }
