@@ -70,7 +70,7 @@ const baseOf = (name: string): string => name.replace(/:\/.*\//u, ':');
 /** A folder that a person has chosen is part of the name, so `base/app.yaml` and `prod/app.yaml` are two files. */
 function areNamesakes(one: string, other: string): boolean {
   const folders = [one, other].map((name) => CHOSEN_NAME.exec(name.replace(/\/[^/]*$/u, ''))?.[0]);
-  return baseOf(one) === baseOf(other) && (folders.includes(undefined) || folders[0] === folders[1]);
+  return baseOf(one) === baseOf(other) && folders[0] === folders[1];
 }
 
 /** Whether two runs of a pipeline may have given one file these two names. */

@@ -119,10 +119,10 @@ describe('a file', () => {
       expect(await values()).toEqual({ host: 'prod', pool: 7 });
     });
 
-    it('is not its namesake in the folder of an overlay', async () => {
+    it.each(['prod', 'prod-eu1'])('is not its namesake in the folder of the overlay %s', async (overlay) => {
       for (const run of [1, 2]) {
         await publish(`${folderOf(run)}/base/config.yaml`, 'host: dev\npool: 5\nretries: 3');
-        await publish(`${folderOf(run)}/prod/config.yaml`, 'host: prod\npool: 50');
+        await publish(`${folderOf(run)}/${overlay}/config.yaml`, 'host: prod\npool: 50');
         if (run === 1) await set('pool', '7', { emergency: 'down' });
       }
       expect(await values()).toEqual({ host: 'prod', pool: 7, retries: 3 });
