@@ -94,7 +94,7 @@ describe.each(['direct', 'remote'] as const)('the %s API', (way) => {
     expect(await stage.wait(other.coordination.holders(lock))).toEqual({ holders: [], waiting: [] });
   });
 
-  it('starts on the newest release that its validator accepts, and reports the one that it rejects', async () => {
+  it('starts on the newest release that its validator accepts, and those that it rejects go back', async () => {
     const cart = { namespace: 'shop', application: 'cart' };
     for (const content of ['n: 1', 'n: 2', 'n: 30', 'n: 40'])
       await stage.wait(api.config.publish({ ...cart, changes: [{ name: 'main', format: 'yaml', content }] }));
@@ -103,10 +103,10 @@ describe.each(['direct', 'remote'] as const)('the %s API', (way) => {
     };
     const subscription = await stage.wait(api.config.subscribe('shop/cart', { validate }));
     expect((await stage.wait(subscription.started())).values).toEqual({ n: 2 });
-    await stage.sleep(2000);
-    expect((await stage.wait(api.config.subscribers(cart))).subscribers).toMatchObject([
-      { release: 2, failed: { release: 4, error: 'n is too large' } },
-    ]);
+    await stage.sleep(10_000);
+    expect((await stage.wait(api.config.subscribers(cart))).subscribers).toMatchObject([{ release: 6 }]);
+    expect((await stage.wait(api.config.effective(cart))).values).toEqual({ n: 2 });
+    expect(JSON.stringify(await stage.wait(api.config.history(cart)))).toContain('release 3 was rejected');
     await stage.wait(api.close());
   });
 

@@ -184,19 +184,19 @@ export function safeguardsSuite(stage: InterfaceStage): void {
     it('release no defaults under an application that is held back', async () => {
       const [defaults, web] = [scene.write(1, '_defaults'), scene.write(1)];
       writeFileSync(defaults, 'host: old');
-      writeFileSync(web, 'pw: old');
+      writeFileSync(web, 'mode: old');
       await scene.apply();
       await scene.config(`set ${scene.web} other=1 --canary`);
-      writeFileSync(web, 'pw: right');
+      writeFileSync(web, 'mode: right');
       writeFileSync(defaults, 'host: new');
       const apply = async () => {
         const { code } = await scene.apply();
         await stage.sleep(1000);
         return [code, (await scene.send('GET', 'applications/web/effective')).values as unknown];
       };
-      expect(await apply()).toMatchObject([1, { host: 'old', pw: 'old' }]);
+      expect(await apply()).toMatchObject([1, { host: 'old', mode: 'old' }]);
       await scene.config(`rollback ${scene.web}`);
-      expect(await apply()).toMatchObject([0, { host: 'new', pw: 'right' }]);
+      expect(await apply()).toMatchObject([0, { host: 'new', mode: 'right' }]);
     });
 
     it('keep an emergency through runs that change other keys, until the folder has taken it over', async () => {
