@@ -88,11 +88,11 @@ it.each([
 });
 
 it('warns that the history still shows a value which is encrypted only now', async () => {
-  await write('a/web', 'pw: plain\ntoken: plain');
-  expect(await edit('a/web', [{ name: 'pw', text: '{encrypt}plain' }])).toMatchObject({
+  await write('a/web', 'phrase: plain\nmotto: plain');
+  expect(await edit('a/web', [{ name: 'phrase', text: '{encrypt}plain' }])).toMatchObject({
     warnings: [expect.stringContaining('in the history')],
   });
-  expect(await edit('a/web', [{ name: 'token', text: '{encrypt}fresh' }])).not.toHaveProperty('warnings');
+  expect(await edit('a/web', [{ name: 'motto', text: '{encrypt}fresh' }])).not.toHaveProperty('warnings');
 });
 
 it('notices a mistyped list or number in place of an inherited one', async () => {
