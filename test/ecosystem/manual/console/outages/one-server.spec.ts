@@ -25,7 +25,8 @@ describeWith('the console in an incident', [needsCorral, needsChromium], () => {
   let browser: ConsoleBrowser;
   let api: HttpApi;
   const statuses = async () =>
-    ((await api.get('/v1/registry/services/web/instances')).body.instances as { status: string }[])
+    ((await api.get('/v1/registry/services/web/instances')).body.instances as { id: string; status: string }[])
+      .sort((a, b) => a.id.localeCompare(b.id))
       .map(({ status }) => status)
       .join();
 
