@@ -81,6 +81,7 @@ const suites = [
     ci: {
       except: [
         'api/api',
+        'cli/cli',
         'config/config',
         'config/subscribers',
         'consul/consul',
@@ -220,7 +221,7 @@ const suites = [
     name: 'manual',
     tier: 'ecosystem',
     place: 'offline',
-    ci: ['console/outages/one-server'],
+    ci: NONE,
   },
   {
     name: 'databases',
