@@ -15,7 +15,7 @@ const IDLE_MS_MAX = 750;
 const SWEEP_MS = 250;
 /** A server that closes each connection without saying so, as uWSGI does, has usually done it by this time. */
 const PROVEN_AFTER_MS = 500;
-/** Its application may work on for longer after an answer, so idle time proves nothing for this long after such a close. */
+/** After an instance closes a connection unannounced, idle time proves nothing for this long, because uWSGI can close late. */
 const DISTRUST_MS = 10_000;
 
 /** A connection to an instance, which serves one request at a time. */
