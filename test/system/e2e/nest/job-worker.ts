@@ -6,8 +6,12 @@ import { Cron, ScheduleModule } from '@nestjs/schedule';
 
 const { CONNECT = '', CLOCK_AHEAD_MS = '0' } = process.env;
 
+// A wrong clock is wrong for every reader, and the package `cron` uses both `Date.now()` and `new Date()`.
 const clock = Date.now;
 Date.now = () => clock() + Number(CLOCK_AHEAD_MS);
+globalThis.Date = new Proxy(Date, {
+  construct: (target, args: [] | [number]) => Reflect.construct(target, args.length === 0 ? [Date.now()] : args),
+});
 
 const print = (event: object): void => void process.stdout.write(`${JSON.stringify(event)}\n`);
 
