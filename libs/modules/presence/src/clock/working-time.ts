@@ -3,8 +3,10 @@ import type { Moment } from './lease-clock.js';
 
 /** How often leases are checked. A lease ends up to this much late. */
 const TICK_MS = 250;
-/** A tick that is later than this shows that the process was stopped. Renewals may have waited for it, so that time does not count. */
-const STEP_MS_MAX = 2 * TICK_MS;
+/** While there is no lease to check, the ticks come at this interval, because waking up is most of what a server at rest costs. */
+const RESTING_TICK_MS = 5000;
+/** A tick that takes more intervals than this shows that the process was stopped. Renewals may have waited for it, so that time does not count. */
+const STEP_INTERVALS_MAX = 2;
 /** A platform that is behind with its requests waits this much longer before it judges a lease, because renewals may be among them. */
 export const PATIENCE_MS_WHILE_BEHIND = 60_000;
 
@@ -14,6 +16,8 @@ export interface WorkingTimeOptions {
   readonly isWorking: () => boolean;
   /** Whether requests are waiting for this process, unread. */
   readonly isBehind: () => boolean;
+  /** Whether nothing depends on the ticks. The owner must call `start` before that changes. */
+  readonly isResting?: () => boolean;
   onTick(): void;
 }
 
@@ -27,6 +31,7 @@ export class WorkingTime {
   /** The monotonic time up to which `#workedMs` counts; `undefined` while the time stands still. */
   #countedAtMs: number | undefined;
   #timer: unknown;
+  #intervalMs = TICK_MS;
 
   constructor(options: WorkingTimeOptions) {
     this.#options = options;
@@ -34,7 +39,7 @@ export class WorkingTime {
 
   get now(): Moment {
     const monotonicMs = this.#options.timers.nowMs();
-    const stepMs = Math.min(monotonicMs - (this.#countedAtMs ?? monotonicMs), STEP_MS_MAX);
+    const stepMs = Math.min(monotonicMs - (this.#countedAtMs ?? monotonicMs), STEP_INTERVALS_MAX * this.#intervalMs);
     return { workingMs: this.#workedMs + stepMs, monotonicMs };
   }
 
@@ -47,15 +52,21 @@ export class WorkingTime {
     return this.#timer !== undefined && this.#options.isWorking();
   }
 
-  /** Starts the ticks. The method is idempotent. */
+  /** Starts the ticks, or ends their rest. The method is idempotent. */
   start(): void {
-    if (this.#timer !== undefined) return;
-    this.#timer = this.#options.timers.setTimeout(() => {
-      this.#timer = undefined;
-      this.start();
+    if (this.#timer === undefined || this.#intervalMs !== TICK_MS) this.#tickIn(TICK_MS);
+  }
+
+  #tickIn(intervalMs: number): void {
+    const { isResting, timers } = this.#options;
+    timers.clearTimeout(this.#timer);
+    this.#timer = timers.setTimeout(() => {
+      this.#tickIn(isResting?.() === true ? RESTING_TICK_MS : TICK_MS);
       this.#options.onTick();
-    }, TICK_MS);
+    }, intervalMs);
+    // The time that has passed is counted with the limit of the interval in which it has passed.
     this.update();
+    this.#intervalMs = intervalMs;
   }
 
   stop(): void {
