@@ -6,6 +6,8 @@ import {
   type EffectiveState,
   isSame,
   limits,
+  MASK,
+  someValue,
   type Origin,
   type ReleaseNumbers,
   type ReleaseSource,
@@ -216,7 +218,9 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     rejections: SubscriptionFailure[],
   ): Promise<Choice<EffectiveState>['accepted']> {
     const snapshot = effectiveSnapshot(state, LIVE);
-    const isMasked = JSON.stringify(state).includes('"{encrypted}"');
+    const isMasked = [state.values, ...state.documents.map(({ value }) => value)].some((tree) =>
+      someValue(tree, (value) => value === MASK),
+    );
     const error = isMasked ? MASKED : await this.#subscriber.listeners.refusal(snapshot);
     if (error === undefined) return { releases: state, state, snapshot };
     rejections.push({ ...this.numbersOf(state), error });

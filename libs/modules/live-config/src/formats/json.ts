@@ -4,6 +4,8 @@ import { pointerStep } from '../values/json-pointer.js';
 import type { ConfigValue } from '../values/tree.js';
 import type { ScalarReading } from './scalars.js';
 
+const LITERAL = /(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)(?![\w.+-])/uy;
+
 /** What is told of a text while it is read. */
 export interface JsonObserver {
   /** A text value: where its quotes begin and end, and its JSON pointer. */
@@ -76,34 +78,43 @@ class JsonReader {
   }
 
   #scalar(): ConfigValue {
-    const pattern = /(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)(?![\w.+-])/uy;
-    pattern.lastIndex = this.#at;
-    if (!pattern.test(this.#text)) this.#fail(`expected a value, not ${this.#here()}`);
-    const source = this.#text.slice(this.#at, pattern.lastIndex);
-    this.#at = pattern.lastIndex;
+    LITERAL.lastIndex = this.#at;
+    if (!LITERAL.test(this.#text)) this.#fail(`expected a value, not ${this.#here()}`);
+    const source = this.#text.slice(this.#at, LITERAL.lastIndex);
+    this.#at = LITERAL.lastIndex;
     return this.#readScalar(source, JSON.parse(source) as number | boolean | null);
   }
 
   #object(pointer: string): ConfigValue {
-    const members = new Map<string, ConfigValue>();
+    const members: Record<string, ConfigValue> = {};
     this.#sequence('}', () => {
       this.#blank();
       const start = this.#at;
       if (this.#text[start] !== '"') this.#fail(`expected a key in double quotes, not ${this.#here()}`);
       const key = this.#string();
-      if (members.has(key)) this.#observer.onDuplicateKey?.(key, start);
+      if (Object.hasOwn(members, key)) this.#observer.onDuplicateKey?.(key, start);
       this.#blank();
       if (this.#text[this.#at] !== ':') this.#fail(`expected ":", not ${this.#here()}`);
       this.#at += 1;
-      members.set(key, this.#value(pointer + pointerStep(key)));
+      const value = this.#value(this.#below(pointer, key));
+      // An assignment would replace the prototype, and `checkTree` could then not refuse the key.
+      if (key === '__proto__') Object.defineProperty(members, key, { value, enumerable: true, configurable: true });
+      else members[key] = value;
     });
-    return Object.fromEntries(members);
+    return members;
   }
 
   #array(pointer: string): ConfigValue {
     const items: ConfigValue[] = [];
-    this.#sequence(']', () => items.push(this.#value(pointer + pointerStep(items.length))));
+    this.#sequence(']', () => items.push(this.#value(this.#below(pointer, items.length))));
     return items;
+  }
+
+  /** Pointers cost more than the rest of the reading, so they are built only for an observer that gets them. */
+  #below(pointer: string, key: string | number): string {
+    return this.#observer.onText === undefined && this.#observer.onLiteral === undefined
+      ? ''
+      : pointer + pointerStep(key);
   }
 
   #sequence(end: string, readItem: () => void): void {
@@ -135,15 +146,19 @@ class JsonReader {
 
   #string(): string {
     const start = this.#at;
+    let hasEscapes = false;
     this.#at += 1;
     for (;;) {
       const character = this.#text[this.#at];
-      if (character === undefined || character < ' ') this.#fail('a string is not closed on its line');
+      hasEscapes ||= character === '\\';
+      if (character === undefined || character.charCodeAt(0) < 0x20) this.#fail('a string is not closed on its line');
       if (character === '\\') this.#escape();
       else this.#at += 1;
       if (character === '"') break;
     }
-    return JSON.parse(this.#text.slice(start, this.#at)) as string;
+    return hasEscapes
+      ? (JSON.parse(this.#text.slice(start, this.#at)) as string)
+      : this.#text.slice(start + 1, this.#at - 1);
   }
 
   #escape(): void {
@@ -154,7 +169,8 @@ class JsonReader {
   }
 
   #blank(): void {
-    while (' \t\r\n'.includes(this.#text[this.#at] ?? '.')) this.#at += 1;
+    for (let at = this.#text[this.#at]; at === ' ' || at === '\n' || at === '\t' || at === '\r';)
+      at = this.#text[(this.#at += 1)];
   }
 
   #here(): string {

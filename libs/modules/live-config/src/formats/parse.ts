@@ -1,7 +1,7 @@
 import { InvalidInputError, ParseError } from '../errors.js';
 import type { DocumentFormat } from '../documents.js';
 import { settleNames } from '../values/merge.js';
-import { type ConfigTree, type ConfigValue, checkKeyCharacters, checkTree, isTree } from '../values/tree.js';
+import { type ConfigTree, type ConfigValue, checkKeyCharacters, checkTree, isTree, someValue } from '../values/tree.js';
 import { parseJson } from './json.js';
 import { parseProperties } from './properties.js';
 import { asTexts, asValues, type ScalarReading } from './scalars.js';
@@ -55,6 +55,7 @@ function read(
     const value = checkTree(parsed, document);
     // The search builds the full names, so their length is checked first.
     if (isNew) checkKeyCharacters(value, document);
+    if (!someValue(value, (_item, key) => key.includes('.'))) return value;
     const twice = isNew ? findTwofoldName(value) : undefined;
     if (twice !== undefined)
       throw new InvalidInputError(

@@ -1,8 +1,7 @@
 /** Converts between trees and flat keys, and matches the names of keys. */
-import { isDeepStrictEqual } from 'node:util';
 import type { DocumentFormat } from '../documents.js';
 import { leavesOf } from '../values/json-pointer.js';
-import { type ConfigValue, isTree } from '../values/tree.js';
+import { type ConfigTree, type ConfigValue, isEqualValue, isTree } from '../values/tree.js';
 
 export type FlatKeys = ReadonlyMap<string, ConfigValue>;
 
@@ -19,9 +18,37 @@ export function flatKeysOf(
   return keys;
 }
 
+/** A key whose value is new or has changed. */
+export interface ChangedKey {
+  readonly name: string;
+  readonly value: ConfigValue;
+  readonly old: ConfigValue | undefined;
+}
+
+/** Returns the new and changed keys of a tree. Equal parts are not flattened, because a release changes little of a large document. */
+export function changedKeysOf(before: ConfigValue, after: ConfigValue): ChangedKey[] {
+  const [olds, news] = [new Map<string, ConfigValue>(), new Map<string, ConfigValue>()];
+  const compare = (one: ConfigTree, other: ConfigTree, above: string): void => {
+    for (const key of Object.keys(one)) if (!Object.hasOwn(other, key)) flatKeysOf({ [key]: one[key]! }, above, olds);
+    for (const key of Object.keys(other)) {
+      const [old, value] = [Object.hasOwn(one, key) ? one[key] : undefined, other[key]!];
+      if (isEqualValue(old, value)) continue;
+      if (isTree(old) && isTree(value) && Object.keys(value).length > 0) compare(old, value, `${above}${key}.`);
+      else {
+        if (old !== undefined) flatKeysOf({ [key]: old }, above, olds);
+        flatKeysOf({ [key]: value }, above, news);
+      }
+    }
+  };
+  if (isTree(after)) compare(isTree(before) ? before : {}, after, '');
+  return [...news]
+    .map(([name, value]) => ({ name, value, old: olds.get(name) }))
+    .filter(({ old, value }) => !isEqualValue(old, value));
+}
+
 /** Returns the names that have another value, or a value on one side only. */
 export const differingNames = (one: FlatKeys, other: FlatKeys): string[] =>
-  [...new Set([...one.keys(), ...other.keys()])].filter((name) => !isDeepStrictEqual(one.get(name), other.get(name)));
+  [...new Set([...one.keys(), ...other.keys()])].filter((name) => !isEqualValue(one.get(name), other.get(name)));
 
 export const isWithin = (name: string, section: string): boolean => name === section || name.startsWith(`${section}.`);
 

@@ -1,18 +1,19 @@
 import { rewriteSecrets } from '../background/offload.js';
 import type { EncryptableDocument } from '../encryption/encrypted-document.js';
-import { differingNames, type FlatKeys, flatKeysOf } from '../keys/key-names.js';
+import { type ChangedKey, changedKeysOf, differingNames, type FlatKeys, flatKeysOf } from '../keys/key-names.js';
 import { EMPTY_RECORD, type ReleaseRecord } from '../layout/record.js';
 import { documentId } from '../names.js';
 import { readIntact, type SecretsContext, unlessUnreadable } from '../store/publishing/secret-holders.js';
 import type { Draft } from '../store/publishing/draft.js';
 import { inlineOf } from '../store/publishing/release-check.js';
 import type { DocumentKeyName } from '../store/types.js';
-import { isTree } from '../values/tree.js';
+import { type ConfigValue, isTree } from '../values/tree.js';
 import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
 
 /** Reads documents as keys in the clear, and parses each only once. It lives for one plan, because it holds secrets. */
 export class KeyReader {
   readonly #byContent = new Map<string, FlatKeys>();
+  readonly #values = new Map<string, ConfigValue>();
   readonly #byRelease = new Map<string, FlatKeys | undefined>();
   readonly #byHash = new Map<string, FlatKeys>();
 
@@ -21,15 +22,30 @@ export class KeyReader {
   /** A secret that cannot be decrypted keeps its ciphertext. */
   async keysOf(document: EncryptableDocument | undefined, isOwn = true): Promise<FlatKeys> {
     if (document === undefined) return new Map();
-    const { keys } = this.context;
-    const scope = isOwn ? this.context.scope : { namespace: this.context.scope.namespace };
     const known = this.#byContent.get(document.content);
     if (known !== undefined) return known;
-    const clear = (await rewriteSecrets('decrypt', document, scope, keys).catch(unlessUnreadable)) ?? document;
-    const value = clear.encrypted ? clear.content : await valuesOf(clear, scope);
+    const value = await this.#valueOf(document, isOwn);
     const flat = isTree(value) ? flatKeysOf(value) : new Map([[WHOLE_DOCUMENT, value]]);
     this.#byContent.set(document.content, flat);
     return flat;
+  }
+
+  async changedKeys(before: EncryptableDocument | undefined, after: EncryptableDocument): Promise<ChangedKey[]> {
+    return changedKeysOf(
+      before === undefined ? {} : await this.#valueOf(before, true),
+      await this.#valueOf(after, true),
+    );
+  }
+
+  async #valueOf(document: EncryptableDocument, isOwn: boolean): Promise<ConfigValue> {
+    const { keys } = this.context;
+    const scope = isOwn ? this.context.scope : { namespace: this.context.scope.namespace };
+    const known = this.#values.get(document.content);
+    if (known !== undefined) return known;
+    const clear = (await rewriteSecrets('decrypt', document, scope, keys).catch(unlessUnreadable)) ?? document;
+    const value = clear.encrypted ? clear.content : await valuesOf(clear, scope);
+    this.#values.set(document.content, value);
+    return value;
   }
 
   /** Returns `undefined` if the release is no longer there, or is damaged. */

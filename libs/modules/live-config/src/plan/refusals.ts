@@ -12,7 +12,7 @@ import { REMOVE_MARK } from '../values/removals.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
 import type { State } from './inputs.js';
 import type { KeyReader } from './key-reader.js';
-import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
+import { valuesOf } from './restore-keys.js';
 import { filesInForce } from './supplies.js';
 import { isDocumentMask } from '../store/publishing/draft.js';
 
@@ -44,17 +44,14 @@ export async function checkEffect(document: EncryptableDocument, around: Surroun
   const isTyped = document.format === 'json' || document.format === 'yaml';
   const isDoubtful = isTyped && (document.encrypted || MAY_BE_DOUBTFUL.test(document.content));
   if (document.format === 'text' || (stronger.length === 0 && !isDoubtful)) return [];
-  const old = await reader.keysOf(before.get(id));
-  const changed = [...(await reader.keysOf(document))].filter(
-    ([name, value]) => name !== WHOLE_DOCUMENT && !isDeepStrictEqual(old.get(name), value),
-  );
+  const changed = await reader.changedKeys(before.get(id), document);
   const warnings: string[] = [];
   for (const other of stronger) {
     const [hiding, own] = [await reader.keysOf(other), await reader.keysOf(authored.get(documentId(other)))];
     // An override is how a profile keeps its own value, but an emergency is meant for every replica.
     const missed = profilesInUse.filter((each) => each.includes(other.profile!)).length;
     const missesReplicas = missed > 0 && (isEmergency || missed === profilesInUse.length);
-    for (const [name, value] of changed) {
+    for (const { name, old, value } of changed) {
       if (!hiding.has(name) || own.has(name) || isDeepStrictEqual(hiding.get(name), value)) continue;
       if (other.profile === document.profile || missesReplicas)
         throw new InvalidInputError(
@@ -62,11 +59,11 @@ export async function checkEffect(document: EncryptableDocument, around: Surroun
           `would have no effect${missesReplicas ? ` on ${missed} running replicas` : ''}: ${overrideWarning(other, name)}, or unset it there`,
         );
       // A new value beneath a profile is how that profile gets its default.
-      if (edited || old.has(name)) warnings.push(overrideWarning(other, name));
+      if (edited || old !== undefined) warnings.push(overrideWarning(other, name));
     }
   }
-  for (const [name, value] of isDoubtful ? changed : []) {
-    if (!edited && typeof old.get(name) === 'boolean' && typeof value === 'string' && SWITCH.test(value))
+  for (const { name, old, value } of isDoubtful ? changed : []) {
+    if (!edited && typeof old === 'boolean' && typeof value === 'string' && SWITCH.test(value))
       throw new InvalidInputError(name, 'is a boolean, and would become a string; write true or false without quotes');
     if (name.startsWith('flags.') && hasEmptyShare(name.endsWith('.fractional') ? { fractional: value } : value))
       throw new InvalidInputError(name, 'needs a weight above 0; to select nobody, write [[on, 0], [off, 100]]');

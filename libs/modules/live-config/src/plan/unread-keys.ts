@@ -1,11 +1,9 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { DeclaredKeys } from '../declarations/declared-keys.js';
 import { unreadInWords } from '../declarations/describe.js';
 import type { EncryptableDocument } from '../encryption/encrypted-document.js';
 import { InvalidInputError } from '../errors.js';
 import { documentId } from '../names.js';
 import type { Surroundings } from './refusals.js';
-import { WHOLE_DOCUMENT } from './restore-keys.js';
 
 /** The search for a similar name is slow, so a file with more new keys than this has only the first ones checked. */
 const SEARCHES_MAX = 200;
@@ -24,12 +22,8 @@ export async function checkReaders(
 ): Promise<string[]> {
   if (!declared.isComplete || document.format === 'text') return [];
   const id = documentId(document);
-  const old = await reader.keysOf(before.get(id));
-  const unread = [...(await reader.keysOf(document))]
-    .filter(
-      ([name, value]) => name !== WHOLE_DOCUMENT && declared.isUnread(name) && !isDeepStrictEqual(old.get(name), value),
-    )
-    .map(([name]) => name);
+  const changed = await reader.changedKeys(before.get(id), document);
+  const unread = changed.map(({ name }) => name).filter((name) => declared.isUnread(name));
   if (unread.length === 0) return [];
   const stored = await Promise.all([...before.values()].map((each) => reader.keysOf(each)));
   // The author of a file that has both names, such as `host` and `hosts`, knows the difference.

@@ -2,7 +2,8 @@ import { type ConfigValue, isTree } from './tree.js';
 
 /** One step of a JSON pointer (RFC 6901), escaped. */
 export function pointerStep(key: string | number): string {
-  return `/${String(key).replaceAll('~', '~0').replaceAll('/', '~1')}`;
+  if (typeof key === 'number' || !(key.includes('~') || key.includes('/'))) return `/${key}`;
+  return `/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`;
 }
 
 /** Every value that has none below it, with its JSON pointer. Empty lists and trees count as values. */
