@@ -15,6 +15,17 @@ export interface paths {
       readonly 200: components['schemas']['NamespaceContents'];
     };
   };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/contents': {
+    readonly get: {
+      readonly 200: {
+        readonly application?: string;
+        readonly release: number;
+        readonly documents: readonly components['schemas']['Document'][];
+        readonly schemas: { readonly [key: string]: unknown };
+        readonly environmentKeys: readonly string[];
+      };
+    };
+  };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/documents': {
     readonly get: {
       readonly query: { readonly release?: number };
@@ -87,6 +98,45 @@ export interface paths {
     readonly post: {
       readonly body: components['schemas']['PlanDto'];
       readonly 200: components['schemas']['NamespacePlan'];
+    };
+  };
+  readonly '/v1/config/namespaces/{namespace}/release-plans': {
+    readonly post: {
+      readonly body: components['schemas']['PlanReleasesDto'];
+      readonly 200: {
+        readonly outcomes: readonly {
+          readonly plan?: components['schemas']['ReleasePlan'];
+          readonly refusal?: {
+            readonly kind:
+              | 'invalid-input'
+              | 'malformed-request'
+              | 'unauthenticated'
+              | 'forbidden'
+              | 'not-found'
+              | 'method-not-allowed'
+              | 'conflict'
+              | 'approval-required'
+              | 'held'
+              | 'fenced'
+              | 'unknown-host'
+              | 'too-large'
+              | 'unsupported-media-type'
+              | 'not-valid-configuration'
+              | 'too-many-requests'
+              | 'internal-error'
+              | 'ensemble-refused'
+              | 'ensemble-away'
+              | 'outcome-unknown'
+              | 'provider-unavailable'
+              | 'stopping'
+              | 'ca-unavailable'
+              | 'key-missing'
+              | 'unreachable'
+              | 'platform-too-old';
+            readonly detail: string;
+          };
+        }[];
+      };
     };
   };
   readonly '/v1/config/namespaces/{namespace}/policy': {
@@ -998,6 +1048,13 @@ export interface components {
       readonly rollout?: components['schemas']['RolloutDto'];
       readonly strategy?: string;
     };
+    readonly ScopedReleaseDto: {
+      readonly changes: readonly components['schemas']['ChangeDto'][];
+      readonly schemas?: { readonly [key: string]: unknown };
+      readonly force?: boolean;
+      readonly application?: string;
+    };
+    readonly PlanReleasesDto: { readonly releases: readonly components['schemas']['ScopedReleaseDto'][] };
     readonly PolicyDto: {
       readonly strategies?: { readonly [key: string]: unknown };
       readonly requiredStrategy?: string;
@@ -2441,6 +2498,7 @@ export interface components {
     readonly NamespaceContents: {
       readonly scopes: readonly {
         readonly application?: string;
+        readonly release: number;
         readonly documents: readonly components['schemas']['Document'][];
         readonly schemas: { readonly [key: string]: unknown };
       }[];

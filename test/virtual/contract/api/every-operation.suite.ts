@@ -54,6 +54,7 @@ describe.each(WAYS)('every operation, %s', (way) => {
       ],
     });
     expect(await call('config.contents', { namespace, after: 'cart' })).toEqual({ scopes: [] });
+    expect(await call('config.scopeContents', cart)).toMatchObject({ release: 2, documents: [{ name: 'main' }] });
     expect(await call('config.status', cart)).toMatchObject({ scope: cart, release: 2 });
     expect(await call('config.status', { namespace })).toMatchObject({ scope: { namespace }, release: 0 });
     expect(await call('config.history', { ...cart, before: 2 })).toMatchObject({
@@ -117,6 +118,10 @@ describe.each(WAYS)('every operation, %s', (way) => {
       scopes: [{ application: 'typed', documents: main('n: 6') }],
     });
     expect(plan.scopes).toMatchObject([{ scope, release: 3, errors: [], documents: [{ kind: 'changed' }] }]);
+    const releases = ['n: 6', 'n: ['].map((content) => ({ application: 'typed', changes: main(content) }));
+    expect(await call('config.planReleases', { namespace, releases })).toMatchObject({
+      outcomes: [{ plan: { base: 3 } }, { refusal: { kind: 'not-valid-configuration' } }],
+    });
     await call('config.remove', scope);
     expect(await stored('config.status', scope)).toMatchObject({ removal: { release: 3, author: 'team' } });
   });

@@ -1,7 +1,8 @@
 /** Contexts, and the commands that work on single keys. */
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { ConfigStore, publish } from '@corral/live-config';
-import { statSync, writeFileSync } from 'node:fs';
+import { PlatformClient } from '@corral/platform-client';
+import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import type { CliStage } from './cli-stage.js';
 
 export function environmentsSuite(stage: CliStage): void {
@@ -42,6 +43,25 @@ export function environmentsSuite(stage: CliStage): void {
     process.env['CORRAL_TOKEN'] = 'of-another-environment';
     expect(await run('config list')).toContain('rejected the token');
     expect(await run('config list --context prod')).toMatch(/^0 /);
+  });
+
+  it('previews an import and a copy with at most three requests, however many applications there are', async () => {
+    for (const [i, content] of ['a: 1', 'a: 2', 'a: 3', 'a: ['].entries()) {
+      mkdirSync(stage.file(`${name}-folder/app${i}`), { recursive: true });
+      writeFileSync(stage.file(`${name}-folder/app${i}/main.yaml`), content);
+    }
+    await stage.result(publish(stage.client, `${name}/app0`, 'a: 1'));
+    const requests = jest.spyOn(PlatformClient.prototype, 'request');
+    const [, rows] = await stage.run(
+      'platform',
+      `config import corral ${stage.file(`${name}-folder`)} --namespace ${name} --dry-run`,
+    );
+    const importCount = requests.mock.calls.length;
+    const [code] = await stage.run('platform', `config copy ${name}/app0 shop/${name} --dry-run`);
+    const copyCount = requests.mock.calls.length - importCount;
+    requests.mockRestore();
+    expect(rows).toMatch(/app0 .*unchanged\n.*app1 .*would be released\n.*app2 .*would be released\n.*app3 .*failed/);
+    expect([importCount, code, copyCount]).toEqual([2, 0, 3]);
   });
 
   it('promotes only the chosen key between contexts, and records its source', async () => {

@@ -1,5 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
-import type { ConfigApi, ScopeContents } from '@corral/api';
+import type { ConfigApi } from '@corral/api';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { CommandFailedError } from '../../command.js';
@@ -7,6 +7,7 @@ import { notes } from '../../command-line/help-text.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { Progress } from '../../output/progress.js';
 import { outputOption, show } from '../../output/output-option.js';
+import { contentsOf } from './stored-scopes.js';
 import { withStore } from './with-store.js';
 import { exportPathOf, schemaPathOf } from './as-code/read-folder.js';
 
@@ -37,15 +38,6 @@ export function defineExport(parent: Command): void {
 interface Exported {
   readonly documents: number;
   readonly schemas: number;
-}
-
-async function* contentsOf(store: ConfigApi, namespace: string): AsyncGenerator<ScopeContents> {
-  let after: string | undefined;
-  do {
-    const { next, scopes } = await store.contents({ namespace, after });
-    yield* scopes;
-    after = next;
-  } while (after !== undefined);
 }
 
 async function exportAll(store: ConfigApi, namespace: string, directory: string): Promise<Exported> {

@@ -1,14 +1,17 @@
-import { type ConfigApi, isProblem, unlessMissing } from '@corral/api';
+import { type ConfigApi, isProblem, ProblemError, type ScopeContents } from '@corral/api';
 import { inBatches } from '@corral/api/internal';
-import type { DesiredScope } from '@corral/live-config';
-import { checkScope, describeScope, documentId } from '@corral/live-config/internal';
+import type { DesiredScope, ReleasePlan } from '@corral/live-config';
+import { describeScope, documentId } from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { Progress } from '../../output/progress.js';
 import type { Release } from './as-code/checked-plan.js';
 import { printWarnings } from './document-options.js';
-import { documentIfAny, isRejection } from './with-store.js';
+import type { StoredScopes } from './stored-scopes.js';
+import { isRejection } from './with-store.js';
 
-/** A plan is work for the platform, so few are asked for at once. */
+/** One request for plans stays within these limits, so that a platform with the default settings accepts it. */
+const BATCH = { releasesMax: 2000, bytesMax: 4 * 1024 * 1024 };
+/** A plan is work for the platform, so few single ones are asked for at once. */
 const PLANS_AT_ONCE = 8;
 
 /** What is imported into one scope. Without `namespace`, it goes into the one that the import names. */
@@ -40,19 +43,26 @@ interface Plan {
   readonly row: ImportResult;
 }
 
+type Outcome = ReleasePlan | ProblemError;
+
 /** Makes a release of the changed documents and schemas for each application. If one release is invalid, none is made. */
 export async function importAll(
-  store: ConfigApi,
+  stored: StoredScopes,
   scopes: readonly ImportedScope[],
   target: ImportTarget,
 ): Promise<ImportResult[]> {
-  const plans: Plan[] = [];
+  const { store } = stored;
   // The defaults come first.
   const orderOf = ({ application, namespace }: ImportedScope): string =>
     `${Number(application !== undefined)} ${namespace}/${application}`;
   const sorted = scopes.toSorted((a, b) => (orderOf(a) < orderOf(b) ? -1 : 1));
-  for (const group of [sorted.filter((each) => !each.application), sorted.filter((each) => each.application)])
-    plans.push(...(await inBatches(group, (scope) => planOne(store, scope, target, plans), PLANS_AT_ONCE)));
+  const drafts = await inBatches(sorted, (scope) => draftOf(stored, scope, target), PLANS_AT_ONCE);
+  const outcomes = new Map<Release, Outcome>();
+  for (const batch of batchesOf(drafts.flatMap(({ release }) => release ?? [])))
+    for (const [i, outcome] of (await planBatch(store, batch)).entries()) outcomes.set(batch[i]!, outcome);
+  const plans: Plan[] = [];
+  for (const { release, row } of drafts)
+    plans.push(release === undefined ? { row } : judge({ release, row }, outcomes.get(release)!, target, plans));
   if (target.dryRun === true) return plans.map(({ row }) => row);
   const isInvalid = plans.some(({ row }) => row.isFailed);
   const progress = new Progress('applications', plans.length);
@@ -84,39 +94,75 @@ function lacksSecrets({ release, row }: Plan, scope: string): boolean {
   return row.isFailed && hasSecrets && scope.startsWith(`${row.scope}/`);
 }
 
-/** `earlier` has the plan of the defaults. */
-async function planOne(
-  store: ConfigApi,
-  imported: ImportedScope,
-  target: ImportTarget,
-  earlier: readonly Plan[],
-): Promise<Plan> {
+/** Returns the release of what differs from the stored scope. */
+async function draftOf(stored: StoredScopes, imported: ImportedScope, target: ImportTarget): Promise<Plan> {
   const { application, expectedRelease, namespace = target.namespace } = imported;
   const scope = { namespace, application };
   const row = { scope: describeScope(scope), documents: namesOf(imported), result: 'unchanged', isFailed: false };
-  const hasNewDefaults = earlier.some((plan) => plan.release !== undefined && plan.row.scope === namespace);
   try {
-    const changed = await changedOf(store, row.scope, imported);
+    const present = await stored.read(scope);
+    const changed = changedOf(present, imported);
     if (namesOf(changed).length === 0) return { row };
-    const { lastRelease, rollout } = await store.status(checkScope(row.scope));
     // The source vouches for the name and the values of an application that is new here.
-    const force = target.force === true || lastRelease === 0 || undefined;
-    const request = { ...scope, changes: changed.documents, schemas: changed.schemas, force };
-    let result = 'would be released';
-    try {
-      printWarnings((await store.planRelease(request)).warnings.map((warning) => `${row.scope}: ${warning}`));
-    } catch (error) {
-      // A schema may need the new defaults, so a violation is final only after they have been released.
-      if (!hasNewDefaults || !isProblem(error, 'not-valid-configuration')) throw error;
-      result += ` if the new defaults fix this: ${error.message}`;
-    }
-    if (rollout !== undefined) result = 'has to wait for the end of a gradual release';
-    if (rollout !== undefined && target.dryRun !== true)
-      return { row: { ...row, result: `failed: ${result}`, isFailed: true } };
-    return { release: { ...request, expectedRelease }, row: { ...row, documents: namesOf(changed), result } };
+    const force = target.force === true || present.release === 0 || undefined;
+    const release = { ...scope, changes: changed.documents, schemas: changed.schemas, force, expectedRelease };
+    return { release, row: { ...row, documents: namesOf(changed) } };
   } catch (error) {
     return { row: failed(row, error) };
   }
+}
+
+function batchesOf(releases: readonly Release[]): Release[][] {
+  const batches: Release[][] = [];
+  let bytes = 0;
+  for (const release of releases) {
+    const [last, own] = [batches.at(-1), Buffer.byteLength(JSON.stringify(release))];
+    const fits =
+      last?.[0]?.namespace === release.namespace && last.length < BATCH.releasesMax && bytes + own <= BATCH.bytesMax;
+    if (fits) last.push(release);
+    else batches.push([release]);
+    bytes = (fits ? bytes : 0) + own;
+  }
+  return batches;
+}
+
+/** A batch is refused as a whole for one malformed release, or for a token of single applications. Each release then gets its own answer. */
+async function planBatch(store: ConfigApi, batch: readonly Release[]): Promise<Outcome[]> {
+  const { namespace } = batch[0]!;
+  const releases = batch.map(({ application, changes, force, schemas }) => ({ application, changes, force, schemas }));
+  try {
+    const { outcomes } = await store.planReleases({ namespace, releases });
+    return outcomes.map(({ plan, refusal }) => plan ?? new ProblemError(refusal!.kind, refusal!.detail));
+  } catch (error) {
+    if (!isProblem(error, 'forbidden', 'invalid-input', 'too-large')) throw error;
+  }
+  const planAlone = (release: (typeof releases)[number]): Promise<Outcome> =>
+    store.planRelease({ namespace, ...release }).catch((error: unknown) => {
+      if (!isRejection(error)) throw error;
+      return error;
+    });
+  return inBatches(releases, planAlone, PLANS_AT_ONCE);
+}
+
+/** `earlier` has the plan of the defaults. */
+function judge(
+  { release, row }: Required<Plan>,
+  outcome: Outcome,
+  target: ImportTarget,
+  earlier: readonly Plan[],
+): Plan {
+  if (outcome instanceof ProblemError) {
+    // A schema may need the new defaults, so a violation is final only after they have been released.
+    const hasNewDefaults = earlier.some((plan) => plan.release !== undefined && plan.row.scope === release.namespace);
+    if (!hasNewDefaults || outcome.kind !== 'not-valid-configuration') return { row: failed(row, outcome) };
+    return { release, row: { ...row, result: `would be released if the new defaults fix this: ${outcome.message}` } };
+  }
+  printWarnings(outcome.warnings.map((warning) => `${row.scope}: ${warning}`));
+  if (outcome.rollingOut === undefined) return { release, row: { ...row, result: 'would be released' } };
+  const result = 'has to wait for the end of a gradual release';
+  return target.dryRun === true
+    ? { release, row: { ...row, result } }
+    : { row: { ...row, result: `failed: ${result}`, isFailed: true } };
 }
 
 function failed(row: ImportResult, error: unknown): ImportResult {
@@ -130,20 +176,15 @@ const namesOf = ({ documents, schemas = {} }: DesiredScope): string[] => [
 ];
 
 /** Returns the documents and schemas that the scope lacks, or has with other content. */
-async function changedOf(
-  store: ConfigApi,
-  scope: string,
-  { documents, schemas = {} }: DesiredScope,
-): Promise<DesiredScope> {
-  const changed = { documents: [] as DesiredScope['documents'][number][], schemas: {} as Record<string, unknown> };
-  for (const { content, format, name, profile } of documents) {
-    const before = await documentIfAny(store, scope, { name, profile });
-    if (before?.content !== content || before.format !== format)
-      changed.documents.push({ name, profile, format, content });
-  }
-  for (const [name, schema] of Object.entries(schemas)) {
-    const before = await store.schema({ ...checkScope(scope), name }).catch(unlessMissing);
-    if (!isDeepStrictEqual(before, schema)) changed.schemas[name] = schema;
-  }
-  return changed;
+function changedOf(present: ScopeContents, { documents, schemas = {} }: DesiredScope): DesiredScope {
+  const stored = new Map(present.documents.map((document) => [documentId(document), document]));
+  return {
+    documents: documents.flatMap(({ content, format, name, profile }) => {
+      const before = stored.get(documentId({ name, profile }));
+      return before?.content === content && before.format === format ? [] : { name, profile, format, content };
+    }),
+    schemas: Object.fromEntries(
+      Object.entries(schemas).filter(([name, schema]) => !isDeepStrictEqual(present.schemas[name], schema)),
+    ),
+  };
 }

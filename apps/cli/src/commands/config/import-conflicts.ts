@@ -1,8 +1,8 @@
-import type { ConfigApi } from '@corral/api';
 import { differingNames, describeScope, documentId, levelsOf } from '@corral/live-config/internal';
 import { describeView, effectiveValues, type ParsedDocument } from '../../config-import/effective-values.js';
 import { notPreserved, type Preserved } from '../../config-import/preserve-values.js';
 import { noteOn, some } from '../../config-import/source.js';
+import type { StoredScopes } from './stored-scopes.js';
 
 /**
  * Compares the imported values with those that result together with the documents that the namespace has already. Returns notes on
@@ -10,7 +10,7 @@ import { noteOn, some } from '../../config-import/source.js';
  * @throws CommandFailedError if they would override imported values
  */
 export async function checkExisting(
-  store: ConfigApi,
+  scopes: StoredScopes,
   namespace: string,
   { documents, views }: Preserved,
   otherNames: readonly string[] = [],
@@ -19,13 +19,10 @@ export async function checkExisting(
   for (const application of new Set(views.map((view) => view.application))) {
     const scope = { namespace, application };
     const replaced = new Set(documents.filter((document) => document.application === application).map(documentId));
-    for (const key of (await store.documents(scope)).documents) {
-      if (replaced.has(documentId(key))) continue;
-      const stored = await store[key.encrypted ? 'revealDocument' : 'document']({
-        ...scope,
-        name: key.name,
-        profile: key.profile,
-      });
+    for (const each of (await scopes.read(scope)).documents) {
+      if (replaced.has(documentId(each))) continue;
+      const { encrypted, name, profile } = each;
+      const stored = encrypted ? await scopes.store.revealDocument({ ...scope, name, profile }) : each;
       kept.push(...levelsOf([{ ...stored, encrypted: false }]).map((level) => ({ ...level, application })));
     }
   }

@@ -1,5 +1,4 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import type { ConfigApi } from '@corral/api';
 import { encodeKeyTable, KEY_TABLE, placeOfKey, scopeOfKey } from '@corral/consul/internal';
 import { checkScope, describeScope } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
@@ -18,6 +17,7 @@ import { importAll, type ImportedScope } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
 import { importCommand, printNotes, refuseSkipping, showImport } from './import-output.js';
 import { PresentScopes } from './present-scopes.js';
+import { StoredScopes } from './stored-scopes.js';
 import { withWritableStore } from './with-store.js';
 
 const WHAT = 'the output of "consul kv export"';
@@ -50,22 +50,23 @@ export function defineConsulImport(group: Command): void {
       if (options.prefix === undefined) refuseSkipping(left, options);
       const results = await withWritableStore(options, namespace, async (store) => {
         checkScope(namespace);
-        const imported = await planImport(store, selected, options, warnings);
-        return importAll(store, imported, { ...options, namespace, comment: 'imported from consul' });
+        const stored = new StoredScopes(store);
+        const imported = await planImport(stored, selected, options, warnings);
+        return importAll(stored, imported, { ...options, namespace, comment: 'imported from consul' });
       });
       await showImport(options, results, [...warnings, ...left]);
     });
 }
 
 async function planImport(
-  store: ConfigApi,
+  stored: StoredScopes,
   keys: readonly ExportedKey[],
   options: ConsulOptions,
   warnings: string[],
 ): Promise<ImportedScope[]> {
   const byScope = keysByScope(keys);
   const imported: ImportedScope[] = [];
-  const scopes = new PresentScopes(store);
+  const scopes = new PresentScopes(stored);
   for (const namespace of new Set([...byScope.keys()].map((name) => checkScope(name).namespace))) {
     const names = [...byScope.keys()].filter((name) => checkScope(name).namespace === namespace);
     const edited = new Map<string, ImportedDocument[]>();
@@ -79,7 +80,7 @@ async function planImport(
     const editedNames = [...edited.keys()]
       .flatMap((name) => byScope.get(name)!)
       .flatMap(({ key }) => placeOfKey(key).property ?? []);
-    printNotes(await checkExisting(store, namespace, conversion, editedNames));
+    printNotes(await checkExisting(stored, namespace, conversion, editedNames));
     const converted = conversion.documents.map(({ application }) => describeScope({ namespace, application }));
     for (const name of new Set([...names, ...converted])) {
       const [scope, own] = [checkScope(name), byScope.get(name) ?? []];

@@ -14,6 +14,7 @@ import { importAll, type ImportedScope } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
 import { defineConsulImport } from './import-consul.js';
 import { importCommand, printNotes, refuseSkipping, showImport } from './import-output.js';
+import { StoredScopes } from './stored-scopes.js';
 import { withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';
 
@@ -92,8 +93,9 @@ export function defineImport(parent: Command): void {
       const skipped = source === undefined ? [] : skippedSummary(source);
       refuseSkipping(skipped, options);
       const results = await withWritableStore(options, namespace, async (store) => {
-        printNotes(preserved && (await checkExisting(store, namespace, preserved)));
-        return importAll(store, scopes, { ...options, comment: `imported from ${name}` });
+        const stored = new StoredScopes(store);
+        printNotes(preserved && (await checkExisting(stored, namespace, preserved)));
+        return importAll(stored, scopes, { ...options, comment: `imported from ${name}` });
       });
       await showImport(options, results, skipped);
     });

@@ -9,15 +9,15 @@ import {
   type StoredDocument,
 } from '@corral/live-config/internal';
 import { type PresentDocument, PresentScope } from '../../config-import/consul/consul-scope.js';
-import { readScope } from './read-scope.js';
+import type { StoredScopes } from './stored-scopes.js';
 
 /** Reads what the scopes have before an import of Consul's keys. Each scope is read once. */
 export class PresentScopes {
-  /** The release that each scope had just before it was read, by the scope's name. */
+  /** The release that each scope had when it was read, by the scope's name. */
   readonly releases = new Map<string, number>();
   readonly #scopes = new Map<string, PresentScope>();
 
-  constructor(private readonly store: ConfigApi) {}
+  constructor(private readonly stored: StoredScopes) {}
 
   async read(scope: Scope): Promise<PresentScope> {
     const name = describeScope(scope);
@@ -26,15 +26,15 @@ export class PresentScopes {
   }
 
   async #load(scope: Scope): Promise<PresentScope> {
-    const { store } = this;
-    const { documents: stored, release, schemas } = await readScope(store, scope);
+    const { store } = this.stored;
+    const { documents: stored, release, schemas } = await this.stored.read(scope);
     this.releases.set(describeScope(scope), release);
     const documents: PresentDocument[] = [];
     for (const each of stored)
       documents.push(await readDocument(store, { ...scope, name: each.name, profile: each.profile }, each));
     const inherits = scope.application !== undefined && !isLooseScope(scope);
     const defaults = inherits ? await this.read({ namespace: scope.namespace }) : undefined;
-    return new PresentScope(scope, documents, schemas, defaults);
+    return new PresentScope(scope, documents, new Map(Object.entries(schemas)), defaults);
   }
 }
 

@@ -27,8 +27,9 @@ import type { SubscriberList } from '../contract/config/responses.js';
 import type { RolloutOperations } from '../contract/config/rollouts.js';
 import { applicationOf, DEFAULTS } from '../contract/config/scope.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
+import { inBatches } from '../in-batches.js';
 import { type Actor, DirectCalls, type DirectCall, type DirectParts, type Implementation } from './calls.js';
-import { listScopes, readContents } from './scope-lists.js';
+import { listScopes, readContents, readScopeContents } from './scope-lists.js';
 import { canaryFinder } from './subscriber-processes.js';
 
 type ScopeFilter = (scope: Scope) => boolean;
@@ -87,6 +88,13 @@ const documents = (
   }),
   scopes: (_request, { signal }) => listScopes(store, mayRead, { signal }),
   contents: ({ after, namespace }, { signal }) => readContents(store, namespace, after, { signal }),
+  scopeContents: async (scope, { signal }) => {
+    const [contents, { environmentKeys = [] }] = await Promise.all([
+      readScopeContents(store, scope, { signal }),
+      store.policy(scope.namespace, { signal }),
+    ]);
+    return { ...contents, environmentKeys };
+  },
   documents: async ({ release, ...scope }, { signal }) => ({
     documents: await store.listDocuments(scope, { release, signal }),
   }),
@@ -224,6 +232,17 @@ const namespaces = (
     }));
     return store.plan({ ...request, scopes, rollout: request.rollout as RolloutSpec }, { signal });
   },
+  planReleases: async ({ namespace, releases: all }, { signal }) => ({
+    outcomes: await inBatches(all, async (release) => {
+      try {
+        return { plan: await store.planRelease(contentOf({ ...release, namespace }), { signal }) };
+      } catch (error) {
+        const problem = configProblem(error);
+        if (problem === undefined) throw error;
+        return { refusal: { kind: problem.kind, detail: problem.detail } };
+      }
+    }),
+  }),
   policy: ({ namespace }, { signal }) => store.policy(namespace, { signal }),
   setPolicy: async ({ namespace, ...wanted }, call) => {
     const policy = await store.setPolicy(namespace, wanted, { signal: call.signal });

@@ -54,18 +54,24 @@ export async function readContents(
   for (const name of names.filter((each) => after === undefined || each > after)) {
     if (length > PAGE_LENGTH) return { scopes, next: scopes.at(-1)!.application ?? DEFAULTS };
     const scope = { namespace, ...(name !== DEFAULTS && { application: name }) };
-    const { release } = await store.status(scope, call);
-    if (release === 0) continue;
-    const [at, info] = [{ release, ...call }, await store.release(scope, release, call)];
-    const documents = await inBatches(info.documents, ({ name: own, profile }) =>
-      store.getDocument(scope, { name: own, profile }, at),
-    );
-    const schemas = await inBatches(
-      info.schemas,
-      async (own) => [own, await store.getSchema(scope, own, call)] as const,
-    );
-    scopes.push({ application: scope.application, documents, schemas: Object.fromEntries(schemas) });
-    length += JSON.stringify(scopes.at(-1)).length;
+    const contents = await readScopeContents(store, scope, call);
+    if (contents.release === 0) continue;
+    scopes.push(contents);
+    length += JSON.stringify(contents).length;
   }
   return { scopes };
+}
+
+export async function readScopeContents(store: ConfigStore, scope: Scope, call: Call): Promise<ScopeContents> {
+  const [{ application }, { release }] = [scope, await store.status(scope, call)];
+  if (release === 0) return { application, release, documents: [], schemas: {} };
+  const [at, info] = [{ release, ...call }, await store.release(scope, release, call)];
+  const documents = await inBatches(info.documents, ({ name, profile }) =>
+    store.getDocument(scope, { name, profile }, at),
+  );
+  const schemas = await inBatches(
+    info.schemas,
+    async (name) => [name, await store.getSchema(scope, name, call)] as const,
+  );
+  return { application, release, documents, schemas: Object.fromEntries(schemas) };
 }

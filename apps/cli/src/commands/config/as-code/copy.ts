@@ -1,6 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
-import { type ConfigApi, isProblem } from '@corral/api';
-import { readRelease } from '@corral/api/internal';
+import type { ConfigApi } from '@corral/api';
 import type { DesiredScope, NamespacePlan, PlanRequest, Scope } from '@corral/live-config';
 import {
   checkScope,
@@ -15,7 +14,6 @@ import { ask } from '../../../output/ask.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
 import { waitingOf } from '../await-release.js';
 import { keyFileOption, releasing, rolloutOf, stagesOf } from '../document-options.js';
-import { readScope } from '../read-scope.js';
 import { noConfiguration, withWritableStore } from '../with-store.js';
 import { applyPlan } from './apply-plan.js';
 import { APPLY_EXIT_CODES, reviewPlan, showResults } from './plan-and-apply.js';
@@ -37,13 +35,15 @@ export function defineCopy(parent: Command): void {
       withWritableStore(options, to, async (store) => {
         const rollout = rolloutOf(options);
         const { application, namespace } = checkScope(to);
-        const { documents, release } = await readRelease(store, checkScope(from));
+        const source = await store.scopeContents(checkScope(from));
+        const { documents, release } = source;
         if (release === 0) throw noConfiguration(from);
+        const target = await store.scopeContents({ namespace, application });
         const desired = {
           application,
           documents: await withSecrets(store, { ...checkScope(from), release }, documents),
           // The target's own schemas are named, so that pruning keeps them.
-          schemas: Object.fromEntries((await readScope(store, checkScope(to))).schemas),
+          schemas: target.schemas,
         };
         const request: PlanRequest = {
           namespace,
@@ -55,7 +55,8 @@ export function defineCopy(parent: Command): void {
         };
         const plan = await store.plan(request);
         await reviewPlan(options, plan);
-        await refuseEnvironmentKeys(store, checkScope(from), checkScope(to), plan);
+        if (checkScope(from).namespace !== namespace)
+          refuseEnvironmentKeys([...source.environmentKeys, ...target.environmentKeys], plan);
         if (dryRun === true) return showResults(options, plan, []);
         const isChange = plan.scopes.some(hasChanges);
         if (!isChange && wait === undefined) return showResults(options, plan, []);
@@ -69,26 +70,15 @@ export function defineCopy(parent: Command): void {
 }
 
 /** A copy names no keys, so it must not change one that either policy marks as belonging to its environment. */
-async function refuseEnvironmentKeys(
-  store: ConfigApi,
-  from: Scope,
-  to: Scope,
-  { scopes }: NamespacePlan,
-): Promise<void> {
-  if (from.namespace === to.namespace) return;
-  const names = scopes
+function refuseEnvironmentKeys(patterns: readonly string[], { scopes }: NamespacePlan): void {
+  const marked = scopes
     .flatMap(({ documents }) => documents)
-    .flatMap(({ values }) => values.map(({ path }) => nameOf(path)));
-  for (const { namespace } of [from, to]) {
-    const policy = await store.policy({ namespace }).catch((error: unknown) => {
-      if (!isProblem(error, 'forbidden')) throw error;
-    });
-    const marked = names.find((name) => policy?.environmentKeys?.some((pattern) => matchesKey(pattern, name)));
-    if (marked !== undefined)
-      throw new CommandFailedError(
-        printable(`${marked} belongs to its environment; choose keys with "corral config promote-keys"`),
-      );
-  }
+    .flatMap(({ values }) => values.map(({ path }) => nameOf(path)))
+    .find((name) => patterns.some((pattern) => matchesKey(pattern, name)));
+  if (marked !== undefined)
+    throw new CommandFailedError(
+      printable(`${marked} belongs to its environment; choose keys with "corral config promote-keys"`),
+    );
 }
 
 /** Only documents with secrets are revealed, since a platform audits each. */

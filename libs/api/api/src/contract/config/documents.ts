@@ -21,6 +21,7 @@ import type {
   NamespaceContents,
   NamespaceList,
   ScopeList,
+  ScopeSnapshot,
   Reencryption,
   RevealedValue,
 } from './responses.js';
@@ -115,6 +116,7 @@ export interface DocumentOperations {
   readonly applications: Operation<NamespaceRef & ApplicationsQuery, ApplicationList>;
   readonly scopes: Operation<Nothing, ScopeList>;
   readonly contents: Operation<NamespaceRef & ContentsQuery, NamespaceContents>;
+  readonly scopeContents: Operation<Scope, ScopeSnapshot>;
   readonly documents: Operation<Scope & ReleaseQuery, DocumentList>;
   readonly document: Operation<DocumentRef & DocumentQuery, StoredDocument>;
   readonly revealValue: Operation<Scope & RevealValueDto, RevealedValue>;
@@ -167,6 +169,13 @@ export const DOCUMENT_OPERATIONS: Feature<DocumentOperations>['operations'] = {
     role: 'reader',
     on: theNamespace,
     workMs: RELEASE_WORK_MS,
+  },
+  scopeContents: {
+    id: 'getScopeContents',
+    summary: 'Get the documents and schemas of the release in force; encrypted values stay encrypted',
+    http: `GET ${SCOPE_PATH}/contents`,
+    role: 'reader',
+    on: theNamespace,
   },
   documents: {
     id: 'listDocuments',

@@ -12,8 +12,9 @@ import {
 } from '../input/fields.js';
 import type { Feature, Nothing, Operation } from '../operation.js';
 import { anyGrant, theNamespace } from '../subject.js';
-import { ChangeDto, FORCE, REAPPLY, WATCH } from './release-inputs.js';
-import type { ApprovalList } from './responses.js';
+import { ChangeDto, CheckReleaseDto, FORCE, REAPPLY, WATCH } from './release-inputs.js';
+import { publisher } from './releases.js';
+import type { ApprovalList, PlanOutcomeList } from './responses.js';
 import { RolloutDto } from './rollouts.js';
 import { NAMESPACE_PATH, type NamespaceRef, RELEASE_WORK_MS } from './scope.js';
 
@@ -61,6 +62,16 @@ export class PlanDto {
 
   @NameField({ description: 'A named strategy to check instead of stages. Default: the required one', optional: true })
   readonly strategy?: string;
+}
+
+export class ScopedReleaseDto extends CheckReleaseDto {
+  @NameField({ description: "Default: the namespace's defaults", optional: true, example: 'pricing' })
+  readonly application?: string;
+}
+
+export class PlanReleasesDto {
+  @PartsField(() => ScopedReleaseDto, { description: 'The releases to plan', max: SCOPES_MAX })
+  readonly releases!: readonly ScopedReleaseDto[];
 }
 
 export class PolicyDto {
@@ -113,6 +124,8 @@ export interface ApprovalRef extends NamespaceRef {
 /** The operations on a namespace as a whole: its plans, its policy, and the approvals that the policy requires. */
 export interface NamespaceOperations {
   readonly plan: Operation<NamespaceRef & PlanDto, NamespacePlan>;
+  /** Plans each release alone against the present state, as `planRelease` does. */
+  readonly planReleases: Operation<NamespaceRef & PlanReleasesDto, PlanOutcomeList>;
   readonly policy: Operation<NamespaceRef, NamespacePolicy>;
   readonly setPolicy: Operation<NamespaceRef & PolicyDto, NamespacePolicy>;
   readonly changePolicy: Operation<NamespaceRef & PolicyChangeDto, NamespacePolicy>;
@@ -135,6 +148,17 @@ export const NAMESPACE_OPERATIONS: Feature<NamespaceOperations>['operations'] = 
     on: theNamespace,
     // Viewers may not plan, because a plan would tell them whether a guessed value equals a secret.
     viewersMayNot: 'compare secrets',
+    effect: 'reads',
+    workMs: PLAN_WORK_MS,
+    isCancellable: true,
+  },
+  planReleases: {
+    id: 'planReleases',
+    summary: 'Show what each of several releases would do by itself; nothing is written',
+    http: `POST ${NAMESPACE_PATH}/release-plans`,
+    input: PlanReleasesDto,
+    role: ({ releases }) => (releases.some((each) => publisher(each) === 'admin') ? 'admin' : 'writer'),
+    on: theNamespace,
     effect: 'reads',
     workMs: PLAN_WORK_MS,
     isCancellable: true,

@@ -50,7 +50,7 @@ const RELEASING = {
   waitMs: ({ wait }: Pick<PublishDto, 'wait'>): number | undefined => wait && checkWait(wait).timeoutMs,
 } as const;
 
-const publisher = ({ schemas = {} }: Pick<CheckReleaseDto, 'schemas'>): 'admin' | 'writer' =>
+export const publisher = ({ schemas = {} }: Pick<CheckReleaseDto, 'schemas'>): 'admin' | 'writer' =>
   Object.keys(schemas).length === 0 ? 'writer' : 'admin';
 
 export const RELEASE_OPERATIONS: Feature<ReleaseOperations>['operations'] = {

@@ -5,9 +5,11 @@ import type {
   DocumentFormat,
   EndedSubscriber,
   ReleaseInfo,
+  ReleasePlan,
   ScopeStatus,
 } from '@corral/live-config';
 import type { CountQuestion, DocumentInfo, StoredDocument, Soak, SubscriberInfo } from '@corral/live-config/internal';
+import type { ProblemKind } from '../problem.js';
 
 /** An effective configuration as JSON. */
 export interface EffectiveDocument {
@@ -161,8 +163,27 @@ export interface ScopeList {
 export interface ScopeContents {
   /** This is absent for the defaults of the namespace. */
   readonly application?: string | undefined;
+  /** This is 0 if no release is in force. */
+  readonly release: number;
   readonly documents: readonly StoredDocument[];
   readonly schemas: Readonly<Record<string, unknown>>;
+}
+
+/** A scope's contents, with the rule of its namespace that a copy of them must follow. */
+export interface ScopeSnapshot extends ScopeContents {
+  /** The patterns of the keys that belong to their environment, from the namespace's policy. */
+  readonly environmentKeys: readonly string[];
+}
+
+/** What one of several releases would do. It has either a plan or the reason for its refusal. */
+export interface PlanOutcome {
+  readonly plan?: ReleasePlan | undefined;
+  readonly refusal?: { readonly kind: ProblemKind; readonly detail: string } | undefined;
+}
+
+export interface PlanOutcomeList {
+  /** The outcomes have the order of the releases in the request. */
+  readonly outcomes: readonly PlanOutcome[];
 }
 
 export interface NamespaceContents {
