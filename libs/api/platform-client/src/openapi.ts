@@ -1817,7 +1817,7 @@ export interface components {
       readonly active?: {
         readonly id: string;
         readonly address?: string;
-        readonly service?: string;
+        readonly ports?: { readonly [key: string]: number };
         readonly token: number;
         readonly sinceMs: number;
         readonly problem?: string;

@@ -59,8 +59,6 @@ export interface CandidateOptions extends GroupLocation, ProcessReference {
   readonly priority?: number;
   /** Where clients reach this candidate when it is active. */
   readonly address?: string;
-  /** The service under which that address is registered. Callers find the ports of the active's other protocols there. */
-  readonly service?: string;
   /** The candidate's own health check. Without one, the candidate is healthy as long as its session lives. */
   readonly healthCheck?: HealthCheck;
   /** Fences the old active before this candidate acts. Without one, the fencing token of the grant is all that stops the old active. */
@@ -93,6 +91,11 @@ export interface CandidateOptions extends GroupLocation, ProcessReference {
   readonly wallClockMs?: () => number;
   /** @internal The SDK passes the condition of the candidate's process. */
   readonly condition?: ProcessCondition;
+  /** @internal The SDK passes the registration that `address` comes from. Its ports are recorded, so that a caller needs only the group. */
+  readonly registration?: {
+    readonly instance: { readonly ports?: Readonly<Record<string, number>> };
+    onChange(listener: () => void): () => void;
+  };
 }
 
 const FENCING: OptionNames<FencingPolicy> = { timeoutMs: true, onFailure: true, retryDelayMs: true };
@@ -115,7 +118,7 @@ const CANDIDATE: OptionNames<CandidateOptions> = {
   id: true,
   priority: true,
   address: true,
-  service: true,
+  registration: true,
   healthCheck: true,
   fence: true,
   fencing: true,
@@ -153,7 +156,7 @@ export type ReplicationSettings = Pick<ReplicationOptions, 'inspectTimeoutMs' | 
 /** The options of a candidate, checked and complete. */
 export type CandidateSettings = Pick<
   CandidateOptions,
-  'id' | 'incarnation' | 'host' | 'address' | 'service' | 'fence' | 'condition'
+  'id' | 'incarnation' | 'host' | 'address' | 'registration' | 'fence' | 'condition'
 > & {
   readonly priority: number;
   readonly healthCheck: Required<HealthCheck> | undefined;
@@ -194,7 +197,7 @@ export function resolveCandidate(options: CandidateOptions, hostWallClockMs: () 
     incarnation: options.incarnation,
     host: options.host,
     address,
-    service: options.service === undefined ? undefined : checkName('service', options.service),
+    registration: options.registration,
     fence,
     condition: options.condition,
     priority,

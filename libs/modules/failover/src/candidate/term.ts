@@ -1,11 +1,12 @@
 import { ConnectionLossError } from '@corral/client';
-import { onAbort, withDeadline } from '@corral/client/internal';
+import { keepTrying, onAbort, withDeadline } from '@corral/client/internal';
 import { describeError } from '@corral/primitives';
 import { type Grant, GrantLostError } from '@corral/recipes';
 import type { Settling } from '@corral/recipes/internal';
+import { isDeepStrictEqual } from 'node:util';
 import type { Step } from '../decision/decide.js';
 import type { Decisions } from '../decision/decisions.js';
-import type { Handover, LastActive, TransitionCause } from '../decision/group-state.js';
+import type { GroupRecord, Handover, LastActive, TransitionCause } from '../decision/group-state.js';
 import { activated, ended, NEW_GROUP, steppedDown } from '../decision/transitions.js';
 import type { GroupView } from '../group/group-view.js';
 import type { CandidateSettings } from '../options.js';
@@ -15,6 +16,8 @@ import type { GroupAccess } from './group-access.js';
 
 /** A check that passes only on the active has this long after a switchover or a fail-back to pass there, or to fail on the former active. */
 const TRIAL_MS = 60_000;
+/** A handover waits for a write of the ports that is under way, so that write has a short limit, and is repeated after as long a pause. */
+const PORTS_WRITE_MS = 1000;
 
 /** The objects that a candidate uses while it takes part in a group. */
 export interface Candidacy {
@@ -40,6 +43,8 @@ export class Term {
   readonly #grant: Grant;
   #cause: TransitionCause = 'restart';
   #isOver = false;
+  /** The last write of the ports. Each write of the record needs the version that the one before has left. */
+  #portsWritten: Promise<void> | undefined;
   /** Whether the candidate has stepped down for a ready standby while its own health check and its database had no problem. */
   #hasOnlyYielded = false;
 
@@ -83,9 +88,41 @@ export class Term {
   }
 
   #asActive(): LastActive {
-    const { address, id, incarnation, replication, service, wallClockMs } = this.#candidacy.settings;
+    const { address, id, incarnation, registration, replication, wallClockMs } = this.#candidacy.settings;
     const holder = replication === undefined && { incarnation, leaseMs: this.#candidacy.access.leaseMs };
-    return { id, address, service, token: this.#grant.fence.token, sinceMs: wallClockMs(), ...holder };
+    return {
+      id,
+      address,
+      ports: registration?.instance.ports,
+      token: this.#grant.fence.token,
+      sinceMs: wallClockMs(),
+      ...holder,
+    };
+  }
+
+  /** A transport may begin to listen during the term. */
+  #recordPorts(): void {
+    const { access, settings, view } = this.#candidacy;
+    const { fence, signal } = this.#grant;
+    const outdated = (): GroupRecord | undefined => {
+      const { record } = view.state;
+      if (this.#isOver || record === 'damaged' || record.lastActive?.token !== fence.token) return undefined;
+      const ports = settings.registration?.instance.ports;
+      const isSame = isDeepStrictEqual({ ...ports }, { ...record.lastActive.ports });
+      return isSame ? undefined : { ...record, lastActive: { ...record.lastActive, ports } };
+    };
+    const write = async (limit: AbortSignal): Promise<void> => {
+      for (let next = outdated(); next !== undefined; next = outdated()) {
+        await view.writeRecord(next, { fence, signal: limit });
+        await view.refresh({ signal: limit });
+      }
+    };
+    if (outdated() === undefined && this.#portsWritten === undefined) return;
+    const { timers } = access;
+    const attempt = (): Promise<void> => withDeadline({ timeoutMs: PORTS_WRITE_MS, timers }, write);
+    this.#portsWritten = Promise.resolve(this.#portsWritten).then(() =>
+      keepTrying({ timers, signal, pauseMs: PORTS_WRITE_MS }, attempt),
+    );
   }
 
   /** Runs the fencing hook once, and records the result. After a failure, the fencing policy decides what happens. */
@@ -157,6 +194,8 @@ export class Term {
         giveUpIfDue();
       }, settings.stopTimeoutMs);
     });
+    if (settings.registration !== undefined) stops.push(settings.registration.onChange(() => this.#recordPorts()));
+    this.#recordPorts();
     const end = await settle(action);
     const wasStopped = signal.aborted;
     for (const each of [stop, ...stops]) each();
@@ -181,9 +220,10 @@ export class Term {
   async #handOver(handover: Handover | undefined, isGraceful: boolean): Promise<void> {
     const { access, replica, settings, view } = this.#candidacy;
     const { fence } = this.#grant;
-    const { record } = view.state;
     if (this.#isOver) return;
     this.#isOver = true;
+    if (this.#portsWritten !== undefined) await this.#portsWritten;
+    const { record } = view.state;
     if (handover !== undefined && record !== 'damaged' && record.lastActive?.token === fence.token) {
       // An unhealthy active may not have stopped, even if its action has returned.
       const isStopped = isGraceful && (handover.cause !== 'unhealthy' || this.#hasOnlyYielded);

@@ -86,7 +86,7 @@ export type ActiveEnd = 'stopped' | 'fenced' | 'unfenced';
 export interface LastActive {
   readonly id: string;
   readonly address?: string;
-  readonly service?: string;
+  readonly ports?: Readonly<Record<string, number>>;
   /** The fencing token of its grant. */
   readonly token: number;
   readonly sinceMs: number;

@@ -24,8 +24,8 @@ import type { Layout } from './layout.js';
 export interface Active {
   readonly id: string;
   readonly address?: string;
-  /** The service under which that address is registered, if the active has said so. */
-  readonly service?: string;
+  /** The named ports on the host of that address, such as `grpc`, if the active is a registered instance. */
+  readonly ports?: Readonly<Record<string, number>>;
   /** The fencing token of its grant; it increases with each active. */
   readonly token: number;
   /** Milliseconds since 1970. */

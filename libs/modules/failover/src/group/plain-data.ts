@@ -65,7 +65,7 @@ const RECORD = objectOf({
     objectOf({
       id: text,
       address: maybeText,
-      service: maybeText,
+      ports: optional((value) => objectOf({})(value) && Object.values(value as object).every(count)),
       token: count,
       sinceMs: count,
       incarnation: maybeText,

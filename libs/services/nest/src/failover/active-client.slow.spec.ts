@@ -1,5 +1,6 @@
 import 'reflect-metadata';
-import { afterAll, expect, it } from '@jest/globals';
+import { afterAll, expect, it, jest } from '@jest/globals';
+import { Discovery, RoleHolders } from '@corral/sdk/internal';
 import { Controller, type INestApplicationContext } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import {
@@ -34,7 +35,7 @@ writeFileSync(
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it.each(['TCP', 'gRPC'])(
-  'a call by %s waits for a hybrid active whose service is not named like its group, and is repeated only after the status 421',
+  'a call by %s waits for the transport of a hybrid active without reading its service, and is repeated only after the status 421',
   async (protocol) => {
     const received: string[] = [];
     @Controller()
@@ -62,6 +63,9 @@ it.each(['TCP', 'gRPC'])(
       const root = { module: class Gateway {}, imports: [corral.module(), client] };
       const gateway = await NestFactory.createApplicationContext(root, { logger: false });
       apps.push(gateway);
+      jest.spyOn(gateway.get(Discovery), 'pool').mockImplementation(() => {
+        throw new Error('the token may read only the group');
+      });
       const orders = gateway.get<ClientGrpc & ClientProxy>('it');
       const add = (text: string): Promise<Text> =>
         firstValueFrom(
@@ -81,6 +85,7 @@ it.each(['TCP', 'gRPC'])(
       service.connectMicroservice({ transport: Transport.TCP, options: { host: '127.0.0.1', port: 0 } });
       service.connectMicroservice({ transport: Transport.GRPC, options: { ...grpc, url: '127.0.0.1:0' } });
       await service.listen(0, '127.0.0.1');
+      while ((await gateway.get(RoleHolders).activeOf('primary')) === undefined) await delay(20);
       await service.startAllMicroservices();
 
       expect(await early).toEqual({ text: 'added tea' });

@@ -1,5 +1,5 @@
 import type { ConnectionOptions } from '@corral/failover';
-import { Connection, Coordination, Discovery, RoleHolders } from '@corral/sdk/internal';
+import { Connection, Coordination, RoleHolders } from '@corral/sdk/internal';
 import type { InjectionToken, Provider } from '@nestjs/common';
 import type { ServiceClientSettings } from '../clients/check-client-settings.js';
 import type { GrpcOptions } from '../clients/grpc-link.js';
@@ -28,18 +28,18 @@ export type ActiveClientOptions =
         readonly grpc?: GrpcOptions;
       });
 
-type Dependencies = [Coordination, Discovery, RoleHolders, Connection];
+type Dependencies = [Coordination, RoleHolders, Connection];
 
 export function activeClientProvider(options: ActiveClientOptions): Provider {
   const { group, provide, ...rest } = options;
   return {
     provide,
-    inject: [Coordination, Discovery, RoleHolders, Connection],
-    useFactory: async (...[{ actives }, discovery, holders, { clock }]: Dependencies) => {
+    inject: [Coordination, RoleHolders, Connection],
+    useFactory: async (...[{ actives }, holders, { clock }]: Dependencies) => {
       if (rest.connect !== undefined) return actives.connection(group, rest);
       const { connect: _connect, grpc, ...settings } = rest;
       await loadClientProxy();
-      const pool = new ActivePool(group, actives, { holders, clock }, discovery);
+      const pool = new ActivePool(group, actives, { holders, clock });
       return grpc === undefined
         ? new ServiceClient(group, pool, settings, { keepsPool: true })
         : createGrpcClient(group, pool, grpc, settings);

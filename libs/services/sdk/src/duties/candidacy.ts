@@ -58,7 +58,7 @@ export function candidacy(
   const candidate = { logger: log, ...role, ...options, id: options.id ?? role.id, condition: state };
   // This call only checks the options, at a time when a mistake still fails the start.
   coordination.candidate(group, candidate);
-  const join = async (address: string | undefined, signal: AbortSignal, service?: string): Promise<void> => {
+  const join = async (address: string | undefined, signal: AbortSignal, registration?: Registration): Promise<void> => {
     let hasHandedOver = false;
     const act = async (term: ActiveTerm): Promise<void> => {
       try {
@@ -70,7 +70,7 @@ export function candidacy(
       }
     };
     try {
-      await coordination.candidate(group, { ...candidate, address, service }).run(act, { signal });
+      await coordination.candidate(group, { ...candidate, address, registration }).run(act, { signal });
     } finally {
       const graceMs = Math.min(CALLERS_MS_MAX, uses.registerService?.drainGraceMs ?? CALLERS_MS);
       const isServer = state.hasServer || uses.registerService !== undefined;
@@ -98,7 +98,7 @@ export function candidacy(
     const { release, signal } = linkSignals(stopping, moved.signal);
     const stopListening = registration.onChange(() => hostPortOf(registration.instance) === address || moved.abort());
     try {
-      await join(address, signal, registration.instance.service);
+      await join(address, signal, registration);
     } catch (error) {
       if (!moved.signal.aborted) throw error;
     } finally {
