@@ -4,7 +4,7 @@ import { MISDIRECTED } from '@corral/registry/internal';
 
 /** NestJS answers with this message for every exception but an `RpcException`. Nothing else in the answer tells the two apart. */
 const INTERNAL_ERROR = 'Internal server error';
-const [UNKNOWN, UNAVAILABLE] = [2, 14];
+const [UNKNOWN, UNAVAILABLE, GRPC_CODE_MAX] = [2, 14, 16];
 
 /** gRPC has no status for a call that the server has not acted on, so this trailer says it. */
 export const MISDIRECTED_TRAILER = 'corral-misdirected';
@@ -12,11 +12,15 @@ export const MISDIRECTED_TRAILER = 'corral-misdirected';
 /** An event has no answer. If it carries an id in this field, the server tells under that id whether its handler has refused it. */
 export const RECEIPT_FIELD = 'corralReceipt';
 
-/** An `RpcException` is a deliberate answer, so it is a refusal unless it names a status or a code of gRPC. */
+const isWithin = (value: unknown, min: number, max: number): boolean =>
+  typeof value === 'number' && value >= min && value <= max;
+
+/** An `RpcException` is a deliberate answer, so it is a refusal unless it names a status or a code of gRPC. Other numbers are its author's own. */
 export function statusOfRpcError(error: unknown): number {
   const { code, details, message, stack, status, statusCode } = Object(error) as Record<string, unknown>;
-  if ([code === UNKNOWN ? undefined : code, status, statusCode].some((each) => typeof each === 'number'))
-    return statusOfError(error);
+  const isGrpcCode = code !== UNKNOWN && isWithin(code, 1, GRPC_CODE_MAX);
+  if (isGrpcCode || isWithin(status, 300, 599) || isWithin(statusCode, 300, 599)) return statusOfError(error);
+  if (isWithin(code, 500, 599)) return 500;
   const isUnexpected =
     (stack !== undefined && !('getError' in Object(error))) || (details ?? message) === INTERNAL_ERROR;
   return isUnexpected ? 500 : 400;
