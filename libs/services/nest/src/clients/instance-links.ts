@@ -1,5 +1,6 @@
 import { systemTimers, type Timers } from '@corral/client';
 import type { Connection, InstanceAddress, InstanceLink } from './instance-link.js';
+import { LightController } from './light-controller.js';
 
 /** An instance that has only lost its contact with Corral still answers, so its calls end only after this much silence. */
 const VANISHED_SILENCE_MS = 10_000;
@@ -73,7 +74,7 @@ export class InstanceLinks<Link extends Connection = InstanceLink> {
     const entry: Entry<Link> = {
       where,
       link: this.#make(where),
-      lost: new AbortController(),
+      lost: new LightController(),
       hasAnswered: false,
       borrowers: 0,
       isRetired: false,

@@ -14,6 +14,7 @@ import {
   UNAVAILABLE,
 } from './grpc-channel.js';
 import type { GrpcLink } from './grpc-link.js';
+import { LightController } from './light-controller.js';
 import type { Exchange } from './service-caller.js';
 
 type Route = (exchange: Exchange<GrpcLink, GrpcStatus>, signal: AbortSignal) => Promise<GrpcStatus>;
@@ -23,7 +24,7 @@ type Route = (exchange: Exchange<GrpcLink, GrpcStatus>, signal: AbortSignal) => 
  * replays them for each attempt.
  */
 export class RoutedCall implements GrpcCall {
-  readonly #ended = new AbortController();
+  readonly #ended = new LightController();
   /** The operations so far. They are dropped when the call can no longer be repeated, so that a stream does not fill the memory. */
   #operations: ((call: GrpcCall) => void)[] | undefined = [];
   #call: GrpcCall | undefined;

@@ -3,7 +3,7 @@
  * This file adds what transports with a lasting connection share, so that a transport only has to exchange messages on an open link.
  */
 import { systemTimers, type Timers } from '@corral/client';
-import { endsWithin, linkSignals, unlessAborted, withDeadline } from '@corral/client/internal';
+import { endsWithin, onAbort, unlessAborted, withDeadline } from '@corral/client/internal';
 import { outcomeOfStatus } from '@corral/live-config/internal';
 import { type Key, keyText } from '@corral/primitives';
 import { CallFailedError, isServing, NoInstanceError, type ServiceInstance } from '@corral/registry';
@@ -28,6 +28,7 @@ import {
 } from './client-errors.js';
 import type { Connection, InstanceAddress } from './instance-link.js';
 import { InstanceLinks } from './instance-links.js';
+import { LightController } from './light-controller.js';
 import type { ServicePool } from './service-pool.js';
 
 /** A message waits this long for the list of instances, or for the owner of its shard, unless `timeoutMs` is set. */
@@ -87,6 +88,8 @@ export class ServiceCaller<Link extends Connection> {
 
   /** Resolves when the instances are known. @throws InstancesUnknownError */
   async ready(): Promise<void> {
+    // NestJS asks before each message.
+    if (this.#isReady) return;
     await this.#lookUp(
       () => new InstancesUnknownError(this.service, this.#lookupMs),
       (signal) => this.pool.ready({ signal }),
@@ -104,7 +107,7 @@ export class ServiceCaller<Link extends Connection> {
       last =
         where === undefined
           ? { error: new Error(this.#noPort), isFailure: true, isUnsent: true }
-          : await this.#attempt(where, exchange, { ...limits, silenceMs: call.silenceMs });
+          : await this.#attempt(where, exchange, limits, call.silenceMs);
       if (last.isUnsent === true) unreached.add(`${instance.address}:${where?.port ?? instance.port}`);
       return last;
     };
@@ -143,23 +146,27 @@ export class ServiceCaller<Link extends Connection> {
   async #attempt<T>(
     where: InstanceAddress,
     exchange: Exchange<Link, T>,
-    { hasAlternative, signal: given, silenceMs }: AttemptLimits & Pick<LinkCall, 'silenceMs'>,
+    { hasAlternative, signal: given }: AttemptLimits,
+    silenceMs: number | undefined,
   ): Promise<Attempt<T>> {
-    const silent = new AbortController();
-    const releases: (() => void)[] = [];
-    let [isUnsent, hasAnswered] = [true, false];
+    const ending = new LightController();
+    const { signal } = ending;
+    let releases: readonly (() => void)[] = [];
+    let isUnsent = true;
+    let hasAnswered = false;
     let timer: unknown;
     const restartTimer = (): void => {
       if (silenceMs === undefined) return;
       if (timer !== undefined) this.#timers.clearTimeout(timer);
       const late = (): Error => new ServiceTimeoutError(this.service, `${where.address}:${where.port}`, silenceMs);
-      timer = this.#timers.setTimeout(() => silent.abort(late()), silenceMs);
+      timer = this.#timers.setTimeout(() => ending.abort(late()), silenceMs);
     };
     try {
       const { link, lost, noteAnswer, release } = this.#links.borrow(where);
-      const { signal, release: unlink } = linkSignals(given, lost, silent.signal);
-      releases.push(release, unlink);
-      await this.#open(link, { signal, hasAlternative });
+      const end = (): void => ending.abort(given.aborted ? given.reason : lost.reason);
+      releases = [release, onAbort(given, end), onAbort(lost, end)];
+      const opening = link.open();
+      if (opening !== undefined) await this.#awaitOpen(opening, { signal, hasAlternative });
       signal.throwIfAborted();
       isUnsent = false;
       restartTimer();
@@ -181,9 +188,7 @@ export class ServiceCaller<Link extends Connection> {
     }
   }
 
-  async #open(link: Link, { hasAlternative, signal }: AttemptLimits): Promise<void> {
-    const opening = link.open();
-    if (opening === undefined) return;
+  async #awaitOpen(opening: Promise<void>, { hasAlternative, signal }: AttemptLimits): Promise<void> {
     const { connectTimeoutMs = CONNECT_MS_MAX } = this.settings;
     let waitedMs = 0;
     while (!(await endsWithin(this.#timers, connectTimeoutMs, opening, signal))) {

@@ -13,6 +13,7 @@ import type { ServiceClientSettings } from './check-client-settings.js';
 import { ServiceUnreachableError } from './client-errors.js';
 import { ClientStatus } from './client-status.js';
 import type { InstanceAddress, InstanceLink } from './instance-link.js';
+import { LightController } from './light-controller.js';
 import { type Exchange, ServiceCaller } from './service-caller.js';
 import type { ServicePool } from './service-pool.js';
 import { createTcpLink } from './tcp-link.js';
@@ -124,7 +125,7 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
   }
 
   protected publish(packet: ReadPacket, deliver: (packet: WritePacket) => void): () => void {
-    const abandoned = new AbortController();
+    const abandoned = new LightController();
     let isOver = false;
     const exchange: Exchange<InstanceLink, WritePacket> = (link, signal, onAnswer) =>
       new Promise((resolve, reject) => {

@@ -60,8 +60,8 @@ function defineTcpLink(): TcpLinkClass {
     }
 
     request(packet: ReadPacket, onAnswer: (packet: WritePacket) => void): () => void {
-      // The packet is copied, because the transport adds its id to it.
-      const forget = this.publish({ ...packet }, (answer) => {
+      // The packet is copied, because the transport adds its id to it. On Node.js 20, adding to the result of a spread is many times slower.
+      const forget = this.publish(Object.assign({}, packet), (answer) => {
         if (answer.isDisposed === true) forget();
         onAnswer(answer);
       });
