@@ -162,33 +162,40 @@ function consumerTests(): void {
     ['MQTT', 'mosquitto', false],
     ['NATS', 'nats', false],
     ['Redis', 'redis', false],
-  ])('loses no message of %s in two deployments, and keeps its values live', async (KIND, broker, keepsMessages) => {
-    const variables = { KIND, BROKER_PORT: String(await brokerPort(broker)) };
-    const startConsumer = (HYBRID = ''): Promise<TestProcess> =>
-      start('consumer', { ...variables, HYBRID }, /^running$/m);
-    if (broker === 'kafka') await start('topic', variables, /^created$/m);
-    await corral('config set shop/consumer mail.sender=shop');
-    const consumers = [await startConsumer()];
-    const producer = await start('producer', variables, /^sent 1$/m);
-    for (let count = 0; count < 2; count += 1) {
-      const old = consumers.at(-1)!;
-      await old.untilOutput(/^stored/m);
-      await underLoad();
-      // Where the broker keeps messages, the successor starts with a backlog.
-      if (keepsMessages) await old.stop();
-      consumers.push(await startConsumer('1'));
-      if (!keepsMessages) await underLoad().then(() => old.stop());
-    }
-    await corral('config set shop/consumer mail.sender=store --wait');
-    await consumers.at(-1)!.untilOutput(/from store/);
-    await producer.stop();
-    const missing = async (): Promise<string[]> => {
-      const stored = new Set(printed(/^stored (\d+)/gm, ...consumers));
-      return printed(/^sent (\d+)/gm, producer).filter((id) => !stored.has(id));
-    };
-    await until('every message is stored', missing, ({ length }) => length === 0);
-    expect(printed(/^(lost.*|.*WARN \[Corral.*)/gm, ...consumers)).toEqual([]);
-  });
+  ])(
+    'loses no message of %s in two deployments beside a guest, and keeps its values live',
+    async (KIND, broker, keepsMessages) => {
+      const variables = { KIND, BROKER_PORT: String(await brokerPort(broker)) };
+      const startConsumer = (HYBRID = ''): Promise<TestProcess> =>
+        start('consumer', { ...variables, HYBRID }, /^running$/m);
+      if (broker === 'kafka') await start('topic', variables, /^created$/m);
+      await corral('config set shop/consumer mail.sender=shop');
+      const consumers = [await startConsumer()];
+      // A message that the guest takes is missing at the end, unless the broker gives each message to all.
+      const guest = await start('consumer', { ...variables, CORRAL_GUEST: 'true', HYBRID: '1' }, /^running$/m);
+      const producer = await start('producer', variables, /^sent 1$/m);
+      for (let count = 0; count < 2; count += 1) {
+        const old = consumers.at(-1)!;
+        await old.untilOutput(/^stored/m);
+        await underLoad();
+        // Where the broker keeps messages, the successor starts with a backlog.
+        if (keepsMessages) await old.stop();
+        consumers.push(await startConsumer('1'));
+        if (!keepsMessages) await underLoad().then(() => old.stop());
+      }
+      await corral('config set shop/consumer mail.sender=store --wait');
+      await consumers.at(-1)!.untilOutput(/from store/);
+      await producer.stop();
+      const missing = async (): Promise<string[]> => {
+        const stored = new Set(printed(/^stored (\d+)/gm, ...consumers));
+        return printed(/^sent (\d+)/gm, producer).filter((id) => !stored.has(id));
+      };
+      await until('every message is stored', missing, ({ length }) => length === 0);
+      expect(printed(/^(lost.*|.*WARN \[Corral.*)/gm, ...consumers)).toEqual([]);
+      await guest.stop();
+      expect(printed(/^(stored.*|.*Error.*)/gm, guest)).toEqual([]);
+    },
+  );
 }
 
 describeWith("Nest's microservices", [needsBrokers], () => {

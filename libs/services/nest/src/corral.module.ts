@@ -43,6 +43,7 @@ import { JobMethods } from './jobs/job-methods.js';
 import { FirstToStopModule, GracefulShutdown } from './lifecycle/graceful-shutdown.js';
 import { ProcessHealth } from './lifecycle/process-health.js';
 import { SettledStart } from './lifecycle/settled-start.js';
+import { GuestWorkers } from './microservices/guest-consumers.js';
 import { SlowStart } from './lifecycle/slow-start.js';
 import { NameCollisions } from './names/name-collisions.js';
 import { ServiceRegistrar } from './registration/service-registrar.js';
@@ -64,6 +65,7 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     CorralHealthIndicator,
     CorralReadinessIndicator,
     GracefulShutdown,
+    GuestWorkers,
     NameCollisions,
     JobMethods,
     KeyDeclarer,

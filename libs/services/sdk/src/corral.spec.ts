@@ -204,7 +204,7 @@ it('as a guest, reads and calls, but is no instance, leader or subscriber', asyn
   ]);
   await guest.close();
   process.env['CORRAL_GUEST'] = 'yes';
-  await expect(kit.connect({ logger })).rejects.toThrow('CORRAL_GUEST: must be true or false');
+  await expect(kit.connect({ logger })).rejects.toThrow('CORRAL_GUEST: must be true, false or consumer');
 });
 
 it('warns of a logger that is no function, instead of crashing at the first line that it would log', async () => {

@@ -48,7 +48,7 @@ export * from './registration/registrar-parts.js';
 export * from './registration/registrar.js';
 export * from './registration/service-options.js';
 export * from './restarts/stagger.js';
-export { isGuest } from './connection/guest.js';
+export { isGuest, mayConsume } from './connection/guest.js';
 export * from './restarts/supervisor-link.js';
 export * from './variables/config-of-environment.js';
 export * from './variables/loaded-variables.js';

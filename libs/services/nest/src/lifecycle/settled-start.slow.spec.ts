@@ -1,5 +1,5 @@
 import 'reflect-metadata';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { RoleHolders } from '@corral/sdk/internal';
 import { Controller, type INestApplication, type Provider } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
@@ -147,4 +147,23 @@ it("closes the workers of a BullMQ queue's processors before the hooks, and the 
   await app.init();
   await app.close();
   expect(steps).toEqual(['workers', 'hook', 'workers', 'queue']);
+});
+
+it.each([
+  ['true', false],
+  ['consumer', true],
+])('a process with CORRAL_GUEST=%s starts its TCP transport, and takes messages: %s', async (CORRAL_GUEST, takes) => {
+  const environment = jest.replaceProperty(process, 'env', { ...process.env, CORRAL_GUEST });
+  try {
+    taken = 0;
+    const registrar = await create();
+    const tcp = app.connectMicroservice(TCP);
+    app.connectMicroservice({ strategy: new Queue() });
+    await app.startAllMicroservices();
+    await app.init();
+    await delay(100);
+    expect([taken > 0, tcp.unwrap<{ listening: boolean }>().listening, registrar.state]).toEqual([takes, true, 'none']);
+  } finally {
+    environment.restore();
+  }
 });

@@ -8,6 +8,7 @@ import { Inject, Injectable, type OnModuleDestroy, type OnModuleInit } from '@ne
 import { DiscoveryService, HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import { ConfigExplorer } from '../config/config-explorer.js';
 import { ServiceHttp } from '../http/service-http.js';
+import { idleIfGuest } from '../microservices/guest-consumers.js';
 import { queueWorkerStops } from '../microservices/stop-consuming.js';
 import { afterListen, hasControllerMethod, onTransportServer } from '../microservices/transport-servers.js';
 import { log } from '../nest-logging.js';
@@ -52,6 +53,7 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
         this.shutdown.handleSigterm();
         this.#restartTimer();
       };
+      idleIfGuest(server);
       afterListen(server, end, begin);
     });
   }

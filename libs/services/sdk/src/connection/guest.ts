@@ -15,8 +15,13 @@ export type LocalService = Required<Pick<ServiceInstance, 'address' | 'port' | '
 /** @throws InvalidOptionError, because a mistyped value must not let a laptop take the team's calls */
 export function isGuest(): boolean {
   const value = process.env['CORRAL_GUEST'] || 'false';
-  if (['true', '1', 'false', '0'].includes(value)) return value === 'true' || value === '1';
-  throw new InvalidOptionError('CORRAL_GUEST', `must be true or false, not ${shownValue(value)}`);
+  if (['true', '1', 'consumer', 'false', '0'].includes(value)) return value !== 'false' && value !== '0';
+  throw new InvalidOptionError('CORRAL_GUEST', `must be true, false or consumer, not ${shownValue(value)}`);
+}
+
+/** A guest takes messages only if its developer says that the broker is not the team's. @throws InvalidOptionError */
+export function mayConsume(): boolean {
+  return !isGuest() || process.env['CORRAL_GUEST'] === 'consumer';
 }
 
 /** @throws InvalidOptionError */
