@@ -2,32 +2,54 @@ import type { HostClock } from '@corral/client/internal';
 import type { RequestOutcome } from '../../subscription/reporting/request-outcome.js';
 import type { ReleaseNumbers } from '../../subscription/types.js';
 import { WARM_UP_MS } from '../gate-watch.js';
-import { classOf, isSignal, mergeRoutes, OTHER_REQUESTS, type RouteHistograms, sumsOf } from '../routes/histogram.js';
-import { RouteCounter } from '../routes/route-counter.js';
+import {
+  addTo,
+  classOf,
+  isCall,
+  isSignal,
+  mergeRoutes,
+  OTHER_CALLS,
+  OTHER_REQUESTS,
+  ROUTE_LENGTH_MAX,
+  type RouteHistograms,
+  ROUTES_MAX,
+  subtractRoutes,
+  sumsOf,
+} from '../routes/histogram.js';
 import type { CountAnswer, CountQuestion, RouteCounts } from './records.js';
 
 /** The past is large and hardly changes, so it is repeated only for a controller that has missed it. */
 const ROUNDS_PER_PAST = 4;
+const NONE: RouteHistograms = new Map();
+/** The recent counts move on in steps of this many requests, and this long, so they cover five to ten minutes, or more if there were few. */
+const [STEP_REQUESTS, STEP_MS] = [256, 300_000];
+/** A program that calls any host, as a crawler does, must leave room for its routes. */
+const CALLEES_MAX = 40;
+/** A platform refuses the whole acknowledgement if a name in it has a control character. */
+const PLAIN_TEXT = /^[^\p{C}\u2028\u2029]+$/u;
 
-/** Counts the requests of one process, and answers the questions of gates and watches about them. */
+/** Counts what a process does on its release, by route, job and callee, and answers gates and watches. Counting allocates only for a new name. */
 export class RequestCounter {
   readonly #clock: HostClock;
-  readonly #routes: RouteCounter;
+  readonly #totals = new Map<string, number[]>();
+  #calleeCount = 0;
+  #uncheckedCount = 0;
+  /** The totals at the last two steps. The recent counts begin at the older one. */
+  #steps: { readonly older: RouteHistograms; readonly newer: RouteHistograms; readonly atMs: number };
   #chosen: ReleaseNumbers = { defaultsRelease: 0, release: 0 };
   #running = this.#chosen;
   #isWithdrawn = false;
   #hasReturned = false;
   #releaseSinceMs: number;
-  #atRelease: RouteHistograms = new Map();
-  #before: RouteHistograms = new Map();
+  #before = NONE;
   #questions: readonly CountQuestion[] = [];
   #marks = new Map<string, { readonly round: number; readonly ageMs: number; readonly totals: RouteHistograms }>();
   #answers: readonly CountAnswer[] = [];
 
   constructor(clock: HostClock) {
     this.#clock = clock;
-    this.#routes = new RouteCounter(clock);
     this.#releaseSinceMs = clock.nowMs();
+    this.#steps = { older: NONE, newer: NONE, atMs: this.#releaseSinceMs };
   }
 
   get answers(): readonly CountAnswer[] | undefined {
@@ -39,7 +61,25 @@ export class RequestCounter {
   }
 
   count(outcome: RequestOutcome, count: number, route = OTHER_REQUESTS, durationMs = 0): void {
-    if (count > 0) this.#routes.count(route, classOf(outcome, durationMs), count);
+    if (!(count > 0)) return;
+    (this.#totals.get(route) ?? this.#add(route))[classOf(outcome, durationMs)]! += count;
+    if ((this.#uncheckedCount += count) < STEP_REQUESTS) return;
+    this.#uncheckedCount = 0;
+    const [{ atMs, newer }, nowMs] = [this.#steps, this.#clock.nowMs()];
+    if (nowMs - atMs >= STEP_MS) this.#steps = { older: newer, newer: this.#since(NONE), atMs: nowMs };
+  }
+
+  #add(wanted: string): number[] {
+    const hasRoom = this.#totals.size < ROUTES_MAX - 2 && (!isCall(wanted) || this.#calleeCount < CALLEES_MAX);
+    const fits = hasRoom && wanted.length <= ROUTE_LENGTH_MAX && PLAIN_TEXT.test(wanted);
+    const name = fits ? wanted : isCall(wanted) ? OTHER_CALLS : OTHER_REQUESTS;
+    if (fits && isCall(name)) this.#calleeCount += 1;
+    if (!this.#totals.has(name)) addTo(this.#totals, name, []);
+    return this.#totals.get(name)!;
+  }
+
+  #since(earlier: RouteHistograms): RouteHistograms {
+    return subtractRoutes(this.#totals, earlier);
   }
 
   /** A lower number shows that the running release was withdrawn, even if a later choice overtakes the restart for this one. */
@@ -54,15 +94,17 @@ export class RequestCounter {
 
   /** A process that has returned to a release goes on with the counts of that. */
   get #present(): RouteHistograms {
-    return mergeRoutes([this.#routes.recent(), ...(this.#hasReturned ? [this.#before] : [])]);
+    return mergeRoutes([this.#since(this.#steps.older), this.#hasReturned ? this.#before : NONE]);
   }
 
   releaseChanged(): void {
     // The counts of a bad release would excuse the next one.
     if (!this.#isWithdrawn) this.#before = this.#present;
     [this.#hasReturned, this.#isWithdrawn, this.#running] = [this.#isReturning, false, this.#chosen];
-    this.#routes.forgetRecent();
-    [this.#atRelease, this.#releaseSinceMs] = [this.#routes.totals(), this.#clock.nowMs()];
+    // The names stay, so that the same ones are counted apart before and after the release.
+    for (const counts of this.#totals.values()) counts.fill(0);
+    this.#releaseSinceMs = this.#clock.nowMs();
+    this.#steps = { older: NONE, newer: NONE, atMs: this.#releaseSinceMs };
     this.#answers = [];
     this.#marks.clear();
   }
@@ -75,15 +117,15 @@ export class RequestCounter {
     this.#answers = questions.flatMap(({ isCumulative, key, round }): CountAnswer[] => {
       const [last, known] = [marks.get(key), before.filter((each) => each.key === key)];
       const ageMs = Math.round(this.#clock.nowMs() - this.#releaseSinceMs);
-      const routes = this.#routes.totals(this.#atRelease);
-      this.#marks.set(key, last?.round === round ? last : { round, ageMs, totals: this.#routes.totals() });
+      const routes = this.#since(NONE);
+      this.#marks.set(key, last?.round === round ? last : { round, ageMs, totals: routes });
       if (last?.round === round) return known;
       const past = round % ROUNDS_PER_PAST === 0 || known.length === 0 ? this.#pastFor(key) : undefined;
       if (isCumulative === true)
         return [{ key, round, ageMs, ...sumsOf(routes), routes: listOf(routes), past: past && listOf(past) }];
       // A platform of 0.6.0 asks for the last period alone, and would add the further signals to the requests.
       if (last === undefined || last.ageMs < WARM_UP_MS) return [];
-      const added = this.#routes.totals(last.totals);
+      const added = this.#since(last.totals);
       const plain = (all: RouteHistograms): RouteCounts[] => listOf(all).filter(({ route }) => !isSignal(route));
       return [{ key, round, ...sumsOf(added), routes: plain(added), past: past && plain(past) }];
     });
