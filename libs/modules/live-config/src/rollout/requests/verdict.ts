@@ -16,8 +16,7 @@ import {
 import { MARGIN, type Symptom } from '../routes/lines.js';
 import { compareRoutes } from '../routes/route-comparison.js';
 import type { RouteHistory } from '../routes/route-history.js';
-import { byWeight, findWorseRoutes } from '../routes/route-rule.js';
-import { findMoreRefusals } from '../routes/refusals.js';
+import { findWorseRoutes } from '../routes/route-rule.js';
 import { AUTO, GATE_TIMEOUT_MS_DEFAULT } from '../spec.js';
 import { type RolloutState, stageOf } from '../state.js';
 import type { JudgingOptions } from '../watch/release-watch.js';
@@ -52,9 +51,6 @@ export function symptomsOf({ allowRefusals, allowSlower }: JudgingOptions): Symp
   return symptoms.filter((symptom) => symptom !== false);
 }
 
-export const findAllWorse: typeof findWorseRoutes = (windows, past, rule) =>
-  [...findWorseRoutes(windows, past, rule), ...findMoreRefusals(windows, past.own, rule)].sort(byWeight);
-
 /** Judges a group whose sums include the last period. */
 export function judgeGroup(counted: RequestComparison, witnesses: Witnesses, state: RolloutState): RequestComparison {
   const { canaries, observedMs = 0, others } = counted;
@@ -66,7 +62,7 @@ export function judgeGroup(counted: RequestComparison, witnesses: Witnesses, sta
   const symptoms = symptomsOf({ ...state, allowSlower: state.allowSlower === true || gate !== AUTO }).concat('silent');
   const failureMs = Math.min(FAILURE_MS, lastMs / 2);
   const rule = { symptoms, failureMs, slowMs: SLOW_MS, isLast: isOver && lookedAtMs < lastMs };
-  const found = findAllWorse(windows, past, rule);
+  const found = findWorseRoutes(windows, past, rule);
   // Without peers, a slow dependency looks like the release, and waiting would not tell them apart. The watch can.
   const [first] = found.filter(({ hasPeers, symptom }) => symptom !== 'slow' || hasPeers);
   const slowAlone = found.find(({ level, symptom }) => symptom === 'slow' && level !== 'suspected');

@@ -67,6 +67,10 @@ export const isSignal = (route: string): boolean =>
 export const isSummed = (route: string): boolean =>
   route !== UNKNOWN_PATHS && !route.startsWith(JOB_PREFIX) && !isSignal(route);
 
+/** Returns the names of the routes that make up that sum. */
+export const routesOf = (routes: RouteHistograms): string[] =>
+  [...routes.keys()].filter((name) => isSummed(name) && name !== ALL_REQUESTS);
+
 export function classOf(outcome: RequestOutcome, durationMs: number): number {
   if (outcome !== 'served') return outcome === 'failed' ? FAILED : REFUSED;
   if (durationMs === Infinity) return SLOWEST;

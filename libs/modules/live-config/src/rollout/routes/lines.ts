@@ -26,6 +26,8 @@ export interface Line {
   /** The first class beyond the line. */
   readonly index: number;
   readonly appliesTo: (route: string) => boolean;
+  /** If this is set, unknown paths count as refusals. It names the routes that are known to have lost their requests to them. */
+  readonly lost?: readonly string[];
 }
 
 /** Durations are compared from 170 ms up, and with the others' requests beyond a third of the duration, which is two classes less. */
@@ -62,7 +64,7 @@ export function marginOf(route: string, line: Line, hasPeers: boolean): number {
   if (isSlowness(line)) return [0.5, MARGIN][line.index - FIRST_SLOW] ?? SMALL_MARGIN;
   // A few failures on every route show in the sum. That drifts over the day, which only peers can tell.
   if (route === ALL_REQUESTS && line.symptom === 'failed') return hasPeers ? SMALL_MARGIN : 0.03;
-  return isShareOfAll(route, line) ? SMALL_MARGIN : MARGIN;
+  return isShareOfAll(route, line) || line.lost?.length ? SMALL_MARGIN : MARGIN;
 }
 
 /** A reference counts its failures as slow, because a timeout that is raised turns those into long requests. */
@@ -70,7 +72,8 @@ export function sampleIn(routes: RouteHistograms, route: string, line: Line, isR
   const histogram = routes.get(route);
   if (!isSlowness(line)) {
     const [bad, all] = [histogram?.[line.index] ?? 0, routes.get(isShareOfAll(route, line) ? ALL_REQUESTS : route)];
-    return { bad, all: Math.max(bad, countFrom(all)) };
+    const unknown = line.lost ? countOf(routes, UNKNOWN_PATHS) : 0;
+    return { bad: bad + unknown, all: Math.max(bad, countFrom(all)) + unknown };
   }
   const [failed, shift] = isReference ? [histogram?.[FAILED] ?? 0, SLOW_SHIFT] : [0, 0];
   return { bad: failed + countFrom(histogram, line.index - shift), all: failed + countFrom(histogram, FASTEST) };
@@ -86,7 +89,9 @@ export function inWords(route: string, line: Line, { all, bad }: Sample): string
   if (route === ERROR_LOGS) return `${bad} errors were logged during ${all} requests`;
   const verb = isSlowness(line) ? `took over ${durationInWords(startMsOf(line.index))} for` : line.symptom;
   const unit = route.startsWith(JOB_PREFIX) ? ' runs' : isCall(route) ? ' times' : ' requests';
-  return `${route === ALL_REQUESTS ? 'all routes together' : route} ${verb} ${bad} of ${all}${unit}`;
+  const loss = line.lost?.length ? `${line.lost[0]} has lost its requests, and ` : '';
+  const sum = `${loss}all routes${line.lost ? ' and unknown paths' : ''} together`;
+  return `${route === ALL_REQUESTS ? sum : route} ${verb} ${bad} of ${all}${unit}`;
 }
 
 export const durationInWords = (ms: number): string =>

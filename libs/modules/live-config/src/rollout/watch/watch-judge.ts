@@ -9,9 +9,10 @@ import type { ReleaseNumbers } from '../../subscription/types.js';
 import type { Group } from '../groups.js';
 import type { Reading } from '../requests/readings.js';
 import { periodMsOf, sampleOf } from '../requests/survey.js';
-import { FAILURE_MS, findAllWorse, SLOW_MS, symptomsOf } from '../requests/verdict.js';
+import { FAILURE_MS, SLOW_MS, symptomsOf } from '../requests/verdict.js';
 import { mergeRoutes, type RouteHistograms } from '../routes/histogram.js';
 import { RouteHistory } from '../routes/route-history.js';
+import { findWorseRoutes } from '../routes/route-rule.js';
 import { type Level, releaseAt, watchKey } from '../trials.js';
 import { ReplicaRoll } from './crashes.js';
 import { ENDED, Experiment, HELPED, NO_HELP, type Suspicion } from './experiment.js';
@@ -124,7 +125,7 @@ export class WatchJudge {
     const rule = { symptoms: symptomsOf(watch).concat('logged'), failureMs, slowMs, isLast: false };
     const worse = groups.flatMap(({ key: group }) => {
       const history = this.#histories.get(group)!;
-      const findings = findAllWorse(history.windows([failureMs, slowMs]), history.past(), rule);
+      const findings = findWorseRoutes(history.windows([failureMs, slowMs]), history.past(), rule);
       return findings.map((finding) => ({ group, finding, text: `in ${group}, ${finding.text}` }));
     });
     const [watched, first] = [[watch.release, ...basesOf(watch).slice(0, -1)], basesOf(watch).slice(-1)];
