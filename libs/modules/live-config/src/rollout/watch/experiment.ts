@@ -4,12 +4,14 @@
  * so the replica returns to the release, and going back has helped if the fault returns too. It never has if something else gets worse.
  * Crashes leave no rest to compare with, because every process that starts goes back. So one survivor returns, and must crash again.
  */
+import type { ReleaseRef } from '../../layout/record.js';
 import type { Reading } from '../requests/readings.js';
 import { chanceOf, pooled, type Sample, shareOf } from '../routes/chance.js';
 import { mergeRoutes, type RouteHistograms } from '../routes/histogram.js';
 import { MARGIN } from '../routes/lines.js';
 import { RouteHistory } from '../routes/route-history.js';
 import { type Finding, findWorseRoutes, LAST_CHANCE, PROVEN_CHANCE } from '../routes/route-rule.js';
+import type { GoingBack } from './release-watch.js';
 
 /** A comparison needs this time, in which harm can show too. A recovery of all must last longer, because many incidents come in waves. */
 const [COMPARED_MS, RECOVERED_MS] = [20_000, 50_000];
@@ -37,7 +39,8 @@ export interface Suspicion {
 
 export interface Setup {
   readonly suspicion: Suspicion;
-  readonly release: number;
+  readonly base: ReleaseRef;
+  readonly staying: GoingBack['staying'];
   /** The replicas of the group, worst first, of which the first `count` go back. */
   readonly ranked: readonly string[];
   readonly count: number;
@@ -47,30 +50,31 @@ export interface Setup {
 }
 
 export class Experiment {
-  /** Whether the replicas are to run the earlier release now. */
-  isBack = true;
-  /** The replica that has survived on the earlier release, and alone runs the suspect again. */
-  returned: string | undefined;
+  /** The replicas that have recovered on the earlier release, and run the suspect again. */
+  returned: readonly string[] = [];
+  /** For how long the present step has lasted. */
+  stepMs = 0;
   /** In this history, the replicas that have gone back are the canaries. */
   readonly #history = new RouteHistory();
   readonly #survivedMs = new Map<string, number>();
-  #stepMs = 0;
   #again: RouteHistograms = new Map();
 
   constructor(readonly setup: Setup) {}
 
-  /** For how long the present step has lasted. */
-  get stepMs(): number {
-    return this.#stepMs;
+  get goingBack(): GoingBack | undefined {
+    const { base, count, ranked, staying, suspicion } = this.setup;
+    if (suspicion.finding && this.returned.length > 0) return undefined;
+    const replicas = ranked.slice(0, count).filter((name) => !this.returned.includes(name));
+    return { ...base, replicas, staying: staying && [...new Set([...staying, ...this.returned])] };
   }
 
   /** Takes the readings of one round. Once there is a result, it returns that in words. */
   step(ms: number, back: readonly Reading[], rest: readonly Reading[]): string | undefined {
     const { seen, suspicion } = this.setup;
     const { finding, survivalMs = Infinity } = suspicion;
-    this.#stepMs += ms;
-    if (!this.isBack) return this.#confirm(finding!, rest);
-    if (this.returned !== undefined) return this.#outliveSuspect(ms, rest, Math.max(RECOVERED_MS, survivalMs));
+    this.stepMs += ms;
+    if (this.returned.length > 0)
+      return finding ? this.#confirm(finding, rest) : this.#outliveSuspect(ms, rest, survivalMs);
     this.#history.add(ms, back, rest);
     // A replica may fail in the suspected way because the others take what it gives up, as they do with connections to a database.
     const isKnown = ({ sampleOf }: Finding): boolean =>
@@ -80,15 +84,17 @@ export class Experiment {
     const harm = worse.find((each) => !isKnown(each));
     if (harm !== undefined && harm.level !== 'suspected') return `made it worse (${harm.text})`;
     const survivor = finding ? undefined : this.#survivorAmong(back, ms, survivalMs);
-    if (survivor !== undefined && harm === undefined && suspicion.isRepeatable === true) {
-      [this.returned, this.#stepMs] = [survivor, 0];
-      this.#survivedMs.clear();
-      return undefined;
-    }
+    if (survivor !== undefined && harm === undefined && suspicion.isRepeatable === true)
+      return this.#return([survivor]);
     const result = finding ? this.#compare(finding) : survivor && HELPED;
     // A doubt about the earlier release is decided first, because it may have a key that is no longer valid.
-    if (this.#stepMs < STEP_MS_MAX) return harm === undefined ? result : undefined;
+    if (this.stepMs < STEP_MS_MAX) return harm === undefined ? result : undefined;
     return result ?? (this.#history.whole.ms === 0 ? 'could not be tried' : 'has shown no clear difference');
+  }
+
+  #return(names: readonly string[]): undefined {
+    [this.returned, this.stepMs] = [names, 0];
+    this.#survivedMs.clear();
   }
 
   /** Whether the suspected fault makes up a harm, while the rest has recovered from it. */
@@ -106,10 +112,13 @@ export class Experiment {
   }
 
   /** If the replica is not heard on the release, as when it restarts under another name, nothing speaks for the release. */
-  #outliveSuspect(ms: number, rest: readonly Reading[], survivalMs: number): string | undefined {
-    const own = rest.filter(({ name }) => name === this.returned);
+  #outliveSuspect(ms: number, rest: readonly Reading[], wantedMs: number): string | undefined {
+    const [own, survivalMs] = [
+      rest.filter(({ name }) => this.returned.includes(name)),
+      Math.max(RECOVERED_MS, wantedMs),
+    ];
     if (this.#survivorAmong(own, ms, survivalMs) !== undefined) return ENDED;
-    return this.#stepMs >= survivalMs + RECOVERED_MS ? HELPED : undefined;
+    return this.stepMs >= survivalMs + RECOVERED_MS ? HELPED : undefined;
   }
 
   #compare({ sampleOf, seen }: Finding): string | undefined {
@@ -118,21 +127,21 @@ export class Experiment {
     if (ms < COMPARED_MS) return undefined;
     if (this.#isWorse(rest, back) && shareOf(back) <= shareOf(before) / 2) return HELPED;
     if (ms >= RECOVERED_MS && shareOf(rest) <= shareOf(before) / 2 && this.#isWorse(before, pooled([back, rest])))
-      [this.isBack, this.#stepMs] = [false, 0];
+      return this.#return(this.setup.ranked);
     const goesOn = back.bad >= BAD_MIN && shareOf(back) > Math.max(shareOf(before), shareOf(rest)) / 2;
-    return goesOn && this.isBack ? NO_HELP : undefined;
+    return goesOn ? NO_HELP : undefined;
   }
 
   #confirm({ sampleOf, seen }: Finding, all: readonly Reading[]): string | undefined {
     this.#again = mergeRoutes([this.#again, ...all.flatMap(({ routes }) => routes ?? [])]);
     const [again, { canaries, others }] = [sampleOf(this.#again), this.#history.whole];
     if (this.#isWorse(again, pooled([canaries, others].map(sampleOf)))) return HELPED;
-    const isOver = this.#stepMs >= 2 * RECOVERED_MS && again.all * shareOf(sampleOf(seen)) >= 2 * BAD_MIN;
-    return isOver || this.#stepMs >= STEP_MS_MAX ? ENDED : undefined;
+    const isOver = this.stepMs >= 2 * RECOVERED_MS && again.all * shareOf(sampleOf(seen)) >= 2 * BAD_MIN;
+    return isOver || this.stepMs >= STEP_MS_MAX ? ENDED : undefined;
   }
 
   #isWorse(one: Sample, other: Sample): boolean {
-    const chanceMax = this.#stepMs >= STEP_MS_MAX ? LAST_CHANCE : PROVEN_CHANCE;
+    const chanceMax = this.stepMs >= STEP_MS_MAX ? LAST_CHANCE : PROVEN_CHANCE;
     return other.all > 0 && shareOf(one) >= 2 * shareOf(other) && chanceOf(one, other) <= chanceMax;
   }
 }

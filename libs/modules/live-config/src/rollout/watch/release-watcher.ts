@@ -11,7 +11,7 @@ import type { Subscribers } from '../../store/subscribers/subscribers.js';
 import { groupsOf } from '../groups.js';
 import { type AudienceSources, readAudience } from '../read-audience.js';
 import { levelOf } from '../trials.js';
-import { basesOf, isAlerting, type ReleaseWatch } from './release-watch.js';
+import { basesOf, isAlerting } from './release-watch.js';
 import { WatchJudge } from './watch-judge.js';
 import { CONTROLLER } from '../../plan/supplies.js';
 import { RejectionTrial } from './rejection-trial.js';
@@ -30,8 +30,8 @@ export class ReleaseWatcher {
   suspects: readonly Scope[] = [];
   readonly #parts: WatcherParts;
   #judges = new Map<string, WatchJudge>();
-  /** The trial of each judge's release. It is `undefined` once it is over. */
-  readonly #trials = new WeakMap<WatchJudge, RejectionTrial | undefined>();
+  /** The trial of each judge's release, until it is over. */
+  readonly #trials = new WeakMap<WatchJudge, RejectionTrial>();
 
   constructor(parts: WatcherParts) {
     this.#parts = parts;
@@ -56,9 +56,12 @@ export class ReleaseWatcher {
       if (judge.noteRelease(lastRelease)) this.#trials.set(judge, new RejectionTrial());
       const isOnTrial = await this.#try(scope, from, judge, signal);
       const isSuspect = watch !== undefined && isAlerting(watch, clock.wallClockMs());
-      if (watch?.restores !== undefined && watch.rollbackError === undefined)
-        await this.#rollBack(scope, from, watch, signal);
-      else if (isSuspect) suspects.push(scope);
+      if (watch?.restores !== undefined && watch.rollbackError === undefined) {
+        const reason = [`after release ${watch.release}, ${watch.reason!}`, watch.result].filter(Boolean).join('; ');
+        const rollbackError = await this.#rollBack(scope, watch.release, watch.restores, reason, signal);
+        const failed = { ...watch, goingBack: undefined, rollbackError };
+        if (rollbackError) await rollouts.storeWatch(scope, from, failed, { endsMark: false, signal });
+      } else if (isSuspect) suspects.push(scope);
       if (watch?.status === 'watching') await this.#observe(scope, from, judge, signal);
       else if (lastRelease > 0 && !isOnTrial && !isSuspect) await rollouts.unmark(scope, from, signal);
     }
@@ -72,7 +75,7 @@ export class ReleaseWatcher {
 
   /** Withdraws the release in force if all replicas of an application reject it. Returns whether that may still happen. */
   async #try(scope: Scope, { current }: CurrentZnode, judge: WatchJudge, signal: AbortSignal): Promise<boolean> {
-    const { clock, logger, reader, store, subscribers } = this.#parts;
+    const { clock, reader, subscribers } = this.#parts;
     const trial = this.#trials.get(judge);
     if (trial === undefined || current.stable === undefined) return false;
     const expectedRelease = current.stable.release;
@@ -88,29 +91,12 @@ export class ReleaseWatcher {
       record === undefined ||
       record.parent === 0 ||
       (record.isForced ?? record.isGradual ?? record.rollbackOf) !== undefined;
-    const verdict = isExempt
-      ? 'over'
-      : trial.step(
-          scope,
-          { record: record!, offer: offer! },
-          await subscribers.fleet(scope, signal),
-          clock.wallClockMs(),
-        );
-    this.#trials.set(judge, verdict === 'over' ? undefined : trial);
+    const fleet = isExempt ? undefined : await subscribers.fleet(scope, signal);
+    const verdict = fleet ? trial.step(scope, { record: record!, offer: offer! }, fleet, clock.wallClockMs()) : 'over';
+    if (verdict === 'over') this.#trials.delete(judge);
     if (typeof verdict === 'string') return verdict === 'open';
     const reason = `release ${record!.release} was rejected by all replicas, such as ${verdict.rejectedBy}`;
-    try {
-      await store.emergencyRollback(scope, record!.parent, reason, {
-        author: CONTROLLER,
-        expectedRelease,
-        force: true,
-        signal,
-      });
-    } catch (error) {
-      if (!(error instanceof LiveConfigError)) throw error;
-      logger('warn', 'failed to withdraw a rejected release', { scope: describeScope(scope), error: error.name });
-      this.#trials.set(judge, undefined);
-    }
+    if (await this.#rollBack(scope, expectedRelease, record!.parent, reason, signal)) this.#trials.delete(judge);
     return true;
   }
 
@@ -136,23 +122,22 @@ export class ReleaseWatcher {
       logger('warn', 'suspected a release', { scope: describeScope(scope), release, reason, result });
   }
 
-  /** The rollback skips approvals and strategies, as one in an emergency does. */
-  async #rollBack(scope: Scope, from: CurrentZnode, watch: ReleaseWatch, signal: AbortSignal): Promise<void> {
-    const { rollouts, store } = this.#parts;
-    const { reason, release, restores, result } = watch;
+  /** Skips approvals and strategies, as in an emergency. Returns only the name of a refusal, whose text may quote a value. */
+  async #rollBack(
+    scope: Scope,
+    from: number,
+    to: number,
+    reason: string,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    const options = { author: CONTROLLER, expectedRelease: from, force: true, signal };
     try {
-      const options = { author: CONTROLLER, expectedRelease: release, force: true, signal };
-      const comment = `after release ${release}, ${reason!}${result === undefined ? '' : `; ${result}`}`;
-      await store.emergencyRollback(scope, restores!, comment, options);
+      await this.#parts.store.emergencyRollback(scope, to, reason, options);
+      return undefined;
     } catch (error) {
       if (!(error instanceof LiveConfigError)) throw error;
-      // The error's text may quote a value, and every subscriber can read the watch.
-      await rollouts.storeWatch(
-        scope,
-        from,
-        { ...watch, goingBack: undefined, rollbackError: error.name },
-        { endsMark: false, signal },
-      );
+      this.#parts.logger('warn', 'failed to roll a release back', { scope: describeScope(scope), error: error.name });
+      return error.name;
     }
   }
 }

@@ -86,7 +86,7 @@ export class WatchJudge {
     const round = { ...facts, groups, endings, looks, ms, watch: { ...known, endsAtMs } };
     const doubts = this.#experiment ? [] : this.#doubtsOf(round);
     const judged = { ...round.watch, ...(this.#experiment ? this.#continue(round) : this.#suspect(doubts, round)) };
-    const watch = { ...judged, goingBack: this.#goingBack(round) };
+    const watch = { ...judged, goingBack: this.#experiment?.goingBack };
     const isEager = doubts.length > 0 || this.#experiment !== undefined || (survey?.round ?? 0) < EARLY_ROUNDS;
     [this.#askedAtMs, this.#periodMs] = [nowMs, periodMsOf(Math.min(watchMs / 3, isEager ? 60_000 : Infinity), groups)];
 
@@ -106,7 +106,7 @@ export class WatchJudge {
   #read(group: Group, groupCount: number, release: number, ms: number, facts: WatchFacts): Reading[][] {
     const history = this.#histories.get(group.key) ?? new RouteHistory();
     this.#histories.set(group.key, history);
-    const sides = [release, this.#experiment?.setup.release].map((wanted) => {
+    const sides = [release, this.#experiment?.setup.base.release].map((wanted) => {
       const runs = (one: ReleaseNumbers): boolean => releaseAt(this.level, one) === wanted;
       return sampleOf(group, groupCount, release, (one) => runs(one) && this.#isWitness(group.application, one));
     });
@@ -139,7 +139,7 @@ export class WatchJudge {
 
   /** Names a new suspicion, and begins its experiment if it deserves one. */
   #suspect(doubts: readonly Suspicion[], round: Round): Partial<ReleaseWatch> {
-    const { bases, wallClockMs: beganAtMs, watch } = round;
+    const { bases, groups, wallClockMs: beganAtMs, watch } = round;
     const all = doubts.filter(({ finding }) => (finding?.level ?? 'proven') === 'proven');
     if (all[0]?.isTotal === true) return { reason: all[0].text, restores: watch.base };
     // Harmless releases log errors too, as when they turn on debugging.
@@ -154,13 +154,16 @@ export class WatchJudge {
       .flatMap(({ name, state }) => (state === 'silent' ? [] : name))
       .sort((a, b) => badOf(b) - badOf(a));
     const seen = this.#counts.get(ranked[0] ?? '') ?? new Map();
-    this.#restart(new Experiment({ suspicion, release: bases[0]!.release, ranked, count: 1, seen, beganAtMs }));
+    const present = groups.flatMap(({ members }) => [...members.keys()].map(({ instanceId }) => instanceId));
+    const crashed = present.length <= STAYING_MAX ? suspicion.crashed : undefined;
+    const staying = crashed && present.filter((name) => !crashed.includes(name));
+    this.#restart(new Experiment({ suspicion, base: bases[0]!, staying, ranked, count: 1, seen, beganAtMs }));
     return { reason: suspicion.text, result: undefined };
   }
 
   #continue(round: Round): Partial<ReleaseWatch> {
     const setup = { ...this.#experiment!.setup, beganAtMs: round.wallClockMs };
-    const { count, ranked, release, suspicion } = this.#experiment!.setup;
+    const [{ count, ranked, suspicion }, { release }] = [setup, setup.base];
     const [rest = [], back = []] = readingsOf(suspicion, round);
     const outcome = (suspicion.crashed && this.#crashOutcome(round)) ?? this.#experiment!.step(round.ms, back, rest);
     if (outcome === undefined) return {};
@@ -173,7 +176,7 @@ export class WatchJudge {
     // A fault of the whole fleet may need half of it to go back. Or the cause is an earlier release, whose watch this one has inherited.
     const half = outcome === NO_HELP && suspicion.finding ? Math.ceil(ranked.length / 2) : 0;
     const earlier = outcome === ENDED ? undefined : round.bases.find((each) => each.release < release);
-    const next = half > count ? { count: half } : earlier && { count: 1, release: earlier.release };
+    const next = half > count ? { count: half } : earlier && { count: 1, base: earlier };
     this.#restart(next && new Experiment({ ...setup, ...next }));
     return half > count ? {} : { result };
   }
@@ -184,23 +187,9 @@ export class WatchJudge {
     const own = endings.filter(({ application }) => application === setup.suspicion.group);
     // A platform goes on giving releases to a process that has just died, so one that was last heard on the suspect has not gone back.
     const back = own.filter((one) => releaseAt(this.level, this.#replicas.lastReportOf(one)) !== watch.release);
-    if (this.#endedOn([setup.release], back, setup.beganAtMs).length > 0) return NO_HELP;
+    if (this.#endedOn([setup.base.release], back, setup.beganAtMs).length > 0) return NO_HELP;
     const again = this.#endedOn([watch.release], own, wallClockMs - stepMs - ms);
-    return again.some(({ instanceId }) => instanceId === returned) ? HELPED : undefined;
-  }
-
-  #goingBack({ bases, groups, watch }: Round): ReleaseWatch['goingBack'] {
-    const base = bases.find(({ release }) => release === this.#experiment?.setup.release);
-    if (base === undefined || !this.#experiment!.isBack) return undefined;
-    const { count, ranked, suspicion } = this.#experiment!.setup;
-    const present = groups.flatMap(({ members }) => [...members.keys()].map(({ instanceId }) => instanceId));
-    const staying =
-      suspicion.crashed && present.length <= STAYING_MAX
-        ? present.filter((name) => !suspicion.crashed!.includes(name))
-        : undefined;
-    const [{ returned }, kept] = [this.#experiment!, watch.goingBack?.staying ?? staying];
-    const replicas = ranked.slice(0, count).filter((name) => name !== returned);
-    return { ...base, replicas, staying: kept && returned !== undefined ? [...new Set([...kept, returned])] : kept };
+    return again.some(({ instanceId }) => returned.includes(instanceId)) ? HELPED : undefined;
   }
 
   #endedOn(releases: readonly number[], endings: readonly Ending[], sinceMs = -Infinity): Ending[] {
