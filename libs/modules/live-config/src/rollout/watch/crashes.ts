@@ -9,11 +9,12 @@ import { listed } from '../../store/subscribers/acknowledgement.js';
 import { NO_RELEASE, type ReleaseNumbers } from '../../subscription/types.js';
 import { type Group, isRegistered } from '../groups.js';
 import type { Reading } from '../requests/readings.js';
+import { FAILURE_MS } from '../requests/verdict.js';
 import type { Suspicion } from './experiment.js';
 
 /** In a large fleet some process always ends, so at least this share of an application must crash. */
 const CRASHED_SHARE_MIN = 0.05;
-/** Fewer abrupt endings in a service that is stopped may be those of migrations. */
+/** Fewer abrupt endings in a service that lacks a replica may be those of migrations. */
 const CRASH_LOOP_MIN = 3;
 /** The earlier release must keep a replica alive for three times as long as the release did, within these bounds. */
 const [SURVIVAL_MS_MIN, SURVIVAL_MS_MAX] = [30_000, 180_000];
@@ -44,23 +45,29 @@ export class ReplicaRoll {
   readonly #sinceMs = new Map<string, number>();
   /** The processes that have outlived their warm-up, or the arrival of a release that needs a restart. */
   readonly #settled = new Set<string>();
-  /** The releases that each process has last reported. */
-  readonly #reported = new Map<string, ReleaseNumbers>();
-  #hasBegun = false;
+  /** What each process has last reported. */
+  readonly #reported = new Map<string, ReleaseNumbers & Pick<Ack, 'restartPending'>>();
+  /** The application of each replica that was there when the watch began. */
+  #first: string[] | undefined;
 
   /** `ended` are processes that the release may have killed before the watch could see them. */
   note(groups: readonly Group[], ended: readonly Ending[]): void {
     const members = groups.flatMap((group) => [...group.members]);
-    for (const one of this.#hasBegun ? [] : [...ended, ...members.map(([each]) => each)])
+    for (const one of this.#first ? [] : [...ended, ...members.map(([each]) => each)])
       this.#founders.add(one.instanceId).add(keyOf(one));
-    for (const one of this.#hasBegun ? [] : ended) this.#replicas.add(keyOf(one));
+    for (const one of this.#first ? [] : ended) this.#replicas.add(keyOf(one));
     for (const [one, duty] of members) {
-      this.#reported.set(keyOf(one), { release: one.release, defaultsRelease: one.defaultsRelease });
-      if (one.restartPending === true) this.#settled.add(keyOf(one));
+      const { defaultsRelease, release, restartPending } = one;
+      this.#reported.set(keyOf(one), { release, defaultsRelease, restartPending });
+      if (restartPending === true) this.#settled.add(keyOf(one));
       if (duty.duty === 'withheld') this.#replicas.delete(keyOf(one));
-      else if (isRegistered(duty) || (!this.#hasBegun && duty.isAssumed === true)) this.#replicas.add(keyOf(one));
+      else if (isRegistered(duty) || (!this.#first && duty.isAssumed === true)) this.#replicas.add(keyOf(one));
     }
-    this.#hasBegun = true;
+    this.#first ??= groups.flatMap((group) => this.#standingIn(group).map(() => group.application));
+  }
+
+  #standingIn({ members }: Group): Ack[] {
+    return [...members.keys()].filter((one) => this.#replicas.has(keyOf(one)) || this.#settled.has(keyOf(one)));
   }
 
   lastReportOf(one: Process): ReleaseNumbers {
@@ -87,8 +94,9 @@ export class ReplicaRoll {
     const succeeded = endings
       .filter((one) => one.ending === 'lost' && this.#founders.has(keyOf(one)) && !serving.has(one.instanceId))
       .slice(0, [...serving].filter((name) => !this.#founders.has(name)).length);
-    // Once a replica has crashed, or all have been stopped, their successors may crash before they can register.
-    const isDown = !members.some(([one]) => this.#replicas.has(keyOf(one)) || this.#settled.has(keyOf(one)));
+    // Once a replica has crashed or has been stopped, its successors may crash before they can register.
+    const wanted = this.#first!.filter((application) => application === group).length || 1;
+    const isDown = groups.flatMap((each) => this.#standingIn(each)).length < wanted;
     const isShort =
       (isDown && open.length >= CRASH_LOOP_MIN) ||
       endings.some((one) => this.#replicas.has(keyOf(one)) && !succeeded.includes(one));
@@ -97,11 +105,18 @@ export class ReplicaRoll {
 
     const lifeMsOf = (one: Ending): number => (one.endedAtMs ?? NaN) - (this.#sinceMs.get(keyOf(one)) ?? NaN);
     const spreadOf = (values: readonly number[]): number => Math.max(...values) - Math.min(...values);
-    const [livesMs, apartMs] = [crashed.map(lifeMsOf), spreadOf(crashed.map(({ endedAtMs = NaN }) => endedAtMs))];
+    const spanMsOf = (some: readonly Ending[]): number => spreadOf(some.map(({ endedAtMs = NaN }) => endedAtMs));
+    const [livesMs, apartMs] = [crashed.map(lifeMsOf), spanMsOf(crashed)];
     const successors = crashed.filter((one) => !this.#founders.has(keyOf(one)));
     const isLeak =
       crashed.length > members.length / 2 && apartMs >= SURVIVAL_MS_MIN && spreadOf(livesMs) <= apartMs / 3;
-    const isLikely = successors.length > 1 || (successors.length === 0 && isLeak);
+    // A replica that waited for a restart has never run the release.
+    const isAtStart = !endings.some(
+      (one) => this.#founders.has(keyOf(one)) && this.#reported.get(keyOf(one))?.restartPending !== true,
+    );
+    // No running process can confirm failed starts, so those must outlast a dependency that is starting too.
+    const isLoop = successors.length > 1 && (!isAtStart || spanMsOf(successors) >= FAILURE_MS);
+    const isLikely = isLoop || (successors.length === 0 && isLeak);
     const lifeMs = successors.length === 0 ? 0 : Math.min(...successors.map((one) => lifeMsOf(one) || 0));
     const names = [...new Set(crashed.map(({ instanceId }) => instanceId))];
     return {
@@ -109,7 +124,10 @@ export class ReplicaRoll {
       crashed: names,
       text: `${listed(names)} of ${group} ended abruptly, as in a crash or a stop that does not close Corral`,
       survivalMs: isLikely ? Math.min(SURVIVAL_MS_MAX, Math.max(SURVIVAL_MS_MIN, 3 * lifeMs)) : undefined,
-      isRepeatable: successors.length > 0 && endings.some((one) => this.#founders.has(keyOf(one))),
+      bystanders: isAtStart
+        ? new Set(members.flatMap(([one]) => (this.#founders.has(keyOf(one)) ? one.instanceId : [])))
+        : undefined,
+      isRepeatable: successors.length > 0 && !isAtStart,
       isTotal:
         members.length === 0 &&
         crashed.length - successors.length > 1 &&

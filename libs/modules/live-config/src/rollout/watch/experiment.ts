@@ -31,6 +31,8 @@ export interface Suspicion {
   /** How long a replica must survive on the earlier release. It is absent if the crashes prove nothing. */
   readonly survivalMs?: number | undefined;
   readonly crashed?: readonly string[];
+  /** If only new processes have crashed, these are the older ones, which show nothing by surviving. */
+  readonly bystanders?: ReadonlySet<string> | undefined;
   /** Whether a running process would soon crash again on the release, if that is the cause. A leak or a bad start would not show. */
   readonly isRepeatable?: boolean;
   /** Whether the release has ended every replica as it arrived, so that none is left to go back. */
@@ -83,7 +85,8 @@ export class Experiment {
     const worse = findWorseRoutes(this.#history.windows([]), { own: seen, others: new Map() }, HARM);
     const harm = worse.find((each) => !isKnown(each));
     if (harm !== undefined && harm.level !== 'suspected') return `made it worse (${harm.text})`;
-    const survivor = finding ? undefined : this.#survivorAmong(back, ms, survivalMs);
+    const witnesses = back.filter(({ name }) => suspicion.bystanders?.has(name) !== true);
+    const survivor = finding ? undefined : this.#survivorAmong(witnesses, ms, survivalMs);
     if (survivor !== undefined && harm === undefined && suspicion.isRepeatable === true)
       return this.#return([survivor]);
     const result = finding ? this.#compare(finding) : survivor && HELPED;

@@ -253,6 +253,47 @@ it('rolls back a release on which the stopped replicas cannot start again, and n
   expect(watch(2, () => ({}), restart).restores).toBe(1);
 });
 
+describe.each([false, true])(
+  'if one replica of three is stopped (the others need a restart: %s), the watch',
+  (isPending) => {
+    function stopOne(startsAt: (second: number) => boolean) {
+      const restart = (fleet: SimulatedFleet): void => {
+        if (fleet.second === -1) for (const each of fleet.alive) each.restartPending = isPending;
+        if (fleet.second === 20) fleet.replicas.pop();
+        if (fleet.second < 20 || !startsAt(fleet.second) || fleet.alive.length > 2) return;
+        const started = fleet.start(`web-${fleet.second}`, { duty: 'serving', isAssumed: true });
+        if (started.release === 2) started.diedAtS = fleet.second;
+      };
+      return watch(3, () => ({}), restart);
+    }
+
+    it('rolls back a release on which its successor cannot start', () => {
+      expect(stopOne((second) => second % 5 === 0).restores).toBe(1);
+    });
+
+    it('keeps a release although three scripts fail, because no process has started on the earlier one', () => {
+      expect(stopOne((second) => [30, 55, 80].includes(second)).restores).toBeUndefined();
+    });
+  },
+);
+
+it.each([false, true])(
+  'keeps a release if the replicas (killed: %s) start half a minute before their database',
+  (areKilled) => {
+    const restart = (fleet: SimulatedFleet): void => {
+      if (fleet.second === -1) for (const each of fleet.alive) each.restartPending = true;
+      if (fleet.second === 20 && areKilled) for (const each of fleet.alive) each.diedAtS = -60;
+      else if (fleet.second === 20) fleet.replicas = [];
+      if (fleet.second <= 20 || fleet.second % 5 !== 0 || fleet.alive.length > 0) return;
+      // A start that fails is reported at once.
+      if (fleet.second < 50) fleet.start(`web-${fleet.second}`, { duty: 'serving', isAssumed: true }).diedAtS = -60;
+      else fleet.start('web-2');
+    };
+    const ended = watch(2, () => ({}), restart);
+    expect([ended.restores, ended.result]).toEqual([undefined, undefined]);
+  },
+);
+
 it('does not blame the earlier release for a process that was dead when it was sent back', () => {
   const sentBack = new Set<string>();
   const restart = (fleet: SimulatedFleet): void => {
