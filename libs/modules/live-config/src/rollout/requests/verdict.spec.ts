@@ -159,3 +159,16 @@ it.each([
   expect(reachingAt(Infinity)).toMatchObject({ isStopped: false, second: 296, unseen: [words] });
   expect(reachingAt(100)).toMatchObject({ isStopped: false, second: 106, unseen: undefined });
 });
+
+it.each([1, 2])(
+  'stops a release that breaks a job, although the canary had only %d of its ten earlier runs',
+  (count) => {
+    const pastRuns = [count, 10 - count];
+    const ended = release(2, (counter, isOn, second) => {
+      counter.count('served', 5, 'GET /items');
+      if (isOn && second >= 100 && second % 60 === 40) counter.count('failed', 1, 'job export');
+      if (second === -60) counter.count('served', pastRuns.shift()!, 'job export');
+    });
+    expect(ended).toMatchObject({ isStopped: true, objection: expect.stringContaining('job export failed') });
+  },
+);

@@ -3,6 +3,8 @@ import { pooled, shareOf } from './chance.js';
 import {
   ALL_REQUESTS,
   countOf,
+  FAILED,
+  JOB_PREFIX,
   mergeRoutes,
   REPORTS,
   type RouteHistograms,
@@ -57,7 +59,11 @@ export class RouteHistory {
     const pastOf = (isCanary: boolean): RouteHistograms =>
       mergeRoutes([...this.#pasts].flatMap(([name, past]) => (this.#canaries.has(name) === isCanary ? [past] : [])));
     const [own, others] = [pastOf(true), pastOf(false)];
-    return { own: new Map([...others, ...own]), others };
+    // The replicas share the few runs of a job, so all of them make its past, unless it has failed on the canaries' hosts before.
+    const jobs = [...mergeRoutes([own, others])].filter(
+      ([name]) => name.startsWith(JOB_PREFIX) && !own.get(name)?.[FAILED],
+    );
+    return { own: new Map([...others, ...own, ...jobs]), others };
   }
 
   /**
