@@ -28,5 +28,5 @@ export type { InstanceState } from './features/registry/history/instance-state.j
 export type { InstanceEvent, InstanceEvents } from './features/registry/history/service-history.js';
 export type { Grant, Role } from '@corral/api/internal';
 export type { IdentityStatus } from './features/identity/identity.service.js';
-export type { MeshStatus, ProxyStatus, ServicePolicy } from '@corral/xds/internal';
+export type { MeshStatus, ProxyStatus, ServicePolicy } from '@corral/xds';
 export type * from './features/tokens/responses.js';

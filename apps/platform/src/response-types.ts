@@ -11,7 +11,7 @@ import type * as configInternal from '@corral/live-config/internal';
 import type * as mesh from '@corral/mesh';
 import type * as registry from '@corral/registry';
 import type * as sharding from '@corral/sharding';
-import type { MeshStatus, ProxyStatus, ServicePolicy } from '@corral/xds/internal';
+import type { MeshStatus, ProxyStatus, ServicePolicy } from '@corral/xds';
 import type * as admin from './features/admin/responses.js';
 import type { IdentityStatus } from './features/identity/identity.service.js';
 import type { InstanceEvents } from './features/registry/history/service-history.js';

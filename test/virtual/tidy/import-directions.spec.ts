@@ -20,7 +20,7 @@ const planted: readonly (readonly [rule: string, file: string, text: string])[] 
   ['platform-features', 'apps/platform/src/features/upward.ts', use('../protocols/inside.js')],
   ['platform-protocols', 'apps/platform/src/protocols/upward.ts', use('../inside.js')],
   ['modules-know-no-protocol', 'libs/modules/live-config/src/knows-mesh.ts', use('@corral/mesh')],
-  ['modules-know-no-protocol', 'libs/modules/registry/src/knows-consul.ts', use('@corral/consul/internal')],
+  ['modules-know-no-protocol', 'libs/modules/registry/src/knows-consul.ts', use('@corral/consul')],
   ['services-load-no-server', 'libs/services/sdk/src/server-entry.ts', use('@corral/live-config/server')],
   ['services-load-no-server', 'libs/api/api/src/server-entry.ts', use('@corral/live-config/server')],
   ['services-load-no-server', 'libs/modules/live-config/src/loads-server.ts', use('./server/inside.js')],

@@ -1,7 +1,7 @@
 /** What a survey finds out about an installation. The rules judge it, without any I/O. */
 import type { MemberProblem } from '@corral/net';
 import type { NameCollision } from '@corral/recipes/internal';
-import type { UnservedVersion } from '@corral/xds/internal';
+import type { UnservedVersion } from '@corral/xds';
 
 /** How a port treats a caller without credentials. `rejected` means that the port asks for a certificate, a login or a token. */
 export type StrangerAccess = 'served' | 'rejected';

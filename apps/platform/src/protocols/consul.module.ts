@@ -4,7 +4,7 @@ import {
   type ConsulServer,
   type HttpTransport,
   loadConsulApi,
-} from '@corral/consul/internal';
+} from '@corral/consul';
 import { type DynamicModule, Inject, Injectable, Module, type Type } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { AdmissionControl, logLevelOf } from '../core/admission/admission-control.js';

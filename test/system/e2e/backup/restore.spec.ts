@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from '@corral/client';
 import { publish, subscribe } from '@corral/live-config';
 import { Mutex, Queue } from '@corral/recipes';
-import { GrantLeases } from '@corral/presence/internal';
+import { GrantLeases } from '@corral/presence';
 import { EventLog } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import { LeaseKeeper } from '@corral/registry/internal';

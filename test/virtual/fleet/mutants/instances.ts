@@ -1,7 +1,7 @@
 /** Each mutant takes one rule out of the product. */
 import { Client } from '@corral/client';
 import { TreeCache } from '@corral/recipes';
-import { GrantLeases, LeaseClock, Presence } from '@corral/presence/internal';
+import { GrantLeases, LeaseClock, Presence } from '@corral/presence';
 import { InstanceChecks, LeaseKeeper } from '@corral/registry/internal';
 import { type Mutant, replacing } from './mutant.js';
 

@@ -1,5 +1,5 @@
 import { Option } from '@commander-js/extra-typings';
-import { type ConsulAccess, ConsulClient, ConsulSide, CorralSide, Mirror } from '@corral/consul/internal';
+import { type ConsulAccess, ConsulClient, ConsulSide, CorralSide, Mirror } from '@corral/consul';
 import { decodeText } from '@corral/primitives';
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';

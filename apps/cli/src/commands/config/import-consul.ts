@@ -1,5 +1,5 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import { encodeKeyTable, KEY_TABLE, placeOfKey, scopeOfKey } from '@corral/consul/internal';
+import { encodeKeyTable, KEY_TABLE, placeOfKey, scopeOfKey } from '@corral/consul';
 import { checkScope, describeScope } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';

@@ -1,5 +1,5 @@
 import { type ConfigApi, isProblem } from '@corral/api';
-import { isLooseScope, parseAsTexts } from '@corral/consul/internal';
+import { isLooseScope, parseAsTexts } from '@corral/consul';
 import type { DocumentKey, Scope } from '@corral/live-config';
 import {
   describeScope,

@@ -8,7 +8,7 @@ import {
   placeOfKey,
   PROPERTIES_DOCUMENT,
   ScopeKeys,
-} from '@corral/consul/internal';
+} from '@corral/consul';
 import { type DocumentFormat, InvalidInputError } from '@corral/live-config';
 import { describeScope, documentId, ENCRYPT_MARK } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';

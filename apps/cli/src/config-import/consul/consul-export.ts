@@ -1,4 +1,4 @@
-import { isUint64, type KeyValue, keyValueOf } from '@corral/consul/internal';
+import { isUint64, type KeyValue, keyValueOf } from '@corral/consul';
 import { CommandFailedError } from '../../command.js';
 import type { SourceFile } from '../imported-document.js';
 import { some } from '../source.js';

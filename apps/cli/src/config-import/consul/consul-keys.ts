@@ -9,7 +9,7 @@ import {
   placeOfKey,
   PROPERTIES_DOCUMENT,
   scopeOfKey,
-} from '@corral/consul/internal';
+} from '@corral/consul';
 import type { Scope } from '@corral/live-config';
 import { describeScope, documentId, ENCRYPT_MARK } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';

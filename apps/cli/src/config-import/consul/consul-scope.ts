@@ -9,7 +9,7 @@ import {
   secretId,
   secretNamesOf,
   textsByName,
-} from '@corral/consul/internal';
+} from '@corral/consul';
 import type { DocumentKey, Scope } from '@corral/live-config';
 import {
   describeScope,

@@ -5,7 +5,7 @@ import {
   isPropertyName,
   placeOfKey,
   PROPERTIES_DOCUMENT,
-} from '@corral/consul/internal';
+} from '@corral/consul';
 import { propertiesText } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import type { ExportedKey } from './consul-export.js';

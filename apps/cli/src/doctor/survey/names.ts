@@ -3,7 +3,7 @@ import type { PlatformConfig } from '@corral/platform';
 import { loadPlatformConfiguration } from '@corral/platform/internal';
 import { silentLogger } from '@corral/primitives';
 import { readNameCollisions } from '@corral/recipes/internal';
-import { loadUnservedVersions } from '@corral/xds/internal';
+import { loadUnservedVersions } from '@corral/xds';
 import type { PartialFacts } from '../facts.js';
 import type { Credentials } from './client-port.js';
 import { readPlainSecrets } from './plain-secrets.js';

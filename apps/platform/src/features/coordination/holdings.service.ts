@@ -12,7 +12,7 @@ import {
   theLock,
   znodeOf,
 } from '@corral/api/internal';
-import { type GrantLease, GrantLeases, LeaseEndedError } from '@corral/presence/internal';
+import { type GrantLease, GrantLeases, LeaseEndedError } from '@corral/presence';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';

@@ -9,7 +9,7 @@ import {
 } from '@corral/api/internal';
 import { BadVersionError } from '@corral/client';
 import { layoutOf, writeUnlessChanged } from '@corral/failover/internal';
-import { type GrantLease, GrantLeases, type HolderData, LeaseEndedError } from '@corral/presence/internal';
+import { type GrantLease, GrantLeases, type HolderData, LeaseEndedError } from '@corral/presence';
 import { compareAndSet } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

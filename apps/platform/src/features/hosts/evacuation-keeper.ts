@@ -1,7 +1,7 @@
 import { isProblem } from '@corral/api';
 import { EVACUATION_WORK_MS, Evacuations } from '@corral/api/internal';
 import { pauseUnlessAborted, withinTimeout } from '@corral/client/internal';
-import { PlatformJob } from '@corral/presence/internal';
+import { PlatformJob } from '@corral/presence';
 import { Registry } from '@corral/registry';
 import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 import type { Logger } from 'pino';

@@ -1,5 +1,5 @@
 import type { AssignedShard } from '@corral/api';
-import type { GrantLease } from '@corral/presence/internal';
+import type { GrantLease } from '@corral/presence';
 import { LeasedWorkers } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

@@ -1,6 +1,6 @@
 import { ProblemError, type WorkerLease } from '@corral/api';
 import { CallTimeoutError } from '@corral/client';
-import { type GrantLease, LeaseEndedError } from '@corral/presence/internal';
+import { type GrantLease, LeaseEndedError } from '@corral/presence';
 import { LeasedWorkers } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

@@ -1,5 +1,5 @@
 import { SHARDING } from '@corral/api/internal';
-import { GrantLeases } from '@corral/presence/internal';
+import { GrantLeases } from '@corral/presence';
 import { LeasedWorkers } from '@corral/sharding/internal';
 import { Module } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

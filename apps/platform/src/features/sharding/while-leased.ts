@@ -1,5 +1,5 @@
 import { ProblemError } from '@corral/api';
-import { LeaseEndedError } from '@corral/presence/internal';
+import { LeaseEndedError } from '@corral/presence';
 
 /**
  * Awaits work for a leased worker, and converts the end of its lease to a problem. @throws ProblemError not-found when the lease has ended

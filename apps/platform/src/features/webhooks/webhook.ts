@@ -1,7 +1,7 @@
 import { inBatches } from '@corral/api/internal';
 import type { Client } from '@corral/client';
 import { linkSignals, pause } from '@corral/client/internal';
-import { PlatformJob, type Term as JobTerm } from '@corral/presence/internal';
+import { PlatformJob, type Term as JobTerm } from '@corral/presence';
 import { backoffMs, describeError, jitteredMs, type Logger } from '@corral/primitives';
 import { type EventLog, isKindPattern, type TimelineEvent } from '@corral/recipes/internal';
 import type { WebhookSpec } from '../../core/settings/webhooks.js';

@@ -1,5 +1,5 @@
 import { HostClock } from '@corral/client/internal';
-import type { DiscoveryMessage, Proxy } from '@corral/xds/internal';
+import type { DiscoveryMessage, Proxy } from '@corral/xds';
 import { Inject, Injectable } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';

@@ -3,7 +3,7 @@ import { authorize, type Requester } from '@corral/api/internal';
 import type { ClientHost, HostClock } from '@corral/client/internal';
 import { CertificateAuthority, type IssuedCertificate, renewalDelayMs } from '@corral/identity';
 import { describeError } from '@corral/primitives';
-import { EncodedResource, NO_SECRETS, type Proxy, type ProxySecrets, SecretSources } from '@corral/xds/internal';
+import { EncodedResource, NO_SECRETS, type Proxy, type ProxySecrets, SecretSources } from '@corral/xds';
 import { Inject, Injectable } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';

@@ -3,7 +3,7 @@ import { ConfigStore } from '@corral/live-config';
 import { type Ack, loadTrafficCheck, TRAFFIC_APPLICATION } from '@corral/live-config/internal';
 import { SessionlessSubscribers } from '@corral/live-config/server';
 import { inboundPolicy, securityOf } from '@corral/mesh';
-import { type MeshStatus, type ProxyFacts, type ProxyStatus, SecretSources } from '@corral/xds/internal';
+import { type MeshStatus, type ProxyFacts, type ProxyStatus, SecretSources } from '@corral/xds';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';

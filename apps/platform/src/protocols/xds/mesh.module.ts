@@ -1,7 +1,7 @@
 import { Failover } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
 import { Registry } from '@corral/registry';
-import { MeshGroups, MeshReleases, MeshServices, SecretSources } from '@corral/xds/internal';
+import { MeshGroups, MeshReleases, MeshServices, SecretSources } from '@corral/xds';
 import { Module, type OnApplicationShutdown } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';

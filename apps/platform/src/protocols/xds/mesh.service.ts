@@ -10,7 +10,7 @@ import {
   type ProxyServerDependencies,
   SecretSources,
   useProtoOptions,
-} from '@corral/xds/internal';
+} from '@corral/xds';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';

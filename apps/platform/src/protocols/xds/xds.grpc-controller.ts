@@ -6,7 +6,7 @@ import {
   type ProxyConnection,
   ProxyMessages,
   proxyOf,
-} from '@corral/xds/internal';
+} from '@corral/xds';
 import { Controller } from '@nestjs/common';
 import { Ctx, GrpcStreamCall } from '@nestjs/microservices';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

@@ -1,7 +1,7 @@
 /** Locks, semaphores and elections on a direct connection. They use the same znodes as the recipes do. */
 import { CallTimeoutError, type Client, isConnected } from '@corral/client';
 import { Election, ForeignZnodeError, type Grant, GrantLostError, Mutex, Semaphore } from '@corral/recipes';
-import { TooManyLeasesError } from '@corral/presence/internal';
+import { TooManyLeasesError } from '@corral/presence';
 import { CONFIRMATIONS_PER_INTERVAL, isRevokedPath, listJobs, readContenders } from '@corral/recipes/internal';
 import {
   type AcquireRequest,

@@ -1,6 +1,6 @@
 import { type Client, isConnected, type Timers } from '@corral/client';
 import { type Logger, messageOf } from '@corral/primitives';
-import { WorkingTime } from '@corral/presence/internal';
+import { WorkingTime } from '@corral/presence';
 import { whole } from '../check-value.js';
 import { hasChecks, PROBE_DEFAULTS } from '../checks/check-results.js';
 import { CheckLeases } from '../checks/check-leases.js';

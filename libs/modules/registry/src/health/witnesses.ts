@@ -4,7 +4,7 @@
  * owner's probes pass again. An instance therefore fails by silence only if two platforms cannot reach it.
  */
 import type { Timers } from '@corral/client';
-import type { PlatformDescription, PlatformMembership } from '@corral/presence/internal';
+import type { PlatformDescription, PlatformMembership } from '@corral/presence';
 
 /** These limits keep a report small. A platform with more silent instances hands all of its own over. */
 const SILENT_MAX = 500;

@@ -1,5 +1,5 @@
 import { Queue } from '@corral/primitives';
-import { largeFleet } from '@corral/presence/internal';
+import { largeFleet } from '@corral/presence';
 
 /** Bounds the reads and writes of leases that are under way at once, as when a whole data centre has fallen silent. */
 export class WorkQueue {

@@ -1,6 +1,6 @@
 import type { Client } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
-import type { PlatformDescription } from '@corral/presence/internal';
+import type { PlatformDescription } from '@corral/presence';
 import { objectIn } from '../instance/curator-json.js';
 import type { Layout } from '../layout.js';
 

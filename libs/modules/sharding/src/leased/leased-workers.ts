@@ -1,6 +1,6 @@
 import { BadVersionError, type CallOptions, type Client } from '@corral/client';
 import { Mutex } from '@corral/recipes';
-import { type GrantLease, type GrantLeases, type HolderData, LeaseEndedError } from '@corral/presence/internal';
+import { type GrantLease, type GrantLeases, type HolderData, LeaseEndedError } from '@corral/presence';
 import { UnknownGroupError } from '../group/errors.js';
 import type { Worker } from '../model/worker.js';
 import type { Holdings } from '../protocol/group-state.js';

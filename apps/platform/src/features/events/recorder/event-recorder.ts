@@ -1,7 +1,7 @@
 import { ConnectionLossError, isConnected } from '@corral/client';
 import { pauseUnlessAborted } from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
-import { PlatformJob, type Term } from '@corral/presence/internal';
+import { PlatformJob, type Term } from '@corral/presence';
 import { EVENT_PATHS, prepareEvents } from '@corral/recipes/internal';
 import type { BackgroundTask } from '../../background/background-tasks.js';
 import { LogWriter, type Retention } from './log-writer.js';

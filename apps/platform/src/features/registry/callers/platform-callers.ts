@@ -13,7 +13,7 @@ import {
   sumEdges,
   usageOf,
 } from '@corral/registry/internal';
-import type { ProxyCaller } from '@corral/xds/internal';
+import type { ProxyCaller } from '@corral/xds';
 import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../../core/core.tokens.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';

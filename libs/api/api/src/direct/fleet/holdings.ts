@@ -1,5 +1,5 @@
 import { type Client, NoAuthError } from '@corral/client';
-import { decodeLease, LEASES_PATH } from '@corral/presence/internal';
+import { decodeLease, LEASES_PATH } from '@corral/presence';
 import { isLeasedPath, jobLockPathOf, JOBS_PATH, readContenders } from '@corral/recipes/internal';
 import type { Located } from '@corral/registry/internal';
 import { HOLDING_KINDS, type HoldingKind, pluralOf } from '../../contract/coordination/coordination.js';

@@ -1,7 +1,7 @@
 import { type Client, ClientClosedError } from '@corral/client';
 import { keepTrying, pauseUnlessAborted, type RetryPolicy } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
-import { type LeaseSearch, type PlatformMembership, Presence } from '@corral/presence/internal';
+import { type LeaseSearch, type PlatformMembership, Presence } from '@corral/presence';
 import { hash64 } from '@corral/recipes/internal';
 import { type Ack, encodeAck } from '../../layout/ack.js';
 import { limits } from '../../limits.js';

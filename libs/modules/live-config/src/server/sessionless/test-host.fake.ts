@@ -1,5 +1,5 @@
 import type { Client } from '@corral/client';
-import { PlatformMembership } from '@corral/presence/internal';
+import { PlatformMembership } from '@corral/presence';
 import { silentLogger } from '@corral/primitives';
 import { SessionlessSubscribers, type SessionlessSubscribersOptions } from './sessionless-subscribers.js';
 
