@@ -1,5 +1,5 @@
-import { HostClock } from '@corral/client/internal';
 import type { AuditOpener } from '@corral/platform';
+import { HostClock } from '@corral/timing';
 
 const FILE_BYTES_MAX = 104_857_600;
 const FILES_MAX = 30;

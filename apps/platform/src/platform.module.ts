@@ -1,4 +1,4 @@
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { type BeforeApplicationShutdown, type DynamicModule, Module } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import type { Server } from 'node:http';
@@ -7,10 +7,12 @@ import { CoreModule } from './core/core.module.js';
 import type { Host } from './core/host/host.js';
 import type { PlatformConfig } from './core/settings/load-platform-configuration.js';
 import { AdminModule } from './features/admin/admin.module.js';
+import { BackgroundModule } from './features/background/background.module.js';
 import { ConfigModule } from './features/config/config.module.js';
 import { CoordinationModule } from './features/coordination/coordination.module.js';
 import { EventsModule } from './features/events/events.module.js';
 import { FailoverModule } from './features/failover/failover.module.js';
+import { HostsModule } from './features/hosts/hosts.module.js';
 import { IdentityModule } from './features/identity/identity.module.js';
 import { LinkModule } from './features/link/link.module.js';
 import { NamesModule } from './features/names/names.module.js';
@@ -20,12 +22,10 @@ import { ShardingModule } from './features/sharding/sharding.module.js';
 import { StopsModule } from './features/stops/stops.module.js';
 import { TokensModule } from './features/tokens/tokens.module.js';
 import { WebhooksModule } from './features/webhooks/webhooks.module.js';
-import { BackgroundModule } from './features/background/background.module.js';
 import { PrometheusModule } from './protocols/prometheus/prometheus.module.js';
 import { MeshModule } from './protocols/xds/mesh.module.js';
 import { GrpcModule } from './transport/grpc/grpc.module.js';
 import { HttpModule } from './transport/http/http.module.js';
-import { HostsModule } from './features/hosts/hosts.module.js';
 
 /** How long requests under way may take once the platform stops. */
 const DRAIN_MS_MAX = 3_000;

@@ -1,4 +1,4 @@
-import { unlessAborted } from '@corral/client/internal';
+import { unlessAborted } from '@corral/timing';
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import type { Duplex } from 'node:stream';

@@ -1,7 +1,7 @@
-import { unlessAborted } from '@corral/client/internal';
 import type { TestHost } from '@corral/client/testing';
 import type { Host, Listeners } from '@corral/platform/internal';
 import { networkProbes, portOf, type Probe } from '@corral/registry/internal';
+import { unlessAborted } from '@corral/timing';
 import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
 import { fetchOver } from './memory-fetch.js';

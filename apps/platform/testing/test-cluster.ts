@@ -1,6 +1,6 @@
 import type { Client, ClientOptions } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
 import { seeded, TestEnsemble, type TestHost, type TestHostOptions } from '@corral/client/testing';
+import type { HostClock } from '@corral/timing';
 import type { Server } from 'node:net';
 import { inspect } from 'node:util';
 import { fetchOver } from './memory-fetch.js';

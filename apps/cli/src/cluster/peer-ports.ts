@@ -3,7 +3,8 @@
  * nobody can follow it. So each host tries the ports of each other host until it has reached them once, and lists those that it has not.
  */
 import type { Client } from '@corral/client';
-import { HostClock, lastKnownLookup } from '@corral/client/internal';
+import { lastKnownLookup } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { CLUSTER_PATH } from './cluster-store.js';
 import { type Cluster, type ClusterHost, PORTS } from './cluster.js';

@@ -1,6 +1,6 @@
 import { FORWARDED_SIGNALS, isKeyboardSignal } from '@corral/agent/internal';
 import type { Hold } from '@corral/api';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { CommandFailedError, ExitCode } from '../command.js';
 import type { CommandHost } from '../host/command-host.js';
 import type { Guard } from './guard-message.js';

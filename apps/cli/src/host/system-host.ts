@@ -1,7 +1,7 @@
 import { httpGet, httpPost, systemProcesses } from '@corral/agent/internal';
-import { HostClock } from '@corral/client/internal';
 import { commandProbe, grpcProbe, httpProbe, tcpProbe } from '@corral/probes';
 import { ownHostAddresses } from '@corral/recipes/internal';
+import { HostClock } from '@corral/timing';
 import type { ConnectionOptions } from '../ensemble/connection-options.js';
 import { spawnGuard } from '../grants/spawn-guard.js';
 import type { CommandHost } from './command-host.js';

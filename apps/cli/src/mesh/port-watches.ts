@@ -1,6 +1,6 @@
 /** What `corral run --mesh` finds out about its ports while it runs. The watch rejects when the signal aborts. */
-import type { HostClock } from '@corral/client/internal';
 import { backoffMs } from '@corral/primitives';
+import type { HostClock } from '@corral/timing';
 import type { HostPort } from './bootstrap-files.js';
 import type { SidecarPort } from './free-ports.js';
 

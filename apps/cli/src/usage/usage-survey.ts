@@ -1,5 +1,6 @@
 import { CallTimeoutError, NoAuthError, UnimplementedError } from '@corral/client';
-import { type HostClock, readFamilies, readHotPaths } from '@corral/client/internal';
+import { readFamilies, readHotPaths } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { ZnodeFamily } from '@corral/wire';
 import { CommandFailedError } from '../command.js';
 import type { MemberClient } from '../ensemble/member-clients.js';

@@ -1,6 +1,7 @@
 import type { AuthInfo } from '@corral/client';
-import { HostClock, socketTransport } from '@corral/client/internal';
+import { socketTransport } from '@corral/client/internal';
 import { Journal } from '@corral/recipes/internal';
+import { HostClock } from '@corral/timing';
 import {
   type DynamicModule,
   Global,

@@ -1,8 +1,8 @@
 import type { ProblemError } from '@corral/api';
 import type { ChangeListener } from '@corral/api/internal';
-import type { HostClock } from '@corral/client/internal';
 import type { Scope } from '@corral/live-config';
 import type { InstanceIdentity } from '@corral/live-config/internal';
+import type { HostClock } from '@corral/timing';
 
 /** The platform's feed of the traffic documents that one proxy is to see. */
 export interface ConfigFeed {

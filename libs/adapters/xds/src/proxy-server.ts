@@ -1,25 +1,25 @@
 import { authorize, type Caller, invalidField, ownerOf, type Requester } from '@corral/api/internal';
-import { unlessAborted } from '@corral/client/internal';
 import { TRAFFIC_APPLICATION } from '@corral/live-config/internal';
 import type { SessionlessSubscribers } from '@corral/live-config/server';
 import { DENY_ALL } from '@corral/mesh';
+import { unlessAborted } from '@corral/timing';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { MeshGroups } from './endpoints/mesh-groups.js';
 import type { MeshServices } from './endpoints/mesh-services.js';
 import { VisibleServices } from './endpoints/visible-services.js';
+import type { ConfigFeed, XdsPlatform } from './platform.js';
 import { type ProxyCaller, proxyCaller } from './proxy/proxy-caller.js';
 import { ProxyResources } from './proxy/proxy-resources.js';
+import { NO_SECRETS, type SecretSources } from './proxy/proxy-secrets.js';
 import { factsOf, ProxySubscriber } from './proxy/proxy-subscriber.js';
 import type { Proxy } from './proxy/proxy.js';
 import { MeshRelease } from './resources/mesh-release.js';
 import type { MeshReleases } from './resources/mesh-releases.js';
 import type { DiscoveryVariant } from './resources/resource-encoder.js';
-import { NO_SECRETS, type SecretSources } from './proxy/proxy-secrets.js';
 import { AnswerPace } from './stream/answer-pace.js';
 import type { ProxyMessages } from './stream/proxy-messages.js';
 import type { DiscoveryMessage } from './stream/proxy-request.js';
 import { ProxyStream } from './stream/proxy-stream.js';
-import type { ConfigFeed, XdsPlatform } from './platform.js';
 
 /** The stream of a proxy that has sent its first message. */
 export interface ProxyConnection {

@@ -1,4 +1,4 @@
-import { onAbort } from '@corral/client/internal';
+import { onAbort } from '@corral/timing';
 
 /** The registrations, holds and subscriptions that an API ends when it is closed. */
 export class OpenHandles {

@@ -1,9 +1,7 @@
 import type { OptionNames } from '@corral/primitives';
+import { type LinkedSignal, onAbort, systemTimers, timedSignal, type Timers } from '@corral/timing';
 import { checkOptionNames, checkPositive } from './check-option.js';
-import { timedSignal } from './deadline.js';
 import { CallTimeoutError, type UnreachedServer } from './errors/connection-errors.js';
-import { type LinkedSignal, onAbort } from './on-abort.js';
-import { systemTimers, type Timers } from './ports/timers.js';
 
 /** Limits how long a call may wait. The server may still carry out a request that was sent before the wait ended. */
 export interface CallOptions {

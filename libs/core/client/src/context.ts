@@ -1,8 +1,8 @@
 import { pathFault, sequentialPathFault } from '@corral/model';
+import type { Timers } from '@corral/timing';
 import { CreationAcls } from './acl/creation-acls.js';
 import { type CallClient, type CallOptions, withinTimeout } from './call-options.js';
 import { InvalidPathError, type UnreachedServer } from './errors/connection-errors.js';
-import type { Timers } from './ports/timers.js';
 import type { Operation, RequestParts } from './requests/request.js';
 import { submit } from './requests/submit.js';
 import type { SessionDriver } from './session/session-driver.js';

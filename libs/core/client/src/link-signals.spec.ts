@@ -1,6 +1,6 @@
-import { getEventListeners } from 'node:events';
+import { linkSignals } from '@corral/timing';
 import { describe, expect, it } from '@jest/globals';
-import { linkSignals } from './on-abort.js';
+import { getEventListeners } from 'node:events';
 
 describe('a signal made of two', () => {
   it.each([0, 1])('is aborted with the reason of number %i, before or after it is made', (which) => {

@@ -1,7 +1,8 @@
-import { randomBytes } from 'node:crypto';
-import { type ConnectionOptions, createSecureContext } from 'node:tls';
 import { type Acl, OPEN_ACL } from '@corral/model';
 import { kindOf, type KnownNames, type Logger, type OptionNames } from '@corral/primitives';
+import { systemTimers, type Timers } from '@corral/timing';
+import { randomBytes } from 'node:crypto';
+import { type ConnectionOptions, createSecureContext } from 'node:tls';
 import {
   checkAcl,
   checkCredential,
@@ -13,12 +14,11 @@ import { InvalidOptionError } from './errors/connection-errors.js';
 import { logWarnings } from './log-warnings.js';
 import { type ClientHost, clientHostOf } from './ports/client-host.js';
 import { TcpTransport } from './ports/tcp-transport.js';
-import { systemTimers, type Timers } from './ports/timers.js';
 import type { Transport } from './ports/transport.js';
 import { type ConnectString, parseConnectString } from './session/connect-string.js';
 import type { AuthInfo } from './session/credentials.js';
-import type { RequestTracer } from './tracing/request-tracer.js';
 import { parseCredentials } from './session/parse-credentials.js';
+import type { RequestTracer } from './tracing/request-tracer.js';
 
 /** The options of a client. Only `connect` is required. */
 export interface ClientOptions {

@@ -1,5 +1,5 @@
 import type { ChannelListener, Transport } from '@corral/client';
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import type { VirtualTimers } from './virtual-timers.js';
 
 interface HostTimer {

@@ -1,11 +1,6 @@
 import { type CallOptions, ClientClosedError } from '@corral/client';
-import {
-  type CallClient,
-  checkOptionNames,
-  type OptionNames,
-  unlessAborted,
-  withinTimeout,
-} from '@corral/client/internal';
+import { type CallClient, checkOptionNames, type OptionNames, withinTimeout } from '@corral/client/internal';
+import { unlessAborted } from '@corral/timing';
 import type { Active, GroupStatus } from './group/group-status.js';
 
 /** How to open and close a connection to the active. */

@@ -7,10 +7,10 @@ import {
   type OptionNames,
   SIGNAL_OPTION,
   undefinedIfMissing,
-  unlessAborted,
   withinTimeout,
 } from '@corral/client/internal';
 import { encodeRecord } from '@corral/primitives';
+import { unlessAborted } from '@corral/timing';
 import { hostname } from 'node:os';
 import { ActiveConnection, type ConnectionOptions } from './active-connection.js';
 import { isEmptyBesideData, NEVER_PROMOTE } from './decision/eligibility.js';

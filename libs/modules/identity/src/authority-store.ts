@@ -1,7 +1,7 @@
 import { type Client, NodeExistsError, type Znode } from '@corral/client';
-import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import { decodeRecord, describeError, encodeRecord, type Logger, newerRecordError } from '@corral/primitives';
 import { isOvertaken } from '@corral/recipes/internal';
+import { keepTrying, type RetryPolicy } from '@corral/timing';
 import { AuthorityUnavailableError } from './errors.js';
 import type { Authority } from './rotation.js';
 

@@ -1,6 +1,6 @@
 import type { Client } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
 import { Listeners, type Logger, silentLogger } from '@corral/primitives';
+import type { HostClock } from '@corral/timing';
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { AuthorityStore, type Cipher } from './authority-store.js';
 import { AuthorityUnavailableError, RotationConflictError } from './errors.js';

@@ -1,7 +1,7 @@
 import { type Client, type ClientOptions, systemTimers } from '@corral/client';
-import { HostClock } from '@corral/client/internal';
 import { TestEnsemble, type TestEnsembleOptions } from '@corral/client/testing';
 import { silentLogger } from '@corral/primitives';
+import { HostClock } from '@corral/timing';
 import type { ConfigClient } from './ensemble/client-port.js';
 import type { Scope } from './names.js';
 import { ConfigStore } from './store/config-store.js';

@@ -1,5 +1,5 @@
 import type { Client } from '@corral/client';
-import { pauseUnlessAborted } from '@corral/client/internal';
+import { pauseUnlessAborted } from '@corral/timing';
 
 /**
  * Resolves after `delayMs`, or as soon as the client is closed, so that the timer does not keep the process alive. @throws the signal's

@@ -1,13 +1,13 @@
 /** An ensemble with platforms on it: the same assertions run on Corral and on Apache ZooKeeper. */
-import { HostClock } from '@corral/client/internal';
+import { Client, type ClientOptions } from '@corral/client';
+import { HostClock } from '@corral/timing';
 import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
-import { Client, type ClientOptions } from '@corral/client';
-import { PlatformStage } from '../../../virtual/contract/support/platform-stage.js';
 import type { RunningServer } from '../../../harness/index.js';
 import { until } from '../../../harness/until.js';
 import { GrpcApi } from '../../../virtual/contract/support/grpc-client.js';
 import { HttpApi, OVER_SOCKETS } from '../../../virtual/contract/support/http-api.js';
+import { PlatformStage } from '../../../virtual/contract/support/platform-stage.js';
 import { ANY_PORTS, PlatformProcess } from './platform-process.js';
 
 /** One coordinator and the platforms that were started on it. */

@@ -1,10 +1,10 @@
-import { afterAll, afterEach, beforeAll, beforeEach, expect, jest } from '@jest/globals';
 import type { Client } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
 import type { TestHost } from '@corral/client/testing';
 import { KeyRing } from '@corral/live-config';
 import { TestCluster, type TestPlatform } from '@corral/platform/testing';
 import type { Probe, TcpTarget } from '@corral/probes';
+import type { HostClock } from '@corral/timing';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, jest } from '@jest/globals';
 import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

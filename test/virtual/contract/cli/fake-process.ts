@@ -1,5 +1,5 @@
 import { OutputTail, type ProcessExit, type StartedProcess } from '@corral/agent/internal';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { constants } from 'node:os';
 
 /** What a fake program does when it starts. By default, it runs until a signal ends it. */

@@ -1,5 +1,5 @@
 /** A worker of shards without Corral's libraries, as a program in any language is one. */
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { GrpcApi, GrpcMessages } from '../support/grpc-client.js';
 import type { HttpApi } from '../support/http-api.js';
 import type { ShardJournal } from './shard-journal.js';

@@ -1,6 +1,6 @@
 import type { Driver, Watchdog } from '@corral/agent';
 import type { Condition, Position } from '@corral/failover';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 
 /** A database with a role and a position, and the watchdog beside it. Both keep running while their agent is frozen or dead. */
 export class FakeDatabase {

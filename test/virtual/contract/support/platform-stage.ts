@@ -1,9 +1,9 @@
 import type { Client, ClientOptions } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { Server } from 'node:net';
+import type { until } from '../../../harness/until.js';
 import type { GrpcApi } from './grpc-client.js';
 import type { HttpApi } from './http-api.js';
-import type { until } from '../../../harness/until.js';
 
 const PLATFORMS = '/corral/registry/platforms';
 

@@ -1,5 +1,4 @@
 import type { Client, ClientOptions } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
 import type { TestHost } from '@corral/client/testing';
 import { PlatformClient, type PlatformClientOptions } from '@corral/platform-client';
 import {
@@ -8,10 +7,11 @@ import {
   type TestPlatform,
   type TestPlatformOptions,
 } from '@corral/platform/testing';
+import type { HostClock } from '@corral/timing';
 import type { Server } from 'node:net';
+import type { until } from '../../../harness/until.js';
 import { GrpcApi } from './grpc-client.js';
 import { HttpApi } from './http-api.js';
-import type { until } from '../../../harness/until.js';
 import { MemoryChannel } from './memory-channel.js';
 import { PlatformStage, type StagedPlatform } from './platform-stage.js';
 

@@ -1,8 +1,8 @@
 /** The real failover agent beside a simulated database server. */
 import { type Driver, runFailoverAgent, type Watchdog } from '@corral/agent';
-import { pause } from '@corral/client/internal';
 import type { TestHost } from '@corral/client/testing';
 import type { Inspection, Lifecycle } from '@corral/failover';
+import { pause } from '@corral/timing';
 import type { DatabaseGroup, DatabaseServer } from '../world/database.js';
 import type { Dice } from '../world/dice.js';
 import type { World } from '../world/world.js';

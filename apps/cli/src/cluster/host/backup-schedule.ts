@@ -1,5 +1,5 @@
-import { HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
+import { HostClock, pauseUnlessAborted } from '@corral/timing';
 import { execFile } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
 import { promisify } from 'node:util';

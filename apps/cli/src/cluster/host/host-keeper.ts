@@ -1,7 +1,8 @@
 import { Client } from '@corral/client';
-import { endsWithin, HostClock, isCurrent, pauseUnlessAborted } from '@corral/client/internal';
+import { isCurrent } from '@corral/client/internal';
 import { MEMBER_CERTIFICATE_NAME } from '@corral/coordinator';
 import { describeError, type Logger } from '@corral/primitives';
+import { endsWithin, HostClock, pauseUnlessAborted } from '@corral/timing';
 import { changeMembers } from '../change-members.js';
 import type { ClusterDirectory } from '../cluster-directory.js';
 import { changeRecord, CLUSTER_PATH, loadCluster } from '../cluster-store.js';

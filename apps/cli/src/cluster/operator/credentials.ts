@@ -1,5 +1,5 @@
-import { HostClock } from '@corral/client/internal';
 import { makeToken } from '@corral/platform/internal';
+import { HostClock } from '@corral/timing';
 import { rmSync } from 'node:fs';
 import { closeTree } from '../../acls/change-acls.js';
 import { makeIdentity } from '../../acls/make-identity.js';

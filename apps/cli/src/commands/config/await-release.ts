@@ -1,6 +1,6 @@
 import { awaitRelease as awaitOutcome, type ConfigApi, type ReleaseWaitOptions, type WaitOutcome } from '@corral/api';
-import type { HostClock } from '@corral/client/internal';
 import { checkScope } from '@corral/live-config/internal';
+import type { HostClock } from '@corral/timing';
 import type { ConnectionOptions } from '../../ensemble/connection-options.js';
 import { hostOf } from '../../host/system-host.js';
 import type { OutputOptions } from '../../output/output-option.js';

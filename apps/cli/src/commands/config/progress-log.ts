@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { printable } from './as-code/plan-lines.js';
 
 const INTERVAL_MS = 2000;

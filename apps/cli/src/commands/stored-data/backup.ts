@@ -1,8 +1,8 @@
-import { pause } from '@corral/client/internal';
-import { UsageError } from '../../command.js';
+import { pause } from '@corral/timing';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
 import { lifetimeMs } from '../../command-line/parsers.js';
+import { UsageError } from '../../command.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { hostOf } from '../../host/system-host.js';
 import { outputOption } from '../../output/output-option.js';

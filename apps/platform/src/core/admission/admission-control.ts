@@ -11,7 +11,7 @@
  */
 import { ProblemError } from '@corral/api';
 import type { Caller, RateClass, Requester } from '@corral/api/internal';
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import type { Socket } from 'node:net';
 import { EarlyReturns } from '../limits/early-returns.js';

@@ -1,6 +1,6 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { Client } from '@corral/client';
-import { HostClock, unlessAborted } from '@corral/client/internal';
+import { HostClock, unlessAborted } from '@corral/timing';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Ensemble } from './ensemble.js';
 import { UNREACHABLE } from './shared-deadlines.js';
 

@@ -1,6 +1,6 @@
 import { Client, type ClientOptions, type ConnectionState, isConnected } from '@corral/client';
-import { type HostClock, onAbort } from '@corral/client/internal';
 import { Listeners, type Logger } from '@corral/primitives';
+import { type HostClock, onAbort } from '@corral/timing';
 import { SharedDeadlines, timeoutError } from './shared-deadlines.js';
 
 /** Where clients look for an ensemble that runs on the same machine. */

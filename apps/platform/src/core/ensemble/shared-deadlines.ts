@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { setMaxListeners } from 'node:events';
 
 /** Signals that are asked for within this time are one. */

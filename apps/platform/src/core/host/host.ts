@@ -1,7 +1,7 @@
 import type { Transport } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
 import type { sendFourLetterWord } from '@corral/net';
 import type { Probes } from '@corral/registry/internal';
+import type { HostClock } from '@corral/timing';
 import type { Duplex } from 'node:stream';
 import type { Worker, WorkerOptions } from 'node:worker_threads';
 import type { Registry } from 'prom-client';

@@ -1,6 +1,6 @@
-import { HostClock } from '@corral/client/internal';
 import { sendFourLetterWord } from '@corral/net';
 import { networkProbes } from '@corral/registry/internal';
+import { HostClock } from '@corral/timing';
 import { Worker } from 'node:worker_threads';
 import { collectDefaultMetrics } from 'prom-client';
 import type { Host } from './host.js';

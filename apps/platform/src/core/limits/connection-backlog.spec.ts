@@ -1,6 +1,6 @@
-import { setImmediate as turn } from 'node:timers/promises';
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { afterEach, expect, it, jest } from '@jest/globals';
+import { setImmediate as turn } from 'node:timers/promises';
 import { ConnectionBacklog } from './connection-backlog.js';
 
 afterEach(() => void jest.restoreAllMocks());

@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { InitialLoad } from '../initial-load.js';
 
 /** So many turns in a row with a new connection show that many more are waiting. */

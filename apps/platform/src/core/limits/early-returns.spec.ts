@@ -1,5 +1,5 @@
 import { ProblemError } from '@corral/api';
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { tooManyRequests } from '../errors/edge-problems.js';
 import { EarlyReturns, type RejectedRequest } from './early-returns.js';

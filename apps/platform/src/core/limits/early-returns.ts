@@ -1,5 +1,5 @@
 import type { ProblemError } from '@corral/api';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { TurnSlices } from './turn-slices.js';
 
 /** From a request's arrival. `@corral/platform-client` waits 20 s, and after that cannot tell whether a write was done. */

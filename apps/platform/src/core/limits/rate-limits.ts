@@ -1,5 +1,5 @@
 import { limitKeyOf, type RateClass, RateLimiter, type Requester } from '@corral/api/internal';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { tooManyRequests } from '../errors/edge-problems.js';
 
 /** Limits the requests per second of each caller. Reads, renewals and writes are counted separately. */

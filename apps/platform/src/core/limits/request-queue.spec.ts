@@ -1,5 +1,5 @@
 import { ANONYMOUS, type RateClass } from '@corral/api/internal';
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { tooManyRequests } from '../errors/edge-problems.js';
 import { ConnectionBacklog } from './connection-backlog.js';

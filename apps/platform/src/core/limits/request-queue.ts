@@ -1,6 +1,6 @@
 import type { ProblemError } from '@corral/api';
 import { limitKeyOf, type RateClass, type Requester } from '@corral/api/internal';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { ConnectionBacklog } from './connection-backlog.js';
 import { FairQueue } from './fair-queue.js';
 import { WriteWindow } from './write-window.js';

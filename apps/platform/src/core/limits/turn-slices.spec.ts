@@ -1,4 +1,4 @@
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { expect, it } from '@jest/globals';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { sendFeed } from '../../core/feeds/feed.js';

@@ -1,5 +1,5 @@
-import type { HostClock } from '@corral/client/internal';
 import { Queue } from '@corral/primitives';
+import type { HostClock } from '@corral/timing';
 
 /** About a millisecond of writes. */
 const TASKS_PER_TURN = 64;

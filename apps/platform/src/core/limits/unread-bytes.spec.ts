@@ -1,4 +1,4 @@
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { describe, expect, it } from '@jest/globals';
 import { EventEmitter } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 
 /** A buffer of this size is sent without a copy, and counts once however many connections it is sent to. */
 export const SHARED_BYTES_MIN = 64 * 1024;

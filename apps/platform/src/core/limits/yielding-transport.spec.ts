@@ -1,5 +1,5 @@
 import type { ChannelListener } from '@corral/client';
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { YieldingTransport } from './yielding-transport.js';
 

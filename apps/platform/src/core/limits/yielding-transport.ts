@@ -1,5 +1,5 @@
 import type { Channel, ChannelListener, HostAddress, Transport } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { ConnectionBacklog } from './connection-backlog.js';
 
 /** Replies wait this many times as long as the last ones took to process, so waiting connections get three quarters of the time. */

@@ -1,5 +1,5 @@
 import type { Caller } from '@corral/api/internal';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { OpenIdTokens } from './openid-tokens.js';
 import type { Revocations } from './revocations.js';
 import type { StoredTokens } from './stored-tokens.js';

@@ -1,6 +1,6 @@
 import { ProblemError } from '@corral/api';
-import type { HostClock } from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
+import type { HostClock } from '@corral/timing';
 import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTVerifyGetKey } from 'jose';
 import type { KeySource } from './key-sources.js';
 

@@ -1,6 +1,6 @@
 import { authorOf } from '@corral/api/internal';
-import { HostClock } from '@corral/client/internal';
 import { silentLogger } from '@corral/primitives';
+import { HostClock } from '@corral/timing';
 import { afterAll, afterEach, describe, expect, it, jest } from '@jest/globals';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { randomUUID } from 'node:crypto';

@@ -1,8 +1,8 @@
 import { ProblemError } from '@corral/api';
 import type { Caller } from '@corral/api/internal';
-import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
-import { decodeJwt, jwtVerify, type JWTPayload } from 'jose';
+import type { HostClock } from '@corral/timing';
+import { decodeJwt, type JWTPayload, jwtVerify } from 'jose';
 import { isDeepStrictEqual } from 'node:util';
 import { IssuerKeys } from './issuer-keys.js';
 import { keySourceOf } from './key-sources.js';

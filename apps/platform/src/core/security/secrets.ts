@@ -1,5 +1,5 @@
-import type { HostClock } from '@corral/client/internal';
 import type { KeyRing } from '@corral/live-config';
+import type { HostClock } from '@corral/timing';
 import type { Logger } from 'pino';
 import { libraryLogger } from '../logging/log.js';
 import type { PlatformConfig } from '../settings/load-platform-configuration.js';

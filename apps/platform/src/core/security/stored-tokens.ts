@@ -1,7 +1,7 @@
 import { ProblemError } from '@corral/api';
 import type { Grant } from '@corral/api/internal';
 import { BadVersionError, NodeExistsError, type Znode } from '@corral/client';
-import { type HostClock, keepTrying, type RetryPolicy, undefinedIfMissing } from '@corral/client/internal';
+import { undefinedIfMissing } from '@corral/client/internal';
 import { type Acl, Perms } from '@corral/model';
 import {
   decodeRecord,
@@ -11,6 +11,7 @@ import {
   type Logger,
   newerRecordError,
 } from '@corral/primitives';
+import { type HostClock, keepTrying, type RetryPolicy } from '@corral/timing';
 import type { Ensemble } from '../ensemble/ensemble.js';
 import type { TokenEntry } from './token-file.js';
 import { TokenIndex } from './token-index.js';

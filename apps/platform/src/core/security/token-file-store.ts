@@ -1,10 +1,10 @@
 import type { Caller } from '@corral/api/internal';
-import { HostClock } from '@corral/client/internal';
 import { decodeText, type Logger, messageOf, NotTextError } from '@corral/primitives';
+import { HostClock } from '@corral/timing';
 import { readFileSync, statSync } from 'node:fs';
 import { Revocations } from './revocations.js';
-import { parseTokenFile, type TokenEntry } from './token-file.js';
 import { type GrantsByName, type Issuer, parseGroups, parseIssuers } from './token-file-issuers.js';
+import { parseTokenFile, type TokenEntry } from './token-file.js';
 import { TokenIndex } from './token-index.js';
 import { TokenFileError, type TokenStore } from './token-store.js';
 

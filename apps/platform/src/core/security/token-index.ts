@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { TokenEntry } from './token-file.js';
 import { hashToken } from './token-hash.js';
 

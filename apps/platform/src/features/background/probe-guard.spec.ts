@@ -1,6 +1,6 @@
-import { HostClock } from '@corral/client/internal';
-import { describe, expect, it, jest } from '@jest/globals';
 import { type Probe, type ProbeTarget, withProbeDeadline } from '@corral/registry/internal';
+import { HostClock } from '@corral/timing';
+import { describe, expect, it, jest } from '@jest/globals';
 import dns from 'node:dns';
 import { PlatformSettings } from '../../core/settings/platform-settings.js';
 import { ProbeGuard } from './probe-guard.js';

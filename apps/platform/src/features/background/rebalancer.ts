@@ -1,5 +1,5 @@
-import type { HostClock } from '@corral/client/internal';
 import type { Registry } from '@corral/registry';
+import type { HostClock } from '@corral/timing';
 import type { Logger } from 'pino';
 import type { OpenConnections } from '../../core/limits/open-connections.js';
 import { CONNECTIONS_MIN, RebalanceRound } from './rebalance-round.js';

@@ -3,12 +3,13 @@
  * conditional on the versions that it has read. "What Corral stores" in docs/operations/sizing.md lists all retentions, including those
  * that the modules enforce themselves.
  */
-import { keepTrying, noneIfMissing } from '@corral/client/internal';
+import { noneIfMissing } from '@corral/client/internal';
 import { Failover } from '@corral/failover';
 import { deleteEndedGroup, layoutOf } from '@corral/failover/internal';
 import { describeError, type Logger } from '@corral/primitives';
 import { deleteIdleTree, JOBS_PATH } from '@corral/recipes/internal';
 import type { Registry } from '@corral/registry';
+import { keepTrying } from '@corral/timing';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { StoredTokens } from '../../core/security/stored-tokens.js';
 

@@ -1,8 +1,8 @@
 import { ProblemError } from '@corral/api';
 import { type DirectCall, TRY_AGAIN } from '@corral/api/internal';
 import { NotReadOnlyError } from '@corral/client';
-import { linkSignals } from '@corral/client/internal';
 import { ConfigStore, NotFoundError } from '@corral/live-config';
+import { linkSignals } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

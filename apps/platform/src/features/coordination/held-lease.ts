@@ -1,6 +1,6 @@
 import type { HeldLease } from '@corral/api';
-import type { HostClock } from '@corral/client/internal';
 import type { GrantLease } from '@corral/presence';
+import type { HostClock } from '@corral/timing';
 
 /** A heartbeat every third of the TTL leaves room for two lost heartbeats. */
 const HEARTBEATS_PER_TTL = 3;

@@ -1,6 +1,7 @@
 import type { GroupZnodes } from '@corral/api';
-import { AsyncQueue, onAbort } from '@corral/client/internal';
+import { AsyncQueue } from '@corral/client/internal';
 import { GroupView, layoutOf, SessionTree } from '@corral/failover/internal';
+import { onAbort } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { RefreshedFeed } from '../../core/feeds/refreshed-feed.js';

@@ -1,8 +1,9 @@
 import { isProblem } from '@corral/api';
 import { EVACUATION_WORK_MS, Evacuations } from '@corral/api/internal';
-import { pauseUnlessAborted, withinTimeout } from '@corral/client/internal';
+import { withinTimeout } from '@corral/client/internal';
 import { PlatformJob } from '@corral/presence';
 import { Registry } from '@corral/registry';
+import { pauseUnlessAborted } from '@corral/timing';
 import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';

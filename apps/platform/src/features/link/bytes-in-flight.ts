@@ -1,4 +1,4 @@
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 
 const BYTES_MAX = 32 * 1024 * 1024;

@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { Call } from '../../core/operations/call.js';
 import type { LinkFollow } from './link-follow.js';
 

@@ -1,6 +1,6 @@
 import type { FollowDto, LinkError } from '@corral/api/internal';
-import { onAbort } from '@corral/client/internal';
 import { isSameJson } from '@corral/primitives';
+import { onAbort } from '@corral/timing';
 import type { Feed } from '../../core/feeds/feed.js';
 import { followStaleness } from '../../core/feeds/follow-staleness.js';
 import type { Call, FollowOptions } from '../../core/operations/call.js';

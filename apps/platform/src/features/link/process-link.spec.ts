@@ -1,5 +1,5 @@
 import { ANONYMOUS } from '@corral/api/internal';
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { afterEach, expect, it, jest } from '@jest/globals';
 import type { Call } from '../../core/operations/call.js';
 import { type LinkDependencies, ProcessLink } from './process-link.js';

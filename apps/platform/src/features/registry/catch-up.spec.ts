@@ -1,8 +1,8 @@
-import { HostClock } from '@corral/client/internal';
-import { afterEach, describe, expect, it } from '@jest/globals';
 import { TestEnsemble } from '@corral/client/testing';
 import { silentLogger } from '@corral/primitives';
 import { Registry } from '@corral/registry';
+import { HostClock } from '@corral/timing';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { catchUp, isAhead } from './catch-up.js';
 import { RegistryFeeds } from './registry-feeds.js';

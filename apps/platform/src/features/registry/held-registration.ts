@@ -1,12 +1,12 @@
 import { invalidField, ownerOf, type RegisterDto } from '@corral/api/internal';
-import type { HostClock } from '@corral/client/internal';
 import { type Lease, LeaseNotFoundError } from '@corral/registry';
 import type { Changer, GrantOptions, LeaseKeeper } from '@corral/registry/internal';
+import type { HostClock } from '@corral/timing';
 import type { Call } from '../../core/operations/call.js';
 import type { InstanceInput, RegisterInput } from './dto/registry.input.js';
 import { changerOf } from './instance-changer.js';
-import { sourceOf } from './request-source.js';
 import { refuseLateChange } from './late-change.js';
+import { sourceOf } from './request-source.js';
 
 /** What a held registration needs of the platform's leases. */
 export interface LeaseHolder {

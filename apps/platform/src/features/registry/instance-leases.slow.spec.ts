@@ -1,10 +1,10 @@
-import { HostClock } from '@corral/client/internal';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { Client } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
 import { silentLogger } from '@corral/primitives';
 import { Registry } from '@corral/registry';
 import { LeaseKeeper } from '@corral/registry/internal';
+import { HostClock } from '@corral/timing';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { InstanceLeases } from './instance-leases.js';
 import { RegistryFeeds } from './registry-feeds.js';

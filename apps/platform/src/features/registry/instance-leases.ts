@@ -1,9 +1,9 @@
 import { type GoneInstance, type HeartbeatsReport, type LeaseView, ProblemError } from '@corral/api';
 import { type LeaseOperations, LEASES, ownerOf, type RegisterDto, type UpdateInstanceDto } from '@corral/api/internal';
-import type { HostClock } from '@corral/client/internal';
 import { Journal } from '@corral/recipes/internal';
 import { type Lease, LeaseNotFoundError, Registry, type ServiceInstance } from '@corral/registry';
 import { type GrantOptions, hasChecks, LeaseKeeper, type RegistrationRef } from '@corral/registry/internal';
+import type { HostClock } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { problemOf } from '../../core/errors/problem-of.js';

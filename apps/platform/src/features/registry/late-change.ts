@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { Call } from '../../core/operations/call.js';
 
 /** This time is longer than a working ensemble needs, and shorter than a client waits before it turns to another platform. */

@@ -1,5 +1,5 @@
 import { validateMessage } from '@corral/api/internal';
-import { type HostClock, unlessAborted } from '@corral/client/internal';
+import { type HostClock, unlessAborted } from '@corral/timing';
 import { once } from 'node:events';
 import type { ServerHttp2Session } from 'node:http2';
 import type { OpenStream } from '../../core/limits/open-streams.js';

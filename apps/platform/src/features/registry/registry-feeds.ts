@@ -1,6 +1,6 @@
 import { FeedPool } from '@corral/api/internal';
-import { HostClock } from '@corral/client/internal';
 import { type InstanceFilter, Registry } from '@corral/registry';
+import { HostClock } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 import { getHeapStatistics } from 'node:v8';
 import { ServiceFeed } from './service-feed.js';

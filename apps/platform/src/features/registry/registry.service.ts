@@ -8,10 +8,10 @@ import {
   reportingInstance,
   theService,
 } from '@corral/api/internal';
-import { unlessAborted } from '@corral/client/internal';
 import { Journal } from '@corral/recipes/internal';
 import { type CallGraph, Registry } from '@corral/registry';
 import { CheckReports, readServices } from '@corral/registry/internal';
+import { unlessAborted } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served, type ServedCall } from '../../core/operations/api.service.js';

@@ -1,9 +1,9 @@
 import { ProblemError } from '@corral/api';
 import type { CreateGroupDto } from '@corral/api/internal';
-import { onAbort } from '@corral/client/internal';
 import { Journal } from '@corral/recipes/internal';
 import type { GroupDefinition } from '@corral/sharding';
 import { shardCountOf } from '@corral/sharding/internal';
+import { onAbort } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import type { Worker } from 'node:worker_threads';
 import type { Logger } from 'pino';

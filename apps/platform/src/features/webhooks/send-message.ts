@@ -1,4 +1,4 @@
-import { withDeadline } from '@corral/client/internal';
+import { withDeadline } from '@corral/timing';
 import { createHmac } from 'node:crypto';
 import { type IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';

@@ -1,5 +1,5 @@
 import type { Timers } from '@corral/client';
-import { pauseUnlessAborted } from '@corral/client/internal';
+import { pauseUnlessAborted } from '@corral/timing';
 
 /** Lets a loop sleep until it has work. A call of `fire` while the loop is busy is kept for its next wait, so none is lost. */
 export class Trigger {

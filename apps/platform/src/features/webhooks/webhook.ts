@@ -1,12 +1,12 @@
 import { inBatches } from '@corral/api/internal';
 import type { Client } from '@corral/client';
-import { linkSignals, pause } from '@corral/client/internal';
 import { PlatformJob, type Term as JobTerm } from '@corral/presence';
 import { backoffMs, describeError, jitteredMs, type Logger } from '@corral/primitives';
 import { type EventLog, isKindPattern, type TimelineEvent } from '@corral/recipes/internal';
+import { linkSignals, pause } from '@corral/timing';
 import type { WebhookSpec } from '../../core/settings/webhooks.js';
-import type { TimelineSignals } from '../events/timeline-signals.js';
 import type { BackgroundTask } from '../background/background-tasks.js';
+import type { TimelineSignals } from '../events/timeline-signals.js';
 import type { EventSource, SourceEvent } from './event-sources.js';
 import { type Message, Outbox } from './outbox.js';
 import { ReceiverError } from './send-message.js';

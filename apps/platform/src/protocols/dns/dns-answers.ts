@@ -1,11 +1,12 @@
 import { type Endpoint, endpointsOf } from '@corral/api/internal';
-import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import type { Registry, ServiceInstance } from '@corral/registry';
 import { consulStatusOf, type DnsFilter, isOfferedAt } from '@corral/registry/internal';
+import { keepTrying, type RetryPolicy } from '@corral/timing';
 import type { Answer, Question } from 'dns-packet';
 import { isIP } from 'node:net';
 import type { Logger } from 'pino';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
+import type { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
 import type { RegistryFeeds } from '../../features/registry/registry-feeds.js';
 import { consulEndpointOf } from './consul-endpoint.js';
 import { CONSUL_DOMAIN, type ConsulReading, consulReadings, isConsulParent } from './consul-name.js';
@@ -16,11 +17,10 @@ import type { HostAddresses } from './host-addresses.js';
 import {
   addressRecords,
   chooseInstances,
-  type Records,
   type RecordOptions,
+  type Records,
   serviceRecords,
 } from './service-records.js';
-import type { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
 
 /**
  * A DNS client counts as a caller for this long beyond the TTL, because many clients keep an address, or a connection to it, after it has

@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { lookup, Resolver as Resolving } from 'node:dns/promises';
 import { isIPv6 } from 'node:net';
 import type { Resolver } from './dns-forwarder.js';

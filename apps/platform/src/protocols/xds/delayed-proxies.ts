@@ -1,4 +1,4 @@
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import type { DiscoveryMessage, Proxy } from '@corral/xds';
 import { Inject, Injectable } from '@nestjs/common';
 import type { Logger } from 'pino';

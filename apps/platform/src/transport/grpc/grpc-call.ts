@@ -1,6 +1,6 @@
 import type { ProblemKind } from '@corral/api';
 import { ANONYMOUS, type Caller, CALLER_HEADER, type Subject } from '@corral/api/internal';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { Socket } from 'node:net';
 import type { Admission, AdmissionControl, ArrivingCall } from '../../core/admission/admission-control.js';

@@ -1,5 +1,5 @@
 import { ProblemError } from '@corral/api';
-import { withDeadline } from '@corral/client/internal';
+import { withDeadline } from '@corral/timing';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 
 /** How long a caller may take for the first message of a stream. */

@@ -1,5 +1,5 @@
 import { ANONYMOUS } from '@corral/api/internal';
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { expect, it } from '@jest/globals';
 import { EventEmitter } from 'node:events';
 import type { Feed } from '../../core/feeds/feed.js';

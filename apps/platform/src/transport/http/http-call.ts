@@ -6,7 +6,7 @@ import {
   type Subject,
   waitMsOf,
 } from '@corral/api/internal';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { Socket } from 'node:net';
 import type { Admission, ArrivingCall } from '../../core/admission/admission-control.js';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';

@@ -1,5 +1,5 @@
 import { ANONYMOUS } from '@corral/api/internal';
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { describe, expect, it } from '@jest/globals';
 import { EventEmitter } from 'node:events';
 import { StateFeed } from '../../core/feeds/state-feed.js';

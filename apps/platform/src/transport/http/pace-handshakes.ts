@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { Socket } from 'node:net';
 import type { Server } from 'node:tls';
 import { TurnSlices } from '../../core/limits/turn-slices.js';

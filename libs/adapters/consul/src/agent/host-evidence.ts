@@ -1,10 +1,10 @@
-import { HostClock, withDeadline } from '@corral/client/internal';
 import { hasChecks, hostPortOf, isRefusal, isSignOfLife } from '@corral/registry/internal';
+import { HostClock, withDeadline } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 import { Catalog } from '../catalog/catalog.js';
+import { ConsulPlatform } from '../platform.js';
 import type { AgentService } from './agent-index.js';
 import { hasCommonId, mayBeBalanced } from './host-identity.js';
-import { ConsulPlatform } from '../platform.js';
 
 /** The timeout of the probe is short, because a request waits for it. */
 const PROBE_MS = 1000;

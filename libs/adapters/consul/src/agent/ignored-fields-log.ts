@@ -1,8 +1,8 @@
 import { RateLimiter } from '@corral/api/internal';
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
-import type { IgnoredFields } from './ignored-fields.js';
 import { ConsulPlatform } from '../platform.js';
+import type { IgnoredFields } from './ignored-fields.js';
 
 const REPEAT_AFTER_S = 3600;
 const WARNINGS_AT_ONCE_MAX = 100;

@@ -1,6 +1,6 @@
-import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { type ConsulStatus, escapeConsulId, ownTaggedAddresses, type TaggedAddresses } from '@corral/registry/internal';
+import type { HostClock } from '@corral/timing';
 import { hash } from 'node:crypto';
 import type { ConsulClient, ConsulList } from './consul-client.js';
 import { BRIDGE_MARK, type BridgeSettings, type Original, type Side, type Write } from './mirror.js';

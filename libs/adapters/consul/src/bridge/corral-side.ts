@@ -1,5 +1,4 @@
 import type { Registration, RegistryApi } from '@corral/api';
-import type { HostClock } from '@corral/client/internal';
 import type { ServiceInstance } from '@corral/registry';
 import {
   consulExtrasOf,
@@ -11,6 +10,7 @@ import {
   fromConsulLabels,
   isServiceName,
 } from '@corral/registry/internal';
+import type { HostClock } from '@corral/timing';
 import { BRIDGE_MARK, type BridgeSettings, type Original, type Side, type Write } from './mirror.js';
 
 const CALL = { timeoutMs: 10_000 };

@@ -1,6 +1,6 @@
-import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import type { ConsulExtras, ConsulStatus } from '@corral/registry/internal';
+import type { HostClock } from '@corral/timing';
 
 /** The metadata entry that marks a copy, with the name of its bridge. No bridge mirrors a copy, so none can loop. */
 export const BRIDGE_MARK = 'corral-bridge';

@@ -1,9 +1,9 @@
-import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import type { Failover } from '@corral/failover';
 import type { ServiceInstance } from '@corral/registry';
+import { keepTrying, type RetryPolicy } from '@corral/timing';
 import type { Logger } from 'pino';
-import { groupInstances } from './rows.js';
 import type { Ensemble } from '../platform.js';
+import { groupInstances } from './rows.js';
 
 /** Platforms use the default root of `Failover`. */
 const ROOT = '/failover';

@@ -1,13 +1,13 @@
 import { ProblemError } from '@corral/api';
 import { invalidField } from '@corral/api/internal';
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { ConsulPlatform } from '../platform.js';
 import { jsonAnswer, NotServedError, textAnswer } from './answer.js';
 import { ConsulCall, WatcherGoneError } from './consul-call.js';
 import { credentialsOf } from './credentials.js';
 import { findRoute, type Route } from './router.js';
-import { ConsulPlatform } from '../platform.js';
 
 /** The injection token of the routes. */
 export const CONSUL_ROUTES = Symbol('ConsulRoutes');

@@ -1,7 +1,7 @@
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { type BeforeApplicationShutdown, Injectable } from '@nestjs/common';
 import { createServer, type Server } from 'node:http';
-import { createServer as createTlsServer, type ServerOptions, type Server as TlsServer } from 'node:https';
+import { createServer as createTlsServer, type Server as TlsServer, type ServerOptions } from 'node:https';
 import { ConsulEdge } from './consul-edge.js';
 
 /** Longer than Go's client keeps an idle connection, so that it never sends on one that is being closed. */

@@ -1,10 +1,10 @@
 import { ChangeSignal, numbersOf } from '@corral/api/internal';
-import { keepTrying } from '@corral/client/internal';
 import type { Scope } from '@corral/live-config';
+import { keepTrying } from '@corral/timing';
+import type { Ensemble, SubscriberFeed } from '../platform.js';
 import { sharedBarrier } from '../queries/barrier.js';
 import type { KeysState } from './indexes/key-history.js';
 import type { ReleaseLoader } from './release-loader.js';
-import type { Ensemble, SubscriberFeed } from '../platform.js';
 
 const RETRY_MS = 1_000;
 

@@ -1,5 +1,5 @@
-import { unlessAborted } from '@corral/client/internal';
 import { StaleCaches } from '@corral/recipes/internal';
+import { unlessAborted } from '@corral/timing';
 import type { Ensemble } from '../platform.js';
 
 /** Returns a function that resolves after a run of `work` that began after its call. Calls during one run share the next. */

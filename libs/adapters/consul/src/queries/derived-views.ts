@@ -1,6 +1,6 @@
 import { ProblemError } from '@corral/api';
 import { type Caller, FeedPool, onceForEach } from '@corral/api/internal';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { type Indexed, IndexedView } from './indexed-view.js';
 
 /** The topic of views that any change may concern. */

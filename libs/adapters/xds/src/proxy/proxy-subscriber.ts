@@ -1,11 +1,11 @@
 import { acknowledgementOf } from '@corral/api/internal';
-import { keepTrying, type RetryPolicy, untilAborted } from '@corral/client/internal';
 import type { Scope } from '@corral/live-config';
 import type { SessionlessSubscriber, SessionlessSubscribers, SubscriberRegistration } from '@corral/live-config/server';
 import type { Reader } from '@corral/mesh';
+import { keepTrying, type RetryPolicy, untilAborted } from '@corral/timing';
+import type { XdsPlatform } from '../platform.js';
 import type { ProxySecrets } from './proxy-secrets.js';
 import type { Proxy } from './proxy.js';
-import type { XdsPlatform } from '../platform.js';
 
 const RETRY_MS = 2_000;
 /** An error that a proxy reports is truncated to this length. */

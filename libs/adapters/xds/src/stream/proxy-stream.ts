@@ -1,17 +1,17 @@
 import { invalidField } from '@corral/api/internal';
-import type { HostClock } from '@corral/client/internal';
 import { ProxySession } from '@corral/mesh';
+import type { HostClock } from '@corral/timing';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
-import { encodeEmptyAnswer, encodeProxyAnswer } from './answer-encoder.js';
 import type { GroupListener } from '../endpoints/mesh-groups.js';
-import type { MeshReleases } from '../resources/mesh-releases.js';
 import type { MeshServices, ServicesListener } from '../endpoints/mesh-services.js';
-import { type DiscoveryMessage, proxyRequest } from './proxy-request.js';
+import type { ConfigFeed } from '../platform.js';
 import type { ProxyResources } from '../proxy/proxy-resources.js';
 import type { ProxyReport } from '../proxy/proxy-subscriber.js';
 import type { Proxy } from '../proxy/proxy.js';
+import type { MeshReleases } from '../resources/mesh-releases.js';
 import type { DiscoveryVariant, EncodedResource } from '../resources/resource-encoder.js';
-import type { ConfigFeed } from '../platform.js';
+import { encodeEmptyAnswer, encodeProxyAnswer } from './answer-encoder.js';
+import { type DiscoveryMessage, proxyRequest } from './proxy-request.js';
 
 /** What a stream is made with. */
 export interface ProxyStreamParts {

@@ -1,5 +1,4 @@
 import type { Client } from '@corral/client';
-import { unlessAborted } from '@corral/client/internal';
 import {
   InstanceExistsError,
   InvalidInstanceError,
@@ -12,8 +11,10 @@ import {
   type ServiceInstance,
 } from '@corral/registry';
 import { changeAvailability, type LocalCaller, PLAIN_WATCH, storeReport, takesWork } from '@corral/registry/internal';
+import { unlessAborted } from '@corral/timing';
 import { validateInput } from '../contract/input/validate-input.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
+import type { CallerProgress } from '../contract/registry/caller-progress.js';
 import { CheckReportDto, RegisterDto, UpdateInstanceDto, WatchFilterDto } from '../contract/registry/inputs.js';
 import {
   fieldsAbout,
@@ -26,7 +27,6 @@ import type { ServiceCounts } from '../contract/registry/responses.js';
 import { inBatches } from '../in-batches.js';
 import { answerTraffic } from '../traffic/answer-traffic.js';
 import { type Actor, type DirectCall, DirectCalls, type DirectParts, type Implementation } from './calls.js';
-import type { CallerProgress } from '../contract/registry/caller-progress.js';
 
 export const openRegistry = (client: Client, options: RegistryOptions): Registry => new Registry(client, options);
 

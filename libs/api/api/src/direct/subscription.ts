@@ -1,7 +1,7 @@
 import { type Client, isConnected } from '@corral/client';
-import { onAbort } from '@corral/client/internal';
 import type { Scope } from '@corral/live-config';
 import { EnsembleSource, hostOf } from '@corral/live-config/internal';
+import { onAbort } from '@corral/timing';
 import { startSubscription } from '../contract/config/subscription-start.js';
 import type { ConfigSubscribeOptions, ConfigSubscriptionHandle } from '../contract/config/subscription.js';
 

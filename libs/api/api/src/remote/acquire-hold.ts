@@ -1,5 +1,5 @@
-import { onAbort } from '@corral/client/internal';
 import { ownHostName } from '@corral/recipes/internal';
+import { onAbort } from '@corral/timing';
 import { heldProblem, type Holdable } from '../contract/coordination/coordination.js';
 import type { HoldingOperations } from '../contract/coordination/holdings.js';
 import type { HeldLease } from '../contract/coordination/responses.js';

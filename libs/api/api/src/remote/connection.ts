@@ -1,4 +1,3 @@
-import { type HostClock, linkSignals } from '@corral/client/internal';
 import {
   InvalidPlatformOptionError,
   type PlatformClient,
@@ -8,6 +7,7 @@ import {
   UnknownOutcomeError,
 } from '@corral/platform-client';
 import { valueChecks } from '@corral/primitives';
+import { type HostClock, linkSignals } from '@corral/timing';
 import type { WatchOptions } from '../contract/operation.js';
 import { invalidField, isTransient, ProblemError, type ProblemMembers } from '../contract/problem.js';
 import { OpenHandles } from '../open-handles.js';

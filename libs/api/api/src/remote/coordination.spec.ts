@@ -1,5 +1,5 @@
-import { HostClock } from '@corral/client/internal';
 import type { PlatformClient } from '@corral/platform-client';
+import { HostClock } from '@corral/timing';
 import { expect, it } from '@jest/globals';
 import { Connection } from './connection.js';
 import { remoteCoordination } from './coordination.js';

@@ -1,4 +1,4 @@
-import { linkSignals } from '@corral/client/internal';
+import { linkSignals } from '@corral/timing';
 import { hostname } from 'node:os';
 import {
   checkKind,

@@ -1,4 +1,4 @@
-import { HostClock, onAbort } from '@corral/client/internal';
+import { HostClock, onAbort } from '@corral/timing';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { ProblemError } from '../contract/problem.js';
 import type { WorkerLease } from '../contract/sharding/responses.js';

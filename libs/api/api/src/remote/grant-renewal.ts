@@ -1,5 +1,5 @@
-import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import { clockedSignal } from '@corral/recipes/internal';
+import { type HostClock, pauseUnlessAborted } from '@corral/timing';
 import type { Connection } from './connection.js';
 
 export const RETRY_MS = 250;

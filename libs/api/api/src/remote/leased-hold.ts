@@ -1,5 +1,5 @@
 import type { Fence } from '@corral/client';
-import { linkSignals } from '@corral/client/internal';
+import { linkSignals } from '@corral/timing';
 import { once } from 'node:events';
 import type { Hold, Holdable } from '../contract/coordination/coordination.js';
 import { type HoldingOperations, HOLDINGS, type HoldRef } from '../contract/coordination/holdings.js';

@@ -1,5 +1,5 @@
-import { HostClock } from '@corral/client/internal';
 import type { PlatformClient } from '@corral/platform-client';
+import { HostClock } from '@corral/timing';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { ProblemError } from '../contract/problem.js';
 import type { LinkMessageDto } from '../contract/processes/link.js';

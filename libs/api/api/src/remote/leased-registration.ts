@@ -1,6 +1,6 @@
-import { unlessAborted } from '@corral/client/internal';
 import { Listeners } from '@corral/primitives';
 import type { CheckReport, ServiceInstance } from '@corral/registry';
+import { unlessAborted } from '@corral/timing';
 import { validateInput } from '../contract/input/validate-input.js';
 import type { CallOptions } from '../contract/operation.js';
 import { isProblem, ProblemError, unlessMissing } from '../contract/problem.js';

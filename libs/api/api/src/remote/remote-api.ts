@@ -1,5 +1,6 @@
-import { HostClock, offLoop } from '@corral/client/internal';
+import { offLoop } from '@corral/client/internal';
 import type { PlatformClient } from '@corral/platform-client';
+import { HostClock } from '@corral/timing';
 import type { Api } from '../contract/api.js';
 import type { ConfigApi } from '../contract/config/config.js';
 import type { Feature } from '../contract/operation.js';

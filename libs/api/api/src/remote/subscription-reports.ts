@@ -1,4 +1,3 @@
-import { pauseUnlessAborted } from '@corral/client/internal';
 import {
   cutError,
   NO_RELEASE,
@@ -9,6 +8,7 @@ import {
   type SubscriptionSettings,
 } from '@corral/live-config/internal';
 import { type PlatformClient, PlatformProblemError } from '@corral/platform-client';
+import { pauseUnlessAborted } from '@corral/timing';
 import { isProblem } from '../contract/problem.js';
 import { remoteProblem } from './connection.js';
 import type { Link } from './link/link.js';

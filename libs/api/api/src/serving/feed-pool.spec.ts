@@ -1,5 +1,5 @@
 import { systemTimers } from '@corral/client';
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { describe, expect, it } from '@jest/globals';
 import { FeedPool } from './feed-pool.js';
 

@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { ProblemError } from '../contract/problem.js';
 
 const SWEEP_MS = 30_000;

@@ -1,8 +1,8 @@
 import { type Acl, type PathWatchRequest, Perms } from '@corral/model';
+import { unlessAborted } from '@corral/timing';
 import { type CallClient, type CallOptions, withinTimeout } from '../call-options.js';
 import { checkAcl } from '../check-option.js';
 import { NoAuthError } from '../errors/server-errors.js';
-import { unlessAborted } from '../on-abort.js';
 import { exists, getDataIfAny } from '../operations/operations.js';
 import type { ClientSettings } from '../options.js';
 import type { Operation } from '../requests/request.js';

@@ -1,6 +1,5 @@
+import { HostClock, type Timers } from '@corral/timing';
 import { randomUUID } from 'node:crypto';
-import { HostClock } from './host-clock.js';
-import type { Timers } from './timers.js';
 
 /** Where the modules on a client take time and chance from, so that a simulated client makes all of them reproducible. */
 export interface ClientHost {

@@ -1,7 +1,6 @@
-import type { RecordReader, RecordWriter } from '@corral/wire';
 import type { OpCode } from '@corral/model';
-import { abortReason } from '../errors/abort-reason.js';
-import { onAbort } from '../on-abort.js';
+import { abortReason, onAbort } from '@corral/timing';
+import type { RecordReader, RecordWriter } from '@corral/wire';
 import type { RequestTrace } from '../tracing/request-trace.js';
 import type { WatchRegistration } from '../watches/watch-table.js';
 

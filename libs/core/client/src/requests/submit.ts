@@ -1,4 +1,4 @@
-import { abortReason } from '../errors/abort-reason.js';
+import { abortReason } from '@corral/timing';
 import type { SessionDriver } from '../session/session-driver.js';
 import { RequestTrace } from '../tracing/request-trace.js';
 import { Request, type RequestParts } from './request.js';

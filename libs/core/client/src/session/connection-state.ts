@@ -1,5 +1,5 @@
 import { Listeners, type Logger } from '@corral/primitives';
-import { onAbort } from '../on-abort.js';
+import { onAbort } from '@corral/timing';
 import { AsyncQueue } from '../streams/async-queue.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { Timers } from '../ports/timers.js';
+import type { Timers } from '@corral/timing';
 
 /**
  * Calls back at a point in time, after everything that has arrived by then is processed: a process that was stopped for a while reads its

@@ -1,4 +1,4 @@
-import type { Timers } from '../ports/timers.js';
+import type { Timers } from '@corral/timing';
 import type { HostAddress, Transport } from '../ports/transport.js';
 
 export interface FourLetterWordOptions {

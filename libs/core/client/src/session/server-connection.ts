@@ -1,5 +1,6 @@
 import { type ConnectRequest, type ConnectResponse, OpCode } from '@corral/model';
 import { errorCodeOf } from '@corral/primitives';
+import type { Timers } from '@corral/timing';
 import {
   FrameLengthError,
   FrameSplitter,
@@ -13,7 +14,6 @@ import {
 } from '@corral/wire';
 import { ConnectTimeoutError } from '../errors/connection-errors.js';
 import { errorOfCode } from '../errors/error-of-code.js';
-import type { Timers } from '../ports/timers.js';
 import type { Channel, HostAddress, Transport } from '../ports/transport.js';
 import { nextHeartbeat, silenceMsMax } from './heartbeat.js';
 

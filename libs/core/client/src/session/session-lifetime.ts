@@ -1,10 +1,10 @@
 import { ROOT_PATH } from '@corral/model';
 import { Listeners } from '@corral/primitives';
+import type { Timers } from '@corral/timing';
 import type { CallClient, CallOptions } from '../call-options.js';
 import type { UnreachedServer } from '../errors/connection-errors.js';
 import { sync } from '../operations/operations.js';
 import type { ClientHost } from '../ports/client-host.js';
-import type { Timers } from '../ports/timers.js';
 import { submit } from '../requests/submit.js';
 import { reportDelayMs } from './sent-marks.js';
 import type { SessionDriver } from './session-driver.js';

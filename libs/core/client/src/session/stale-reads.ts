@@ -1,6 +1,6 @@
 import { ROOT_PATH } from '@corral/model';
 import { ZXID_ZERO } from '@corral/primitives';
-import { linkSignals, pause, unlessAborted } from '../on-abort.js';
+import { linkSignals, pause, unlessAborted } from '@corral/timing';
 import { type ConnectionState, isConnected } from './connection-state.js';
 import type { SessionDriver } from './session-driver.js';
 

@@ -1,6 +1,5 @@
-import { abortReason } from '../errors/abort-reason.js';
-import { onAbort } from '../on-abort.js';
-import { type ConnectionState, isConnected, type ConnectionStates } from './connection-state.js';
+import { abortReason, onAbort } from '@corral/timing';
+import { type ConnectionState, type ConnectionStates, isConnected } from './connection-state.js';
 
 /** Resolves when the client is connected. Rejects with the signal's reason, or with `closedError` if the client closes. */
 export function untilConnected(

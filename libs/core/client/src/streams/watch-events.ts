@@ -1,5 +1,6 @@
 import { AddWatchMode, OpCode } from '@corral/model';
 import type { OptionNames } from '@corral/primitives';
+import { onAbort } from '@corral/timing';
 import { type CallOptions, SIGNAL_OPTION } from '../call-options.js';
 import { checkOptionNames } from '../check-option.js';
 import type { Context } from '../context.js';
@@ -9,9 +10,8 @@ import { addWatch } from '../operations/operations.js';
 import type { PersistentListener } from '../watches/persistent-watches.js';
 import { removePersistentWatch } from '../watches/remove-persistent-watch.js';
 import type { Resync, WatchEvent } from '../watches/watch-event.js';
-import { DerivedEvents } from './derived-events.js';
-import { onAbort } from '../on-abort.js';
 import { AsyncQueue } from './async-queue.js';
+import { DerivedEvents } from './derived-events.js';
 import { UnreadableChildren } from './unreadable-children.js';
 
 export interface WatchEventsOptions extends Pick<CallOptions, 'signal'> {

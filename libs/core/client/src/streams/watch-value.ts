@@ -1,13 +1,13 @@
+import { onAbort } from '@corral/timing';
 import { type CallOptions, SIGNAL_OPTION } from '../call-options.js';
 import { checkOptionNames } from '../check-option.js';
 import type { Context } from '../context.js';
 import { ClientClosedError, ConnectionLossError, SessionExpiredError } from '../errors/connection-errors.js';
 import { type ChildList, exists, getChildren2IfAny, getDataIfAny, type Znode } from '../operations/operations.js';
 import type { Operation } from '../requests/request.js';
-import type { Cancelable, WatchKind } from '../watches/watch-table.js';
-import type { Watcher } from '../watches/watch-event.js';
-import { onAbort } from '../on-abort.js';
 import { unpooled } from '../unpooled.js';
+import type { Watcher } from '../watches/watch-event.js';
+import type { Cancelable, WatchKind } from '../watches/watch-table.js';
 import { AsyncQueue } from './async-queue.js';
 
 /** What is read, and when two readings are the same. */

@@ -1,5 +1,6 @@
 import { type CallOptions, type Client, ClientClosedError } from '@corral/client';
-import { checkClient, checkOptionNames, onAbort, SIGNAL_OPTION, untilAborted } from '@corral/client/internal';
+import { checkClient, checkOptionNames, SIGNAL_OPTION } from '@corral/client/internal';
+import { onAbort, untilAborted } from '@corral/timing';
 import type { GroupView } from '../group/group-view.js';
 import type { Layout } from '../group/layout.js';
 import { type CandidateOptions, type CandidateSettings, layoutOf, resolveCandidate } from '../options.js';

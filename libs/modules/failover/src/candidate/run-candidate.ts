@@ -9,9 +9,9 @@
  */
 
 import { type Fence, FencedError, SessionExpiredError } from '@corral/client';
-import { onAbort } from '@corral/client/internal';
 import { type Grant, GrantLostError } from '@corral/recipes';
 import { Settling } from '@corral/recipes/internal';
+import { onAbort } from '@corral/timing';
 import type { Step } from '../decision/decide.js';
 import { Decisions } from '../decision/decisions.js';
 import { activeIn, type Handover, type TransitionCause } from '../decision/group-state.js';

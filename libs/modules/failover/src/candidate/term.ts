@@ -1,8 +1,8 @@
 import { ConnectionLossError } from '@corral/client';
-import { keepTrying, onAbort, withDeadline } from '@corral/client/internal';
 import { describeError } from '@corral/primitives';
 import { type Grant, GrantLostError } from '@corral/recipes';
 import type { Settling } from '@corral/recipes/internal';
+import { keepTrying, onAbort, withDeadline } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import type { Step } from '../decision/decide.js';
 import type { Decisions } from '../decision/decisions.js';

@@ -1,5 +1,5 @@
 import type { Timers } from '@corral/client';
-import { unlessAborted } from '@corral/client/internal';
+import { unlessAborted } from '@corral/timing';
 import type { GroupView } from '../group/group-view.js';
 import { afterLossOf, decide, type FailoverPolicy, type Step } from './decide.js';
 

@@ -1,5 +1,5 @@
 import type { Timers } from '@corral/client';
-import { endsWithin } from '@corral/client/internal';
+import { endsWithin } from '@corral/timing';
 import { activeIn, type GroupState } from '../decision/group-state.js';
 import type { GroupView } from './group-view.js';
 

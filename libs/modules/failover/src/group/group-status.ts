@@ -1,5 +1,6 @@
 import { type CallOptions, type Client, ClientClosedError } from '@corral/client';
-import { AsyncQueue, onAbort } from '@corral/client/internal';
+import { AsyncQueue } from '@corral/client/internal';
+import { onAbort } from '@corral/timing';
 import { lagOf, whyNotReady, whyUnsafe } from '../decision/eligibility.js';
 import {
   activeIn,

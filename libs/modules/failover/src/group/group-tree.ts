@@ -1,8 +1,8 @@
 import type { Client, FencedCallOptions } from '@corral/client';
-import { unlessAborted } from '@corral/client/internal';
 import type { SessionId } from '@corral/primitives';
 import { TreeCache } from '@corral/recipes';
 import { isOvertaken } from '@corral/recipes/internal';
+import { unlessAborted } from '@corral/timing';
 import type { Layout } from './layout.js';
 
 /** The parts of a znode that the rules of a group depend on. */

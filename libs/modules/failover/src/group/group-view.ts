@@ -1,8 +1,9 @@
 import type { CallOptions, Client, FencedCallOptions } from '@corral/client';
-import { unlessAborted } from '@corral/client/internal';
 import { encodeRecord, Listeners, type NewerRecordError, newerRecordError } from '@corral/primitives';
+import { unlessAborted } from '@corral/timing';
 import type { Contender, GroupRecord, GroupState } from '../decision/group-state.js';
 import { NEW_GROUP } from '../decision/transitions.js';
+import { covers, EVACUATED } from './evacuated.js';
 import { type GroupTree, type GroupZnode, SessionTree } from './group-tree.js';
 import type { Layout } from './layout.js';
 import {
@@ -14,7 +15,6 @@ import {
   readSightedPrimary,
   readStandbyRequest,
 } from './znode-data.js';
-import { covers, EVACUATED } from './evacuated.js';
 
 /** A view that was stale for this long has been through an outage. An election among the members is shorter. */
 const OUTAGE_MS = 3000;

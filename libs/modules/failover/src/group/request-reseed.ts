@@ -1,5 +1,5 @@
 import { type Client, NodeExistsError } from '@corral/client';
-import { unlessAborted } from '@corral/client/internal';
+import { unlessAborted } from '@corral/timing';
 import type { GroupState, Reseed } from '../decision/group-state.js';
 import { ReseedRejectedError } from '../errors.js';
 import { whyCommitsNeed } from './commit-needs.js';

@@ -1,5 +1,5 @@
 import { NodeExistsError } from '@corral/client';
-import { unlessAborted } from '@corral/client/internal';
+import { unlessAborted } from '@corral/timing';
 import { activeIn, type CandidateReport, type GroupState } from '../decision/group-state.js';
 import { RestartFailedError } from '../errors.js';
 import { comparePositions, type ReportedPosition } from '../replication/position.js';

@@ -1,7 +1,7 @@
 import type { Timers } from '@corral/client';
-import { pause, withDeadline } from '@corral/client/internal';
 import { describeError } from '@corral/primitives';
 import { type Probe, stepHealth, UNCHECKED } from '@corral/probes';
+import { pause, withDeadline } from '@corral/timing';
 
 /** How a candidate checks its own health. */
 export interface HealthCheck {

@@ -1,7 +1,7 @@
 import { Client } from '@corral/client';
-import { pause } from '@corral/client/internal';
 import { TestEnsemble } from '@corral/client/testing';
 import { ELECTIONS_UNSEEN_MAX, silentLogger, zxidOf } from '@corral/primitives';
+import { pause } from '@corral/timing';
 import { FailoverGroup } from '../candidate/failover-group.js';
 import { Failover } from '../failover.js';
 import type { GroupStatus } from '../group/group-status.js';

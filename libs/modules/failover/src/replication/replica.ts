@@ -1,7 +1,7 @@
 import { ConnectionLossError, SessionExpiredError } from '@corral/client';
-import { onAbort } from '@corral/client/internal';
 import { describeError } from '@corral/primitives';
 import { type Grant, GrantLostError } from '@corral/recipes';
+import { onAbort } from '@corral/timing';
 import type { GroupRecord } from '../decision/group-state.js';
 import type { CrashNote } from './crash-note.js';
 import { readCrashNote, takeOverFromCrash } from './crash-takeover.js';

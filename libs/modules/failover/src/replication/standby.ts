@@ -1,5 +1,5 @@
-import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import { describeError, ELECTIONS_UNSEEN_MAX, epochOf, type Zxid } from '@corral/primitives';
+import { keepTrying, type RetryPolicy } from '@corral/timing';
 import { activeIn, type GroupRecord } from '../decision/group-state.js';
 import { primaryInMaintenance, promotedByHand } from '../decision/maintenance-route.js';
 import { readCrashNote } from './crash-takeover.js';
@@ -9,7 +9,7 @@ import type { Condition, FailsafeRequest, Holdings, Inspection, Upstream } from 
 import type { Successor } from './plan-promotion.js';
 import { reported, type ReportedPosition } from './position.js';
 import { findReservedPrimary, ownReservation } from './reclaim.js';
-import { REPORT_INTERVAL_MS, type ReplicaContext, UnresponsiveError } from './replica-context.js';
+import { type ReplicaContext, REPORT_INTERVAL_MS, UnresponsiveError } from './replica-context.js';
 import type { ReplicaReport, ReplicaRole } from './replica-state.js';
 import { RequestInbox } from './request-inbox.js';
 import { reseed } from './reseed.js';

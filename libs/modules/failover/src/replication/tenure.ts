@@ -1,6 +1,6 @@
 import type { Fence, SessionId } from '@corral/client';
-import { keepTrying, linkSignals, onAbort, type RetryPolicy, withDeadline } from '@corral/client/internal';
 import { describeError } from '@corral/primitives';
+import { keepTrying, linkSignals, onAbort, type RetryPolicy, withDeadline } from '@corral/timing';
 import type { PrimaryTrouble } from '../decision/decide-stop.js';
 import { CommitWatch } from './commit-watch.js';
 import { type CrashNote, encodeCrashNote } from './crash-note.js';
@@ -10,7 +10,7 @@ import type { Condition, Inspection, LeaseTerms, Promotion } from './lifecycle.j
 import { MemberKeeper } from './member-keeper.js';
 import { memberOf, standbysOf, widened } from './membership.js';
 import { comparePositions, reported, type ReportedPosition } from './position.js';
-import { REPORT_INTERVAL_MS, type ReplicaContext, UnresponsiveError } from './replica-context.js';
+import { type ReplicaContext, REPORT_INTERVAL_MS, UnresponsiveError } from './replica-context.js';
 import { type ReplicationRecord, reservationIn } from './replica-state.js';
 import { COMMITS_HELD } from './rival.js';
 import { countRequiredReplies, StandbyReplies } from './standby-lease.js';

@@ -1,7 +1,7 @@
 import { type Client, isConnected, UnimplementedError, type Znode } from '@corral/client';
-import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
 import { backoffMs, Listeners } from '@corral/primitives';
+import { keepTrying, type RetryPolicy } from '@corral/timing';
 import { type Ack, decodeAck } from '../layout/ack.js';
 import { decodePreflightRequest, type PreflightRequest } from '../layout/preflight-request.js';
 import type { Scope } from '../names.js';

@@ -1,5 +1,5 @@
 import type { CallOptions } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { diffInBackground } from '../background/offload.js';
 import type { DocumentDiff } from '../diff/documents.js';
 import type { KeyRing } from '../encryption/key-ring.js';
@@ -8,16 +8,16 @@ import type { ScopeReader } from '../ensemble/scope-reader.js';
 import { ConflictError, ForbiddenError, LiveConfigError } from '../errors.js';
 import { EMPTY_RECORD, type ReleaseRecord } from '../layout/record.js';
 import { checkName, checkText, documentId } from '../names.js';
-import { readDocuments } from '../store/reading/levels.js';
+import type { StagingPlan } from '../plan/types.js';
 import type { Draft, DraftBuilder } from '../store/publishing/draft.js';
 import type { Publisher } from '../store/publishing/publisher.js';
+import { inlineOf } from '../store/publishing/release-check.js';
 import { isRace } from '../store/publishing/release-writer.js';
 import type { Remover } from '../store/publishing/remover.js';
+import { readDocuments } from '../store/reading/levels.js';
 import { identitiesOf } from './identity.js';
 import type { Approval, Decision, Proposal, ProposalStore, ProposedChange } from './proposal-store.js';
 import { rebaseDraft } from './rebase.js';
-import type { StagingPlan } from '../plan/types.js';
-import { inlineOf } from '../store/publishing/release-check.js';
 
 type Call = Pick<CallOptions, 'signal'>;
 

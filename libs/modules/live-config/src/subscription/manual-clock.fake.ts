@@ -1,5 +1,5 @@
 import { systemTimers } from '@corral/client';
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 
 /** A clock that a test moves. */
 export class ManualClock {

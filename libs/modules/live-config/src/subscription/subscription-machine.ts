@@ -10,8 +10,8 @@
  * instance takes, `applying/` calls the program's validators and handlers, `reporting/` writes the acknowledgements, and `snapshots/`
  * builds what the program reads and its local copy.
  */
-import { keepTrying, pauseUnlessAborted } from '@corral/client/internal';
 import { Backoff, messageOf } from '@corral/primitives';
+import { keepTrying, pauseUnlessAborted } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import type { Declaration } from '../declarations/declaration.js';
 import { cutError } from '../layout/ack.js';

@@ -1,6 +1,6 @@
 import { type Client, ClientClosedError, type Fence } from '@corral/client';
-import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import { Election } from '@corral/recipes';
+import { keepTrying, type RetryPolicy } from '@corral/timing';
 
 const PAUSES = { pauseMs: 1000, pauseMsMax: 60_000 };
 

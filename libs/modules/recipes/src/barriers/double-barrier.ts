@@ -1,8 +1,9 @@
-import { randomUUID } from 'node:crypto';
 import { type CallOptions, type Client, NodeExistsError, NoNodeError, type Watcher } from '@corral/client';
-import { checkWhole, unlessAborted, withinTimeout } from '@corral/client/internal';
+import { checkWhole, withinTimeout } from '@corral/client/internal';
 import { childPath, type Stat } from '@corral/model';
 import type { Zxid } from '@corral/primitives';
+import { unlessAborted } from '@corral/timing';
+import { randomUUID } from 'node:crypto';
 import { checkPlace } from '../check-path.js';
 import { leave } from '../contenders/contender.js';
 import { foreignAncestor, ForeignZnodeError } from '../contenders/foreign-znode-error.js';

@@ -1,13 +1,7 @@
 import type { CallOptions, Client } from '@corral/client';
-import {
-  checkOptionNames,
-  onAbort,
-  type OptionNames,
-  SIGNAL_OPTION,
-  unlessAborted,
-  withinTimeout,
-} from '@corral/client/internal';
+import { checkOptionNames, type OptionNames, SIGNAL_OPTION, withinTimeout } from '@corral/client/internal';
 import { childPath, nodeName } from '@corral/model';
+import { onAbort, unlessAborted } from '@corral/timing';
 import { checkPlace } from '../check-path.js';
 import { type Codec, InvalidValueError, ZnodeCodec } from '../shared-value/codec.js';
 import type { TreeChange } from '../tree-cache/cached-tree.js';

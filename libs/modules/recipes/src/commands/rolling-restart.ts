@@ -1,5 +1,3 @@
-import { messageOf } from '@corral/primitives';
-import { randomUUID } from 'node:crypto';
 import {
   type CallOptions,
   CallTimeoutError,
@@ -14,11 +12,12 @@ import {
   checkOptionNames,
   checkPositive,
   type OptionNames,
-  unlessAborted,
-  untilAborted,
   withinTimeout,
 } from '@corral/client/internal';
 import { childPath } from '@corral/model';
+import { messageOf } from '@corral/primitives';
+import { unlessAborted, untilAborted } from '@corral/timing';
+import { randomUUID } from 'node:crypto';
 import { Election } from '../election/election.js';
 import type { Grant } from '../grant/grant.js';
 import type { Group } from '../membership/group.js';

@@ -7,8 +7,8 @@ import {
   TooManyRequestsError,
   type ZnodeData,
 } from '@corral/client';
-import { onAbort } from '@corral/client/internal';
 import { childPath } from '@corral/model';
+import { onAbort } from '@corral/timing';
 import { pauseWhileOpen } from '../pause.js';
 import { foreignAncestor } from './foreign-znode-error.js';
 

@@ -1,5 +1,5 @@
 import { type Client, NoNodeError, type Watcher } from '@corral/client';
-import { onAbort } from '@corral/client/internal';
+import { onAbort } from '@corral/timing';
 
 /** Tells a waiter that something has changed which it has read. After `close` no watcher is left in the client. */
 export class Wakeup {

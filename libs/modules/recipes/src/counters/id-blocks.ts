@@ -1,11 +1,6 @@
 import { type CallOptions, type Client, ConnectionLossError, SessionExpiredError } from '@corral/client';
-import {
-  checkOptionNames,
-  checkPositive,
-  type OptionNames,
-  unlessAborted,
-  withinTimeout,
-} from '@corral/client/internal';
+import { checkOptionNames, checkPositive, type OptionNames, withinTimeout } from '@corral/client/internal';
+import { unlessAborted } from '@corral/timing';
 import { Counter } from './counter.js';
 
 const BLOCK_SIZE = 1000;

@@ -1,14 +1,8 @@
-import { randomInt } from 'node:crypto';
 import { type CallOptions, type Client, FencedError, NodeExistsError } from '@corral/client';
-import {
-  checkFunction,
-  checkOptionNames,
-  checkWhole,
-  type OptionNames,
-  unlessAborted,
-  withinTimeout,
-} from '@corral/client/internal';
+import { checkFunction, checkOptionNames, checkWhole, type OptionNames, withinTimeout } from '@corral/client/internal';
 import { childPath } from '@corral/model';
+import { unlessAborted } from '@corral/timing';
+import { randomInt } from 'node:crypto';
 import { checkPlace } from '../check-path.js';
 import { foreignAncestor, ForeignZnodeError } from '../contenders/foreign-znode-error.js';
 import type { Grant } from '../grant/grant.js';

@@ -1,4 +1,4 @@
-import { onAbort } from '@corral/client/internal';
+import { onAbort } from '@corral/timing';
 
 /**
  * The controller's signal, which looks at the clock when it is asked. After a stall, timers run in the order in which they were due: code of

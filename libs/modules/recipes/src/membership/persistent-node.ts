@@ -9,8 +9,9 @@ import {
   ops,
   type ZnodeData,
 } from '@corral/client';
-import { unlessAborted, withinTimeout } from '@corral/client/internal';
+import { withinTimeout } from '@corral/client/internal';
 import { ownershipOf } from '@corral/model';
+import { unlessAborted } from '@corral/timing';
 import { checkPlace } from '../check-path.js';
 import { leave } from '../contenders/contender.js';
 import { foreignAncestor, ForeignZnodeError } from '../contenders/foreign-znode-error.js';

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { type CallOptions, type Client, NoNodeError, ops, type ZnodeData } from '@corral/client';
 import {
   CALL_OPTIONS,
@@ -6,16 +5,17 @@ import {
   checkPositive,
   type OptionNames,
   SIGNAL_OPTION,
-  unlessAborted,
   withinTimeout,
 } from '@corral/client/internal';
 import { childPath } from '@corral/model';
+import { unlessAborted } from '@corral/timing';
+import { randomUUID } from 'node:crypto';
 import { checkPlace } from '../check-path.js';
+import { isOvertaken } from '../compare-and-set.js';
 import { foreignAncestor, ForeignZnodeError } from '../contenders/foreign-znode-error.js';
 import { Wakeup } from '../contenders/wakeup.js';
 import { SessionGuard } from '../grant/session-guard.js';
 import { isSessionTrouble } from '../session-trouble.js';
-import { isOvertaken } from '../compare-and-set.js';
 import { readLatest } from '../update-znode.js';
 import { Message } from './message.js';
 

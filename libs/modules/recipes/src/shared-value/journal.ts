@@ -1,5 +1,5 @@
 import type { CallOptions, Client } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { SharedValue } from './shared-value.js';
 
 const PATH = '/corral/journal';

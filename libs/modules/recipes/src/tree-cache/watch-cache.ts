@@ -1,5 +1,6 @@
 import { type CallOptions, type Client, ClientClosedError } from '@corral/client';
-import { AsyncQueue, checkOptionNames, onAbort, SIGNAL_OPTION } from '@corral/client/internal';
+import { AsyncQueue, checkOptionNames, SIGNAL_OPTION } from '@corral/client/internal';
+import { onAbort } from '@corral/timing';
 import { TreeCache } from './tree-cache.js';
 
 /**

@@ -1,5 +1,5 @@
 import { ClientClosedError } from '@corral/client';
-import { onAbort } from '@corral/client/internal';
+import { onAbort } from '@corral/timing';
 import type { ReadQueue } from './read-queue.js';
 
 /** What is waited for. */

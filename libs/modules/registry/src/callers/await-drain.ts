@@ -9,8 +9,9 @@
  */
 
 import type { Timers } from '@corral/client';
-import { pause, withinTimeout } from '@corral/client/internal';
+import { withinTimeout } from '@corral/client/internal';
 import { type Logger, messageOf } from '@corral/primitives';
+import { pause } from '@corral/timing';
 import type { DrainReport, InstanceActivity } from './caller.js';
 import { blindStopMs, describeActivity, type DrainEvidence, earliestIdleStopMs } from './drain-timing.js';
 import { namesOf } from './tally.js';

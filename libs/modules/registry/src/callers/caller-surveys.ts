@@ -1,11 +1,12 @@
 import { type CallOptions, type Client, NoAuthError } from '@corral/client';
-import { noneIfMissing, pause, Survey, unlessAborted } from '@corral/client/internal';
+import { noneIfMissing, Survey } from '@corral/client/internal';
 import { formatSessionId } from '@corral/primitives';
+import { pause, unlessAborted } from '@corral/timing';
 import type { Layout } from '../layout.js';
+import { ownServiceIn, readPresent } from './announcements.js';
 import { CALLERS_MAX, encodeAnswer, isAwaited } from './answers.js';
 import type { CallEdge, CallGraph, DrainReport, ServiceCaller, ServiceCallers } from './caller.js';
 import type { LocalCallers } from './local-callers.js';
-import { ownServiceIn, readPresent } from './announcements.js';
 import { callerIn, drainReportOf, type Tally, tally } from './tally.js';
 import type { CallerUsage } from './usage.js';
 

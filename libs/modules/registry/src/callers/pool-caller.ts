@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { SetAsideInstance } from './caller.js';
 import type { CallerQuestion, LocalCaller } from './local-callers.js';
 import type { InstanceSelector } from './usage.js';

@@ -1,5 +1,5 @@
 import type { Timers } from '@corral/client';
-import { pause } from '@corral/client/internal';
+import { pause } from '@corral/timing';
 import type { InstanceDrain, ServiceInstance } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
 import type { InstanceActivity } from './caller.js';

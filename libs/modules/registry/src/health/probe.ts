@@ -1,4 +1,4 @@
-import { withDeadline } from '@corral/client/internal';
+import { withDeadline } from '@corral/timing';
 import type { LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { HealthCheckSpec, ServiceInstance } from '../instance/instance.js';

@@ -1,4 +1,4 @@
-import { unlessAborted } from '@corral/client/internal';
+import { unlessAborted } from '@corral/timing';
 import { limitConnecting } from './connect-limit.js';
 import { discard, isClientError, isServerError, wasNotSent } from './http.js';
 import { watchRedirects } from './redirects.js';

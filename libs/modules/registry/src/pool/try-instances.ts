@@ -4,7 +4,7 @@
  * and gRPC. A call is repeated only if no instance has seen it, or if its caller says that it is idempotent.
  */
 import { CallTimeoutError, type Timers } from '@corral/client';
-import { timedSignal } from '@corral/client/internal';
+import { timedSignal } from '@corral/timing';
 import { CallFailedError, type FailedAttempt, NoInstanceError } from '../errors.js';
 import type { ServiceInstance } from '../instance/instance.js';
 import type { CallOutcome, InstancePool, PickedInstance, PickOptions, PoolCallOptions } from '../types.js';

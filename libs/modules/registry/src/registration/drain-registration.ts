@@ -1,6 +1,6 @@
 import type { Timers } from '@corral/client';
-import { linkSignals, pause } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
+import { linkSignals, pause } from '@corral/timing';
 import { awaitDrain, type DrainWait } from '../callers/await-drain.js';
 import { whole } from '../check-value.js';
 import { checkGrace } from '../instance/check-instance.js';

@@ -12,10 +12,12 @@ import {
   SessionExpiredError,
   type Timers,
 } from '@corral/client';
-import { callSignal, unlessAborted, linkSignals } from '@corral/client/internal';
+import { callSignal } from '@corral/client/internal';
 import { Listeners, type Logger, NO_SESSION } from '@corral/primitives';
 import { compareAndSet, isOvertaken, whileConnected } from '@corral/recipes/internal';
+import { linkSignals, unlessAborted } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
+import type { CallerSurveys } from '../callers/caller-surveys.js';
 import { hasChecks, ttlCheckOf } from '../checks/check-results.js';
 import { OwnChecks } from '../checks/own-checks.js';
 import { RegistryClosedError } from '../errors.js';
@@ -30,17 +32,16 @@ import type { CheckReport, InstancePatch, ServiceInstance } from '../instance/in
 import { type Override, ownStatusOf, withOverride } from '../instance/override.js';
 import { inRegion } from '../instance/region.js';
 import type { Layout } from '../layout.js';
-import type { DrainOptions, Registration } from '../types.js';
 import { checkInstanceFields } from '../option-names.js';
-import { newInstance, specOf } from './new-instance.js';
+import type { DrainOptions, Registration } from '../types.js';
 import { deregister } from './deregister.js';
+import { type DrainDependencies, drainRegistration } from './drain-registration.js';
+import { isEvacuated } from './evacuated.js';
+import { newInstance, specOf } from './new-instance.js';
+import { withOwnStatus } from './patched-status.js';
 import type { ServiceParents } from './service-parents.js';
 import { rejectIfStatic } from './static-instances.js';
 import { endOverride, readAvailability } from './stored-availability.js';
-import { type DrainDependencies, drainRegistration } from './drain-registration.js';
-import { withOwnStatus } from './patched-status.js';
-import type { CallerSurveys } from '../callers/caller-surveys.js';
-import { isEvacuated } from './evacuated.js';
 
 /** What all registrations of a registry share. */
 export interface RegistrationParts {

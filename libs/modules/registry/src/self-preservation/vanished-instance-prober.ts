@@ -1,6 +1,6 @@
-import { withDeadline } from '@corral/client/internal';
 import type { Client, Timers } from '@corral/client';
 import type { Logger } from '@corral/primitives';
+import { withDeadline } from '@corral/timing';
 import { whole } from '../check-value.js';
 import { allChecks } from '../checks/check-results.js';
 import { networkProbes } from '../health/network-probes.js';

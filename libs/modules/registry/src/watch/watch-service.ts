@@ -1,4 +1,5 @@
-import { AsyncQueue, onAbort, linkSignals } from '@corral/client/internal';
+import { AsyncQueue } from '@corral/client/internal';
+import { linkSignals, onAbort } from '@corral/timing';
 import type { WatchOptions } from '../types.js';
 import { FilteredUpdates } from './filtered-updates.js';
 import type { ServiceChange } from './history.js';

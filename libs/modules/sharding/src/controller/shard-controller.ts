@@ -1,15 +1,8 @@
 import { type CallOptions, type Client, ClientClosedError, FencedError } from '@corral/client';
-import {
-  checkOptionNames,
-  keepTrying,
-  logWarnings,
-  onAbort,
-  type OptionNames,
-  pause,
-  type RetryPolicy,
-} from '@corral/client/internal';
+import { checkOptionNames, logWarnings, type OptionNames } from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
 import { Election, type Grant } from '@corral/recipes';
+import { keepTrying, onAbort, pause, type RetryPolicy } from '@corral/timing';
 import { shardsOf } from '../keys/shards-of.js';
 import { controllerStep, type LastPlan } from '../protocol/controller-step.js';
 import type { ControllerRecord } from '../protocol/group-state.js';

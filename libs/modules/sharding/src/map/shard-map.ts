@@ -1,8 +1,9 @@
 import type { CallOptions, Client } from '@corral/client';
-import { checkOptionNames, onAbort } from '@corral/client/internal';
+import { checkOptionNames } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
 import { type Key, keyText, Listeners } from '@corral/primitives';
 import { TreeCache } from '@corral/recipes';
+import { onAbort } from '@corral/timing';
 import { keyPlaces } from '../keys/key-index.js';
 import { shardsOf } from '../keys/shards-of.js';
 import { stateModelOf } from '../plan/claims.js';

@@ -1,6 +1,6 @@
 import { type Client, ClientClosedError, ConnectionLossError, NoNodeError, SessionExpiredError } from '@corral/client';
-import { keepTrying, pause } from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
+import { keepTrying, pause } from '@corral/timing';
 
 /** After an error of the server, such as a missing permission. */
 const RETRY_MS = 1000;

@@ -1,8 +1,8 @@
 import type { Fence, Timers } from '@corral/client';
-import { pause } from '@corral/client/internal';
 import { Backoff, describeError, type Key, keyText } from '@corral/primitives';
 import { type GrantEnd, GrantLostError } from '@corral/recipes';
 import { clockedSignal, OVERDUE_AFTER_MS, type ProcessCondition } from '@corral/recipes/internal';
+import { pause } from '@corral/timing';
 import { hasKey } from '../keys/shard-keys.js';
 import type { ShardKeys } from '../model/shard-keys.js';
 import type { Holding } from '../protocol/group-state.js';

@@ -1,16 +1,9 @@
 import { type Client, ClientClosedError } from '@corral/client';
-import {
-  checkFunction,
-  checkOptionNames,
-  keepTrying,
-  logWarnings,
-  onAbort,
-  pause,
-  type RetryPolicy,
-} from '@corral/client/internal';
+import { checkFunction, checkOptionNames, logWarnings } from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
 import { type Grant, Mutex } from '@corral/recipes';
 import { ownHostName } from '@corral/recipes/internal';
+import { keepTrying, onAbort, pause, type RetryPolicy } from '@corral/timing';
 import { ShardController } from '../controller/shard-controller.js';
 import { checkAmount } from '../model/check-values.js';
 import { staysInGroup, type Worker } from '../model/worker.js';

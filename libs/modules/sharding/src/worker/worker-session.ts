@@ -1,7 +1,7 @@
 import type { Client } from '@corral/client';
-import { onAbort } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import type { Grant, GrantEnd, GrantLostError } from '@corral/recipes';
+import { onAbort } from '@corral/timing';
 import type { Worker } from '../model/worker.js';
 import { decodeOrder, encodeReport } from '../znodes/data.js';
 import { ReportWriter } from './report-writer.js';

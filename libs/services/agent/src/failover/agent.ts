@@ -1,5 +1,4 @@
 import type { Client, Timers } from '@corral/client';
-import { onAbort } from '@corral/client/internal';
 import {
   type CandidateOptions,
   Failover,
@@ -10,6 +9,7 @@ import {
 } from '@corral/failover';
 import type { Logger } from '@corral/primitives';
 import { ownHostName } from '@corral/recipes/internal';
+import { onAbort } from '@corral/timing';
 import type { Address } from './address.js';
 import { checkCapabilities } from './capabilities.js';
 import type { Driver } from './driver.js';

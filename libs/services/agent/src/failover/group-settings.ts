@@ -1,7 +1,7 @@
 import type { Client } from '@corral/client';
-import { onAbort, withDeadline } from '@corral/client/internal';
 import { ConfigSubscription } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
+import { onAbort, withDeadline } from '@corral/timing';
 
 /** An agent waits only briefly for the first release, because its database must also start while that is missing or invalid. */
 const FIRST_RELEASE_MS_MAX = 1000;

@@ -1,7 +1,8 @@
 import type { Timers } from '@corral/client';
-import { HostClock, lastKnownLookup } from '@corral/client/internal';
+import { lastKnownLookup } from '@corral/client/internal';
 import type { GroupStatus } from '@corral/failover';
 import { errorCodeOf, type Logger } from '@corral/primitives';
+import { HostClock } from '@corral/timing';
 import { connect, createServer, type LookupFunction, type Socket } from 'node:net';
 import { PROXY_SOCKET, splice } from '../process/splice.js';
 import { type Address, formatAddress, parseAddress } from './address.js';

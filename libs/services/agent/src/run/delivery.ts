@@ -1,8 +1,8 @@
-import { pauseUnlessAborted, withLimit } from '@corral/client/internal';
 import type { ApplyOutcome } from '@corral/live-config';
 import { withdrawalOf } from '@corral/live-config/internal';
 import { Backoff, messageOf } from '@corral/primitives';
-import type { Stagger } from '@corral/sdk/internal';
+import { Environment, type Stagger } from '@corral/sdk/internal';
+import { pauseUnlessAborted, withLimit } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import { isStalledByReload } from './known-programs.js';
 import type { RunOptions } from './options.js';
@@ -14,7 +14,6 @@ import type { ErrorSources, Program, Variables } from './program.js';
 import type { RejectionRetry } from './rejection-retry.js';
 import { numbersOf, type Release, type ReleaseTarget } from './release.js';
 import { Reloader } from './reload/reloader.js';
-import { Environment } from '@corral/sdk/internal';
 
 const SIDECAR_POLL_MS = 250;
 /** Calls outlast a shorter stall in the listen queue, so taking turns would only delay the release. */

@@ -1,9 +1,9 @@
 import type { Api } from '@corral/api';
-import type { HostClock } from '@corral/client/internal';
 import type { KeyRing } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 import type { Probe } from '@corral/probes';
 import type { CallerIdentity, InstanceSpec } from '@corral/registry';
+import type { HostClock } from '@corral/timing';
 import type { Processes } from '../process/processes.js';
 import type { DotenvDialect } from './output/dotenv-value.js';
 

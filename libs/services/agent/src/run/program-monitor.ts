@@ -1,8 +1,8 @@
-import { endsWithin, type HostClock, pauseUnlessAborted, withLimit } from '@corral/client/internal';
 import { type Logger, messageOf } from '@corral/primitives';
 import { type HealthState, type Probe, stepHealth } from '@corral/probes';
-import { RESTARTS_MS_DEFAULT, SHUTDOWN_TIMEOUT_MS_DEFAULT } from '@corral/sdk/internal';
 import type { InstanceActivity } from '@corral/registry';
+import { RESTARTS_MS_DEFAULT, SHUTDOWN_TIMEOUT_MS_DEFAULT } from '@corral/sdk/internal';
+import { endsWithin, type HostClock, pauseUnlessAborted, withLimit } from '@corral/timing';
 import type { RunOptions, Timing } from './options.js';
 import { activityOf } from './program-activity.js';
 import type { Registrar } from './registrar.js';

@@ -1,4 +1,4 @@
-import { type HostClock, pauseUnlessAborted, withLimit } from '@corral/client/internal';
+import { type HostClock, pauseUnlessAborted, withLimit } from '@corral/timing';
 import { withOutput } from '../process/output-tail.js';
 import type { StartedProcess } from '../process/processes.js';
 import type { ProcessExit } from '../process/supervised-process.js';

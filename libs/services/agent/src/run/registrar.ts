@@ -1,8 +1,8 @@
 import { isTransient, type Registration, type RegistryApi } from '@corral/api';
 import type { TrafficSource } from '@corral/api/internal';
-import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import type { DrainReport, InstanceActivity, InstanceSpec, InstanceStatus } from '@corral/registry';
+import { type HostClock, pauseUnlessAborted } from '@corral/timing';
 
 const RETRY_MS = 1000;
 const REASON_LENGTH_MAX = 200;

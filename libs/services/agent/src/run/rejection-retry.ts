@@ -1,5 +1,5 @@
-import type { HostClock } from '@corral/client/internal';
 import { Backoff } from '@corral/primitives';
+import type { HostClock } from '@corral/timing';
 import type { RunHost } from './options.js';
 import type { Subject } from './output/discovery.js';
 

@@ -1,7 +1,7 @@
 import type { ConfigSubscriptionHandle } from '@corral/api';
 import type { TrafficMeter } from '@corral/api/internal';
-import { pauseUnlessAborted, withLimit } from '@corral/client/internal';
 import { messageOf } from '@corral/primitives';
+import { pauseUnlessAborted, withLimit } from '@corral/timing';
 import { HttpStatusError } from './http-requests.js';
 import type { MetricsSpec, RunOptions } from './options.js';
 import { openRequestsIn, type PageCounts, routesIn, sumRoutes } from './request-metrics.js';

@@ -1,6 +1,6 @@
-import type { HostClock } from '@corral/client/internal';
 import { messageOf } from '@corral/primitives';
 import { NoInstanceError } from '@corral/registry';
+import type { HostClock } from '@corral/timing';
 import type { Socket } from 'node:net';
 import type { InstanceLinks, Link, LinkUser } from './instance-links.js';
 import { asChunk, bytesOf, type Head, joined, LAST_CHUNK } from './message-reader.js';

@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { Socket } from 'node:net';
 import { Exchange, type Program } from './exchange.js';
 import { InstanceLinks } from './instance-links.js';

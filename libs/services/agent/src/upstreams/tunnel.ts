@@ -2,7 +2,7 @@
  * A connection whose calls Corral cannot see, such as a WebSocket or gRPC. It counts as one call, so a drain waits for it, and it ends soon
  * after its instance drains, so that the program connects to another.
  */
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { Socket } from 'node:net';
 import { splice } from '../process/splice.js';
 import type { Route, Target } from './route.js';

@@ -3,8 +3,8 @@
  * an instance, retries, ejection and drains have the same rules as in a Node.js service. This file tells HTTP/1 from other protocols by
  * the first bytes, and passes those on as TCP. `forwarder.ts` passes on each HTTP request.
  */
-import type { HostClock } from '@corral/client/internal';
 import { NO_VERDICT } from '@corral/registry/internal';
+import type { HostClock } from '@corral/timing';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { listen } from '../failover/listen.js';

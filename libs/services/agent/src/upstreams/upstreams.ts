@@ -1,8 +1,8 @@
-import { type HostClock, onAbort, pauseUnlessAborted } from '@corral/client/internal';
 import type { Active } from '@corral/failover';
 import { type Logger, messageOf } from '@corral/primitives';
 import type { InstancePool } from '@corral/registry';
 import { callActive, type Ports, RoleHolders } from '@corral/sdk/internal';
+import { type HostClock, onAbort, pauseUnlessAborted } from '@corral/timing';
 import type { UpstreamSpec } from '../run/options.js';
 import type { Route, Target } from './route.js';
 import { UpstreamListener } from './upstream-listener.js';

@@ -1,6 +1,6 @@
-import { onAbort } from '@corral/client/internal';
 import { messageOf } from '@corral/primitives';
 import { MISDIRECTED } from '@corral/registry/internal';
+import { onAbort } from '@corral/timing';
 import { MISDIRECTED_TRAILER, statusOfRpcError } from '../microservices/rpc-errors.js';
 import { ServiceTimeoutError } from './client-errors.js';
 import {

@@ -3,7 +3,6 @@
  * This file adds what transports with a lasting connection share, so that a transport only has to exchange messages on an open link.
  */
 import { systemTimers, type Timers } from '@corral/client';
-import { endsWithin, onAbort, unlessAborted, withDeadline } from '@corral/client/internal';
 import { outcomeOfStatus } from '@corral/live-config/internal';
 import { type Key, keyText } from '@corral/primitives';
 import { CallFailedError, isServing, NoInstanceError, type ServiceInstance } from '@corral/registry';
@@ -18,6 +17,7 @@ import {
   portFor,
   tryInstances,
 } from '@corral/registry/internal';
+import { endsWithin, onAbort, unlessAborted, withDeadline } from '@corral/timing';
 import { ActivePool } from '../failover/active-pool.js';
 import { checkClientSettings, type ServiceClientSettings } from './check-client-settings.js';
 import {

@@ -1,8 +1,8 @@
-import { EventEmitter } from 'node:events';
 import type { Timers } from '@corral/client';
-import { onAbort } from '@corral/client/internal';
 import { NoInstanceError } from '@corral/registry';
+import { onAbort } from '@corral/timing';
 import type { OnApplicationShutdown } from '@nestjs/common';
+import { EventEmitter } from 'node:events';
 import type { Observable } from 'rxjs';
 import { ActivePool } from '../failover/active-pool.js';
 import { emitToActive } from '../failover/emit-to-active.js';

@@ -1,4 +1,3 @@
-import { onAbort } from '@corral/client/internal';
 import type { CloseOptions, ConfigSnapshot, ConfigValue, SubscriptionFailure } from '@corral/live-config';
 import type { Declaration, DeclaredKey } from '@corral/live-config/internal';
 import {
@@ -8,6 +7,7 @@ import {
   ConfigValueMissingError,
   StartReads,
 } from '@corral/sdk/internal';
+import { onAbort } from '@corral/timing';
 import type { Type } from '@nestjs/common';
 import { isDeepStrictEqual } from 'node:util';
 import { Subject } from 'rxjs';

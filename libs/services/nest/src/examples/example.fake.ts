@@ -1,6 +1,6 @@
 /** Starts the examples: a Nest application on an ensemble in memory, whose configuration the example releases. */
 import { systemTimers, type Timers } from '@corral/client';
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import 'reflect-metadata';
 import type { Client } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';

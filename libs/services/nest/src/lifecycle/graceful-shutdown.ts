@@ -1,4 +1,3 @@
-import { endsWithin } from '@corral/client/internal';
 import { messageOf } from '@corral/primitives';
 import {
   Connection,
@@ -9,6 +8,7 @@ import {
   SHUTDOWN_TIMEOUT_MS_DEFAULT,
   supervisorLink,
 } from '@corral/sdk/internal';
+import { endsWithin } from '@corral/timing';
 import {
   Inject,
   Injectable,
@@ -20,7 +20,7 @@ import {
 import { DiscoveryService, HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Server as HttpServer } from 'node:http';
 import { constants } from 'node:os';
-import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import { OPTIONS_IN_FORCE } from '../corral-options.js';
 import { prepareStop, processorStops, queueWorkerStops, type StopConsuming } from '../microservices/stop-consuming.js';
 import { hasHiddenTransport, onTransportServer, protocolOf } from '../microservices/transport-servers.js';

@@ -1,5 +1,5 @@
-import { endsWithin } from '@corral/client/internal';
 import { ConfigUsageError, Connection, type CorralOptions } from '@corral/sdk/internal';
+import { endsWithin } from '@corral/timing';
 import { Inject, Injectable, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';
 import { OPTIONS_IN_FORCE } from '../corral-options.js';

@@ -1,4 +1,3 @@
-import { endsWithin } from '@corral/client/internal';
 import { messageOf } from '@corral/primitives';
 import type { UsedName } from '@corral/recipes/internal';
 import {
@@ -11,6 +10,7 @@ import {
   type OwnName,
   warnOfCollisions,
 } from '@corral/sdk/internal';
+import { endsWithin } from '@corral/timing';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';
 import { OPTIONS_IN_FORCE } from '../corral-options.js';

@@ -1,6 +1,6 @@
-import { HostClock, keepTrying } from '@corral/client/internal';
 import type { LocalCopyStore } from '@corral/live-config';
 import { type Logger, messageOf } from '@corral/primitives';
+import { HostClock, keepTrying } from '@corral/timing';
 
 const RETRY_MS = 10_000;
 

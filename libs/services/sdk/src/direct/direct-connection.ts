@@ -7,8 +7,8 @@ import {
   parseConnectString,
   TlsError,
 } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
 import type { Registry } from '@corral/registry';
+import type { HostClock } from '@corral/timing';
 import type { DirectOptions } from '../connection/resolve-connection.js';
 import type { Connection } from '../ports/connection.js';
 

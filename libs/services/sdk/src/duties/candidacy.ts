@@ -1,6 +1,6 @@
-import { linkSignals, pauseUnlessAborted, unlessAborted, untilAborted } from '@corral/client/internal';
 import type { ActiveTerm, CandidateOptions } from '@corral/failover';
 import type { Registration, ServiceInstance } from '@corral/registry';
+import { linkSignals, pauseUnlessAborted, unlessAborted, untilAborted } from '@corral/timing';
 import type { Duty } from '../lifecycle/background-work.js';
 import type { DutyContext } from './duty-context.js';
 

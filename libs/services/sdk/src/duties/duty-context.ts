@@ -1,6 +1,6 @@
-import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import type { ProcessReference } from '@corral/recipes';
+import type { HostClock } from '@corral/timing';
 import type { CorralUses } from '../corral-options.js';
 import type { ProcessState } from '../lifecycle/process-state.js';
 import type { Coordination } from '../ports/coordination.js';

@@ -1,6 +1,6 @@
-import { linkSignals, pauseUnlessAborted, untilAborted } from '@corral/client/internal';
 import { type Grant, GrantLostError } from '@corral/recipes';
 import { OVERDUE_AFTER_MS, Settling } from '@corral/recipes/internal';
+import { linkSignals, pauseUnlessAborted, untilAborted } from '@corral/timing';
 import type { Duty } from '../lifecycle/background-work.js';
 import type { DutyContext } from './duty-context.js';
 

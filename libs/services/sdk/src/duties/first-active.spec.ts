@@ -1,4 +1,4 @@
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { expect, it, jest } from '@jest/globals';
 import type { Coordination } from '../ports/coordination.js';
 import type { Discovery } from '../ports/discovery.js';

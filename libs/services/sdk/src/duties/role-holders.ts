@@ -1,7 +1,7 @@
-import { type HostClock, linkSignals, pauseUnlessAborted, unlessAborted } from '@corral/client/internal';
 import type { Active, Transition } from '@corral/failover';
 import type { Key } from '@corral/primitives';
 import type { InstancePool } from '@corral/registry';
+import { type HostClock, linkSignals, pauseUnlessAborted, unlessAborted } from '@corral/timing';
 import type { Coordination, ShardOwners } from '../ports/coordination.js';
 import type { Discovery } from '../ports/discovery.js';
 import { hostPortOf } from './candidacy.js';

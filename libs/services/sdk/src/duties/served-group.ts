@@ -1,8 +1,8 @@
-import { onAbort } from '@corral/client/internal';
 import type { GroupOptions, ShardHandler, ShardWorker } from '@corral/sharding';
+import { onAbort } from '@corral/timing';
+import { SHUTDOWN_TIMEOUT_MS_DEFAULT } from '../corral-options.js';
 import type { Duty } from '../lifecycle/background-work.js';
 import { chosenName } from '../lifecycle/corral-process.js';
-import { SHUTDOWN_TIMEOUT_MS_DEFAULT } from '../corral-options.js';
 import type { DutyContext } from './duty-context.js';
 
 /** Shards move one by one for this share of a shutdown's time limit. The handlers of the remaining ones then get the rest of it. */

@@ -1,7 +1,8 @@
-import { type HostClock, withinTimeout } from '@corral/client/internal';
+import { withinTimeout } from '@corral/client/internal';
 import type { Active } from '@corral/failover';
 import { NoInstanceError } from '@corral/registry';
 import type { Attempt, AttemptLimits } from '@corral/registry/internal';
+import type { HostClock } from '@corral/timing';
 import { anySignal } from '../http/any-signal.js';
 import type { RoleHolders } from './role-holders.js';
 

@@ -1,5 +1,5 @@
-import { HostClock } from '@corral/client/internal';
 import { NoInstanceError } from '@corral/registry';
+import { HostClock } from '@corral/timing';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { channel } from 'node:diagnostics_channel';
 import { EventEmitter, once } from 'node:events';

@@ -1,4 +1,4 @@
-import { unlessAborted } from '@corral/client/internal';
+import { unlessAborted } from '@corral/timing';
 import { signalOfRequest } from './any-signal.js';
 import { directFetchOptions, isProxyExcluded } from './no-proxy.js';
 import type { ServiceRoutes } from './service-routes.js';

@@ -1,6 +1,5 @@
 import { isProblem } from '@corral/api';
 import { NoAuthError } from '@corral/client';
-import { endsWithin, HostClock, onAbort, pauseUnlessAborted, unlessAborted } from '@corral/client/internal';
 import { JOB_PREFIX } from '@corral/live-config/internal';
 import { messageOf } from '@corral/primitives';
 import type { Grant } from '@corral/recipes';
@@ -9,9 +8,10 @@ import {
   type JobTurn,
   OVERDUE_AFTER_MS,
   type ReplicaJobHistory,
-  whyUnfit,
   RUN_ERROR_LENGTH_MAX,
+  whyUnfit,
 } from '@corral/recipes/internal';
+import { endsWithin, HostClock, onAbort, pauseUnlessAborted, unlessAborted } from '@corral/timing';
 import type { DutyContext } from '../duties/duty-context.js';
 import { InProgress } from '../lifecycle/in-progress.js';
 import { fullNameOf, type JobName } from '../names/job-scope.js';

@@ -1,6 +1,6 @@
-import { onAbort } from '@corral/client/internal';
 import type { Grant } from '@corral/recipes';
 import { clockedSignal, DerivedGrant } from '@corral/recipes/internal';
+import { onAbort } from '@corral/timing';
 
 /** The argument of a job. */
 export interface FiringGrant extends Grant {

@@ -1,5 +1,5 @@
-import { keepTrying, type RetryPolicy } from '@corral/client/internal';
 import { type LogFields, messageOf } from '@corral/primitives';
+import { keepTrying, type RetryPolicy } from '@corral/timing';
 import type { DutyContext } from '../duties/duty-context.js';
 
 /** How long an instance whose method failed leaves the work to others. */

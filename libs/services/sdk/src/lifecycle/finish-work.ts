@@ -1,5 +1,5 @@
-import { endsWithin, type HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
+import { endsWithin, type HostClock } from '@corral/timing';
 import { type CorralUses, RESTARTS_MS_DEFAULT, SHUTDOWN_TIMEOUT_MS_DEFAULT } from '../corral-options.js';
 import type { ExclusiveJobs } from '../jobs/exclusive-jobs.js';
 import type { ProcessState } from './process-state.js';

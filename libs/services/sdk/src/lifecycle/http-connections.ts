@@ -1,7 +1,7 @@
+import type { HostClock } from '@corral/timing';
 import type { Server as HttpServer, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { Server as TlsServer } from 'node:tls';
-import type { HostClock } from '@corral/client/internal';
 import { type OpenRequest, OpenRequests } from './open-requests.js';
 
 /**

@@ -9,10 +9,10 @@
  */
 
 import { TrafficMeter } from '@corral/api/internal';
-import { HostClock, onAbort } from '@corral/client/internal';
 import type { RequestOutcome } from '@corral/live-config';
 import { Listeners } from '@corral/primitives';
 import type { ProcessCondition } from '@corral/recipes/internal';
+import { HostClock, onAbort } from '@corral/timing';
 import { errorMonitor, type EventEmitter } from 'node:events';
 import type { Server } from 'node:http';
 import { countCalls } from '../config/call-counting.js';

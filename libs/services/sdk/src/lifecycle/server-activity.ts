@@ -1,6 +1,6 @@
-import type { HostClock } from '@corral/client/internal';
 import type { InstanceActivity } from '@corral/registry';
 import { CHECK_USER_AGENT } from '@corral/registry/internal';
+import type { HostClock } from '@corral/timing';
 import type { IncomingMessage, Server as HttpServer, ServerResponse } from 'node:http';
 import { HttpConnections } from './http-connections.js';
 import { InProgress } from './in-progress.js';

@@ -5,8 +5,8 @@
  */
 import { isProblem } from '@corral/api';
 import { NoAuthError } from '@corral/client';
-import { keepTrying } from '@corral/client/internal';
 import type { NameUser, UsedName } from '@corral/recipes/internal';
+import { keepTrying } from '@corral/timing';
 import { ConfigUsageError } from '../config/config-errors.js';
 import type { DutyContext } from '../duties/duty-context.js';
 import { serviceOf } from './job-scope.js';

@@ -1,5 +1,5 @@
 import type { ConnectionState, HostAddress } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 
 /** What the health indicator reads of a connection. */
 export interface ConnectionStatus {

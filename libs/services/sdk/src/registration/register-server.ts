@@ -1,5 +1,5 @@
 import { ProblemError } from '@corral/api';
-import { endsWithin, HostClock } from '@corral/client/internal';
+import { endsWithin, HostClock } from '@corral/timing';
 import type { Server } from 'node:net';
 import type { ConnectionStatus } from '../ports/connection.js';
 import { type Registrar, UNREACHABLE_AFTER_MS } from './registrar.js';

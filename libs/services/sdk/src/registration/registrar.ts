@@ -1,16 +1,16 @@
 import type { Timers } from '@corral/client';
-import { keepTrying } from '@corral/client/internal';
 import { isLoopback, Listeners, type Logger, messageOf } from '@corral/primitives';
 import { type InstanceSpec, type Registration, servingOf } from '@corral/registry';
 import { allChecks, hasChecks, type Probes, reportActivity } from '@corral/registry/internal';
+import { keepTrying } from '@corral/timing';
 import type { Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { Server as TlsServer } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
+import { SHUTDOWN_TIMEOUT_MS_DEFAULT } from '../corral-options.js';
 import type { ServerActivity } from '../lifecycle/server-activity.js';
 import { advertisedAddress } from './advertised-address.js';
 import { checkServiceOptions } from './check-service-options.js';
-import { SHUTDOWN_TIMEOUT_MS_DEFAULT } from '../corral-options.js';
 import { drainAndLeave } from './drain-and-leave.js';
 import { type Listener, portsOf } from './listening-ports.js';
 import type { ServiceOptions } from './service-options.js';

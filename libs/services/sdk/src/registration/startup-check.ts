@@ -1,8 +1,8 @@
 import type { Timers } from '@corral/client';
-import { pause, withDeadline } from '@corral/client/internal';
 import { type Logger, messageOf } from '@corral/primitives';
 import type { HealthCheckSpec, InstanceSpec, ServiceInstance } from '@corral/registry';
 import { allChecks, type Probes } from '@corral/registry/internal';
+import { pause, withDeadline } from '@corral/timing';
 
 const INTERVAL_MS = 250;
 const TIMEOUT_MS_DEFAULT = 2000;

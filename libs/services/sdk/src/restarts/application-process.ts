@@ -1,6 +1,6 @@
-import type { HostClock } from '@corral/client/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
 import { restartReason } from '@corral/live-config/internal';
+import type { HostClock } from '@corral/timing';
 import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { changesBetween } from '../config/tree-changes.js';

@@ -1,8 +1,8 @@
 import { type Api, type Hold, isProblem, isTransient } from '@corral/api';
-import { endsWithin, type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import { isSame, type ReleaseNumbers } from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
 import { servingOf } from '@corral/registry';
+import { endsWithin, type HostClock, pauseUnlessAborted } from '@corral/timing';
 
 /** A drain without a fixed time is expected to take this long. */
 const USUAL_DRAIN_MS = 5000;

@@ -1,5 +1,4 @@
 /** The application's side of a supervisor. That is the subscriber, so that a canary keeps its seat while it restarts. */
-import { HostClock } from '@corral/client/internal';
 import type {
   ConfigSnapshot,
   RequestOutcome,
@@ -9,13 +8,14 @@ import type {
 } from '@corral/live-config';
 import {
   ConfigNotReadyError,
-  OTHER_REQUESTS,
   type Declaration,
+  OTHER_REQUESTS,
   type Reservations,
   SubscriberCallbacks,
   valueAt,
 } from '@corral/live-config/internal';
 import { ownStatusOf } from '@corral/registry/internal';
+import { HostClock } from '@corral/timing';
 import { isMainThread } from 'node:worker_threads';
 import { ConfigUsageError } from '../config/config-errors.js';
 import type { CorralUses } from '../corral-options.js';

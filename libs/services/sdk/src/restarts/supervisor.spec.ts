@@ -1,6 +1,6 @@
-import { HostClock } from '@corral/client/internal';
 import type { ConfigSnapshot, SubscribeOptions } from '@corral/live-config';
 import { ReleaseWithdrawnError, type Reservations } from '@corral/live-config/internal';
+import { HostClock } from '@corral/timing';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import type { ChildProcess } from 'node:child_process';
 import { EventEmitter } from 'node:events';

@@ -1,12 +1,13 @@
-import { logWarnings as log, pauseUnlessAborted } from '@corral/client/internal';
+import { logWarnings as log } from '@corral/client/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
 import { type Reservations, withdrawalOf } from '@corral/live-config/internal';
 import { messageOf } from '@corral/primitives';
 import { servingOf } from '@corral/registry';
+import { pauseUnlessAborted } from '@corral/timing';
 import type { ChildProcess } from 'node:child_process';
 import { isDeepStrictEqual } from 'node:util';
-import { isGuest } from '../connection/guest.js';
 import type { ConfigIssue } from '../config/config-errors.js';
+import { isGuest } from '../connection/guest.js';
 import type { FullSubscription } from '../ports/configuration.js';
 import type { OwnConnection } from '../variables/own-connection.js';
 import { checkIsReleased } from '../variables/read-variables.js';

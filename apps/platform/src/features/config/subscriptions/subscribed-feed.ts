@@ -1,5 +1,4 @@
 import { ProblemError } from '@corral/api';
-import { unlessAborted } from '@corral/client/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
 import {
   choiceFor,
@@ -10,6 +9,7 @@ import {
 } from '@corral/live-config/internal';
 import type { ConfigListener, ServedConfig } from '@corral/live-config/server';
 import { Listeners } from '@corral/primitives';
+import { unlessAborted } from '@corral/timing';
 import type { FeedEvent } from '../../../core/feeds/feed.js';
 import { ConfigFeed } from './config-feed.js';
 import { effectiveDocument } from './effective-document.js';

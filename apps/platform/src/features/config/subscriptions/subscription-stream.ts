@@ -1,6 +1,6 @@
 import { ProblemError } from '@corral/api';
 import { invalidField, validateMessage } from '@corral/api/internal';
-import { onAbort, unlessAborted } from '@corral/client/internal';
+import { onAbort, unlessAborted } from '@corral/timing';
 import { type FeedEvent, sendFeed } from '../../../core/feeds/feed.js';
 import type { OpenStream } from '../../../core/limits/open-streams.js';
 import type { Watcher } from '../../../core/operations/call.js';

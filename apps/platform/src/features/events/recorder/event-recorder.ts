@@ -1,8 +1,8 @@
 import { ConnectionLossError, isConnected } from '@corral/client';
-import { pauseUnlessAborted } from '@corral/client/internal';
-import { describeError, type Logger } from '@corral/primitives';
 import { PlatformJob, type Term } from '@corral/presence';
+import { describeError, type Logger } from '@corral/primitives';
 import { EVENT_PATHS, prepareEvents } from '@corral/recipes/internal';
+import { pauseUnlessAborted } from '@corral/timing';
 import type { BackgroundTask } from '../../background/background-tasks.js';
 import { LogWriter, type Retention } from './log-writer.js';
 import { RecorderTerm, type RecorderTermDependencies } from './recorder-term.js';

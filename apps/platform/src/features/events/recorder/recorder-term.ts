@@ -1,7 +1,7 @@
 import type { Client } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
 import { epochOf, type Zxid, zxidOf } from '@corral/primitives';
 import { gapEvent, STORM_EVENTS_MIN } from '@corral/recipes/internal';
+import type { HostClock } from '@corral/timing';
 import { addressOf, type MemberAnswer } from '../../admin/members/ensemble-survey.js';
 import { leaderEvent, memberFactOf, memberSource } from '../sources/server-sources.js';
 import type { Observation } from './backlog.js';

@@ -1,7 +1,7 @@
 import { type Client, isConnected, NoNodeError } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
 import { describeError, encodeRecord, type Logger } from '@corral/primitives';
 import { EVENT_PATHS, prepareEvents } from '@corral/recipes/internal';
+import type { HostClock } from '@corral/timing';
 import type { Departures } from '../sources/departures.js';
 import type { PlatformFact } from '../sources/server-sources.js';
 import type { FactReader } from './fact-reader.js';

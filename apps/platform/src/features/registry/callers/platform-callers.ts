@@ -1,5 +1,4 @@
 import type { CallerReportDto } from '@corral/api/internal';
-import { HostClock } from '@corral/client/internal';
 import { ownHostAddresses } from '@corral/recipes/internal';
 import { type CallEdge, Registry } from '@corral/registry';
 import {
@@ -13,6 +12,7 @@ import {
   sumEdges,
   usageOf,
 } from '@corral/registry/internal';
+import { HostClock } from '@corral/timing';
 import type { ProxyCaller } from '@corral/xds';
 import { Inject, Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../../core/core.tokens.js';

@@ -1,9 +1,9 @@
 import type { ServiceSummary } from '@corral/api';
-import { HostClock } from '@corral/client/internal';
 import { Listeners } from '@corral/primitives';
 import { EventLog } from '@corral/recipes/internal';
 import { Registry, type ServiceInstance } from '@corral/registry';
 import { AllServices } from '@corral/registry/internal';
+import { HostClock } from '@corral/timing';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../../core/core.tokens.js';

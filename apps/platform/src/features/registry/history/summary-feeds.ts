@@ -1,6 +1,6 @@
 import type { ServiceSummaries } from '@corral/api';
 import { type Caller, mayDo } from '@corral/api/internal';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { RefreshedFeed } from '../../../core/feeds/refreshed-feed.js';

@@ -1,11 +1,12 @@
 import type { CallOptions, Client } from '@corral/client';
-import { type MemberRole, noneIfMissing, readMembers, unlessAborted } from '@corral/client/internal';
+import { type MemberRole, noneIfMissing, readMembers } from '@corral/client/internal';
 import { Failover, type GroupStatus as FailoverStatus } from '@corral/failover';
 import { isLoopback } from '@corral/primitives';
 import { ownHostName } from '@corral/recipes/internal';
 import type { Registry, ServiceInstance } from '@corral/registry';
 import { isServiceName, LOCAL_NAMES, type Located, type PresentCaller, readPresent } from '@corral/registry/internal';
-import { ShardGroup, type GroupStatus as ShardStatus, UnknownGroupError } from '@corral/sharding';
+import { type GroupStatus as ShardStatus, ShardGroup, UnknownGroupError } from '@corral/sharding';
+import { unlessAborted } from '@corral/timing';
 import type { HoldingKind } from '../../contract/coordination/coordination.js';
 import type { Call } from './evacuation/records.js';
 

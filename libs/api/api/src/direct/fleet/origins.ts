@@ -1,13 +1,14 @@
 import { type Client, NoAuthError } from '@corral/client';
-import { noneIfMissing, Survey, unlessAborted } from '@corral/client/internal';
+import { noneIfMissing, Survey } from '@corral/client/internal';
 import { layoutOf } from '@corral/failover/internal';
 import { formatSessionId } from '@corral/primitives';
 import type { ServiceInstance } from '@corral/registry';
 import { decodeLeaseRecord, hostIn, type Layout, LOCAL_NAMES, type Located } from '@corral/registry/internal';
 import { Layout as ShardLayout } from '@corral/sharding/internal';
+import { unlessAborted } from '@corral/timing';
+import type { Call } from './evacuation/records.js';
 import type { Fleet } from './fleet.js';
 import { hasUnknownName, knownPlaces } from './place.js';
-import type { Call } from './evacuation/records.js';
 
 /** Each lookup asks every member, so one observation makes at most this many. The remaining processes are reported as doubts. */
 const LOOKUPS_MAX = 200;

@@ -1,4 +1,4 @@
-import { HostClock } from '@corral/client/internal';
+import { HostClock } from '@corral/timing';
 import { afterEach, expect, it, jest } from '@jest/globals';
 import type { Connection } from '../connection.js';
 import { Reachability } from '../reachability.js';

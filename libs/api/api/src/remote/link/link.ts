@@ -7,8 +7,9 @@
  *
  * `link-parts.ts` has the state of each lease and watch, and `LinkTiming` the timeouts. Nothing here grants or extends a lock.
  */
-import { onAbort, uuidFrom } from '@corral/client/internal';
+import { uuidFrom } from '@corral/client/internal';
 import { isSameJson } from '@corral/primitives';
+import { onAbort } from '@corral/timing';
 import { setMaxListeners } from 'node:events';
 import { LINK, LINK_WAIT_MS, type LinkAnswer, type LinkMessageDto } from '../../contract/processes/link.js';
 import type { Connection } from '../connection.js';

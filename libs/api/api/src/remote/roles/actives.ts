@@ -1,6 +1,7 @@
 import type { CallOptions } from '@corral/client';
-import { linkSignals, withinTimeout } from '@corral/client/internal';
+import { withinTimeout } from '@corral/client/internal';
 import { type Active, ActiveConnection, type ConnectionOptions, type GroupStatus } from '@corral/failover';
+import { linkSignals } from '@corral/timing';
 import type { GroupView } from '../../contract/failover/responses.js';
 import { unlessMissing } from '../../contract/problem.js';
 import { remoteFailover } from '../failover.js';

@@ -1,5 +1,5 @@
-import { linkSignals, pauseUnlessAborted } from '@corral/client/internal';
 import { jitteredMs } from '@corral/primitives';
+import { linkSignals, pauseUnlessAborted } from '@corral/timing';
 import type { HoldersState } from '../../contract/coordination/responses.js';
 import type { AskForLease } from '../acquire-hold.js';
 import type { Connection } from '../connection.js';

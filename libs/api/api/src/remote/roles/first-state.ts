@@ -1,5 +1,6 @@
 import type { CallOptions, Timers } from '@corral/client';
-import { unlessAborted, withinTimeout } from '@corral/client/internal';
+import { withinTimeout } from '@corral/client/internal';
+import { unlessAborted } from '@corral/timing';
 import { once } from 'node:events';
 
 /** Lets callers wait for the first state of a watch. While the watch is refused, they get that error instead of waiting. */

@@ -1,5 +1,5 @@
-import { HostClock } from '@corral/client/internal';
 import { type PlatformClient, PlatformUnreachableError } from '@corral/platform-client';
+import { HostClock } from '@corral/timing';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { ProblemError } from '../../contract/problem.js';
 import { Connection } from '../connection.js';

@@ -1,6 +1,6 @@
-import { onAbort } from '@corral/client/internal';
 import { type Grant, type GrantEnd, GrantLostError } from '@corral/recipes';
 import { clockedSignal, DerivedGrant, type JobTurn, leadEachTerm, thenRelease } from '@corral/recipes/internal';
+import { onAbort } from '@corral/timing';
 import { HOLDINGS } from '../../contract/coordination/holdings.js';
 import { JOBS } from '../../contract/coordination/jobs.js';
 import type { JobState } from '../../contract/coordination/responses.js';

@@ -1,5 +1,4 @@
 import { type CallOptions, type FencedCallOptions, FencedError, InvalidOptionError } from '@corral/client';
-import { onAbort } from '@corral/client/internal';
 import type { ActiveTerm, CandidateOptions, FailoverGroup } from '@corral/failover';
 import {
   type CandidateSettings,
@@ -11,6 +10,7 @@ import {
 } from '@corral/failover/internal';
 import type { Grant } from '@corral/recipes';
 import { leadEachTerm } from '@corral/recipes/internal';
+import { onAbort } from '@corral/timing';
 import { FAILOVER_CANDIDATES } from '../../contract/failover/candidates.js';
 import { isProblem } from '../../contract/problem.js';
 import type { Contender } from '../acquire-hold.js';

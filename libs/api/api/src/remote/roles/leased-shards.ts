@@ -1,7 +1,7 @@
-import { onAbort } from '@corral/client/internal';
 import { describeError } from '@corral/primitives';
 import type { ServeOptions, ShardHandler, Worker } from '@corral/sharding';
 import { type Leftovers, ShardRuns } from '@corral/sharding/internal';
+import { onAbort } from '@corral/timing';
 import type { WorkerLease } from '../../contract/sharding/responses.js';
 import { GrantExpiry, keepRenewing, type Renewal } from '../grant-renewal.js';
 import { endLease, type RoleContext } from './retries.js';

@@ -1,5 +1,4 @@
 import { InvalidOptionError } from '@corral/client';
-import { linkSignals, pauseUnlessAborted, unlessAborted } from '@corral/client/internal';
 import { describeError } from '@corral/primitives';
 import { ownHostName } from '@corral/recipes/internal';
 import type {
@@ -17,6 +16,7 @@ import {
   type Leftovers,
   staysInGroup,
 } from '@corral/sharding/internal';
+import { linkSignals, pauseUnlessAborted, unlessAborted } from '@corral/timing';
 import { NAME } from '../../contract/input/names.js';
 import { isProblem } from '../../contract/problem.js';
 import type { WorkerLease } from '../../contract/sharding/responses.js';

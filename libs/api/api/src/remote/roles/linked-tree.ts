@@ -1,6 +1,6 @@
-import { linkSignals, unlessAborted } from '@corral/client/internal';
 import type { GroupTree, GroupZnode, TreeListener } from '@corral/failover/internal';
 import { Listeners } from '@corral/primitives';
+import { linkSignals, unlessAborted } from '@corral/timing';
 import type { GroupZnodes } from '../../contract/failover/responses.js';
 import type { Follower } from '../link/link-parts.js';
 import { Link } from '../link/link.js';

@@ -1,5 +1,5 @@
 import type { CallOptions } from '@corral/client';
-import { linkSignals, unlessAborted, withinTimeout } from '@corral/client/internal';
+import { withinTimeout } from '@corral/client/internal';
 import { describeError } from '@corral/primitives';
 import {
   type CheckReport,
@@ -18,6 +18,7 @@ import {
   inRegion,
   withOwnStatus,
 } from '@corral/registry/internal';
+import { linkSignals, unlessAborted } from '@corral/timing';
 import { fieldsOf } from '../../contract/input/input-fields.js';
 import { isProblem } from '../../contract/problem.js';
 import { RegisterDto, UpdateInstanceDto } from '../../contract/registry/inputs.js';

@@ -1,5 +1,5 @@
-import { pauseUnlessAborted } from '@corral/client/internal';
 import { Backoff, describeError, type LogFields, type Logger } from '@corral/primitives';
+import { pauseUnlessAborted } from '@corral/timing';
 import { isProblem } from '../../contract/problem.js';
 import type { Connection, Watched } from '../connection.js';
 import { type LinkWatch, watchOnLink } from '../link/watch-on-link.js';

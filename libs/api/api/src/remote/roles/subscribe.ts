@@ -1,4 +1,3 @@
-import { linkSignals } from '@corral/client/internal';
 import type { ConfigSnapshot, Scope, SnapshotHandler, SubscribeOptions } from '@corral/live-config';
 import {
   checkMs,
@@ -7,6 +6,7 @@ import {
   SubscriptionMachine,
   subscriptionSettings,
 } from '@corral/live-config/internal';
+import { linkSignals } from '@corral/timing';
 import { randomUUID } from 'node:crypto';
 import { isProblem, ProblemError } from '../../contract/problem.js';
 import type { Connection } from '../connection.js';

@@ -1,8 +1,8 @@
 import type { CallOptions } from '@corral/client';
-import { linkSignals } from '@corral/client/internal';
 import { Listeners } from '@corral/primitives';
 import { RegistryClosedError, type ServiceInstance, type ServiceUpdate } from '@corral/registry';
 import type { InstanceCopies, InstanceSource, PoolCaller } from '@corral/registry/internal';
+import { linkSignals } from '@corral/timing';
 import type { CallerProgress } from '../../contract/registry/caller-progress.js';
 import { type ServiceEvent, updateOf } from '../registry.js';
 import { FirstState } from './first-state.js';

@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { RequestOutcome } from '../../subscription/reporting/request-outcome.js';
 import type { ReleaseNumbers } from '../../subscription/types.js';
 import { WARM_UP_MS } from '../gate-watch.js';

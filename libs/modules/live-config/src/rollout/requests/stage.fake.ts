@@ -1,9 +1,9 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { Ack } from '../../layout/ack.js';
 import type { Group } from '../groups.js';
+import { sumsOf } from '../routes/histogram.js';
 import { type RolloutState, startRollout } from '../state.js';
 import { countQuestionsOf } from '../trials.js';
-import { sumsOf } from '../routes/histogram.js';
 import type { CountAnswer, RequestComparison } from './records.js';
 import { RequestCounter } from './request-counter.js';
 import { autoResultOf } from './requests-gate.js';

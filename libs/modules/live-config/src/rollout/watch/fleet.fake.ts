@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { Ack } from '../../layout/ack.js';
 import type { Ending } from '../../layout/ending.js';
 import type { ReleaseRef } from '../../layout/record.js';

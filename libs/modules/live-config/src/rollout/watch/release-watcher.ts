@@ -1,9 +1,10 @@
-import type { HostClock } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
+import type { HostClock } from '@corral/timing';
 import type { CurrentZnode } from '../../ensemble/scope-reader.js';
 import { LiveConfigError } from '../../errors.js';
 import type { ReleaseRecord } from '../../layout/record.js';
 import { describeScope, type Scope } from '../../names.js';
+import { CONTROLLER } from '../../plan/supplies.js';
 import type { ConfigStore } from '../../store/config-store.js';
 import { changesBetween } from '../../store/publishing/draft.js';
 import type { Rollouts } from '../../store/publishing/rollouts.js';
@@ -11,10 +12,9 @@ import type { Subscribers } from '../../store/subscribers/subscribers.js';
 import { groupsOf } from '../groups.js';
 import { type AudienceSources, readAudience } from '../read-audience.js';
 import { levelOf } from '../trials.js';
+import { RejectionTrial } from './rejection-trial.js';
 import { basesOf, isAlerting } from './release-watch.js';
 import { WatchJudge } from './watch-judge.js';
-import { CONTROLLER } from '../../plan/supplies.js';
-import { RejectionTrial } from './rejection-trial.js';
 
 export interface WatcherParts extends AudienceSources {
   readonly store: Pick<ConfigStore, 'emergencyRollback'>;

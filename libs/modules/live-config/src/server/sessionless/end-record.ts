@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { ConfigClient } from '../../ensemble/client-port.js';
 import { writeEnding } from '../../ensemble/endings.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';

@@ -1,6 +1,6 @@
-import { pauseUnlessAborted } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
 import { compareAndSet } from '@corral/recipes/internal';
+import { pauseUnlessAborted } from '@corral/timing';
 import { type Ack, decodeAck, encodeAck } from '../../layout/ack.js';
 import type { PreflightRequest } from '../../layout/preflight-request.js';
 import type { CountQuestion } from '../../rollout/requests/records.js';

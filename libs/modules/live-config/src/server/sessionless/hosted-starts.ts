@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import type { KeyRing } from '../../encryption/key-ring.js';
 import type { ConfigClient } from '../../ensemble/client-port.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
@@ -11,13 +11,13 @@ import type { PreflightRequest } from '../../layout/preflight-request.js';
 import type { ProfiledScope, Scope } from '../../names.js';
 import type { InstanceIdentity } from '../../rollout/spec.js';
 import type { Level } from '../../rollout/trials.js';
+import { SubscriberCallbacks } from '../../subscription/applying/subscriber-callbacks.js';
 import { CanaryOffer } from '../../subscription/choosing/canary-offer.js';
 import { earlierReleases } from '../../subscription/choosing/earlier-releases.js';
-import { SubscriberCallbacks } from '../../subscription/applying/subscriber-callbacks.js';
 import { type Objection, Peers } from '../../subscription/choosing/peers.js';
-import { stateWith } from '../../subscription/reporting/preflight-answers.js';
 import { ReleaseChooser } from '../../subscription/choosing/release-chooser.js';
 import { type CurrentReleases, loadState, releasesFor } from '../../subscription/choosing/release-loader.js';
+import { stateWith } from '../../subscription/reporting/preflight-answers.js';
 import { type ConfigSnapshot, isSame, type ReleaseNumbers } from '../../subscription/types.js';
 
 export type HostedInstance = InstanceIdentity & ProfiledScope;

@@ -1,8 +1,8 @@
 import { type Client, ClientClosedError } from '@corral/client';
-import { keepTrying, pauseUnlessAborted, type RetryPolicy } from '@corral/client/internal';
-import type { Logger } from '@corral/primitives';
 import { type LeaseSearch, type PlatformMembership, Presence } from '@corral/presence';
+import type { Logger } from '@corral/primitives';
 import { hash64 } from '@corral/recipes/internal';
+import { keepTrying, pauseUnlessAborted, type RetryPolicy } from '@corral/timing';
 import { type Ack, encodeAck } from '../../layout/ack.js';
 import { limits } from '../../limits.js';
 import { describeScope, type Scope } from '../../names.js';

@@ -1,15 +1,15 @@
 import { type MultiOperation, ops } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { pruneDeclarations } from '../../declarations/declaration-store.js';
 import { type ConfigClient, withSignal } from '../../ensemble/client-port.js';
 import { pruneEndings } from '../../ensemble/endings.js';
 import { childrenOf } from '../../ensemble/ensure-znodes.js';
 import { partPath, type ScopeReader } from '../../ensemble/scope-reader.js';
-import { releaseOfName } from '../../layout/paths.js';
 import type { CurrentRelease } from '../../layout/current-release.js';
+import { releaseOfName } from '../../layout/paths.js';
 import type { Scope } from '../../names.js';
-import { isRace } from '../publishing/release-writer.js';
 import { readSupplies } from '../../plan/supplies.js';
+import { isRace } from '../publishing/release-writer.js';
 
 /** An unused content is kept until it is this old, because its publisher may be about to release it. */
 const GRACE_MS = 3_600_000;

@@ -1,4 +1,4 @@
-import { unlessAborted } from '@corral/client/internal';
+import { unlessAborted } from '@corral/timing';
 import type { ConfigClient } from '../../ensemble/client-port.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { removedPath, rolloutsPath } from '../../layout/paths.js';

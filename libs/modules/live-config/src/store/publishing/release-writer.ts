@@ -1,25 +1,26 @@
 import { type Fence, MultiError, type MultiOperation, ops } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
 import { ErrorCode, parentPath } from '@corral/model';
-import { type ConfigClient, hasCode, isConnectionLost, withSignal, unlessDenied } from '../../ensemble/client-port.js';
+import type { HostClock } from '@corral/timing';
+import { type ConfigClient, hasCode, isConnectionLost, unlessDenied, withSignal } from '../../ensemble/client-port.js';
 import { prepareContents } from '../../ensemble/content-writer.js';
-import { ensureScope, ensureZnode } from '../../ensemble/ensure-znodes.js';
 import { currentReleaseWrites } from '../../ensemble/current-release-recovery.js';
-import type { ScopeReader, CurrentZnode } from '../../ensemble/scope-reader.js';
+import { ensureScope, ensureZnode } from '../../ensemble/ensure-znodes.js';
+import type { CurrentZnode, ScopeReader } from '../../ensemble/scope-reader.js';
 import { ConflictError, IntegrityError, InvalidInputError, RolloutActiveError, TooLargeError } from '../../errors.js';
 import type { EncodedContent } from '../../layout/content.js';
+import { type CurrentRelease, inlineContents } from '../../layout/current-release.js';
 import { releasePath, removedPath, rolloutsPath } from '../../layout/paths.js';
-import { inlineContents, type CurrentRelease } from '../../layout/current-release.js';
 import {
   EMPTY_RECORD,
   encodeRecord,
+  encodeRecordZnode,
   type ReleaseRecord,
   type ReleaseRef,
-  encodeRecordZnode,
 } from '../../layout/record.js';
 import { lastReleaseIn } from '../../layout/release-counter.js';
 import { limits } from '../../limits.js';
 import { describeScope, documentId, type Scope } from '../../names.js';
+import { readSupplies, withSupply } from '../../plan/supplies.js';
 import { abortRollout, type RolloutState } from '../../rollout/state.js';
 import {
   continueWatch,
@@ -27,12 +28,11 @@ import {
   type ReleaseWatch,
   startWatch,
 } from '../../rollout/watch/release-watch.js';
+import { ScopeIndex } from '../maintenance/scope-index.js';
+import type { ReleaseOrigin } from '../types.js';
 import { changesBetween, type Draft, type DraftBuilder } from './draft.js';
 import { operationOf, type Precondition, withinJointSize } from './precondition.js';
 import { rememberSecrets } from './remember-secrets.js';
-import { ScopeIndex } from '../maintenance/scope-index.js';
-import type { ReleaseOrigin } from '../types.js';
-import { readSupplies, withSupply } from '../../plan/supplies.js';
 
 /**
  * How often a release is retried after another client has released other documents first. The limit is high, because a busy rival wins over

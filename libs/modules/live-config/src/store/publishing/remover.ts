@@ -1,17 +1,17 @@
 import type { MultiOperation } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { type ConfigClient, isConnectionLost, withSignal } from '../../ensemble/client-port.js';
-import { ensureScope } from '../../ensemble/ensure-znodes.js';
 import { currentReleaseWrites } from '../../ensemble/current-release-recovery.js';
-import type { ScopeReader, CurrentZnode } from '../../ensemble/scope-reader.js';
+import { ensureScope } from '../../ensemble/ensure-znodes.js';
+import type { CurrentZnode, ScopeReader } from '../../ensemble/scope-reader.js';
 import { ConflictError, NotFoundError, RolloutActiveError } from '../../errors.js';
+import { type CurrentRelease, NEVER_RELEASED } from '../../layout/current-release.js';
 import { removedPath } from '../../layout/paths.js';
-import { NEVER_RELEASED, type CurrentRelease } from '../../layout/current-release.js';
 import { describeScope, type Scope } from '../../names.js';
-import { isRace } from './release-writer.js';
 import { ScopeIndex } from '../maintenance/scope-index.js';
 import type { Subscribers } from '../subscribers/subscribers.js';
 import type { RemoveOptions } from '../types.js';
+import { isRace } from './release-writer.js';
 
 /** How often a removal is retried after a concurrent change of the current release. */
 const ATTEMPTS_MAX = 8;

@@ -1,6 +1,6 @@
 import type { CallOptions } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
+import type { HostClock } from '@corral/timing';
 import type { DocumentChange } from '../../documents.js';
 import { type ConfigClient, hasCode, isConnectionLost, withSignal } from '../../ensemble/client-port.js';
 import { writeContents } from '../../ensemble/content-writer.js';
@@ -11,8 +11,8 @@ import { type Ack, decodeAck } from '../../layout/ack.js';
 import { applicationOfAck } from '../../layout/paths.js';
 import { decodePreflightRequest, encodePreflightRequest } from '../../layout/preflight-request.js';
 import type { Scope } from '../../names.js';
-import { listed } from './acknowledgement.js';
 import type { Draft } from '../publishing/draft.js';
+import { listed } from './acknowledgement.js';
 import type { Subscribers } from './subscribers.js';
 
 const POLL_MS = 100;

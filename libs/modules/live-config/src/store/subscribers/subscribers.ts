@@ -1,29 +1,29 @@
-import { type HostClock, pauseUnlessAborted } from '@corral/client/internal';
 import { ErrorCode, nodeName } from '@corral/model';
 import { backoffMs } from '@corral/primitives';
+import { type HostClock, pauseUnlessAborted } from '@corral/timing';
 import { readDeclaredKeys } from '../../declarations/declaration-store.js';
 import { DeclaredKeys } from '../../declarations/declared-keys.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
-import { ENDINGS_RETAINED, takeCensus, writeEnding } from '../../ensemble/endings.js';
-import { InvalidInputError, NotFoundError } from '../../errors.js';
 import { type ConfigClient, hasCode, withSignal } from '../../ensemble/client-port.js';
+import { ENDINGS_RETAINED, takeCensus, writeEnding } from '../../ensemble/endings.js';
 import { childrenOf } from '../../ensemble/ensure-znodes.js';
-import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { readAcks } from '../../ensemble/read-acks.js';
+import type { ScopeReader } from '../../ensemble/scope-reader.js';
+import { InvalidInputError, NotFoundError } from '../../errors.js';
 import { type Ack, withoutDetails } from '../../layout/ack.js';
+import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
 import { type Ending, endingNameOf } from '../../layout/ending.js';
 import { applicationOfAck, isApplicationNode, partsOfAckName } from '../../layout/paths.js';
-import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
 import { describeScope, type Scope } from '../../names.js';
 import { checkOptionNames } from '../../option-names.js';
 import { KeyReader } from '../../plan/key-reader.js';
 import { WHOLE_DOCUMENT } from '../../plan/restore-keys.js';
 import type { Fleet } from '../../rollout/groups.js';
 import { type Withdrawals, withdrawalsSince } from '../reading/withdrawals.js';
+import type { AcknowledgementReport, EndedSubscriber, PublishWait, SubscriberInfo } from '../types.js';
 import { releaseOf, reportOf, withdrawnReport, withUnreadKeys } from './acknowledgement.js';
 import { lostInDoubt, lostOn, WAIT_SHARE, withLosses } from './losses.js';
 import { ReportMasker } from './report-masker.js';
-import type { AcknowledgementReport, EndedSubscriber, PublishWait, SubscriberInfo } from '../types.js';
 
 /** The pause between two polls of a wait is short, because most subscribers answer within a few tenths of a second. */
 const POLL_MS_MIN = 100;

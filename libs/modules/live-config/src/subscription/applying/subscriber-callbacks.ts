@@ -1,5 +1,5 @@
-import { type HostClock, withDeadline } from '@corral/client/internal';
 import { messageOf } from '@corral/primitives';
+import { type HostClock, withDeadline } from '@corral/timing';
 import type { ConfigSnapshot, SnapshotHandler, SnapshotValidator } from '../types.js';
 
 /** How long one validator or handler may take before the release counts as failed. */

@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { seesCandidate } from '../../rollout/select.js';
 import type { InstanceIdentity } from '../../rollout/spec.js';
 import type { CurrentReleases } from './candidates.js';

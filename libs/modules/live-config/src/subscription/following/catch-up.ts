@@ -1,5 +1,6 @@
 import type { ConnectionState } from '@corral/client';
-import { type HostClock, isCurrent } from '@corral/client/internal';
+import { isCurrent } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 
 /**
  * A shorter outage, such as an election, causes no new read. The restored watches are enough then, and thousands of subscriptions need not

@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 
 /**
  * Decides when to reload. After a quiet period it reloads at once, so that a single release is applied without delay. The next reload waits

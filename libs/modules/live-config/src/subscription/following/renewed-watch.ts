@@ -1,5 +1,5 @@
 import type { Znode } from '@corral/client';
-import { type HostClock, onAbort } from '@corral/client/internal';
+import { type HostClock, onAbort } from '@corral/timing';
 import type { ConfigClient } from '../../ensemble/client-port.js';
 
 const RENEW_MS = 60_000;

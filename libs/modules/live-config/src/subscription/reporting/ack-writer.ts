@@ -1,7 +1,7 @@
 import { ops, type Znode } from '@corral/client';
-import type { HostClock } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
 import { Backoff, jitteredMs, type Logger } from '@corral/primitives';
+import type { HostClock } from '@corral/timing';
 import { type ConfigClient, hasCode, withSignal } from '../../ensemble/client-port.js';
 import { ensureZnode } from '../../ensemble/ensure-znodes.js';
 import { type AckData, decodeAck, encodeAck } from '../../layout/ack.js';

@@ -1,5 +1,5 @@
-import type { HostClock } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
+import type { HostClock } from '@corral/timing';
 import { type ConfigClient, hasCode } from '../../ensemble/client-port.js';
 import { pruneEndings, writeEnding } from '../../ensemble/endings.js';
 import type { Ack } from '../../layout/ack.js';

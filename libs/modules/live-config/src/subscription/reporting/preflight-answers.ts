@@ -1,5 +1,5 @@
-import { type HostClock, keepTrying, type RetryPolicy } from '@corral/client/internal';
 import { type Logger, messageOf } from '@corral/primitives';
+import { type HostClock, keepTrying, type RetryPolicy } from '@corral/timing';
 import type { ConfigClient } from '../../ensemble/client-port.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { releaseFor } from '../../layout/current-release.js';

@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { expect, it } from '@jest/globals';
 import type { SubscriberStatus } from '../release-source.js';
 import { SoakTimers } from './soak-timers.js';

@@ -1,4 +1,4 @@
-import type { HostClock } from '@corral/client/internal';
+import type { HostClock } from '@corral/timing';
 import { releaseAt, type Soak } from '../../rollout/trials.js';
 import type { SubscriberStatus } from '../release-source.js';
 

@@ -1,4 +1,4 @@
-import { onAbort } from '@corral/client/internal';
+import { onAbort } from '@corral/timing';
 import type { ConfigSnapshot } from '../types.js';
 
 type Waiter = () => void;

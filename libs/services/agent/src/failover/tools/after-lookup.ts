@@ -1,4 +1,4 @@
-import { onAbort, withDeadline } from '@corral/client/internal';
+import { onAbort, withDeadline } from '@corral/timing';
 import dns from 'node:dns';
 import type { Address } from '../address.js';
 

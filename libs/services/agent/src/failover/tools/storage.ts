@@ -1,4 +1,4 @@
-import { unlessAborted } from '@corral/client/internal';
+import { unlessAborted } from '@corral/timing';
 import { accessSync, constants, statfsSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 

@@ -1,10 +1,10 @@
 import { isTransient, type WatchOptions } from '@corral/api';
-import { keepTrying, pauseUnlessAborted } from '@corral/client/internal';
 import type { GroupStatus } from '@corral/failover';
 import { decodeRecord, encodeRecord, messageOf } from '@corral/primitives';
 import { isServing } from '@corral/probes';
 import { FileCopy, LocalCopy, ownHostName, Reach } from '@corral/recipes/internal';
 import type { ServiceInstance } from '@corral/registry';
+import { keepTrying, pauseUnlessAborted } from '@corral/timing';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { RunOptions } from '../options.js';

@@ -1,6 +1,6 @@
-import { pauseUnlessAborted } from '@corral/client/internal';
 import type { ApplyOutcome } from '@corral/live-config';
 import { messageOf } from '@corral/primitives';
+import { pauseUnlessAborted } from '@corral/timing';
 import { withOutput } from '../../process/output-tail.js';
 import type { RunOptions } from '../options.js';
 import type { ErrorSources, Program } from '../program.js';

@@ -1,4 +1,4 @@
-import { withLimit } from '@corral/client/internal';
+import { withLimit } from '@corral/timing';
 import { readFileSync } from 'node:fs';
 import type { ProcessState } from '../../process/inspect-process.js';
 import { RELOAD_SIGNALS } from '../known-programs.js';

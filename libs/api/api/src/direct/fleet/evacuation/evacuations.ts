@@ -1,25 +1,25 @@
 import { type Client, NoAuthError } from '@corral/client';
-import { linkSignals } from '@corral/client/internal';
 import { type Grant, Mutex } from '@corral/recipes';
 import { appendEvent, compareAndSet } from '@corral/recipes/internal';
 import type { Registry } from '@corral/registry';
+import { linkSignals } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import type { EvacuateDto, HostRef } from '../../../contract/hosts/hosts.js';
 import type { Evacuation, EvacuationList } from '../../../contract/hosts/responses.js';
 import { ProblemError } from '../../../contract/problem.js';
 import type { DirectParts } from '../../calls.js';
-import { doubtsAtFormerAddresses, doubtsOf, warningsOf } from '../stops/doubts.js';
 import { EnsembleClock } from '../ensemble-clock.js';
 import { readFleet } from '../fleet.js';
 import { Holdings } from '../holdings.js';
 import { formerAddressesOf } from '../host-history.js';
-import { Moves } from './moves.js';
-import { checkedSteps, type Observation, withConfirmations } from './observe.js';
 import { Origins } from '../origins.js';
 import { learnNames } from '../place.js';
+import { doubtsAtFormerAddresses, doubtsOf, warningsOf } from '../stops/doubts.js';
 import type { PlannedStep } from '../stops/plan.js';
-import { type Call, type EvacuationRecord, EvacuationRecords, type StoredEvacuations } from './records.js';
 import { placeOf, scopeOf } from '../stops/scope.js';
+import { Moves } from './moves.js';
+import { checkedSteps, type Observation, withConfirmations } from './observe.js';
+import { type Call, type EvacuationRecord, EvacuationRecords, type StoredEvacuations } from './records.js';
 
 const isBlocked = ({ steps }: Observation): boolean => steps.some(({ state }) => state === 'blocked');
 

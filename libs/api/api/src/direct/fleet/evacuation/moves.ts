@@ -1,15 +1,16 @@
-import { transferLeadership, unlessAborted } from '@corral/client/internal';
+import { transferLeadership } from '@corral/client/internal';
 import { Failover } from '@corral/failover';
 import type { Registry, ServiceInstance } from '@corral/registry';
 import { applyEvacuations } from '@corral/registry/internal';
 import { ShardGroup } from '@corral/sharding';
+import { unlessAborted } from '@corral/timing';
 import { SWITCHOVER_MS_DEFAULT } from '../../../contract/failover/failover.js';
 import type { DirectParts } from '../../calls.js';
 import type { Fleet } from '../fleet.js';
-import type { Observation } from './observe.js';
 import type { PlannedStep } from '../stops/plan.js';
-import type { Call, EvacuationRecord } from './records.js';
 import { placeOf } from '../stops/scope.js';
+import type { Observation } from './observe.js';
+import type { Call, EvacuationRecord } from './records.js';
 
 /** The changes that an evacuation makes in the modules. Each is idempotent. */
 export class Moves {

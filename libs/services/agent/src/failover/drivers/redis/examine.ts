@@ -1,13 +1,13 @@
 /** Examines a server and its files, and changes nothing. */
-import { withDeadline } from '@corral/client/internal';
+import { withDeadline } from '@corral/timing';
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { formatAddress } from '../../address.js';
 import type { DriverContext } from '../../driver.js';
 import type { Finding } from '../../findings.js';
-import { limitAfterLookup } from '../../tools/after-lookup.js';
 import { AgentSetupError } from '../../setup-error.js';
 import type { Account } from '../../tools/account.js';
+import { limitAfterLookup } from '../../tools/after-lookup.js';
 import { isRunning } from '../../tools/processes.js';
 import { requireProgram } from '../../tools/run-tool.js';
 import { ConfigFile } from './config-file.js';

@@ -3,8 +3,8 @@
  * writes before it detaches, and remembers it in a file. Whichever of them is promoted, also after a restart or a switchover, demotes it.
  * Only a primary that still has the remembered replication id is touched, and every later promotion changes that id.
  */
-import { HostClock, withDeadline } from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
+import { HostClock, withDeadline } from '@corral/timing';
 import type { Address } from '../../address.js';
 import { limitAfterLookup } from '../../tools/after-lookup.js';
 import { readIfExists, writeDurably } from '../../tools/files.js';

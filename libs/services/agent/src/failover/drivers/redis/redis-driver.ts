@@ -1,4 +1,3 @@
-import { withDeadline } from '@corral/client/internal';
 import type {
   Condition,
   Duty,
@@ -11,6 +10,7 @@ import type {
   TimelineMemory,
   Upstream,
 } from '@corral/failover';
+import { withDeadline } from '@corral/timing';
 import type { DriverWith } from '../../capabilities.js';
 import { divergedCopiesOf, type DriverContext } from '../../driver.js';
 import { enforce, type Finding } from '../../findings.js';

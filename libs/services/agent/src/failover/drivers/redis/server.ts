@@ -1,4 +1,4 @@
-import { HostClock, withDeadline } from '@corral/client/internal';
+import { HostClock, withDeadline } from '@corral/timing';
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import type { Address } from '../../address.js';

@@ -1,4 +1,4 @@
-import { pause } from '../on-abort.js';
+import { pause } from './on-abort.js';
 import { systemTimers, type Timers } from './timers.js';
 
 /** The clocks and timers of one host: the operating system's, or a simulator's. */

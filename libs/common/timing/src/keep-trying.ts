@@ -1,6 +1,6 @@
 import { backoffMs, describeError } from '@corral/primitives';
 import { pauseUnlessAborted } from './on-abort.js';
-import type { Timers } from './ports/timers.js';
+import type { Timers } from './timers.js';
 
 const REPEATED_LOG_INTERVAL_MS = 60_000;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { keepTrying, type RetryPolicy } from './keep-trying.js';
-import { systemTimers, type Timers } from './ports/timers.js';
+import { systemTimers, type Timers } from './timers.js';
 
 /** What one attempt does. It fails if it has an `error`. */
 interface Step {

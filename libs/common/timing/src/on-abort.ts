@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
-import { abortReason } from './errors/abort-reason.js';
-import type { Timers } from './ports/timers.js';
+import { abortReason } from './abort-reason.js';
+import type { Timers } from './timers.js';
 
 const nothing = (): void => undefined;
 

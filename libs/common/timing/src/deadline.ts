@@ -1,5 +1,5 @@
 import { follow, type LinkedSignal, pauseUnlessAborted, unlessAborted } from './on-abort.js';
-import { systemTimers, type Timers } from './ports/timers.js';
+import { systemTimers, type Timers } from './timers.js';
 
 export interface Deadline {
   readonly timeoutMs: number;
