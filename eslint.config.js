@@ -18,7 +18,7 @@ const unitTests = ['{libs/*,apps}/*/src/**/*.{spec,fake}.ts', 'libs/*/*/testing/
 const filesThatRename = [
   'libs/core/storage/src/file-system.ts',
   'libs/modules/recipes/src/file-copy.ts',
-  'libs/services/agent/src/failover/tools/files.ts',
+  'libs/services/run/src/process/files.ts',
 ];
 
 /** Each of these lets a run pass although a test did not. */

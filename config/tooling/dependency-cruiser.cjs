@@ -21,13 +21,13 @@ const ENTRY_POINT =
   '^(libs/[^/]+|apps)/[^/]+/(src/(index|internal|env|restart)|testing/index)\\.ts$|^libs/modules/live-config/src/server\\.ts$';
 const LOADS_CONFIG_SERVER = '^libs/modules/live-config/src/(server/|server\\.ts$)';
 const NEST_USERS = [
-  '^(apps/|libs/api/api/src/contract/input/|libs/adapters/consul/|libs/services/nest/|libs/common/server-kit/|test/system/e2e/nest/|test/virtual/quick/|test/bench/peers/)',
+  '^(apps/|libs/api/api/src/contract/input/|libs/extensions/consul/|libs/services/nest/|libs/common/server-kit/|test/system/e2e/nest/|test/virtual/quick/|test/bench/peers/)',
   // These tests run Nest applications that take part in rollouts and evacuations.
   '^test/(virtual/contract/(config/nest\\.suite|nest/[^/]+)|virtual/fleet/corral/processes/nest|bench/soak/rollouts/nest-service|ecosystem/discovery/evacuation/(pricing|slow-starter))\\.ts$',
   // These programs were written against earlier releases.
   '^test/system/compatibility/(applications/)?programs/',
   // The X.509 library that this file uses requires reflect-metadata.
-  '^libs/modules/identity/src/x509\\.ts$',
+  '^libs/extensions/identity/src/x509\\.ts$',
 ];
 const inNodeModules = (names) => `(^|/)node_modules/${anyOf(names)}(/|$)`;
 

@@ -21,7 +21,7 @@
  */
 
 /** The folders of `libs`, from the bottom. A package may import from its own wing and from those before it. */
-const wings = ['common', 'core', 'modules', 'api', 'adapters', 'services'];
+const wings = ['common', 'core', 'modules', 'api', 'services', 'extensions'];
 
 const vocabulary = ['primitives', 'model'];
 const pure = [...vocabulary, 'zab', 'znode'];
@@ -100,7 +100,7 @@ const layers = {
   },
   identity: {
     floor: 'module',
-    home: 'libs/modules/identity',
+    home: 'libs/extensions/identity',
     mayImport: ['primitives', 'client', 'recipes', 'timing'],
     npm: ['@peculiar/x509', 'reflect-metadata'],
     internal: true,
@@ -130,13 +130,13 @@ const layers = {
   },
   consul: {
     floor: "app",
-    home: "libs/adapters/consul",
+    home: "libs/extensions/consul",
     mayImport: ["primitives","client","recipes","registry","live-config","failover","api", 'timing'],
     npm: ["@nestjs/common","pino"],
   },
   xds: {
     floor: "app",
-    home: "libs/adapters/xds",
+    home: "libs/extensions/xds",
     mayImport: ["primitives","client","registry","live-config","failover","mesh","api", 'timing'],
     npm: ["@grpc/grpc-js","@grpc/proto-loader"],
   },
@@ -158,23 +158,18 @@ const layers = {
     testing: true,
     internal: true,
   },
+  run: {
+    floor: "app",
+    home: "libs/services/run",
+    mayImport: ["primitives","timing","client","recipes","probes","registry","live-config","failover","api","sdk"],
+    npm: ["http-parser-js","koffi","liquidjs"],
+    optionalNpm: ["koffi"],
+  },
   agent: {
-    floor: 'app',
-    home: 'libs/services/agent',
-    mayImport: [
-      'primitives',
-      'client',
-      'recipes',
-      'probes',
-      'registry',
-      'live-config',
-      'failover',
-      'api',
-      'sdk',
-      'server-kit', 'timing'],
-    npm: ['http-parser-js', 'koffi', 'liquidjs', 'prom-client', 'yaml'],
-    optionalNpm: ['koffi'],
-    internal: true,
+    floor: "app",
+    home: "libs/extensions/agent",
+    mayImport: ["primitives","timing","client","recipes","live-config","failover","server-kit","run"],
+    npm: ["prom-client","yaml"],
   },
   nest: {
     floor: 'nest',
@@ -358,7 +353,7 @@ const layers = {
       'api',
       'probes',
       'sdk',
-      'agent', 'timing'],
+      'agent', 'timing', 'run'],
     npm: ['@bomb.sh/tab', '@commander-js/extra-typings', 'commander', 'yaml'],
   },
 };

@@ -3,7 +3,7 @@
 const REMEDY =
   'Take a HostClock and use it instead. An adapter of the operating system belongs in config/tooling/lint-clock.js.';
 
-const sources = ['apps/{cli,platform}/src/**/*.ts', 'libs/*/{agent,api,consul,platform-client,xds}/src/**/*.ts'];
+const sources = ['apps/{cli,platform}/src/**/*.ts', 'libs/*/{agent,api,consul,platform-client,run,serving,xds}/src/**/*.ts'];
 
 /** They talk to the operating system or to a real network, and a simulation replaces them as a whole. */
 const adapters = [
@@ -15,12 +15,12 @@ const adapters = [
   'apps/cli/src/commands/run/own-address.ts',
   'apps/cli/src/grants/{command-guard,machine-clock,spawn-guard}.ts',
   'apps/cli/src/start/compiled-code.ts',
-  'libs/services/agent/src/failover/contract/*.ts',
-  'libs/services/agent/src/failover/drivers/postgres/**/*.ts',
-  'libs/services/agent/src/failover/tools/*.ts',
-  'libs/services/agent/src/failover/watchdog*.ts',
-  'libs/services/agent/src/process/*.ts',
-  'libs/services/agent/src/upstreams/instance-links.ts',
+  'libs/extensions/agent/src/contract/*.ts',
+  'libs/extensions/agent/src/drivers/postgres/**/*.ts',
+  'libs/extensions/agent/src/tools/*.ts',
+  'libs/extensions/agent/src/watchdog*.ts',
+  'libs/services/run/src/process/*.ts',
+  'libs/services/run/src/upstreams/instance-links.ts',
   'libs/api/platform-client/src/{system-timers,token-from-file}.ts',
 ];
 

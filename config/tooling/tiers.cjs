@@ -66,7 +66,7 @@ const suites = [
         'libs/modules/registry/src/znodes',
         'libs/modules/sharding/src/plan/plan-properties',
         'libs/modules/sharding/src/znodes',
-        'libs/services/agent/src/upstreams/upstreams',
+        'libs/services/run/src/upstreams/upstreams',
         'libs/services/nest/src/clients/like-nest',
         'libs/services/nest/src/lifecycle/serving',
         'libs/services/nest/src/lifecycle/track-grpc',

@@ -65,7 +65,7 @@ const innocent = {
   'libs/modules/registry/src/sibling.ts': use('@corral/client/internal'),
   'apps/console/src/types.ts': "export type { It } from '@corral/platform/internal';\n",
   'libs/services/sdk/src/types.ts': "export type { It } from '@corral/live-config';\n",
-  'libs/adapters/xds/src/server-entry.ts': use('@corral/live-config/server'),
+  'libs/extensions/xds/src/server-entry.ts': use('@corral/live-config/server'),
   'libs/core/wire/src/buffer.ts': use('node:buffer'),
   'libs/core/znode/testing/innocent.ts': use('@corral/znode'),
   'apps/coordinator/src/nest.ts': use('@nestjs/common'),

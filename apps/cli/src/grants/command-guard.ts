@@ -1,5 +1,5 @@
 /** The parent process of a command that runs while a grant is held. It also stops the command when `corral` disconnects or dies. */
-import { FORWARDED_SIGNALS, isKeyboardSignal, type StartedProcess, systemProcesses } from '@corral/agent/internal';
+import { FORWARDED_SIGNALS, isKeyboardSignal, type StartedProcess, systemProcesses } from '@corral/run';
 import { ExitCode } from '../command.js';
 import { reportCrashes } from '../report-crash.js';
 import type { GuardMessage } from './guard-message.js';

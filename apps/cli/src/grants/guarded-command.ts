@@ -1,4 +1,4 @@
-import type { StartedProcess } from '@corral/agent/internal';
+import type { StartedProcess } from '@corral/run';
 import type { Timers } from '@corral/client';
 import { constants } from 'node:os';
 import { ExitCode } from '../command.js';

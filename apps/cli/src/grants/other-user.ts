@@ -1,4 +1,4 @@
-import { trySignal } from '@corral/agent/internal';
+import { trySignal } from '@corral/run';
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';

@@ -1,4 +1,4 @@
-import { FORWARDED_SIGNALS, isKeyboardSignal } from '@corral/agent/internal';
+import { FORWARDED_SIGNALS, isKeyboardSignal } from '@corral/run';
 import type { Hold } from '@corral/api';
 import type { HostClock } from '@corral/timing';
 import { CommandFailedError, ExitCode } from '../command.js';

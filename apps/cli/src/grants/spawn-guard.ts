@@ -1,4 +1,4 @@
-import { killTree } from '@corral/agent/internal';
+import { killTree } from '@corral/run';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,4 @@
-import type { RunHost } from '@corral/agent/internal';
+import type { RunHost } from '@corral/run';
 import type { ClientOptions } from '@corral/client';
 import type { PlatformClientOptions } from '@corral/platform-client';
 import type * as probes from '@corral/probes';

@@ -1,4 +1,4 @@
-import { httpGet, httpPost, systemProcesses } from '@corral/agent/internal';
+import { httpGet, httpPost, systemProcesses } from '@corral/run';
 import { commandProbe, grpcProbe, httpProbe, tcpProbe } from '@corral/probes';
 import { ownHostAddresses } from '@corral/recipes/internal';
 import { HostClock } from '@corral/timing';

@@ -1,4 +1,4 @@
-import type { Companion } from '@corral/agent/internal';
+import type { Companion } from '@corral/run';
 import type { HostPort, Inbound, SocketPath } from './bootstrap-files.js';
 import { activeListeners } from './envoy-admin.js';
 import { accepts, foreignPort, type ListenerPort, type PortWatch } from './port-watches.js';

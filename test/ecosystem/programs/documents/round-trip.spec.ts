@@ -1,6 +1,6 @@
 /** Seeded values pass through Corral's formats and the real readers: each arrives unchanged, or is refused by name. */
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { type FileFormat, formatValues } from '@corral/agent/internal';
+import { type FileFormat, formatValues } from '@corral/run';
 import type { ConfigTree } from '@corral/live-config';
 import { toStoredFormat } from '@corral/live-config/internal';
 import fc from 'fast-check';

@@ -1,4 +1,4 @@
-import { OutputTail, type ProcessExit, type StartedProcess } from '@corral/agent/internal';
+import { OutputTail, type ProcessExit, type StartedProcess } from '@corral/run';
 import type { HostClock } from '@corral/timing';
 import { constants } from 'node:os';
 

@@ -1,4 +1,4 @@
-import type { Processes } from '@corral/agent/internal';
+import type { Processes } from '@corral/run';
 import { type CommandHost, type Guard, GuardedCommand, runOn } from '@corral/cli/internal';
 import type { TestHost } from '@corral/client/testing';
 import type { FakeProcess } from './fake-process.js';

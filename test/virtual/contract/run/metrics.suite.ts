@@ -1,4 +1,4 @@
-import { HttpStatusError } from '@corral/agent/internal';
+import { HttpStatusError } from '@corral/run';
 import type { ServiceTraffic } from '@corral/api';
 import { expect, it } from '@jest/globals';
 import type { CliStage } from '../cli/cli-stage.js';

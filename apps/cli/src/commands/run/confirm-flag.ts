@@ -1,5 +1,5 @@
 /** `--confirm`, and what it and `--reload` imply for each other. */
-import { type Confirm, programNameOf, type Reload, RELOAD_SIGNALS } from '@corral/agent/internal';
+import { type Confirm, programNameOf, type Reload, RELOAD_SIGNALS } from '@corral/run';
 import { UsageError } from '../../command.js';
 import { commandOf, isUrl, urlOf } from './flag-values.js';
 

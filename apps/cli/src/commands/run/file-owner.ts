@@ -1,4 +1,4 @@
-import type { FileOwner } from '@corral/agent/internal';
+import type { FileOwner } from '@corral/run';
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { UsageError } from '../../command.js';

@@ -1,5 +1,5 @@
 /** Parsers for the values of single flags. Each throws a `UsageError` that says what is allowed. */
-import type { FileFormat, FileSpec, MaxUnavailable, Reload, UpstreamSpec } from '@corral/agent/internal';
+import type { FileFormat, FileSpec, MaxUnavailable, Reload, UpstreamSpec } from '@corral/run';
 import { constants } from 'node:os';
 import { UsageError } from '../../command.js';
 import type { RunFlags } from './run-flags.js';

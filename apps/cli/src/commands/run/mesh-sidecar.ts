@@ -1,13 +1,14 @@
 /** Implements `corral run --mesh`, which runs Envoy as a companion of the program. */
-import type { RunSettings } from '@corral/agent/internal';
-import { INBOUND_LISTENER, OUTBOUND_LISTENER, upstreamListenerName } from '@corral/mesh';
 import { newIncarnation } from '@corral/recipes/internal';
+import type { RunSettings } from '@corral/run';
+import { INBOUND_LISTENER, OUTBOUND_LISTENER, upstreamListenerName } from '@corral/xds';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { UsageError } from '../../command.js';
+import { variablesOf } from '../../ensemble/connection-options.js';
 import { hostLogger } from '../../host/host-logger.js';
 import { hostOf } from '../../host/system-host.js';
 import {
@@ -25,9 +26,8 @@ import { hostPort, ipPort, upstreamOf } from '../../mesh/sidecar-flags.js';
 import { bypassOf, sidecarHealth } from '../../mesh/supervise-sidecar.js';
 import { rereadablePath } from '../../mesh/token-filter.js';
 import { tokenOf } from '../../platform/with-platform.js';
-import { type Place, runOptionsOf } from './run-options.js';
 import type { RunFlags } from './run-flags.js';
-import { variablesOf } from '../../ensemble/connection-options.js';
+import { type Place, runOptionsOf } from './run-options.js';
 
 const LOOPBACK = '127.0.0.1';
 const INBOUND_PORT = 15_006;

@@ -1,4 +1,4 @@
-import type { RunSettings } from '@corral/agent/internal';
+import type { RunSettings } from '@corral/run';
 import { isIPv6 } from 'node:net';
 import { UsageError } from '../../command.js';
 import { isUrl, urlOf } from './flag-values.js';

@@ -1,5 +1,5 @@
 import { lastKnownLookup } from '@corral/client/internal';
-import type { ConfigSpec, FileSpec, RunSettings, Timing } from '@corral/agent/internal';
+import type { ConfigSpec, FileSpec, RunSettings, Timing } from '@corral/run';
 import type { Probe } from '@corral/probes';
 import { defaultProcessName, withConfigScope } from '@corral/recipes/internal';
 import { isGuest } from '@corral/sdk/internal';

@@ -1,4 +1,4 @@
-import { isStalledByReload, RunFailedError, runProcess, type RunSettings } from '@corral/agent/internal';
+import { isStalledByReload, RunFailedError, runProcess, type RunSettings } from '@corral/run';
 import { type Api, directApi, type RemoteApi, remoteApi } from '@corral/api';
 import type { Client } from '@corral/client';
 import type { KeyRing } from '@corral/live-config';

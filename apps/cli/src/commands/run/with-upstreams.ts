@@ -1,4 +1,4 @@
-import { loadUpstreams, RunFailedError, type RunSettings, type UpstreamSpec } from '@corral/agent/internal';
+import { loadUpstreams, RunFailedError, type RunSettings, type UpstreamSpec } from '@corral/run';
 import type { RemoteApi } from '@corral/api';
 import type { Client } from '@corral/client';
 import { type Logger, messageOf } from '@corral/primitives';

@@ -1,0 +1,93 @@
+import { commandFence } from '@corral/failover';
+import { ConfigurationError, type Logger } from '@corral/primitives';
+import { type Address, formatAddress, parseAddress } from '@corral/run';
+import { readSection, readSettingsFile } from '@corral/server-kit';
+import { dirname, resolve } from 'node:path';
+import { parse } from 'yaml';
+import { AgentSettings, FailsafeSettings, type SectionReader } from './agent-settings.js';
+import type { AgentOptions } from './agent.js';
+import { readCommand } from './drivers/command-section.js';
+import { readPostgres } from './drivers/postgres/postgres-section.js';
+import { readRedis } from './drivers/redis/redis-section.js';
+import { SettingsFile } from './settings-file.js';
+import { requireProgram } from './tools/run-tool.js';
+
+export type DriverName = 'postgres' | 'redis' | 'command';
+
+export interface AgentConfig extends Omit<AgentOptions, 'signal' | 'restartSignal'> {
+  readonly sessionTimeoutMs: number;
+}
+
+const SECRET_LENGTH_MIN = 16;
+const DRIVERS: Readonly<Record<DriverName, SectionReader>> = {
+  postgres: readPostgres,
+  redis: readRedis,
+  command: readCommand,
+};
+const COMMAND_DEFAULTS: Partial<AgentSettings> = { synchronousCount: 0, inspectIntervalMs: 1000 };
+
+/** Reads the file of `corral failover run`. @throws ConfigurationError, AgentSetupError */
+export function readAgentConfig(
+  file: string,
+  { driver, group, logger }: { readonly driver: DriverName; readonly group: string; readonly logger: Logger },
+): AgentConfig {
+  const source = new SettingsFile(dirname(resolve(file)));
+  const given = readYaml(file) as Readonly<Record<string, unknown>> | null;
+  const sections = { failsafe: undefined, [driver]: undefined };
+  const defaults = Object.assign(new AgentSettings(), driver === 'command' && COMMAND_DEFAULTS, sections);
+  const settings: AgentSettings = readSection(defaults, given, '', source.problems);
+  if (settings.continueAloneAfterMs !== undefined && settings.synchronousCount !== 1)
+    source.fail('continueAloneAfterMs', 'requires a synchronousCount of 1');
+  const listen = parseAddress(settings.listen);
+  const failsafe = given?.['failsafe'] === undefined ? undefined : readFailsafe(given['failsafe'], source, listen);
+  const create = DRIVERS[driver](given?.[driver], source, settings);
+  if (source.problems.length > 0) throw new ConfigurationError(file, source.problems);
+  const [program, ...args] = source.command(settings.fence) ?? [];
+  if (program !== undefined) requireProgram(program, 'fence');
+  const fence = program === undefined ? undefined : commandFence(program, ...args);
+  const { id, address, priority, stopTimeoutMs, failBackAfterMs, failoversMax, sessionTimeoutMs, onDiverged } =
+    settings;
+  const { synchronousCount, lagMax, neverPromote, inspectIntervalMs, inspectTimeoutMs, promoteTimeoutMs, dropAfterMs } =
+    settings;
+  return {
+    group,
+    logger,
+    listen,
+    failsafe,
+    sessionTimeoutMs,
+    candidate: { id, address, priority, fence, stopTimeoutMs, failBackAfterMs, flapping: { failoversMax } },
+    replication: {
+      synchronousCount,
+      lagMax,
+      neverPromote,
+      inspectIntervalMs,
+      inspectTimeoutMs,
+      promoteTimeoutMs,
+      dropAfterMs,
+      continueAloneAfterMs: settings.continueAloneAfterMs,
+    },
+    driver: create({ group, id, synchronousCount, onDiverged, logger }),
+  };
+}
+
+function readYaml(file: string): unknown {
+  const text = readSettingsFile(file, 'a YAML file');
+  try {
+    return parse(text);
+  } catch (cause) {
+    // Only the first sentence is kept, because the rest of the parser's message quotes the file.
+    const [sentence = ''] = (cause as Error).message.split(/:?\n/);
+    throw new ConfigurationError(file, [{ key: '', sentence }]);
+  }
+}
+
+function readFailsafe(given: unknown, file: SettingsFile, listen: Address | undefined): AgentOptions['failsafe'] {
+  const { address, secretFile } = readSection(new FailsafeSettings(), given, 'failsafe', file.problems);
+  const secret = file.secret('failsafe.secretFile', secretFile);
+  if (secret !== undefined && secret.length < SECRET_LENGTH_MIN)
+    file.fail('failsafe.secretFile', `must hold at least ${SECRET_LENGTH_MIN} characters`);
+  if (listen === undefined) return file.fail('listen', 'is required for failsafe mode');
+  if (address === undefined && ['0.0.0.0', '::'].includes(listen.host))
+    file.fail('failsafe.address', `is required when listening on ${listen.host}`);
+  return { secret: secret ?? '', address: address ?? formatAddress(listen) };
+}

@@ -1,0 +1,13 @@
+export { type Address, AgentSetupError, parseAddress } from '@corral/run';
+export { type AgentConfig, type DriverName, readAgentConfig } from './agent-config.js';
+export { type AgentOptions, runFailoverAgent } from './agent.js';
+export type { Capability, DriverWith } from './capabilities.js';
+export type { ContractServer } from './contract/contract-pair.js';
+export { type ContractCase, type ContractOptions, driverContract } from './contract/driver-contract.js';
+export type { DivergedPolicy, Driver, DriverContext } from './driver.js';
+export type { Finding } from './findings.js';
+export type { GroupSettingsTarget } from './group-settings.js';
+export { AGENT_METRIC_NAMES } from './metrics.js';
+export { FailoverProxy, type ProxyOptions } from './proxy.js';
+export type { Tool } from './tools/run-tool.js';
+export type { Watchdog } from './watchdog.js';
