@@ -7,3 +7,9 @@ export const {
   oneOf: checkOneOf,
   whole: checkWhole,
 } = valueChecks((field, reason) => new InvalidInputError(field, reason));
+
+/** Validates a duration in milliseconds. @throws InvalidInputError */
+export function checkMs(field: string, ms: number): number {
+  if (!(ms >= 0 && ms <= 3_600_000)) throw new InvalidInputError(field, 'must be from 0 to 3600000 milliseconds');
+  return ms;
+}

@@ -1,4 +1,6 @@
 /** Finds secrets in a text that quotes them whole, in part, or in a form that a filter of a template gives them. */
+import { leavesOf } from '../values/json-pointer.js';
+import type { ConfigValue } from '../values/tree.js';
 
 /** Shorter values are not masked. That would garble the message, and the places of the masks would reveal the value. */
 const SECRET_LENGTH_MIN = 4;
@@ -153,3 +155,12 @@ function xmlDecoded(escaped: string): string {
   const name = escaped.slice(1, -1).toLowerCase();
   return XML_ENTITIES[name] ?? String.fromCodePoint(Number(name.replace('#x', '0x').replace('#', '')));
 }
+
+/** Each line of each value that `visible` lacks. */
+export function hiddenTexts(all: ConfigValue, visible: ConfigValue): string[] {
+  const known = new Set(textsOf(visible));
+  return textsOf(all).flatMap((text) => (known.has(text) ? [] : text.split('\n')));
+}
+
+const textsOf = (values: ConfigValue): string[] =>
+  [...leavesOf(values)].flatMap(([, value]) => (typeof value === 'object' ? [] : String(value)));

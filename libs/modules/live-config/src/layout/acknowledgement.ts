@@ -4,7 +4,6 @@
  * a rule in the platform's `AcknowledgementDto`.
  */
 import type { CountAnswer } from '../rollout/requests/records.js';
-import type { ReleaseNumbers } from '../subscription/types.js';
 
 /** What a subscriber can tell about a release. Subscribers up to 0.3.0 do not say. */
 export interface Abilities {
@@ -62,3 +61,14 @@ export function toDetails(remarks: Remarks): Evidence & { readonly isStarting?: 
   const evidence: Evidence = Object.fromEntries(EVIDENCE.map((field) => [field, remarks[field]]));
   return remarks.restarting === true ? { ...evidence, isStarting: true } : evidence;
 }
+
+/** An application's release and that of its defaults. */
+export interface ReleaseNumbers {
+  readonly release: number;
+  readonly defaultsRelease: number;
+}
+
+export const isSame = (one: ReleaseNumbers, other: ReleaseNumbers): boolean =>
+  one.release === other.release && one.defaultsRelease === other.defaultsRelease;
+
+export const NO_RELEASE: ReleaseNumbers = { release: 0, defaultsRelease: 0 };

@@ -1,6 +1,6 @@
 /** The running rollouts, as a subscriber and its platform see them. */
+import type { ReleaseNumbers } from '../layout/acknowledgement.js';
 import type { CurrentRelease } from '../layout/current-release.js';
-import type { ReleaseNumbers } from '../subscription/types.js';
 import type { CountQuestion } from './requests/records.js';
 import { seesCandidate } from './select.js';
 import type { InstanceIdentity } from './spec.js';

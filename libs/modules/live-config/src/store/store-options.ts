@@ -1,7 +1,6 @@
 /** Validates the options of a `ConfigStore` and its calls. Each function throws an `InvalidInputError` that names the option. */
 import type { OptionNames } from '@corral/primitives';
 import { checkWhole } from '../check-value.js';
-import type { DocumentDelete, DocumentWrite } from '../documents.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import { checkText } from '../names.js';
 import { checkOptionNames } from '../option-names.js';
@@ -55,16 +54,6 @@ export const RELEASE_REQUEST: OptionNames<ReleaseRequest> = {
   reapply: true,
   force: true,
   emergency: true,
-};
-
-/** The fields that one change of a release may have. */
-export const CHANGE: OptionNames<DocumentWrite & DocumentDelete> = {
-  name: true,
-  format: true,
-  content: true,
-  profile: true,
-  encrypted: true,
-  delete: true,
 };
 
 const ROLLBACK_OPTIONS: OptionNames<RollbackOptions> = {

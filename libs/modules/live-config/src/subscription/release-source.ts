@@ -1,11 +1,11 @@
 /** The interface between the rules of a subscription and the source of its releases, which is the ensemble or the platforms. */
 import type { Declaration } from '../declarations/declaration.js';
-import type { Remarks } from '../layout/acknowledgement.js';
+import type { ReleaseNumbers, Remarks } from '../layout/acknowledgement.js';
 import type { RequestCounter } from '../rollout/requests/request-counter.js';
 import type { SubscriberCallbacks } from './applying/subscriber-callbacks.js';
 import type { SavedState } from './snapshots/local-copy.js';
 import type { Origin, SubscriberState } from './snapshots/snapshot.js';
-import type { ConfigSnapshot, ReleaseNumbers, SubscriptionFailure } from './types.js';
+import type { ConfigSnapshot, SubscriptionFailure } from './types.js';
 
 /**
  * The releases to take, if any are acceptable, and those that were rejected on the way. The wanted releases come first among the

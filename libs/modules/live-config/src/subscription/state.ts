@@ -5,7 +5,8 @@
  *     phase:    waiting -> running -> [applying -> running ->] notifying -> running
  *     verdict:  open -> settled | invalid -> open
  */
-import { type ConfigSnapshot, isSame, type ReleaseNumbers, type SubscriptionFailure } from './types.js';
+import { isSame, type ReleaseNumbers } from '../layout/acknowledgement.js';
+import type { ConfigSnapshot, SubscriptionFailure } from './types.js';
 
 /** The snapshot that the program runs, which its handlers have accepted. */
 export interface InForce {

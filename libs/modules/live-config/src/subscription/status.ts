@@ -1,9 +1,8 @@
 /** Derives what a subscription reports from its state. */
-import type { Remarks } from '../layout/acknowledgement.js';
+import { NO_RELEASE, type Remarks } from '../layout/acknowledgement.js';
 import type { Reservations } from './applying/needs-restart.js';
 import type { SubscriberStatus } from './release-source.js';
 import { isSameIfGiven, type SubscriptionState } from './state.js';
-import { NO_RELEASE } from './types.js';
 
 /** What the program has said about itself. */
 export interface ProgramFacts {

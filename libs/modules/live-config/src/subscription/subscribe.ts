@@ -1,10 +1,10 @@
+import { checkMs } from '../check-value.js';
+import { clockOf } from '../clock.js';
 import type { ConfigClient } from '../ensemble/client-port.js';
 import { checkScope, type Scope } from '../names.js';
 import { ConfigSubscription } from './config-subscription.js';
 import { startTimedOut } from './not-ready.js';
-import { checkMs } from './subscription-settings.js';
 import type { SubscribeOptions } from './types.js';
-import { clockOf } from '../clock.js';
 
 const TIMEOUT_MS_DEFAULT = 30_000;
 

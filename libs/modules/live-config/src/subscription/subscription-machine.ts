@@ -15,6 +15,7 @@ import { keepTrying, pauseUnlessAborted } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import type { Declaration } from '../declarations/declaration.js';
 import { cutError } from '../layout/ack.js';
+import { NO_RELEASE, type ReleaseNumbers } from '../layout/acknowledgement.js';
 import { RequestCounter } from '../rollout/requests/request-counter.js';
 import { isSignal, JOB_PREFIX } from '../rollout/routes/histogram.js';
 import { Applier } from './applying/applier.js';
@@ -38,13 +39,7 @@ import {
 } from './state.js';
 import { deriveStatus, type ProgramFacts } from './status.js';
 import type { SubscriptionSettings } from './subscription-settings.js';
-import {
-  type CloseOptions,
-  type ConfigSnapshot,
-  NO_RELEASE,
-  type ReleaseNumbers,
-  type SubscriptionFailure,
-} from './types.js';
+import type { CloseOptions, ConfigSnapshot, SubscriptionFailure } from './types.js';
 
 const RETRY_LIMITS = { minMs: 500, maxMs: 30_000 };
 const LOCAL_COPY_AFTER_MS = 3000;

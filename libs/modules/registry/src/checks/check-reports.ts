@@ -10,13 +10,13 @@ import {
   isSameResult,
   lapsedResult,
   reportedResult,
+  RESULT_AGE_MS_MAX,
   resultNamed,
   timesItself,
   type TtlCheck,
   ttlCheckOf,
   ttlOf,
 } from './check-results.js';
-import { RESULT_AGE_MS_MAX } from './instance-checks.js';
 import { writeResult } from './write-result.js';
 
 const RETRY_MS = 1000;

@@ -116,3 +116,6 @@ export function resultsIn(values: readonly unknown[]): StoredResult[] {
     return [Array.isArray(heardBy) ? { ...result, heardBy: heardBy.map(String) } : result];
   });
 }
+
+/** A result that could not be written within this time is dropped. A longer loss of the connection also voids the results before it. */
+export const RESULT_AGE_MS_MAX = 5000;

@@ -15,6 +15,7 @@ import {
   isSignOfLife,
   lapsedResult,
   PROBE_DEFAULTS,
+  RESULT_AGE_MS_MAX,
   resultNamed,
   resultOf,
   type StoredResult,
@@ -78,9 +79,6 @@ interface Run {
   /** The number of probes without an answer since the last one that passed. */
   silenceCount: number;
 }
-
-/** A result that could not be written within this time is dropped. A longer loss of the connection also voids the results before it. */
-export const RESULT_AGE_MS_MAX = 5000;
 /** The watch of an instance's host runs under this name, which no check can have. */
 const HOST_RUN = '/host';
 /** A check is inspected this many times in each TTL. A TTL that no platform times is therefore exceeded by at most that fraction of it. */

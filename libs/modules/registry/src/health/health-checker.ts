@@ -1,16 +1,10 @@
 import { type Client, isConnected, type Timers } from '@corral/client';
-import { type Logger, messageOf } from '@corral/primitives';
 import { WorkingTime } from '@corral/presence';
+import { type Logger, messageOf } from '@corral/primitives';
 import { whole } from '../check-value.js';
-import { hasChecks, PROBE_DEFAULTS } from '../checks/check-results.js';
 import { CheckLeases } from '../checks/check-leases.js';
-import {
-  type Finding,
-  InstanceChecks,
-  type InstanceChecksParts,
-  type ProbeCall,
-  RESULT_AGE_MS_MAX,
-} from '../checks/instance-checks.js';
+import { hasChecks, PROBE_DEFAULTS, RESULT_AGE_MS_MAX } from '../checks/check-results.js';
+import { type Finding, InstanceChecks, type InstanceChecksParts, type ProbeCall } from '../checks/instance-checks.js';
 import { hasWatchedHost } from '../instance/consul-fields.js';
 import type { HealthCheckSpec, ServiceInstance } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';

@@ -1,6 +1,6 @@
 import type { HostClock } from '@corral/timing';
+import type { ReleaseNumbers } from '../../layout/acknowledgement.js';
 import type { RequestOutcome } from '../../subscription/reporting/request-outcome.js';
-import type { ReleaseNumbers } from '../../subscription/types.js';
 import { WARM_UP_MS } from '../gate-watch.js';
 import {
   addTo,

@@ -4,9 +4,9 @@
  * lasted equally long, as with a leak.
  */
 import type { Ack } from '../../layout/ack.js';
+import { NO_RELEASE, type ReleaseNumbers } from '../../layout/acknowledgement.js';
 import type { Ending } from '../../layout/ending.js';
-import { listed } from '../../store/subscribers/acknowledgement.js';
-import { NO_RELEASE, type ReleaseNumbers } from '../../subscription/types.js';
+import { listed } from '../../store/subscribers/rollout-evidence.js';
 import { type Group, isRegistered } from '../groups.js';
 import type { Reading } from '../requests/readings.js';
 import { FAILURE_MS } from '../requests/verdict.js';

@@ -3,9 +3,9 @@
  * So every release is watched for crashes, and for routes, jobs and calls that do worse than before it. That makes it a suspect, and
  * `experiment.ts` then tests whether it is the cause. The judge does no I/O; `release-watcher.ts` does.
  */
+import type { ReleaseNumbers } from '../../layout/acknowledgement.js';
 import { type Ending, isAbrupt } from '../../layout/ending.js';
 import type { ReleaseRef } from '../../layout/record.js';
-import type { ReleaseNumbers } from '../../subscription/types.js';
 import type { Group } from '../groups.js';
 import type { Reading } from '../requests/readings.js';
 import { periodMsOf, sampleOf } from '../requests/survey.js';

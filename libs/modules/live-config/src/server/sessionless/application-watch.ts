@@ -1,12 +1,12 @@
 import type { ConfigClient } from '../../ensemble/client-port.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { SharedWatches } from '../../ensemble/shared-watches.js';
+import type { ReleaseNumbers } from '../../layout/acknowledgement.js';
 import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
 import type { PreflightRequest } from '../../layout/preflight-request.js';
 import type { Scope } from '../../names.js';
 import type { InstanceIdentity } from '../../rollout/spec.js';
 import type { Level } from '../../rollout/trials.js';
-import type { ReleaseNumbers } from '../../subscription/types.js';
 
 export interface ApplicationWatchInputs {
   readonly client: ConfigClient;

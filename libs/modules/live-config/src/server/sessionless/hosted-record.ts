@@ -1,9 +1,8 @@
 /** Computes the record of a hosted subscriber after each of its requests. */
 import { ForeignSubscriberError } from '../../errors.js';
 import type { Ack, AckData, Hosting, SubscriberFacts } from '../../layout/ack.js';
-import { type Acknowledgement, toDetails } from '../../layout/acknowledgement.js';
+import { type Acknowledgement, isSame, type ReleaseNumbers, toDetails } from '../../layout/acknowledgement.js';
 import type { InstanceIdentity } from '../../rollout/spec.js';
-import { isSame, type ReleaseNumbers } from '../../subscription/types.js';
 
 /** The identity of a subscriber that has no session. */
 export interface SessionlessSubscriber {

@@ -5,6 +5,7 @@ import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { SharedWatches } from '../../ensemble/shared-watches.js';
 import { NotFoundError } from '../../errors.js';
 import { decodeAck } from '../../layout/ack.js';
+import { isSame, type ReleaseNumbers } from '../../layout/acknowledgement.js';
 import type { CurrentRelease } from '../../layout/current-release.js';
 import { ackName } from '../../layout/paths.js';
 import type { PreflightRequest } from '../../layout/preflight-request.js';
@@ -18,7 +19,7 @@ import { type Objection, Peers } from '../../subscription/choosing/peers.js';
 import { ReleaseChooser } from '../../subscription/choosing/release-chooser.js';
 import { type CurrentReleases, loadState, releasesFor } from '../../subscription/choosing/release-loader.js';
 import { stateWith } from '../../subscription/reporting/preflight-answers.js';
-import { type ConfigSnapshot, isSame, type ReleaseNumbers } from '../../subscription/types.js';
+import type { ConfigSnapshot } from '../../subscription/types.js';
 
 export type HostedInstance = InstanceIdentity & ProfiledScope;
 

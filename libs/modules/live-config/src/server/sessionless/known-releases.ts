@@ -1,6 +1,6 @@
 import { InvalidInputError } from '../../errors.js';
+import type { ReleaseNumbers } from '../../layout/acknowledgement.js';
 import { describeScope, type Scope } from '../../names.js';
-import type { ReleaseNumbers } from '../../subscription/types.js';
 import type { HostingParts } from './end-record.js';
 
 const SCOPES_MAX = 10_000;

@@ -1,10 +1,9 @@
 import { getSynced } from '../../ensemble/client-port.js';
+import type { Acknowledgement, ReleaseNumbers } from '../../layout/acknowledgement.js';
 import { decodePreflightRequest } from '../../layout/preflight-request.js';
 import type { Scope } from '../../names.js';
 import type { ReportMasker } from '../../store/subscribers/report-masker.js';
-import type { ReleaseNumbers } from '../../subscription/types.js';
 import type { HostingParts } from './end-record.js';
-import type { Acknowledgement } from '../../layout/acknowledgement.js';
 
 /** What a subscriber of the application says, without any secret that it may have been given. `known` is what it has acknowledged before. */
 export async function maskedAcknowledgement(

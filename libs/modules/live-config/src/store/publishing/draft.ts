@@ -1,13 +1,14 @@
+import type { OptionNames } from '@corral/primitives';
 import { convertInBackground, rewriteSecrets, rewriteWorkOf } from '../../background/offload.js';
 import { Pace } from '../../background/pace.js';
 import type { TimeBudget } from '../../background/run-in-background.js';
 import { checkFlag, checkOneOf } from '../../check-value.js';
-import { type DocumentChange, type DocumentWrite, SOURCE_FORMATS } from '../../documents.js';
-import type { KeyRing } from '../../encryption/key-ring.js';
+import { type DocumentChange, type DocumentDelete, type DocumentWrite, SOURCE_FORMATS } from '../../documents.js';
 import { ENCRYPT_MARK, type EncryptableDocument } from '../../encryption/encrypted-document.js';
 import { isEncrypted, MASK } from '../../encryption/encrypted-value.js';
-import { InvalidInputError, NotFoundError, TooLargeError } from '../../errors.js';
+import type { KeyRing } from '../../encryption/key-ring.js';
 import { parseInBackground, textCache, valueCache } from '../../ensemble/content-cache.js';
+import { InvalidInputError, NotFoundError, TooLargeError } from '../../errors.js';
 import { type EncodedContent, encodeLargeContent } from '../../layout/content.js';
 import type { DocumentEntry, ReleaseRecord, Supply } from '../../layout/record.js';
 import { limits } from '../../limits.js';
@@ -15,7 +16,6 @@ import { byId, checkDocumentKey, documentId, KEY_TABLE, PROPERTIES_DOCUMENT, typ
 import { checkOptionNames } from '../../option-names.js';
 import { leavesOf } from '../../values/json-pointer.js';
 import type { ConfigValue } from '../../values/tree.js';
-import { CHANGE } from '../store-options.js';
 import type { DocumentChangeInfo, OutsideEdit, ReleaseResult } from '../types.js';
 
 /** For each document. */
@@ -229,3 +229,13 @@ export function changesBetween(
   const removed = before.filter((entry) => !fresh.has(documentId(entry)));
   return [...written, ...removed.map((entry): DocumentChangeInfo => ({ ...named(entry), kind: 'removed' }))];
 }
+
+/** The fields that one change of a release may have. */
+export const CHANGE: OptionNames<DocumentWrite & DocumentDelete> = {
+  name: true,
+  format: true,
+  content: true,
+  profile: true,
+  encrypted: true,
+  delete: true,
+};

@@ -5,12 +5,10 @@ import { describeScope, type Scope } from '../../names.js';
 import { needsRestart } from '../../subscription/applying/needs-restart.js';
 import type { Withdrawals } from '../reading/withdrawals.js';
 import type { AcknowledgementReport, SubscriberInfo } from '../types.js';
+import { deliveredInWords, listed } from './rollout-evidence.js';
 
 /** A report lists at most this many names. Its counts include all subscribers. */
 export const NAMES_MAX = 100;
-
-/** The summary of a report lists at most this many names. */
-const SUMMARY_NAMES_MAX = 3;
 
 /** A subscriber's answer to a release. */
 export type Answer = 'acknowledged' | 'failed' | 'lagging' | 'superseded';
@@ -105,13 +103,4 @@ export function withUnreadKeys(report: AcknowledgementReport, names: readonly st
   if (names.length === 0) return report;
   const summary = `release ${report.release} is stored, but ${unreadInWords(names)}`;
   return { ...report, summary, unreadKeys: names.slice(0, NAMES_MAX) };
-}
-
-export const deliveredInWords = (names: readonly string[]): string =>
-  `delivered to ${listed(names)} without evidence of a reload`;
-
-/** The first few names, and how many more there are. */
-export function listed(names: readonly string[]): string {
-  const more = names.length - SUMMARY_NAMES_MAX;
-  return `${names.slice(0, SUMMARY_NAMES_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }

@@ -5,7 +5,8 @@
 import { isAbrupt } from '../../layout/ending.js';
 import type { Scope } from '../../names.js';
 import type { AcknowledgementReport, EndedSubscriber, PublishWait } from '../types.js';
-import { listed, NAMES_MAX, releaseOf } from './acknowledgement.js';
+import { NAMES_MAX, releaseOf } from './acknowledgement.js';
+import { listed } from './rollout-evidence.js';
 
 export const WAIT_SHARE = 0.95;
 

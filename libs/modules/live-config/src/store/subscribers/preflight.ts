@@ -12,7 +12,7 @@ import { applicationOfAck } from '../../layout/paths.js';
 import { decodePreflightRequest, encodePreflightRequest } from '../../layout/preflight-request.js';
 import type { Scope } from '../../names.js';
 import type { Draft } from '../publishing/draft.js';
-import { listed } from './acknowledgement.js';
+import { listed } from './rollout-evidence.js';
 import type { Subscribers } from './subscribers.js';
 
 const POLL_MS = 100;

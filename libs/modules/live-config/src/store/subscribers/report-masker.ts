@@ -1,14 +1,13 @@
 import { hasEncryptedValues } from '../../encryption/encrypted-document.js';
 import type { KeyRing } from '../../encryption/key-ring.js';
-import { maskSecrets } from '../../encryption/mask-secrets.js';
+import { hiddenTexts, maskSecrets } from '../../encryption/mask-secrets.js';
 import { BoundedCache } from '../../ensemble/bounded-cache.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
 import { IntegrityError, KeyMissingError } from '../../errors.js';
 import type { Ack } from '../../layout/ack.js';
+import type { ReleaseNumbers } from '../../layout/acknowledgement.js';
 import type { DocumentEntry } from '../../layout/record.js';
 import { describeScope, type Scope } from '../../names.js';
-import { hiddenTexts } from '../../subscription/reporting/conceal.js';
-import type { ReleaseNumbers } from '../../subscription/types.js';
 import { clearDocument, decryptAhead, levelDocument, storedDocument } from '../reading/levels.js';
 import { maskedLevel } from '../reading/masked-level.js';
 

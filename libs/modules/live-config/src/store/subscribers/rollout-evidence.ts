@@ -6,7 +6,6 @@ import { surveyOf } from '../../rollout/requests/survey.js';
 import { isRunning } from '../../rollout/soak-evidence.js';
 import type { RolloutOutcome } from '../../rollout/state.js';
 import type { Trial } from '../../rollout/trials.js';
-import { deliveredInWords } from './acknowledgement.js';
 import type { EvidenceKind } from '../../plan/planned-group.js';
 
 /** An outcome is stored with the current release, so it describes only this many groups. */
@@ -40,4 +39,16 @@ export function withEvidence(outcome: RolloutOutcome, trial: Trial, groups: read
     ...(unproven.length > 0 && { unproven }),
     ...(delivered.length > 0 && { reason: `${outcome.reason}; ${deliveredInWords(delivered)}` }),
   };
+}
+
+/** The summary of a report lists at most this many names. */
+const SUMMARY_NAMES_MAX = 3;
+
+export const deliveredInWords = (names: readonly string[]): string =>
+  `delivered to ${listed(names)} without evidence of a reload`;
+
+/** The first few names, and how many more there are. */
+export function listed(names: readonly string[]): string {
+  const more = names.length - SUMMARY_NAMES_MAX;
+  return `${names.slice(0, SUMMARY_NAMES_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }

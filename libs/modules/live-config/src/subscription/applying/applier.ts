@@ -1,5 +1,6 @@
 import { messageOf } from '@corral/primitives';
-import type { ConfigSnapshot, ReleaseNumbers, SubscriptionOptions } from '../types.js';
+import type { ReleaseNumbers } from '../../layout/acknowledgement.js';
+import type { ConfigSnapshot, SubscriptionOptions } from '../types.js';
 
 export type Application =
   { readonly kind: 'applied' | 'superseded' } | { readonly kind: 'failed'; readonly error: string };

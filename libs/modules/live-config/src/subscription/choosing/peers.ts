@@ -3,9 +3,9 @@ import { type ConfigClient, hasCode, withSignal } from '../../ensemble/client-po
 import { childrenOf } from '../../ensemble/ensure-znodes.js';
 import { readAcks } from '../../ensemble/read-acks.js';
 import type { Ack } from '../../layout/ack.js';
+import { isSame, type ReleaseNumbers } from '../../layout/acknowledgement.js';
 import { ackName, partsOfAckName } from '../../layout/paths.js';
 import { needsRestart } from '../applying/needs-restart.js';
-import { isSame, type ReleaseNumbers } from '../types.js';
 
 /**
  * Peers are read in batches of this size. Usually the first batch has one that runs the release, so a start costs one small read however

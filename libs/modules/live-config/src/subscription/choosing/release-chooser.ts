@@ -1,13 +1,11 @@
 import { messageOf } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
+import type { KeyRing } from '../../encryption/key-ring.js';
 import { isConnectionLost } from '../../ensemble/client-port.js';
 import type { ScopeReader } from '../../ensemble/scope-reader.js';
-import type { KeyRing } from '../../encryption/key-ring.js';
+import type { ReleaseNumbers } from '../../layout/acknowledgement.js';
 import type { ProfiledScope } from '../../names.js';
 import { type Withdrawal, withdrawalsSince } from '../../store/reading/withdrawals.js';
-import { earlierReleases } from './earlier-releases.js';
-import type { Objection, Peers } from './peers.js';
-import { type CurrentReleases, knownState, loadState, type Releases } from './release-loader.js';
 import type { Choice as SourceChoice, Subscriber } from '../release-source.js';
 import {
   maskedSnapshotOf,
@@ -16,7 +14,10 @@ import {
   type SubscriberState,
   withSecretsAhead,
 } from '../snapshots/snapshot.js';
-import type { ConfigSnapshot, ReleaseNumbers, SnapshotSource, SubscriptionFailure } from '../types.js';
+import type { ConfigSnapshot, SnapshotSource, SubscriptionFailure } from '../types.js';
+import { earlierReleases } from './earlier-releases.js';
+import type { Objection, Peers } from './peers.js';
+import { type CurrentReleases, knownState, loadState, type Releases } from './release-loader.js';
 
 export interface ReleaseChooserInputs {
   readonly reader: ScopeReader;

@@ -1,6 +1,5 @@
 import type { EffectiveConfig } from '../../documents.js';
-import { maskSecrets } from '../../encryption/mask-secrets.js';
-import { leavesOf } from '../../values/json-pointer.js';
+import { hiddenTexts, maskSecrets } from '../../encryption/mask-secrets.js';
 import type { ConfigValue } from '../../values/tree.js';
 import type { ConfigSnapshot } from '../types.js';
 
@@ -23,16 +22,7 @@ export function secretsOf(snapshot: ConfigSnapshot): string[] {
   }
 }
 
-/** Each line of each value that `visible` lacks. */
-export function hiddenTexts(all: ConfigValue, visible: ConfigValue): string[] {
-  const known = new Set(textsOf(visible));
-  return textsOf(all).flatMap((text) => (known.has(text) ? [] : text.split('\n')));
-}
-
 const valuesOf = ({ documents, values }: Content): ConfigValue => [
   values,
   ...Array.from(documents.values(), ({ value }) => value),
 ];
-
-const textsOf = (values: ConfigValue): string[] =>
-  [...leavesOf(values)].flatMap(([, value]) => (typeof value === 'object' ? [] : String(value)));

@@ -1,6 +1,7 @@
 import { LocalCopy } from '@corral/recipes/internal';
+import { isSame, type ReleaseNumbers } from '../../layout/acknowledgement.js';
 import type { SubscriptionSettings } from '../subscription-settings.js';
-import { isSame, type LocalCopyOptions, type ReleaseNumbers } from '../types.js';
+import type { LocalCopyOptions } from '../types.js';
 import { decodeCopy, encodeCopy, type LocalCopy as SavedCopy, type SavedState } from './local-copy.js';
 
 const SAVE_RETRY_MS = 10_000;
